@@ -3,158 +3,158 @@
 import type { Body } from "./connection.js";
 import type { Manifest, Resource } from "./resource.js";
 
-/** A long-lived agent in a sandbox, asleep when it is idle. */
+/** A long-lived AI agent in a sandbox, which hibernates when idle. */
 export type AgentSpec = {
-  /** A machine keeps its processes in sleep and forks; a cell only its files. auto: a machine if the node can run one. */ isolation?: "auto" | "machine" | "cell";
-  /** Its root file system. Absent: BusyBox in a machine, the node's root, read-only, in a cell. */ image?: string;
-  /** What it is a fork of. That gives the fields that are not set; later such fields keep their values, so egress: [] empties that list. */ from?: {
-    /** Its name. */ agent: string;
-    /** Absent: the agent as it is. */ checkpoint?: string;
+  /** Where the agent runs. A machine keeps its processes across hibernation and forks; a cell keeps only its files. auto uses a machine if the node can run one. */ isolation?: "auto" | "machine" | "cell";
+  /** Image for the root file system. Default: BusyBox in a machine, or the node's root, read-only, in a cell. */ image?: string;
+  /** The agent to fork. Unset fields are inherited from it and keep their values on later updates, so use egress: [] to clear that list. */ from?: {
+    /** Name of the agent to fork. */ agent: string;
+    /** Checkpoint to fork from. Default: the agent's current state. */ checkpoint?: string;
   };
-  /** 128Mi to 8Gi. A change restarts it. */ memory?: string | number;
-  /** 100m to 4. A change restarts it. */ cpu?: string | number;
-  /** Room for what it writes: 256Mi to 100Gi. */ disk?: string | number;
-  /** Idleness sets it to hibernated, and any request to the agent sets that back. */ state?: "running" | "hibernated" | "stopped";
-  /** It hibernates when it has not been busy for this long; 0s: never. */ sleepAfter?: string | number;
-  /** Another value restarts it. */ restartedAt?: string;
-  /** Absent: agents.model of the daemon's configuration, or else the scripted one. */ model?: {
-    /** The kind of API; openai is any with chat completions. */ provider: "scripted" | "openai" | "anthropic";
-    /** As the provider calls the model. */ name?: string;
-    /** The base URL, as for the provider's SDK. Absent: the provider's own. */ url?: string;
+  /** Memory, from 128Mi to 8Gi. A change restarts the agent. */ memory?: string | number;
+  /** CPU limit, from 100m to 4. A change restarts the agent. */ cpu?: string | number;
+  /** Writable disk space, from 256Mi to 100Gi. */ disk?: string | number;
+  /** Desired state. It is set to hibernated when the agent is idle, and any request to the agent sets it back. */ state?: "running" | "hibernated" | "stopped";
+  /** Idle time before the agent hibernates; 0s for never. */ sleepAfter?: string | number;
+  /** Changing this value restarts the agent. */ restartedAt?: string;
+  /** The model to use. Default: the daemon's agents.model setting, or else the scripted model. */ model?: {
+    /** The type of API; openai is any chat completions API. */ provider: "scripted" | "openai" | "anthropic";
+    /** The provider's name for the model. */ name?: string;
+    /** The base URL, as for the provider's SDK. Default: the provider's own. */ url?: string;
     /** The system prompt. */ instructions?: string;
-    /** Of one answer. Absent: 8192 for anthropic, otherwise the provider's default. */ maxTokens?: number;
-    /** How much of the record's earlier turns the model is sent, up to 8Mi. Absent: 256Ki. */ context?: string | number;
-    /** Further members of each request, such as temperature; null removes one. */ options?: Record<string, unknown>;
-    /** As in egress. */ private?: boolean;
+    /** Maximum number of tokens in one answer. Default: 8192 for anthropic, otherwise the provider's default. */ maxTokens?: number;
+    /** Maximum size of the conversation history sent to the model, up to 8Mi. Default: 256Ki. */ context?: string | number;
+    /** Additional fields for each request, such as temperature; null removes a field. */ options?: Record<string, unknown>;
+    /** Allows a URL on the node, on a private network or with an IP address, as in egress. */ private?: boolean;
     /** The Secret with the API key, which the egress proxy adds. */ secret?: string;
-    /** As in egress. */ key?: string;
-    /** Absent: authorization, or x-api-key for anthropic. */ header?: string;
+    /** Key within the Secret. Default: its only key. */ key?: string;
+    /** Header that carries the API key. Default: authorization, or x-api-key for anthropic. */ header?: string;
   };
-  /** What the model can have done. */ tools?: {
-    /** Absent: all of them. */ enabled?: Array<"fs.ls" | "fs.read" | "fs.write" | "fs.edit" | "search.code" | "workspace.snapshot" | "workspace.restore" | "cmd.run" | "http.request">;
-    /** The only programs that cmd.run starts, and without a shell. */ commands?: Array<string>;
-    /** Of one call: 1s to 24h. Absent: 60s. */ timeout?: string | number;
-    /** In one turn. Absent: 100. */ maxCalls?: number;
-    /** Those of its owner whose state it may read and whose inputs it may set. */ automata?: Array<string>;
-    /** Those of its owner to which it may send commands. */ apps?: Array<string>;
-    /** MCP servers, whose tools it gets as NAME__TOOL. One with command or image runs in a cell of its own while the agent is awake. */ servers?: Array<{
-      /** A letter, then letters, digits and -, with single _ between them. */ name: string;
-      /** The only tools that the agent gets, as the server calls them. Absent: all. */ enabled?: Array<string>;
-      /** Of its start, and of one call: 1s to 10m. Absent: tools.timeout, up to that. */ timeout?: string | number;
-      /** Its root file system. Absent: the node's, read-only. */ image?: string;
-      /** A program that speaks MCP on standard input and output. Absent: the image's. */ command?: Array<string>;
-      /** Its variables. Keys belong into secrets. */ environment?: Record<string, string>;
-      /** Further variables, by name, whose values the agent does not get. */ secrets?: Record<string, {
+  /** The tools that the model can call. */ tools?: {
+    /** Built-in tools to enable. Default: all. */ enabled?: Array<"fs.ls" | "fs.read" | "fs.write" | "fs.edit" | "search.code" | "workspace.snapshot" | "workspace.restore" | "cmd.run" | "http.request">;
+    /** Restricts cmd.run to these programs, which run without a shell. */ commands?: Array<string>;
+    /** Timeout of one tool call, from 1s to 24h. Default: 60s. */ timeout?: string | number;
+    /** Maximum number of tool calls in one turn. Default: 100. */ maxCalls?: number;
+    /** The owner's automata whose state the agent may read and whose inputs it may set. */ automata?: Array<string>;
+    /** The owner's apps that the agent may send commands to. */ apps?: Array<string>;
+    /** MCP servers, whose tools are exposed as NAME__TOOL. A server with command or image runs in its own cell while the agent is awake. */ servers?: Array<{
+      /** Name of the server: a letter, then letters, digits and -, with single _ between them. */ name: string;
+      /** Tools to expose to the agent, by the server's names for them. Default: all. */ enabled?: Array<string>;
+      /** Timeout for startup and for each call, from 1s to 10m. Default: tools.timeout, capped at 10m. */ timeout?: string | number;
+      /** Image for the server's root file system. Default: the node's root, read-only. */ image?: string;
+      /** A program that speaks MCP on standard input and output. Default: the image's command. */ command?: Array<string>;
+      /** Environment variables. Put API keys in secrets instead. */ environment?: Record<string, string>;
+      /** Environment variables taken from Secrets, by variable name. The agent cannot see their values. */ secrets?: Record<string, {
         /** The name of a Secret. */ secret: string;
-        /** Which of its values. Absent: its only one. */ key?: string;
+        /** Key within the Secret. Default: its only key. */ key?: string;
       }>;
-      /** The hosts that it may reach, in the form of the agent's egress. Absent: none. */ egress?: Array<{
-        /** As in egress. */ host: string;
-        /** As in egress. */ private?: boolean;
-        /** As in egress. */ secret?: string;
-        /** As in egress. */ key?: string;
-        /** As in egress. */ header?: string;
-        /** As in egress. */ user?: string;
-        /** As in egress. */ prefix?: string;
+      /** Hosts that the server may reach, in the same format as the agent's egress. Default: none. */ egress?: Array<{
+        /** Same as in the agent's egress. */ host: string;
+        /** Same as in the agent's egress. */ private?: boolean;
+        /** Same as in the agent's egress. */ secret?: string;
+        /** Same as in the agent's egress. */ key?: string;
+        /** Same as in the agent's egress. */ header?: string;
+        /** Same as in the agent's egress. */ user?: string;
+        /** Same as in the agent's egress. */ prefix?: string;
       }>;
-      /** 32Mi to 8Gi, with the files that it writes. Absent: 512Mi. */ memory?: string | number;
-      /** 100m to 4. Absent: 500m. */ cpu?: string | number;
-      /** Instead of a program: the endpoint of a server with streamable HTTP. */ url?: string;
-      /** For requests to url. Keys belong into secret. */ headers?: Record<string, string>;
-      /** For url, as in egress. */ private?: boolean;
+      /** Memory, including the files that the server writes, from 32Mi to 8Gi. Default: 512Mi. */ memory?: string | number;
+      /** CPU limit, from 100m to 4. Default: 500m. */ cpu?: string | number;
+      /** Endpoint of a streamable HTTP server, instead of a program. */ url?: string;
+      /** Headers for requests to url. Put API keys in secret instead. */ headers?: Record<string, string>;
+      /** Allows a private url, as in the agent's egress. */ private?: boolean;
       /** A Secret whose value the node adds to each request to url. */ secret?: string;
-      /** As in egress. */ key?: string;
-      /** As in egress. */ header?: string;
-      /** As in egress. */ prefix?: string;
+      /** Same as in the agent's egress. */ key?: string;
+      /** Same as in the agent's egress. */ header?: string;
+      /** Same as in the agent's egress. */ prefix?: string;
     }>;
   };
-  /** The hosts that it may reach with HTTP or TLS, besides that of its model. */ egress?: Array<{
-    /** NAME, *.NAME, or * for every public host, for ports 80 and 443; or with :PORT. */ host: string;
-    /** It may be the node, in a private network, or an address. Needs the right to the node's network. */ private?: boolean;
-    /** A Secret whose value the proxy adds to each request; only https works then. */ secret?: string;
-    /** Which of its values. Absent: its only one. */ key?: string;
-    /** Absent: authorization. */ header?: string;
-    /** The value is this user's password in Basic authentication, as git needs it. */ user?: string;
-    /** Text before the value. Absent: "Basic " with user, otherwise "Bearer " in authorization. */ prefix?: string;
+  /** Hosts that the agent may reach over HTTP or TLS, in addition to its model's host. */ egress?: Array<{
+    /** NAME, *.NAME, or * for any public host. Allows ports 80 and 443, unless you append :PORT. */ host: string;
+    /** Allows the host to be the node, on a private network, or an IP address. Needs permission to use the node's network. */ private?: boolean;
+    /** A Secret whose value the proxy adds to each request. Only HTTPS is then allowed. */ secret?: string;
+    /** Key within the Secret. Default: its only key. */ key?: string;
+    /** Header that carries the secret. Default: authorization. */ header?: string;
+    /** User name for Basic authentication, as used by git. The secret is the password. */ user?: string;
+    /** Text before the secret in the header. Default: "Basic " with user, otherwise "Bearer " in the authorization header. */ prefix?: string;
   }>;
-  /** A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract. */ speaks?: "text" | "json" | "acp" | "websocket";
-  /** When a program that speaks acp requests a permission. allow: it gets it; ask: whoever chats decides. Absent: allow. */ permissions?: "allow" | "ask";
-  /** With permissions: ask, a request that nobody answers in this time is rejected: 1s to 24h. Absent: 10m. */ permissionTimeout?: string | number;
-  /** That program. Absent: the image's. */ command?: Array<string>;
-  /** Variables of its programs. Keys belong into egress. */ environment?: Record<string, string>;
-  /** It is a sandbox of E2B's API, which sets this. Without it, it stays as an ordinary agent. */ e2b?: {
-    /** What it was created from. */ template: string;
-    /** The client's, for finding it. */ metadata?: Record<string, string>;
-    /** The seconds that it was created with. A request that wakes it gives it as many, and at least 300. */ timeout?: number;
-    /** When it was last resumed. */ startedAt?: string;
-    /** The end of its timeout, which holds only while it runs. */ endsAt?: string;
-    /** What it is afterwards. Absent: deleted. */ onTimeout?: "deleted" | "hibernated" | "stopped";
-    /** Requests of E2B's SDKs and to its ports wake it. */ autoResume?: boolean;
-    /** allow_internet_access as the client gave it; spec.egress is what holds. */ internet?: boolean;
-    /** As the client gave it. */ network?: {
-      /** Its ports need no token. */ allowPublicTraffic?: boolean;
-      /** The Host that its servers see, in which ${PORT} is replaced. */ maskRequestHost?: string;
-      /** Only shown; spec.egress is what holds. */ allowOut?: Array<string>;
-      /** Only shown. */ denyOut?: Array<string>;
+  /** Protocol of a program that answers instead of a model. text: one run per prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract. */ speaks?: "text" | "json" | "acp" | "websocket";
+  /** How an ACP program's permission requests are handled. allow: grant them; ask: ask the user in the chat. Default: allow. */ permissions?: "allow" | "ask";
+  /** With permissions: ask, the time after which an unanswered request is rejected, from 1s to 24h. Default: 10m. */ permissionTimeout?: string | number;
+  /** The program that answers instead of a model. Default: the image's command. */ command?: Array<string>;
+  /** Environment variables of the agent's programs. Put API keys in egress instead. */ environment?: Record<string, string>;
+  /** Set by E2B's API on its sandboxes. If you remove it, the sandbox becomes an ordinary agent. */ e2b?: {
+    /** The template that the sandbox was created from. */ template: string;
+    /** Metadata from the client, for finding the sandbox. */ metadata?: Record<string, string>;
+    /** Timeout in seconds given at creation. A request that wakes the sandbox sets this timeout again, but at least 300 seconds. */ timeout?: number;
+    /** When the sandbox was last resumed. */ startedAt?: string;
+    /** When the timeout expires. Applies only while the sandbox is running. */ endsAt?: string;
+    /** State of the sandbox after the timeout. Default: deleted. */ onTimeout?: "deleted" | "hibernated" | "stopped";
+    /** Wake the sandbox on requests from E2B's SDKs or to its ports. */ autoResume?: boolean;
+    /** The client's allow_internet_access value. Informational; spec.egress is what is enforced. */ internet?: boolean;
+    /** Network options as the client sent them. */ network?: {
+      /** Allows access to the sandbox's ports without a token. */ allowPublicTraffic?: boolean;
+      /** The Host header that the sandbox's servers receive; ${PORT} is replaced with the port. */ maskRequestHost?: string;
+      /** Informational; spec.egress is what is enforced. */ allowOut?: Array<string>;
+      /** Informational; not enforced. */ denyOut?: Array<string>;
     };
     /** Hashes of the Idempotency-Key and the request that created it. */ request?: string;
   };
-  /** It is a snapshot or a built template of E2B's API, of which sandboxes are forks. */ e2bTemplate?: {
-    /** Its name there. */ name: string;
+  /** Marks a snapshot or built template of E2B's API, from which sandboxes are forked. */ e2bTemplate?: {
+    /** Name in E2B's API. */ name: string;
   };
-  /** Its name in Aura Swarm's API. Absent: metadata.name. */ displayName?: string;
-  /** The runtime_version that it was created with in Aura Swarm's API. */ runtimeVersion?: string;
+  /** Name in Aura Swarm's API. Default: metadata.name. */ displayName?: string;
+  /** The runtime_version given at creation in Aura Swarm's API. */ runtimeVersion?: string;
 };
 export type Agent = Resource<AgentSpec, Schemas["AgentResourceStatus"]>;
 
-/** Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over. */
+/** Notifies a webhook or email address when the owner's resources have problems, and when they are resolved. */
 export type AlertSpec = {
-  /** Which resources; they must match every field. Absent: all of the owner's. */ watch?: {
-    /** Such as Process or Job. */ kinds?: Array<string>;
-    /** Names, or beginnings of names followed by *, such as shop/*. */ names?: Array<string>;
-    /** Labels, such as tier=web,env!=test. */ selector?: string;
+  /** Resources to watch, which must match every field. Default: all of the owner's resources. */ watch?: {
+    /** Resource kinds, such as Process or Job. */ kinds?: Array<string>;
+    /** Names, or prefixes followed by *, such as shop/*. */ names?: Array<string>;
+    /** Label selector, such as tier=web,env!=test. */ selector?: string;
   };
-  /** What counts as a problem: only the rules that are named. */ when?: {
-    /** It should be ready, and has not been for this long. */ notReady?: string | number;
-    /** Its phase is Failed or Error, or it is a job whose last run failed without a further attempt. */ failed?: boolean;
-    /** It restarts often. */ restarts?: {
-      /** This many restarts or more. */ count?: number;
-      /** Within this time. It is over after as long without a restart. */ within?: string | number;
+  /** Conditions that fire the alert. Only the listed rules apply. */ when?: {
+    /** Fires when a resource that should be ready has not been ready for this long. */ notReady?: string | number;
+    /** Fires when the phase is Failed or Error, or when a job's last run failed with no retry left. */ failed?: boolean;
+    /** Fires when a resource restarts repeatedly. */ restarts?: {
+      /** Minimum number of restarts. */ count?: number;
+      /** Time window for the count. The alert resolves after this long without a restart. */ within?: string | number;
     };
-    /** It was killed for lack of memory in the last 10 minutes. */ outOfMemory?: boolean;
-    /** A new version did not work, and the previous one runs again. */ rolledBack?: boolean;
-    /** It stays in certain phases. */ phase?: {
-      /** Such as Stopped or Running. */ in: Array<string>;
-      /** For this long. */ for?: string | number;
+    /** Fires when a resource was OOM-killed in the last 10 minutes. */ outOfMemory?: boolean;
+    /** Fires when a new version failed and was rolled back. */ rolledBack?: boolean;
+    /** Fires when a resource stays in certain phases. */ phase?: {
+      /** Phases, such as Stopped or Running. */ in: Array<string>;
+      /** How long the resource must stay in them. */ for?: string | number;
     };
   };
-  /** How long a notice waits for further changes, and the least time between two notices. */ groupWait?: string | number;
-  /** Time after which a notice is repeated while something fires; at least 1m. Absent: never. */ repeat?: string | number;
-  /** Sends notices as JSON with POST. */ webhook?: {
-    /** An https or http URL, or a value of a secret that holds one. */ url: string | {
+  /** How long to wait for more changes before sending a notification, and the minimum time between notifications. */ groupWait?: string | number;
+  /** Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never. */ repeat?: string | number;
+  /** Sends notifications as JSON in POST requests. */ webhook?: {
+    /** An https or http URL, or a reference to a secret that holds one. */ url: string | {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     };
     /** Sent as Authorization: Bearer. */ token?: {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     };
-    /** alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member. */ format?: "alertmanager" | "text";
-    /** Certificates in PEM that are trusted instead of the node's. */ authority?: string;
-    /** The server may be this node or in a private network. Needs the right to the node's network. */ private?: boolean;
+    /** alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field. */ format?: "alertmanager" | "text";
+    /** CA certificates in PEM to trust instead of the node's. */ authority?: string;
+    /** Allows the server to be this node or on a private network. Needs permission to use the node's network. */ private?: boolean;
   };
-  /** Sends notices by SMTP. */ mail?: {
-    /** HOST or HOST:PORT. The port is 587, or by tls 465 or 25. */ server: string;
+  /** Sends notifications by SMTP. */ mail?: {
+    /** HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none. */ server: string;
     /** Address of the sender. */ from: string;
-    /** One address, or several. */ to: string | Array<string>;
+    /** One or more recipient addresses. */ to: string | Array<string>;
     /** starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login. */ tls?: "starttls" | "implicit" | "none";
-    /** For the login. Absent: the address in from. */ username?: string;
-    /** For the login. Absent: no login. */ password?: {
+    /** SMTP user name. Default: the address in from. */ username?: string;
+    /** SMTP password. Default: no login. */ password?: {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     };
-    /** Certificates in PEM that are trusted instead of the node's. */ authority?: string;
-    /** The server may be this node or in a private network. Needs the right to the node's network. */ private?: boolean;
+    /** CA certificates in PEM to trust instead of the node's. */ authority?: string;
+    /** Allows the server to be this node or on a private network. Needs permission to use the node's network. */ private?: boolean;
   };
 };
 export type Alert = Resource<AlertSpec, Schemas["AlertResourceStatus"]>;
@@ -168,12 +168,12 @@ export type AppSpec = {
   };
   /** Manifest for a module without an embedded one; ignored for other modules and for packages. */ manifest?: Record<string, unknown>;
   /** The node to run on: local is the node of this daemon. */ node?: "local";
-  /** Runs it on devices instead of on the node: on the one with this name, or on all whose labels match. */ device?: {
+  /** Runs it on devices instead of the node: the device with this name, or all devices whose labels match. */ device?: {
     /** The name of a device. */ name?: string;
     /** A label selector, such as site=a. */ label?: string;
   };
-  /** Upper limit of the app's capabilities: names, PREFIX.* or *. The app gets those that its manifest requests. Absent: everything that its manifest requests except privileged capabilities. A change takes effect immediately. */ capabilities?: Array<string>;
-  /** Resource limits. Absent: the node's limits, lowered by the manifest. A change restarts the app. */ quotas?: {
+  /** Upper limit of the app's capabilities: names, PREFIX.* or *. The app gets those that its manifest requests. Default: everything that its manifest requests except privileged capabilities. A change takes effect immediately. */ capabilities?: Array<string>;
+  /** Resource limits. Default: the node's limits, lowered by the manifest. A change restarts the app. */ quotas?: {
     /** Linear memory, and memory that the host holds for the app, including handles: 64Ki to 4Gi. */ memory?: string | number;
     /** Total size of its files, up to 64Gi. */ storage?: string | number;
     /** Share of one processor core, from 10m to 1. */ cpu?: string | number;
@@ -183,7 +183,7 @@ export type AppSpec = {
     /** Network traffic in bytes per second, both directions together. */ network?: string | number;
     /** Approximate number of instructions for one run; every start gets the full amount. The app then runs on an engine that counts instructions, about a third slower, and stops at the same instruction in every run and on every processor. When the fuel is used up, the app fails with "fuel exhausted", and restart determines what follows. */ fuel?: number;
   };
-  /** What happens after the app traps or exits with a code other than 0. Absent: as its manifest says. */ restart?: {
+  /** What happens after the app traps or exits with a non-zero status. Default: the setting in its manifest. */ restart?: {
     /** never: it stays stopped. onFailure: it is restarted. */ policy?: "never" | "onFailure";
     /** Consecutive failures after which it stays stopped. */ maxRetries?: number;
     /** Delay before the first restart, up to 24h; doubles with each further one. */ delay?: string | number;
@@ -193,7 +193,7 @@ export type AppSpec = {
   /** Arguments after the app's name. A change restarts the app. */ arguments?: Array<string>;
   /** Environment variables, and defaults for settings_get. A change restarts the app. */ environment?: Record<string, string>;
   /** Addresses that the app may connect to, within the hosts and ports that its manifest allows. */ network?: {
-    /** Also allow loopback, link-local and cloud metadata addresses. Private networks are always allowed. A change restarts the app. */ allowLocal?: boolean;
+    /** Also allow loopback, link-local and cloud metadata addresses. Needs the admin role or a policy with namespaces: [network], unless the daemon accepts unsigned apps. Private networks are allowed without it, except those in outbound.deny. A change restarts the app. */ allowLocal?: boolean;
   };
   /** Requirements for the app's signature. */ trust?: {
     /** allow: accept an unsigned app if the node accepts unsigned apps. refuse: one of the node's trusted keys must have signed it. */ unsigned?: "allow" | "refuse";
@@ -205,13 +205,13 @@ export type App = Resource<AppSpec, Schemas["AppResourceStatus"]>;
 export type AutomatonSpec = {
   /** The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps. */ source: string | Record<string, unknown>;
   /** What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs. */ onChange?: "keep" | "restart" | "reset";
-  /** Ticks together with other automata in lockstep that have the same tick, and every connection to it takes exactly one tick. Set for the automata of a system. */ lockstep?: boolean;
+  /** Ticks in lockstep with other lockstep automata that have the same tick length, and every connection to it takes exactly one tick. Set for the automata of a system. */ lockstep?: boolean;
   /** Initial values of inputs, by name. */ inputs?: Record<string, boolean | number | string>;
   /** Execution semantics. Default: those of the document, or strict. */ semantics?: "strict" | "compat";
   /** Time between two ticks, from 1ms to 1h. */ tick?: string | number;
   /** Seed of all random numbers. */ seed?: number;
   /** Where it runs: local is the node of this daemon. */ node?: "local";
-  /** Runs it on devices instead of on the node: on the one with this name, or on all whose labels match. */ device?: {
+  /** Runs it on devices instead of the node: the device with this name, or all devices whose labels match. */ device?: {
     /** The name of a device. */ name?: string;
     /** A label selector, such as site=a. */ label?: string;
   };
@@ -240,105 +240,105 @@ export type AutomatonSpec = {
     /** AUTOMATON/OUTPUT */ from: string;
     /** An input of this automaton. */ to: string;
     /** Conversion of the value. */ transform?: "none" | "negate" | "invert" | "double" | "half" | "to_string" | "scale" | "offset";
-    /** For scale the factor, for offset the summand. */ amount?: number;
+    /** The factor for scale, or the value to add for offset. */ amount?: number;
     /** Values arrive one tick later; every cycle of connections needs at least one delayed connection. */ delayed?: boolean;
   }>;
 };
 export type Automaton = Resource<AutomatonSpec, Schemas["AutomatonResourceStatus"]>;
 
-/** Encrypted, incremental backups of all nodes, stored by restic. Only administrators can declare one. */
+/** Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one. */
 export type BackupSpec = {
   /** /FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it. */ repository: string;
   /** A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY. */ secret: string;
-  /** Extended options of restic, such as s3.region=eu-west-1. */ options?: Array<string>;
-  /** As for jobs, such as "0 2 * * *" or @daily. Absent: only on request. */ schedule?: string;
+  /** Extended restic options, such as s3.region=eu-west-1. */ options?: Array<string>;
+  /** Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only. */ schedule?: string;
   /** The time zone of the schedule. */ timeZone?: string;
-  /** Which complete backups stay in the repository. */ keep?: {
-    /** The latest ones. */ last?: number;
-    /** The last one of each of so many hours. */ hourly?: number;
-    /** The last one of each of so many days. */ daily?: number;
-    /** The last one of each of so many weeks. */ weekly?: number;
-    /** The last one of each of so many months. */ monthly?: number;
-    /** The last one of each of so many years. */ yearly?: number;
+  /** Retention policy for complete backups. */ keep?: {
+    /** Number of most recent backups to keep. */ last?: number;
+    /** Number of hourly backups to keep: the last one of each hour. */ hourly?: number;
+    /** Number of daily backups to keep: the last one of each day. */ daily?: number;
+    /** Number of weekly backups to keep: the last one of each week. */ weekly?: number;
+    /** Number of monthly backups to keep: the last one of each month. */ monthly?: number;
+    /** Number of yearly backups to keep: the last one of each year. */ yearly?: number;
   };
-  /** How much of the repository's data is read back after each backup. Its structure is always checked. */ verifyPercent?: number;
-  /** How long a workload may be frozen while its changed files are copied. If that is not enough, it continues, and the backup is incomplete. */ pauseLimit?: string | number;
+  /** Percentage of the repository's data that is read back after each backup. Its structure is always checked. */ verifyPercent?: number;
+  /** How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete. */ pauseLimit?: string | number;
   /** A scheduled backup that has not finished this long after it was due counts as failed, for alerts. */ lateAfter?: string | number;
-  /** Commands that run in workloads, such as a dump of a database to its volume. */ hooks?: Array<{
+  /** Commands to run in workloads, for example to dump a database to its volume. */ hooks?: Array<{
     /** A cell, a deployment, a pod, or POD/CONTAINER. */ in: string;
-    /** Whose workload it is. Absent: the backup's owner. */ owner?: string;
+    /** Owner of the workload. Default: the backup's owner. */ owner?: string;
     /** Runs before the backup. If it fails, the backup is incomplete. */ before?: Array<string>;
-    /** Runs afterwards, also when the backup has failed. */ after?: Array<string>;
-    /** For each command. */ timeout?: string | number;
+    /** Runs after the backup, even if it failed. */ after?: Array<string>;
+    /** Timeout of each command. */ timeout?: string | number;
   }>;
 };
 export type Backup = Resource<BackupSpec, Schemas["BackupResourceStatus"]>;
 
 /** An isolated environment on a node: namespaces, a root file system and limits that its processes share. */
 export type CellSpec = {
-  /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+  /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
     /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
     /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
-    /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+    /** Length of a period in microseconds. Default: 100000. */ cpuPeriod?: number;
     /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
-    /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
-    /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+    /** CPU cores that the cell may use, such as 0-3,6. Default: all. */ cpus?: string;
+    /** NUMA memory nodes that the cell may use, such as 0. Default: all. */ memoryNodes?: string;
     /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
-    /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
-    /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+    /** Throttling threshold: above it, processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+    /** Memory that is reclaimed only when none can be reclaimed elsewhere. */ memoryLow?: string | number;
     /** Memory that is never reclaimed. */ memoryMin?: string | number;
-    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
-    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+    /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
+    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Default: no limit. */ hugePages?: Record<string, string | number>;
     /** Relative share of disk time when disks are busy. */ ioWeight?: number;
-    /** Limits for single disks. */ io?: Array<{
-      /** Its numbers, such as 8:0 (lsblk). */ device: string;
-      /** Per second. */ readBytes?: string | number;
-      /** Per second. */ writeBytes?: string | number;
-      /** Operations per second. */ reads?: number;
-      /** Operations per second. */ writes?: number;
+    /** Per-disk I/O limits. */ io?: Array<{
+      /** Major and minor device number, such as 8:0 (see lsblk). */ device: string;
+      /** Bytes read per second. */ readBytes?: string | number;
+      /** Bytes written per second. */ writeBytes?: string | number;
+      /** Read operations per second. */ reads?: number;
+      /** Write operations per second. */ writes?: number;
     }>;
     /** Maximum number of processes and threads. */ processes?: number;
   };
-  /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+  /** Kernel namespaces to create for the cell. If one is false, the cell shares the node's. */ namespaces?: {
     /** File system mounts. */ mount?: boolean;
     /** Process ids. */ pid?: boolean;
     /** Network interfaces, addresses and ports. */ network?: boolean;
     /** System V IPC and message queues. */ ipc?: boolean;
     /** Hostname. */ uts?: boolean;
     /** View of control groups. */ cgroup?: boolean;
-    /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+    /** User and group IDs: user 0 in the cell owns nothing outside it. If false, user 0 is the node's root. */ user?: boolean;
   };
   /** The root file system. */ root?: {
-    /** Directory on the node. Absent: /, unless there is an image. */ path?: string;
-    /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded. */ image?: string;
-    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
-    /** readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
+    /** Directory on the node. Default: /, unless there is an image. */ path?: string;
+    /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or an imported image. */ image?: string;
+    /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** readOnly: no writes. overlay: writes go to a layer that lasts as long as the cell. readWrite: writes change the directory on the node. Default: overlay for images, otherwise readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
   };
-  /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+  /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
     /** Directory or file on the node. */ source: string;
     /** Mount point inside the cell. */ target: string;
     mode?: "readOnly" | "readWrite";
-    /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+    /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
   } | {
     /** Name of a volume. */ volume: string;
     /** Mount point inside the cell. */ target: string;
     mode?: "readOnly" | "readWrite";
     /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
-    /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+    /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
   } | {
     /** Name of a secret, whose values become files in memory. */ secret: string;
     /** Directory inside the cell; with key, a file. */ target: string;
-    /** Only this value, as the file target. */ key?: string;
-    /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-    /** With key: the owner of the file. Absent: 0. */ user?: number;
-    /** With key: the group of the file. Absent: 0. */ group?: number;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
   } | {
     /** Name of a config, whose values become files in memory. */ config: string;
     /** Directory inside the cell; with key, a file. */ target: string;
-    /** Only this value, as the file target. */ key?: string;
-    /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-    /** With key: the owner of the file. Absent: 0. */ user?: number;
-    /** With key: the group of the file. Absent: 0. */ group?: number;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
   } | {
     /** Name of a directory that the containers of the pod share. */ emptyDir: string;
     /** Mount point inside the container. */ target: string;
@@ -347,151 +347,151 @@ export type CellSpec = {
     /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
     /** Mount point inside the cell. */ target: string;
   }>;
-  /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
-  /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+  /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
+  /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
   /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
-  /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+  /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
     /** Device file on the node. */ source: string;
-    /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+    /** Path inside the cell. Default: the same as on the node. */ target?: string;
   }>;
-  /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
-  /** It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments and pods set this. */ replica?: boolean;
-  /** The cells inside it are its containers: they share its network, IPC, host name and users. It has no root or processes itself. Pods set this. */ pod?: boolean;
-  /** Of a pod: cells inside it whose processes main complete one after the other before those of containers start, and again when it is created anew. Pods set this. */ initContainers?: Array<string>;
-  /** Of a pod: cells inside it whose processes main start in this order and end in reverse. Its ports take clients while all are ready. Pods set this. */ containers?: Array<string>;
+  /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
+  /** Marks the cell as one of several replicas NAME/... that share their ports. While ready, they resolve as NAME in their network. Set by deployments and pods. */ replica?: boolean;
+  /** Marks the cell as a pod: its child cells are containers that share its network, IPC, host name and users. It has no root file system or processes itself. Set by pods. */ pod?: boolean;
+  /** In a pod: child cells whose main processes run to completion one at a time before the containers start, and again when the pod is recreated. Set by pods. */ initContainers?: Array<string>;
+  /** In a pod: child cells whose main processes start in this order and stop in reverse order. The pod's ports accept clients while all are ready. Set by pods. */ containers?: Array<string>;
   /** Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica. */ emptyDirs?: Array<{
     name: string;
-    /** memory counts towards the limits of whoever writes, and is empty again after a reboot. */ medium?: "disk" | "memory";
-    /** Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit. */ size?: string | number;
+    /** Storage medium. memory counts towards the limits of the writer, and is cleared by a reboot. */ medium?: "disk" | "memory";
+    /** Size limit; writes beyond it fail. Required with memory. On disk, it is at least 16Mi, and unlimited by default. */ size?: string | number;
   }>;
-  /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
-  /** Delete the cell when all its processes have ended and will not be restarted. */ autoRemove?: boolean;
-  /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
-    /** Several cells may announce the same name. */ name: string;
+  /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
+  /** Delete the cell when all its processes have exited and will not be restarted. */ autoRemove?: boolean;
+  /** Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service. */ services?: Array<{
+    /** Name of the service. Several cells may announce the same name. */ name: string;
     /** Port inside the cell. */ port: number;
     protocol?: "tcp" | "udp";
-    /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
-      /** GET of this path must have a status from 200 to 399. */ http?: string;
-      /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
-      /** This command must exit with 0. */ exec?: Array<string>;
-      /** The TCP port to check. Absent: that of the service. */ port?: number;
-      /** Time between two checks. */ interval?: string | number;
-      /** A check that takes longer has failed. */ timeout?: string | number;
-      /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+    /** Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection. */ check?: {
+      /** Path for an HTTP GET, which must return a status from 200 to 399. */ http?: string;
+      /** Service that grpc.health.v1 must report as serving; empty for the whole server. */ grpc?: string;
+      /** Command that must exit with status 0. */ exec?: Array<string>;
+      /** TCP port to check. Default: the service's port. */ port?: number;
+      /** Interval between checks. */ interval?: string | number;
+      /** Time after which a check fails. */ timeout?: string | number;
+      /** Consecutive failed checks after which a healthy service is unhealthy. */ failures?: number;
     };
   }>;
   /** Ports of the cell that are published on the node. */ ports?: Array<{
-    /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
-    /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
-    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+    /** Protocol of the port. http is TCP with HTTP/1, where clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+    /** Source address that the program sees. keep (the default): the client's address. hidden: connections from other hosts come from 192.0.0.6. proxyProtocol: like hidden, and connections start with a PROXY protocol header. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either. */ loopback?: boolean;
     /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
   }>;
-  /** Network access beyond the cell's loopback. Absent: none. */ network?: {
-    /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
-    /** Further names under which the network's members find it. */ aliases?: Array<string>;
-    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-    /** Its IPv6 address, likewise. */ address6?: string;
-    /** Further networks, each a declared Network. */ others?: Array<{
+  /** Network access beyond the cell's loopback. Default: none. */ network?: {
+    /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
+    /** Additional DNS names in the network. */ aliases?: Array<string>;
+    /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+    /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
+    /** Additional networks, each of which must be a declared Network. */ others?: Array<{
       name: string;
-      /** Further names under which the network's members find it. */ aliases?: Array<string>;
-      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-      /** Its IPv6 address, likewise. */ address6?: string;
+      /** Additional DNS names in the network. */ aliases?: Array<string>;
+      /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+      /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
-    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
-    /** Limits for each of its links. */ bandwidth?: {
-      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
-      /** Bytes per second that it sends. */ egress?: string | number;
+    /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Bandwidth limits for each network interface. */ bandwidth?: {
+      /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
+      /** Outgoing bytes per second. */ egress?: string | number;
     };
-    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+    /** Allowed outbound destinations: all, none, or a list. */ egress?: "none" | "all" | Array<{
       /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
-      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
-      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+      /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
+      /** Protocol to allow. Default: TCP and UDP. */ protocol?: "tcp" | "udp";
     }>;
   };
-  /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
-  /** End its processes and free its ports, memory and volumes. What it has written over its image stays. */ stopped?: boolean;
+  /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
+  /** Stop the cell's processes and release its ports, memory and volumes. Its writable layer is kept. */ stopped?: boolean;
   /** Freeze every process of the cell. */ paused?: boolean;
 };
 export type Cell = Resource<CellSpec, Schemas["CellResourceStatus"]>;
 
-/** Settings and configuration files, which processes get as variables or files. Whoever may get it reads the values. */
+/** Settings and configuration files that processes get as environment variables or files. Anyone with get permission can read the values. */
 export type ConfigSpec = {
-  /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
-  /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
+  /** Text values by key. The total size of all values is limited to 512 KiB. */ data?: Record<string, string>;
+  /** Binary values by key, in Base64. */ binary?: Record<string, string>;
 };
 export type Config = Resource<ConfigSpec, Schemas["ResourceStatus"]>;
 
-/** Replicas of a program behind the same ports, each in a cell of its own. A change replaces them one by one. */
+/** Replicas of a program behind the same ports, each in its own cell. A change triggers a rolling update. */
 export type DeploymentSpec = {
-  /** How many run. */ replicas?: number;
-  /** None runs. The commands stop and start set this. */ stopped?: boolean;
+  /** Number of replicas. */ replicas?: number;
+  /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** The specification of each replica's cell. */ cell?: {
-    /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+    /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
       /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
       /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
-      /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+      /** Length of a period in microseconds. Default: 100000. */ cpuPeriod?: number;
       /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
-      /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
-      /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+      /** CPU cores that the cell may use, such as 0-3,6. Default: all. */ cpus?: string;
+      /** NUMA memory nodes that the cell may use, such as 0. Default: all. */ memoryNodes?: string;
       /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
-      /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
-      /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+      /** Throttling threshold: above it, processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+      /** Memory that is reclaimed only when none can be reclaimed elsewhere. */ memoryLow?: string | number;
       /** Memory that is never reclaimed. */ memoryMin?: string | number;
-      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
-      /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+      /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
+      /** Memory in huge pages, by page size: {2Mi: 64Mi}. Default: no limit. */ hugePages?: Record<string, string | number>;
       /** Relative share of disk time when disks are busy. */ ioWeight?: number;
-      /** Limits for single disks. */ io?: Array<{
-        /** Its numbers, such as 8:0 (lsblk). */ device: string;
-        /** Per second. */ readBytes?: string | number;
-        /** Per second. */ writeBytes?: string | number;
-        /** Operations per second. */ reads?: number;
-        /** Operations per second. */ writes?: number;
+      /** Per-disk I/O limits. */ io?: Array<{
+        /** Major and minor device number, such as 8:0 (see lsblk). */ device: string;
+        /** Bytes read per second. */ readBytes?: string | number;
+        /** Bytes written per second. */ writeBytes?: string | number;
+        /** Read operations per second. */ reads?: number;
+        /** Write operations per second. */ writes?: number;
       }>;
       /** Maximum number of processes and threads. */ processes?: number;
     };
-    /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+    /** Kernel namespaces to create for the cell. If one is false, the cell shares the node's. */ namespaces?: {
       /** File system mounts. */ mount?: boolean;
       /** Process ids. */ pid?: boolean;
       /** Network interfaces, addresses and ports. */ network?: boolean;
       /** System V IPC and message queues. */ ipc?: boolean;
       /** Hostname. */ uts?: boolean;
       /** View of control groups. */ cgroup?: boolean;
-      /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+      /** User and group IDs: user 0 in the cell owns nothing outside it. If false, user 0 is the node's root. */ user?: boolean;
     };
     /** The root file system. */ root?: {
-      /** Directory on the node. Absent: /, unless there is an image. */ path?: string;
-      /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded. */ image?: string;
-      /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
-      /** readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
+      /** Directory on the node. Default: /, unless there is an image. */ path?: string;
+      /** Container image, such as debian:12, ghcr.io/owner/name@sha256:… or an imported image. */ image?: string;
+      /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
+      /** readOnly: no writes. overlay: writes go to a layer that lasts as long as the cell. readWrite: writes change the directory on the node. Default: overlay for images, otherwise readOnly. */ mode?: "readOnly" | "overlay" | "readWrite";
     };
-    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+    /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
-      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+      /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
     } | {
       /** Name of a secret, whose values become files in memory. */ secret: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a config, whose values become files in memory. */ config: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a directory that the containers of the pod share. */ emptyDir: string;
       /** Mount point inside the container. */ target: string;
@@ -500,288 +500,288 @@ export type DeploymentSpec = {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
     }>;
-    /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
-    /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+    /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
+    /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
     /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
-    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
       /** Device file on the node. */ source: string;
-      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+      /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
-    /** Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443. */ daemon?: boolean;
-    /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
-    /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
-      /** Several cells may announce the same name. */ name: string;
+    /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
+    /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
+    /** Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service. */ services?: Array<{
+      /** Name of the service. Several cells may announce the same name. */ name: string;
       /** Port inside the cell. */ port: number;
       protocol?: "tcp" | "udp";
-      /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
-        /** GET of this path must have a status from 200 to 399. */ http?: string;
-        /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. */ exec?: Array<string>;
-        /** The TCP port to check. Absent: that of the service. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+      /** Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection. */ check?: {
+        /** Path for an HTTP GET, which must return a status from 200 to 399. */ http?: string;
+        /** Service that grpc.health.v1 must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. */ exec?: Array<string>;
+        /** TCP port to check. Default: the service's port. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which a healthy service is unhealthy. */ failures?: number;
       };
     }>;
     /** Ports of the cell that are published on the node. */ ports?: Array<{
-      /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
-      /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
-      /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+      /** Protocol of the port. http is TCP with HTTP/1, where clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+      /** Source address that the program sees. keep (the default): the client's address. hidden: connections from other hosts come from 192.0.0.6. proxyProtocol: like hidden, and connections start with a PROXY protocol header. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+      /** Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either. */ loopback?: boolean;
       /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
       /** Port inside the cell. */ port: number;
       /** Port on the node. */ hostPort: number;
       /** Address on the node. */ hostAddress?: string;
     }>;
-    /** Network access beyond the cell's loopback. Absent: none. */ network?: {
-      /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
-      /** Further names under which the network's members find it. */ aliases?: Array<string>;
-      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-      /** Its IPv6 address, likewise. */ address6?: string;
-      /** Further networks, each a declared Network. */ others?: Array<{
+    /** Network access beyond the cell's loopback. Default: none. */ network?: {
+      /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
+      /** Additional DNS names in the network. */ aliases?: Array<string>;
+      /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+      /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
+      /** Additional networks, each of which must be a declared Network. */ others?: Array<{
         name: string;
-        /** Further names under which the network's members find it. */ aliases?: Array<string>;
-        /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-        /** Its IPv6 address, likewise. */ address6?: string;
+        /** Additional DNS names in the network. */ aliases?: Array<string>;
+        /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+        /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
       }>;
-      /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
-      /** Limits for each of its links. */ bandwidth?: {
-        /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
-        /** Bytes per second that it sends. */ egress?: string | number;
+      /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+      /** Bandwidth limits for each network interface. */ bandwidth?: {
+        /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
+        /** Outgoing bytes per second. */ egress?: string | number;
       };
-      /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+      /** Allowed outbound destinations: all, none, or a list. */ egress?: "none" | "all" | Array<{
         /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
-        /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
-        /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+        /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
+        /** Protocol to allow. Default: TCP and UDP. */ protocol?: "tcp" | "udp";
       }>;
     };
-    /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
+    /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
   };
-  /** The specification of the process in it. */ process?: {
-    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
-    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** The specification of each replica's process. */ process?: {
+    /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
+    /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
     /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     } | {
       /** Name of a config. */ config: string;
-      /** Which of its values. */ key: string;
+      /** Key within the config. */ key: string;
     }>;
-    /** Working directory. Absent: that of the image, or /. */ directory?: string;
-    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Working directory. Default: the image's, or /. */ directory?: string;
+    /** User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+    /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
-    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
     /** Allocate a terminal. */ tty?: boolean;
-    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
       /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
       /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
       /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
-      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
       /** Maximum number of processes and threads. */ processes?: number;
       /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
       /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
       /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
-      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
         /** The limit in effect; -1: unlimited. */ soft: number;
         /** How far the process may raise it; -1: unlimited. */ hard: number;
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
-    /** What happens when the process ends. */ restart?: {
+    /** What happens when the process exits. */ restart?: {
       /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
       /** Delay before the first restart. */ backoffMin?: string | number;
       /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
       /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
-      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+      /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
       /** Signal that is sent first. */ signal?: string;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
-    /** How the process is told to read its configuration again. */ reload?: {
+    /** How the process is told to reload its configuration. */ reload?: {
       /** Sent to the process itself, not to its children. */ signal?: string;
     };
-    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
-    /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
-      /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+    /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
+    /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
+      /** Must pass once before the other probes start. The process is restarted if it does not pass within failures times interval. */ startup?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
-      /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
-      /** While it fails, the ports of the cell take no new clients. */ readiness?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+      /** If false, probes only report status: the cell's ports and names route to the process whether or not it is ready. Default: true. */ holdClients?: boolean;
+      /** While this probe fails, the cell's ports accept no new clients. */ readiness?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
-      /** When it fails, the process is restarted. */ liveness?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+      /** When this probe fails, the process is restarted. */ liveness?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
     };
-    /** How much of its output is kept. */ log?: {
+    /** Log retention. */ log?: {
       /** Size of one log file. */ maxSize?: string | number;
       /** Number of log files, including the current one. */ maxFiles?: number;
     };
   };
-  /** How a new revision replaces the one before. */ rollout?: {
-    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1. */ surge?: number;
+  /** Rolling update settings. */ rollout?: {
+    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
-    /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
+    /** What happens when an update fails. rollback: return to the last complete revision. wait: keep trying. */ onFailure?: "rollback" | "wait";
   };
 };
 export type Deployment = Resource<DeploymentSpec, Schemas["DeploymentResourceStatus"]>;
 
-/** A microcontroller or small computer that connects to this node. Enrolment creates it, or finds it declared. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt. */
+/** A microcontroller or small computer that connects to this node. Enrolment creates the resource unless it already exists. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt. */
 export type DeviceSpec = {
-  /** The target profile, which limits what is placed on it. Absent: the one that follows from its type. */ profile?: "desktop_v1" | "esp32_lua_v1" | "esp32_ir_v1" | "mcxn947_lua_v1" | "avr_uno_v1";
-  /** Texts by name that are kept in its flash. A name that is removed here is removed there, except server. */ settings?: Record<string, string>;
-  /** When it may be disrupted by reboots and updates. Absent: always. */ maintenance?: {
+  /** The target profile, which limits what can run on the device. Default: derived from the device type. */ profile?: "desktop_v1" | "esp32_lua_v1" | "esp32_ir_v1" | "mcxn947_lua_v1" | "avr_uno_v1";
+  /** Key-value settings stored in the device's flash. Removing a key here removes it from the device, except for server. */ settings?: Record<string, string>;
+  /** When reboots and updates may disrupt the device. Default: at any time. */ maintenance?: {
     /** UTC, an IANA name such as Europe/Berlin, or a POSIX rule. */ timeZone?: string;
-    /** Periods that recur every week. */ windows: Array<{
-      /** The days on which it starts. Absent: every day. */ days?: Array<"mon" | "tue" | "wed" | "thu" | "fri" | "sat" | "sun">;
-      /** The time of day, such as 02:30. */ start: string;
-      /** From 1s to 7d. */ duration: string | number;
+    /** Weekly maintenance windows. */ windows: Array<{
+      /** Days on which the window starts. Default: every day. */ days?: Array<"mon" | "tue" | "wed" | "thu" | "fri" | "sat" | "sun">;
+      /** Start time, such as 02:30. */ start: string;
+      /** Length of the window, from 1s to 7d. */ duration: string | number;
     }>;
   };
-  /** Its key is replaced when it is this old; 0: only on command. */ keyLifetime?: string | number;
-  /** Ends its session and refuses new ones. It keeps its key. */ disabled?: boolean;
+  /** Age at which the device's key is rotated; 0 for manual rotation only. */ keyLifetime?: string | number;
+  /** Disconnects the device and refuses new sessions. It keeps its key. */ disabled?: boolean;
 };
 export type Device = Resource<DeviceSpec, Schemas["DeviceResourceStatus"]>;
 
-/** A release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its specification cannot change. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5. */
+/** A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5. */
 export type FirmwareSpec = {
-  /** The file. */ source: {
+  /** The firmware file. */ source: {
     /** sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts. */ artifact?: string;
     /** A path relative to the manifest, which aether apply uploads. */ file?: string;
   };
-  /** What DDI targets are told that it is called; SWUpdate takes only names that end in .swu. Absent: the name of the resource. */ fileName?: string;
-  /** For a file that is not an image. Absent: the name of the resource. */ version?: string;
+  /** File name reported to DDI targets; SWUpdate accepts only names that end in .swu. Default: the name of the resource. */ fileName?: string;
+  /** Version, for a file that is not an image. Default: the name of the resource. */ version?: string;
 };
 export type Firmware = Resource<FirmwareSpec, Schemas["FirmwareResourceStatus"]>;
 
-/** What a swarm decides. */
+/** A proposal that a swarm votes on. */
 export type InitiativeSpec = {
-  /** One line. */ title: string;
-  /** For validators and voters. */ description?: string;
-  /** Such as climate. */ category?: string;
-  /** What it costs, in the swarm's own unit. */ amount?: number;
+  /** A one-line title. */ title: string;
+  /** Details for validators and voters. */ description?: string;
+  /** A category, such as climate. */ category?: string;
+  /** The cost, in the swarm's own unit. */ amount?: number;
   /** Anything else that validators and voters should see. */ data?: Record<string, unknown>;
-  /** Carried out side by side once it is approved. */ tasks?: Array<{
-    /** Its name. */ name: string;
+  /** Tasks that run in parallel once the initiative is approved. */ tasks?: Array<{
+    /** Name of the task. */ name: string;
     /** Resources to create or update, together, on one member's node. */ apply?: Array<Record<string, unknown>>;
-    /** Resources to delete there. */ delete?: Array<{
-      /** Such as Cell. */ kind: string;
-      /** Its name. */ name: string;
+    /** Resources to delete on that node. */ delete?: Array<{
+      /** Kind of the resource, such as Cell. */ kind: string;
+      /** Name of the resource. */ name: string;
     }>;
-    /** The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none. */ expect?: Record<string, string>;
-    /** Only this member may carry it out. */ member?: string;
-    /** stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well. */ until?: "stored" | "ready" | "completed";
-    /** Per attempt. */ timeout?: string | number;
+    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs. */ expect?: Record<string, string>;
+    /** Run the task only on this member. */ member?: string;
+    /** When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully. */ until?: "stored" | "ready" | "completed";
+    /** Timeout of each attempt. */ timeout?: string | number;
   }>;
-  /** Carried out if a task has failed for good. */ onFailure?: Array<{
-    /** Its name. */ name: string;
+  /** Tasks that run if a task fails permanently. */ onFailure?: Array<{
+    /** Name of the task. */ name: string;
     /** Resources to create or update, together, on one member's node. */ apply?: Array<Record<string, unknown>>;
-    /** Resources to delete there. */ delete?: Array<{
-      /** Such as Cell. */ kind: string;
-      /** Its name. */ name: string;
+    /** Resources to delete on that node. */ delete?: Array<{
+      /** Kind of the resource, such as Cell. */ kind: string;
+      /** Name of the resource. */ name: string;
     }>;
-    /** The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none. */ expect?: Record<string, string>;
-    /** Only this member may carry it out. */ member?: string;
-    /** stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well. */ until?: "stored" | "ready" | "completed";
-    /** Per attempt. */ timeout?: string | number;
+    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs. */ expect?: Record<string, string>;
+    /** Run the task only on this member. */ member?: string;
+    /** When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully. */ until?: "stored" | "ready" | "completed";
+    /** Timeout of each attempt. */ timeout?: string | number;
   }>;
-  /** A change of the members. */ member?: {
-    /** Which. */ name: string;
-    /** What to do. */ action: "add" | "remove" | "change" | "rotate";
-    /** For add and change. */ stake?: number;
-    /** For add and change. */ capacity?: number;
+  /** A membership change. */ member?: {
+    /** Name of the member. */ name: string;
+    /** The change to make. */ action: "add" | "remove" | "change" | "rotate";
+    /** For add and change: the member's stake. */ stake?: number;
+    /** For add and change: the number of tasks that the member runs at a time. */ capacity?: number;
     /** For add and change: HOST:PORT. */ address?: string;
-    /** For add: the public key of its token. */ invitation?: string;
-    /** Although it moves more than a third of the stake, or gives a member a third. */ forced?: boolean;
+    /** For add: the public key of the join token. */ invitation?: string;
+    /** Allows a change that moves more than a third of the stake, or gives one member a third. */ forced?: boolean;
   };
   /** Voters to add, change or remove. */ voters?: Array<{
-    /** Which. */ name: string;
-    /** 0 removes the voter. */ stake?: number;
-    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+    /** Name of the voter. */ name: string;
+    /** Weight of the vote; 0 removes the voter. */ stake?: number;
+    /** Ed25519 public key in hex, as printed by aether swarm key. */ key?: string;
   }>;
-  /** Validators to add or replace; one with only its name is removed. */ validators?: Array<{
-    /** Its name. */ name: string;
-    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+  /** Validators to add or replace. An entry with only a name removes that validator. */ validators?: Array<{
+    /** Name of the validator. */ name: string;
+    /** Ed25519 public key in hex, as printed by aether swarm key. */ key?: string;
     /** An automaton that validates instead of a person. */ automaton?: string;
-    /** An app that does. */ app?: string;
-    /** An agent that does. */ agent?: string;
-    /** What the agent is to look for. */ instructions?: string;
+    /** An app that validates instead of a person. */ app?: string;
+    /** An agent that validates instead of a person. */ agent?: string;
+    /** Instructions that tell the agent what to check. */ instructions?: string;
     /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
   }>;
   /** Fields of validation, voting, execution and stake to change, as in a Swarm. */ rules?: Record<string, unknown>;
   /** Lets an account run commands inside a resource, and control it, for 15 minutes. */ access?: {
-    /** Who. */ account: string;
-    /** Such as Cell. */ kind: string;
-    /** Its name. */ name: string;
-    /** Not a later resource of the same name. */ uid?: string;
-    /** On whose node. */ member: string;
+    /** The account that gets access. */ account: string;
+    /** Kind of the resource, such as Cell. */ kind: string;
+    /** Name of the resource. */ name: string;
+    /** UID of the resource, so that access does not extend to a later resource with the same name. */ uid?: string;
+    /** The member whose node has the resource. */ member: string;
   };
 };
 
-/** A program that runs to its end in a cell, once or on a schedule. The cell is the name without its last component. */
+/** A program that runs to completion in a cell, once or on a schedule. The cell is the job's name without its last component. */
 export type JobSpec = {
-  /** When it runs: the five fields of cron, such as 30 2 * * mon-fri; @hourly, @daily, @weekly, @monthly, @yearly; or @every 90s. Absent: once, and again when the fields of its process change. */ schedule?: string;
+  /** A five-field cron expression, such as 30 2 * * mon-fri; @hourly, @daily, @weekly, @monthly or @yearly; or @every 90s. Without it, the job runs once, and again when its process fields change. */ schedule?: string;
   /** Time zone of the schedule, such as Europe/Berlin. */ timeZone?: string;
-  /** After due times were missed, such as while the node was off. true: one run for the latest. false: none. A duration: one run if the latest is no older than that. */ catchUp?: boolean | string | number;
-  /** When it is due and the previous run has not ended. skip: leave this time out. queue: run when that has ended. replace: stop that, then run. */ overlap?: "skip" | "queue" | "replace";
-  /** Start it only with aether job run. A run in progress continues. */ suspend?: boolean;
-  /** Further attempts after a failure. */ retries?: number;
+  /** What to do about missed runs, for example after the node was off. true: run once for the latest. false: skip them. A duration: run once if the latest is no older than that. */ catchUp?: boolean | string | number;
+  /** What to do when a run is due while the previous one is still running. skip: skip the new run. queue: run after the previous one finishes. replace: stop the previous one, then run. */ overlap?: "skip" | "queue" | "replace";
+  /** Run the job only with aether job run. A run in progress continues. */ suspend?: boolean;
+  /** Number of retries after a failure. */ retries?: number;
   /** Delay before the first retry. */ backoffMin?: string | number;
   /** Maximum delay; the delay doubles with each retry up to this value, or stays at backoffMin if that is greater. */ backoffMax?: string | number;
-  /** Time after which one attempt is stopped and has failed. Absent: no limit. */ timeout?: string | number;
-  /** Time for all attempts together, with the delays between them. Absent: no limit. */ deadline?: string | number;
+  /** Time after which an attempt is stopped and counts as failed. Default: no limit. */ timeout?: string | number;
+  /** Time limit for all attempts, including the delays between them. Default: no limit. */ deadline?: string | number;
   /** Number of runs that are kept with their logs. The latest failed run is kept in addition. */ history?: number;
-  /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
-  /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
+  /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
   /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
     /** Name of a secret. */ secret: string;
-    /** Which of its values. */ key: string;
+    /** Key within the secret. */ key: string;
   } | {
     /** Name of a config. */ config: string;
-    /** Which of its values. */ key: string;
+    /** Key within the config. */ key: string;
   }>;
-  /** Working directory. Absent: that of the image, or /. */ directory?: string;
-  /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-  /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+  /** Working directory. Default: the image's, or /. */ directory?: string;
+  /** User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+  /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
   /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
-  /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+  /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
   /** Allocate a terminal. */ tty?: boolean;
   /** Limits for this process and its children, within those of the cell. */ limits?: {
     /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
     /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
     /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
-    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
     /** Maximum number of processes and threads. */ processes?: number;
     /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
     /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
     /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
-    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
       /** The limit in effect; -1: unlimited. */ soft: number;
       /** How far the process may raise it; -1: unlimited. */ hard: number;
     }>;
@@ -791,169 +791,169 @@ export type JobSpec = {
   /** How the process is stopped. */ stop?: {
     /** Signal that is sent first. */ signal?: string;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-    /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
-  /** How much of its output is kept. */ log?: {
+  /** Log retention. */ log?: {
     /** Size of one log file. */ maxSize?: string | number;
     /** Number of log files, including the current one. */ maxFiles?: number;
   };
 };
 export type Job = Resource<JobSpec, Schemas["JobResourceStatus"]>;
 
-/** Memory and disk of a machine at one moment, from which clones start. */
+/** A point-in-time copy of a machine's memory and disk, from which clones start. */
 export type MachineSnapshotSpec = {
-  /** The machine of which it is taken, once. */ machine: string;
+  /** The machine to snapshot. The snapshot is taken once. */ machine: string;
 };
 export type MachineSnapshot = Resource<MachineSnapshotSpec, Schemas["MachineSnapshotResourceStatus"]>;
 
-/** A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted. */
+/** A microVM that runs an image with its own kernel. Its disk persists until the machine is deleted. */
 export type MachineSpec = {
-  /** Its root file system. Absent, like from and kernel: the guest's own, with BusyBox. */ image?: string;
-  /** Whether creating the machine fetches the image. Absent: missing. */ pull?: "missing" | "always" | "never";
-  /** A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set. */ from?: string;
-  /** Boots this instead of Aether's guest, with disks as its only disks. */ kernel?: {
+  /** Image for the root file system. Without image, from or kernel, the guest's built-in BusyBox system is used. */ image?: string;
+  /** Whether to pull the image when the machine is created. Default: missing. */ pull?: "missing" | "always" | "never";
+  /** A MachineSnapshot to clone. memory, cpus and process are inherited from it unless set. */ from?: string;
+  /** A custom kernel to boot instead of Aether's guest. The machine then has only the disks listed in disks. */ kernel?: {
     /** A kernel on the node: ELF with a PVH entry, or bzImage. */ path: string;
     /** An initial RAM disk on the node. */ initrd?: string;
-    /** Words of its command line. */ args?: Array<string>;
+    /** Kernel command-line arguments. */ args?: Array<string>;
   };
-  /** From 128Mi. Absent: 512Mi. More than it booted with needs a reboot. */ memory?: string | number;
-  /** Virtual processors. Absent: 1. More than it booted with need a reboot. */ cpus?: number;
-  /** Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi. */ disk?: string | number;
-  /** The hypervisor. Absent: machines.driver of the daemon. */ driver?: "qemu" | "firecracker" | "cloud-hypervisor";
-  /** What it should be. */ state?: "running" | "paused" | "hibernated" | "stopped";
-  /** A program that is started at each boot; {} for that of the image. */ process?: {
-    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image. */ command?: Array<string>;
-    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** Memory, at least 128Mi. Default: 512Mi. Growing beyond the boot size needs a reboot. */ memory?: string | number;
+  /** Number of virtual CPUs. Default: 1. Growing beyond the boot count needs a reboot. */ cpus?: number;
+  /** Writable disk space, from 256Mi to 4Ti. Only written data takes space on the node. Default: 16Gi. */ disk?: string | number;
+  /** The hypervisor. Default: the daemon's machines.driver setting. */ driver?: "qemu" | "firecracker" | "cloud-hypervisor";
+  /** Desired state. */ state?: "running" | "paused" | "hibernated" | "stopped";
+  /** A program to start at each boot; {} runs the image's command. */ process?: {
+    /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the machine's image. */ command?: Array<string>;
+    /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
     /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string>;
-    /** Working directory. Absent: that of the image, or /. */ directory?: string;
-    /** User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-    /** Gives it a terminal. */ tty?: boolean;
+    /** Working directory. Default: the image's, or /. */ directory?: string;
+    /** User ID, or USER or USER:GROUP with names from the machine's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+    /** Allocate a terminal. */ tty?: boolean;
   };
   /** How the machine is stopped. A change applies from its next boot. */ stop?: {
-    /** Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s. */ gracePeriod?: string | number;
+    /** Time for the guest to power off before it is killed, up to 1h. Default: 30s, with a process 40s. */ gracePeriod?: string | number;
   };
-  /** Delete the machine when its process has ended. */ autoRemove?: boolean;
+  /** Delete the machine when its process exits. */ autoRemove?: boolean;
   /** Directories and files of the node, shared by virtio-fs, and file systems in memory. */ mounts?: Array<{
     /** Directory or file on the node. */ source: string;
     /** Mount point inside the machine. */ target: string;
     mode?: "readOnly" | "readWrite";
-    /** User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+    /** If true, user N in the machine owns the files of user N on the node. If false, the machine has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
   } | {
     /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
     /** Mount point inside the machine. */ target: string;
   }>;
-  /** Raw disk files of the node as block devices. */ disks?: Array<{
+  /** Raw disk files on the node to attach as block devices. */ disks?: Array<{
     /** A file on the node. */ source: string;
-    /** Where its file system is mounted; / makes it the root. Absent: nowhere. */ target?: string;
-    /** Its file system. Absent: whichever fits. */ format?: "ext4" | "xfs" | "vfat";
+    /** Mount point of the disk's file system; / makes it the root. Default: not mounted. */ target?: string;
+    /** File system type. Default: detected automatically. */ format?: "ext4" | "xfs" | "vfat";
     mode?: "readOnly" | "readWrite";
   }>;
   /** Ports of the machine that are published on the node. */ ports?: Array<{
     protocol?: "tcp" | "udp";
     /** Port inside the machine. */ port: number;
-    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+    /** Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either. */ loopback?: boolean;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
   }>;
-  /** Network access beyond the machine's loopback. Absent: none. */ network?: {
-    /** A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it. */ name?: string;
-    /** Further names under which the network's members find it. */ aliases?: Array<string>;
-    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-    /** Its IPv6 address, likewise. */ address6?: string;
-    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
-    /** Limits for each of its links. */ bandwidth?: {
-      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
-      /** Bytes per second that it sends. */ egress?: string | number;
+  /** Network access beyond the machine's loopback. Default: none. */ network?: {
+    /** Name of one of the owner's private networks. Its cells and machines reach each other by name; other owners' cells cannot join it. */ name?: string;
+    /** Additional DNS names in the network. */ aliases?: Array<string>;
+    /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+    /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
+    /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Bandwidth limits for each network interface. */ bandwidth?: {
+      /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
+      /** Outgoing bytes per second. */ egress?: string | number;
     };
-    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+    /** Allowed outbound destinations: all, none, or a list. */ egress?: "none" | "all" | Array<{
       /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
-      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
-      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+      /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
+      /** Protocol to allow. Default: TCP and UDP. */ protocol?: "tcp" | "udp";
     }>;
   };
 };
 export type Machine = Resource<MachineSpec, Schemas["MachineResourceStatus"]>;
 
-/** A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network. */
+/** A bridge network with its own addresses and policy. The owner's cells join it with spec.network. */
 export type NetworkSpec = {
-  /** Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Absent: the node chooses one. */ range?: string;
-  /** Members have an IPv6 address as well. Absent: only with range6. */ ipv6?: boolean;
-  /** IPv6 network such as fd00:1::/64. Absent: the node chooses one. */ range6?: string;
-  /** Nothing leaves through this network, whatever the egress of its members. */ internal?: boolean;
-  /** Limits for each member. */ bandwidth?: {
-    /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
-    /** Bytes per second that it sends. */ egress?: string | number;
+  /** Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Default: assigned by the node. */ range?: string;
+  /** Also give members an IPv6 address. Default: true if range6 is set. */ ipv6?: boolean;
+  /** IPv6 network such as fd00:1::/64. Default: assigned by the node. */ range6?: string;
+  /** Blocks outbound traffic through this network, regardless of its members' egress. */ internal?: boolean;
+  /** Bandwidth limits for each member. */ bandwidth?: {
+    /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
+    /** Outgoing bytes per second. */ egress?: string | number;
   };
-  /** Who may open connections to members. Absent: all members, and nobody else. */ policy?: {
-    /** For connections between members that no rule matches. Absent: allow. */ default?: "allow" | "deny";
+  /** Who may open connections to members. Default: all members, and nobody else. */ policy?: {
+    /** Action for connections between members that match no rule. Default: allow. */ default?: "allow" | "deny";
     /** The first rule that matches decides. */ rules?: Array<{
-      /** Absent: allow. */ action?: "allow" | "deny";
-      /** Absent: all members. */ from?: {
+      /** Action for matching connections. Default: allow. */ action?: "allow" | "deny";
+      /** Source of the connection. Default: all members. */ from?: {
         /** Cells of this owner; without network, in any network. */ owner?: string;
-        /** Members of this network instead of the present one. */ network?: string;
+        /** Match members of this other network instead. */ network?: string;
         /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
         /** Cells that have all of these labels. */ labels?: Record<string, string>;
       };
-      /** Absent: all members. */ to?: {
+      /** Destination of the connection. Default: all members. */ to?: {
         /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
         /** Cells that have all of these labels. */ labels?: Record<string, string>;
       };
-      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
-      /** Absent: all. */ protocol?: "tcp" | "udp";
+      /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
+      /** Protocol to match. Default: all. */ protocol?: "tcp" | "udp";
     }>;
   };
 };
 export type Network = Resource<NetworkSpec, Schemas["NetworkResourceStatus"]>;
 
-/** A machine of the cluster, or a Kubernetes cluster, on which work is placed. */
+/** A host in the cluster, or a Kubernetes cluster, that runs workloads. */
 export type NodeSpec = {
-  /** Nothing new is placed on it. */ cordoned?: boolean;
-  /** Its work moves to other nodes, and nothing new is placed on it. */ drain?: boolean;
-  /** Keep away the work that does not tolerate them. */ taints?: Array<{
-    /** Such as gpu. */ key: string;
-    /** A toleration without a value accepts every one. */ value?: string;
-    /** preferNoSchedule: used only if no other node fits. noSchedule: nothing new. noExecute: what is there moves, too. */ effect?: "preferNoSchedule" | "noSchedule" | "noExecute";
+  /** No new workloads are placed on the node. */ cordoned?: boolean;
+  /** Moves the node's workloads to other nodes, and places no new ones on it. */ drain?: boolean;
+  /** Taints repel workloads that do not tolerate them. */ taints?: Array<{
+    /** Key of the taint, such as gpu. */ key: string;
+    /** Value of the taint. A toleration without a value matches any value. */ value?: string;
+    /** preferNoSchedule: use the node only if no other fits. noSchedule: place no new workloads. noExecute: also evict running workloads. */ effect?: "preferNoSchedule" | "noSchedule" | "noExecute";
   }>;
-  /** What the work on it may declare in sum. Absent: what the node reports. */ capacity?: {
-    /** Cores. */ cpu?: string | number;
-    /** Bytes. */ memory?: string | number;
-    /** Resources of all kinds. */ workloads?: number;
+  /** Total resources that the node's workloads may declare. Default: what the node reports. */ capacity?: {
+    /** CPU cores. */ cpu?: string | number;
+    /** Memory in bytes. */ memory?: string | number;
+    /** Number of workloads of all kinds. */ workloads?: number;
   };
 };
 export type Node = Resource<NodeSpec, Schemas["NodeResourceStatus"]>;
 
 /** Containers that share a network, IPC and a host name. */
 export type PodSpec = {
-  /** They run one after the other, each until it succeeds, before the containers start. Fields as in containers, without probes; restart.policy is onFailure or never. */ initContainers?: Array<{
-    /** Unique in the pod. Commands take POD/NAME. */ name: string;
-    /** Container image, such as debian:12. Absent: the root of the node. */ image?: string;
-    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
-    /** Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true. */ readOnly?: boolean;
-    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+  /** Containers that run one at a time, each until it succeeds, before the main containers start. They have the same fields as containers, except probes; restart.policy is onFailure or never. */ initContainers?: Array<{
+    /** Name of the container, unique in the pod. Commands refer to it as POD/NAME. */ name: string;
+    /** Container image, such as debian:12. Default: the node's root file system. */ image?: string;
+    /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
+    /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
-      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+      /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
     } | {
       /** Name of a secret, whose values become files in memory. */ secret: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a config, whose values become files in memory. */ config: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a directory that the containers of the pod share. */ emptyDir: string;
       /** Mount point inside the container. */ target: string;
@@ -962,93 +962,93 @@ export type PodSpec = {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
     }>;
-    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
       /** Device file on the node. */ source: string;
-      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+      /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
-    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
-    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
+    /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
     /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     } | {
       /** Name of a config. */ config: string;
-      /** Which of its values. */ key: string;
+      /** Key within the config. */ key: string;
     }>;
-    /** Working directory. Absent: that of the image, or /. */ directory?: string;
-    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Working directory. Default: the image's, or /. */ directory?: string;
+    /** User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+    /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
-    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
     /** Allocate a terminal. */ tty?: boolean;
-    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
       /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
       /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
       /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
-      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
       /** Maximum number of processes and threads. */ processes?: number;
       /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
       /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
       /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
-      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
         /** The limit in effect; -1: unlimited. */ soft: number;
         /** How far the process may raise it; -1: unlimited. */ hard: number;
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
-    /** What happens when the process ends. */ restart?: {
-      /** onFailure: run it again until it succeeds. never: the pod fails with it. */ policy?: "onFailure" | "never";
+    /** What happens when the process exits. */ restart?: {
+      /** onFailure: run it again until it succeeds. never: the pod fails if it fails. */ policy?: "onFailure" | "never";
       /** Delay before the first restart. */ backoffMin?: string | number;
       /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
       /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
-      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+      /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
       /** Signal that is sent first. */ signal?: string;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
-    /** How the process is told to read its configuration again. */ reload?: {
+    /** How the process is told to reload its configuration. */ reload?: {
       /** Sent to the process itself, not to its children. */ signal?: string;
     };
-    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
-    /** How much of its output is kept. */ log?: {
+    /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
+    /** Log retention. */ log?: {
       /** Size of one log file. */ maxSize?: string | number;
       /** Number of log files, including the current one. */ maxFiles?: number;
     };
   }>;
-  /** They start in this order, each when the one before runs and has passed its startup probe, and end in reverse. */ containers: Array<{
-    /** Unique in the pod. Commands take POD/NAME. */ name: string;
-    /** Container image, such as debian:12. Absent: the root of the node. */ image?: string;
-    /** When to fetch the image from its registry. */ pull?: "missing" | "always" | "never";
-    /** Nobody can write to its root. False: writes go to a layer that lasts as long as the replica. Absent: false with an image, else true. */ readOnly?: boolean;
-    /** Directories and files mounted into the root in this order, but each before those inside it. */ mounts?: Array<{
+  /** The pod's containers. They start in order, each once the previous one is running and has passed its startup probe, and stop in reverse order. */ containers: Array<{
+    /** Name of the container, unique in the pod. Commands refer to it as POD/NAME. */ name: string;
+    /** Container image, such as debian:12. Default: the node's root file system. */ image?: string;
+    /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
+    /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
+    /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
       /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
-      /** An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath. */ copy?: boolean;
+      /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
     } | {
       /** Name of a secret, whose values become files in memory. */ secret: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a config, whose values become files in memory. */ config: string;
       /** Directory inside the cell; with key, a file. */ target: string;
-      /** Only this value, as the file target. */ key?: string;
-      /** With key: of the file, in octal. Absent: "444". */ permissions?: string;
-      /** With key: the owner of the file. Absent: 0. */ user?: number;
-      /** With key: the group of the file. Absent: 0. */ group?: number;
+      /** Mount only this key, as the file at target. */ key?: string;
+      /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+      /** With key: the owner of the file. Default: 0. */ user?: number;
+      /** With key: the group of the file. Default: 0. */ group?: number;
     } | {
       /** Name of a directory that the containers of the pod share. */ emptyDir: string;
       /** Mount point inside the container. */ target: string;
@@ -1057,417 +1057,417 @@ export type PodSpec = {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
     }>;
-    /** Devices of the node that the cell may read and write, as far as their modes allow. */ devices?: Array<{
+    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
       /** Device file on the node. */ source: string;
-      /** Where it appears in the cell. Absent: as on the node. */ target?: string;
+      /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
-    /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
-    /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+    /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
+    /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
     /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
       /** Name of a secret. */ secret: string;
-      /** Which of its values. */ key: string;
+      /** Key within the secret. */ key: string;
     } | {
       /** Name of a config. */ config: string;
-      /** Which of its values. */ key: string;
+      /** Key within the config. */ key: string;
     }>;
-    /** Working directory. Absent: that of the image, or /. */ directory?: string;
-    /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-    /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+    /** Working directory. Default: the image's, or /. */ directory?: string;
+    /** User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+    /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
-    /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+    /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
     /** Allocate a terminal. */ tty?: boolean;
-    /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+    /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
       /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
       /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
       /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
-      /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+      /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
       /** Maximum number of processes and threads. */ processes?: number;
       /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
       /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
       /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
-      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+      /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
         /** The limit in effect; -1: unlimited. */ soft: number;
         /** How far the process may raise it; -1: unlimited. */ hard: number;
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
-    /** What happens when the process ends. */ restart?: {
+    /** What happens when the process exits. */ restart?: {
       /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
       /** Delay before the first restart. */ backoffMin?: string | number;
       /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
       /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
-      /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+      /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
       /** Signal that is sent first. */ signal?: string;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-      /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+      /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
-    /** How the process is told to read its configuration again. */ reload?: {
+    /** How the process is told to reload its configuration. */ reload?: {
       /** Sent to the process itself, not to its children. */ signal?: string;
     };
-    /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
-    /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
-      /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+    /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
+    /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
+      /** Must pass once before the other probes start. The process is restarted if it does not pass within failures times interval. */ startup?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
-      /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
-      /** While it fails, the ports of the cell take no new clients. */ readiness?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+      /** If false, probes only report status: the cell's ports and names route to the process whether or not it is ready. Default: true. */ holdClients?: boolean;
+      /** While this probe fails, the cell's ports accept no new clients. */ readiness?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
-      /** When it fails, the process is restarted. */ liveness?: {
-        /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-        /** This port must accept a connection. */ tcp?: number;
-        /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-        /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-        /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-        /** Time between two checks. */ interval?: string | number;
-        /** A check that takes longer has failed. */ timeout?: string | number;
-        /** How many checks in a row must fail. */ failures?: number;
+      /** When this probe fails, the process is restarted. */ liveness?: {
+        /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+        /** Port that must accept a TCP connection. */ tcp?: number;
+        /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+        /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+        /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+        /** Interval between checks. */ interval?: string | number;
+        /** Time after which a check fails. */ timeout?: string | number;
+        /** Consecutive failed checks after which the probe fails. */ failures?: number;
       };
     };
-    /** How much of its output is kept. */ log?: {
+    /** Log retention. */ log?: {
       /** Size of one log file. */ maxSize?: string | number;
       /** Number of log files, including the current one. */ maxFiles?: number;
     };
   }>;
-  /** Which kernel namespaces the cell has of its own. False: it shares the node's. */ namespaces?: {
+  /** Kernel namespaces to create for the cell. If one is false, the cell shares the node's. */ namespaces?: {
     /** File system mounts. */ mount?: boolean;
     /** Process ids. */ pid?: boolean;
     /** Network interfaces, addresses and ports. */ network?: boolean;
     /** System V IPC and message queues. */ ipc?: boolean;
     /** Hostname. */ uts?: boolean;
     /** View of control groups. */ cgroup?: boolean;
-    /** User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root. */ user?: boolean;
+    /** User and group IDs: user 0 in the cell owns nothing outside it. If false, user 0 is the node's root. */ user?: boolean;
   };
-  /** Limits for all processes of the cell together. Absent: no limits. */ limits?: {
+  /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
     /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
     /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
-    /** Length of a period in microseconds. Absent: 100000. */ cpuPeriod?: number;
+    /** Length of a period in microseconds. Default: 100000. */ cpuPeriod?: number;
     /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
-    /** The cores that it may use, such as 0-3,6. Absent: all. */ cpus?: string;
-    /** The memory nodes (NUMA) that it may use, such as 0. Absent: all. */ memoryNodes?: string;
+    /** CPU cores that the cell may use, such as 0-3,6. Default: all. */ cpus?: string;
+    /** NUMA memory nodes that the cell may use, such as 0. Default: all. */ memoryNodes?: string;
     /** Maximum memory. Above it the kernel kills a process (OOM). */ memory?: string | number;
-    /** Above it processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
-    /** Memory that is reclaimed only when others have none left to give. */ memoryLow?: string | number;
+    /** Throttling threshold: above it, processes are slowed down and their memory is reclaimed. */ memoryHigh?: string | number;
+    /** Memory that is reclaimed only when none can be reclaimed elsewhere. */ memoryLow?: string | number;
     /** Memory that is never reclaimed. */ memoryMin?: string | number;
-    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
-    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit. */ hugePages?: Record<string, string | number>;
+    /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
+    /** Memory in huge pages, by page size: {2Mi: 64Mi}. Default: no limit. */ hugePages?: Record<string, string | number>;
     /** Relative share of disk time when disks are busy. */ ioWeight?: number;
-    /** Limits for single disks. */ io?: Array<{
-      /** Its numbers, such as 8:0 (lsblk). */ device: string;
-      /** Per second. */ readBytes?: string | number;
-      /** Per second. */ writeBytes?: string | number;
-      /** Operations per second. */ reads?: number;
-      /** Operations per second. */ writes?: number;
+    /** Per-disk I/O limits. */ io?: Array<{
+      /** Major and minor device number, such as 8:0 (see lsblk). */ device: string;
+      /** Bytes read per second. */ readBytes?: string | number;
+      /** Bytes written per second. */ writeBytes?: string | number;
+      /** Read operations per second. */ reads?: number;
+      /** Write operations per second. */ writes?: number;
     }>;
     /** Maximum number of processes and threads. */ processes?: number;
   };
   /** Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica. */ emptyDirs?: Array<{
     name: string;
-    /** memory counts towards the limits of whoever writes, and is empty again after a reboot. */ medium?: "disk" | "memory";
-    /** Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit. */ size?: string | number;
+    /** Storage medium. memory counts towards the limits of the writer, and is cleared by a reboot. */ medium?: "disk" | "memory";
+    /** Size limit; writes beyond it fail. Required with memory. On disk, it is at least 16Mi, and unlimited by default. */ size?: string | number;
   }>;
-  /** namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own. */ isolation?: "namespaces" | "machine";
-  /** Hostname inside the cell. Absent: the last component of the name. */ hostname?: string;
-  /** NIS domain name inside the cell. Absent: that of the node. */ domainname?: string;
+  /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
+  /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
+  /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
   /** Ports of the cell that are published on the node. */ ports?: Array<{
-    /** http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
-    /** Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
-    /** Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either. */ loopback?: boolean;
+    /** Protocol of the port. http is TCP with HTTP/1, where clients are asked to reconnect before a process is stopped. */ protocol?: "tcp" | "udp" | "http";
+    /** Source address that the program sees. keep (the default): the client's address. hidden: connections from other hosts come from 192.0.0.6. proxyProtocol: like hidden, and connections start with a PROXY protocol header. */ clientAddress?: "hidden" | "keep" | "proxyProtocol";
+    /** Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either. */ loopback?: boolean;
     /** The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses. */ direct?: boolean;
     /** Port inside the cell. */ port: number;
     /** Port on the node. */ hostPort: number;
     /** Address on the node. */ hostAddress?: string;
   }>;
-  /** Network access beyond the cell's loopback. Absent: none. */ network?: {
-    /** A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it. */ name?: string;
-    /** Further names under which the network's members find it. */ aliases?: Array<string>;
-    /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-    /** Its IPv6 address, likewise. */ address6?: string;
-    /** Further networks, each a declared Network. */ others?: Array<{
+  /** Network access beyond the cell's loopback. Default: none. */ network?: {
+    /** Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it. */ name?: string;
+    /** Additional DNS names in the network. */ aliases?: Array<string>;
+    /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+    /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
+    /** Additional networks, each of which must be a declared Network. */ others?: Array<{
       name: string;
-      /** Further names under which the network's members find it. */ aliases?: Array<string>;
-      /** Its IPv4 address in the range of a declared Network. Absent: the node chooses one. */ address?: string;
-      /** Its IPv6 address, likewise. */ address6?: string;
+      /** Additional DNS names in the network. */ aliases?: Array<string>;
+      /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+      /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
-    /** Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network. */ hosts?: Record<string, string>;
-    /** Limits for each of its links. */ bandwidth?: {
-      /** Bytes per second that it receives, such as 10Mi. */ ingress?: string | number;
-      /** Bytes per second that it sends. */ egress?: string | number;
+    /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** Bandwidth limits for each network interface. */ bandwidth?: {
+      /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
+      /** Outgoing bytes per second. */ egress?: string | number;
     };
-    /** Outside destinations that processes may connect to: all, none, or a list. */ egress?: "none" | "all" | Array<{
+    /** Allowed outbound destinations: all, none, or a list. */ egress?: "none" | "all" | Array<{
       /** A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16. */ to: string;
-      /** Ports such as 443 or 8000-8100. Absent: all. */ ports?: Array<number | string>;
-      /** Absent: TCP and UDP. */ protocol?: "tcp" | "udp";
+      /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
+      /** Protocol to allow. Default: TCP and UDP. */ protocol?: "tcp" | "udp";
     }>;
   };
-  /** Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service. */ services?: Array<{
-    /** Several cells may announce the same name. */ name: string;
+  /** Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service. */ services?: Array<{
+    /** Name of the service. Several cells may announce the same name. */ name: string;
     /** Port inside the cell. */ port: number;
     protocol?: "tcp" | "udp";
-    /** The health check. Without http, grpc and exec, a TCP port must accept a connection. */ check?: {
-      /** GET of this path must have a status from 200 to 399. */ http?: string;
-      /** grpc.health.v1 must report this service as serving; empty: the whole server. */ grpc?: string;
-      /** This command must exit with 0. */ exec?: Array<string>;
-      /** The TCP port to check. Absent: that of the service. */ port?: number;
-      /** Time between two checks. */ interval?: string | number;
-      /** A check that takes longer has failed. */ timeout?: string | number;
-      /** Failed checks in a row that make a healthy service unhealthy. */ failures?: number;
+    /** Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection. */ check?: {
+      /** Path for an HTTP GET, which must return a status from 200 to 399. */ http?: string;
+      /** Service that grpc.health.v1 must report as serving; empty for the whole server. */ grpc?: string;
+      /** Command that must exit with status 0. */ exec?: Array<string>;
+      /** TCP port to check. Default: the service's port. */ port?: number;
+      /** Interval between checks. */ interval?: string | number;
+      /** Time after which a check fails. */ timeout?: string | number;
+      /** Consecutive failed checks after which a healthy service is unhealthy. */ failures?: number;
     };
   }>;
-  /** Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. */ shmSize?: string | number;
+  /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
   /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
-  /** How many run. */ replicas?: number;
-  /** None runs. The commands stop and start set this. */ stopped?: boolean;
-  /** How a new revision replaces the one before. */ rollout?: {
-    /** How many more than replicas may exist meanwhile. 0: an old one ends before a new one starts. Absent: 0 if a replica can write to a volume or a folder of the node, otherwise 1. */ surge?: number;
+  /** Number of replicas. */ replicas?: number;
+  /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
+  /** Rolling update settings. */ rollout?: {
+    /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. */ surge?: number;
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
-    /** rollback: return to the last revision that was complete. wait: keep trying. */ onFailure?: "rollback" | "wait";
+    /** What happens when an update fails. rollback: return to the last complete revision. wait: keep trying. */ onFailure?: "rollback" | "wait";
   };
 };
 export type Pod = Resource<PodSpec, Schemas["PodResourceStatus"]>;
 
-/** A program that runs in a cell. The cell is the name without its last component. */
+/** A program that runs in a cell. The cell is the process's name without its last component. */
 export type ProcessSpec = {
-  /** Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image. */ command?: Array<string>;
-  /** Further arguments. Without command they replace the default arguments of the image. */ args?: Array<string>;
+  /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
+  /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
   /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
     /** Name of a secret. */ secret: string;
-    /** Which of its values. */ key: string;
+    /** Key within the secret. */ key: string;
   } | {
     /** Name of a config. */ config: string;
-    /** Which of its values. */ key: string;
+    /** Key within the config. */ key: string;
   }>;
-  /** Working directory. Absent: that of the image, or /. */ directory?: string;
-  /** User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0. */ user?: number | string;
-  /** Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
+  /** Working directory. Default: the image's, or /. */ directory?: string;
+  /** User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
+  /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
   /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
-  /** Text passed on standard input, followed by end of file. Absent: empty input. */ stdin?: string;
+  /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
   /** Allocate a terminal. */ tty?: boolean;
-  /** What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends. */ keepDescendants?: boolean;
+  /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
   /** Limits for this process and its children, within those of the cell. */ limits?: {
     /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
     /** Relative share of CPU time when the cores are busy. */ cpuWeight?: number;
     /** Maximum memory. Above it the kernel kills the process (OOM). */ memory?: string | number;
-    /** Swap in addition to limits.memory, which must be set. Absent: none. */ swap?: string | number;
+    /** Swap in addition to limits.memory, which must be set. Default: none. */ swap?: string | number;
     /** Maximum number of processes and threads. */ processes?: number;
     /** Maximum number of open file descriptors (RLIMIT_NOFILE). */ openFiles?: number;
     /** Maximum size of a written file (RLIMIT_FSIZE). */ fileSize?: string | number;
     /** Maximum size of a core dump (RLIMIT_CORE). */ coreSize?: string | number;
-    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
+    /** Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize. */ ulimits?: Record<string, {
       /** The limit in effect; -1: unlimited. */ soft: number;
       /** How far the process may raise it; -1: unlimited. */ hard: number;
     }>;
   };
   /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
   /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
-  /** What happens when the process ends. */ restart?: {
+  /** What happens when the process exits. */ restart?: {
     /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
     /** Delay before the first restart. */ backoffMin?: string | number;
     /** Maximum delay; the delay doubles with each restart up to this value. */ backoffMax?: string | number;
     /** After running this long, the delay starts again at backoffMin. */ resetAfter?: string | number;
-    /** Restarts before the process is given up as failed. Absent: no limit. */ limit?: number;
+    /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
   };
   /** How the process is stopped. */ stop?: {
     /** Signal that is sent first. */ signal?: string;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
-    /** With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal. */ drainPeriod?: string | number;
+    /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
-  /** It does not run. The commands stop and start set this. */ stopped?: boolean;
-  /** How the process is told to read its configuration again. */ reload?: {
+  /** Stops the process. Set by aether stop and aether start. */ stopped?: boolean;
+  /** How the process is told to reload its configuration. */ reload?: {
     /** Sent to the process itself, not to its children. */ signal?: string;
   };
-  /** What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart. */ onChange?: "ignore" | "reload" | "restart";
-  /** Checks of its health, each with one of http, tcp, grpc and exec. */ probes?: {
-    /** Must pass once before the others begin. The process is restarted if it has not within failures times interval. */ startup?: {
-      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-      /** This port must accept a connection. */ tcp?: number;
-      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-      /** Time between two checks. */ interval?: string | number;
-      /** A check that takes longer has failed. */ timeout?: string | number;
-      /** How many checks in a row must fail. */ failures?: number;
+  /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
+  /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
+    /** Must pass once before the other probes start. The process is restarted if it does not pass within failures times interval. */ startup?: {
+      /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+      /** Port that must accept a TCP connection. */ tcp?: number;
+      /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+      /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+      /** Interval between checks. */ interval?: string | number;
+      /** Time after which a check fails. */ timeout?: string | number;
+      /** Consecutive failed checks after which the probe fails. */ failures?: number;
     };
-    /** False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true. */ holdClients?: boolean;
-    /** While it fails, the ports of the cell take no new clients. */ readiness?: {
-      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-      /** This port must accept a connection. */ tcp?: number;
-      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-      /** Time between two checks. */ interval?: string | number;
-      /** A check that takes longer has failed. */ timeout?: string | number;
-      /** How many checks in a row must fail. */ failures?: number;
+    /** If false, probes only report status: the cell's ports and names route to the process whether or not it is ready. Default: true. */ holdClients?: boolean;
+    /** While this probe fails, the cell's ports accept no new clients. */ readiness?: {
+      /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+      /** Port that must accept a TCP connection. */ tcp?: number;
+      /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+      /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+      /** Interval between checks. */ interval?: string | number;
+      /** Time after which a check fails. */ timeout?: string | number;
+      /** Consecutive failed checks after which the probe fails. */ failures?: number;
     };
-    /** When it fails, the process is restarted. */ liveness?: {
-      /** GET of this path at port must have a status from 200 to 399. */ http?: string;
-      /** This port must accept a connection. */ tcp?: number;
-      /** grpc.health.v1 at port must report this service as serving; empty: the whole server. */ grpc?: string;
-      /** This command must exit with 0. It runs with the user and environment of the process. */ exec?: Array<string>;
-      /** The port of http and grpc, on the loopback of the cell. */ port?: number;
-      /** Time between two checks. */ interval?: string | number;
-      /** A check that takes longer has failed. */ timeout?: string | number;
-      /** How many checks in a row must fail. */ failures?: number;
+    /** When this probe fails, the process is restarted. */ liveness?: {
+      /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
+      /** Port that must accept a TCP connection. */ tcp?: number;
+      /** Service that grpc.health.v1 on port must report as serving; empty for the whole server. */ grpc?: string;
+      /** Command that must exit with status 0. It runs with the user and environment of the process. */ exec?: Array<string>;
+      /** Port for http and grpc, on the cell's loopback interface. */ port?: number;
+      /** Interval between checks. */ interval?: string | number;
+      /** Time after which a check fails. */ timeout?: string | number;
+      /** Consecutive failed checks after which the probe fails. */ failures?: number;
     };
   };
-  /** How much of its output is kept. */ log?: {
+  /** Log retention. */ log?: {
     /** Size of one log file. */ maxSize?: string | number;
     /** Number of log files, including the current one. */ maxFiles?: number;
   };
 };
 export type Process = Resource<ProcessSpec, Schemas["ProcessResourceStatus"]>;
 
-/** Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each). */
+/** Rolls out firmware to devices in stages. If too many fail, it stops and rolls back the updated devices. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each). */
 export type RolloutSpec = {
-  /** The name of a Firmware. Cannot change. */ firmware: string;
-  /** The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change. */ artifact?: string;
-  /** Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change. */ device?: {
-    /** One device. */ name?: string;
-    /** Labels, such as site=a,!canary. */ label?: string;
+  /** The name of a Firmware. Immutable. */ firmware: string;
+  /** The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Immutable. */ artifact?: string;
+  /** Devices to update, among those that exist when the rollout starts. Default: all of the owner's devices. Immutable. */ device?: {
+    /** Name of a single device. */ name?: string;
+    /** Label selector, such as site=a,!canary. */ label?: string;
   };
-  /** How many devices are updated by the end of each stage: rising percentages or counts. Cannot change. */ stages?: Array<string | number>;
-  /** Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down. */ maxFailures?: string | number;
-  /** The time for a device to receive, start and confirm the firmware. After it, silence is a failure. */ deadline?: string | number;
-  /** How long a device must then stay online and healthy, without a reset. */ soak?: string | number;
-  /** Devices that receive or install at a time. */ concurrency?: number;
-  /** No further device is started. */ paused?: boolean;
-  /** It is withdrawn. Cannot be undone. */ aborted?: boolean;
+  /** Cumulative number of devices updated by the end of each stage, as increasing percentages or counts. Immutable. */ stages?: Array<string | number>;
+  /** Number of failures to tolerate: a count, or a percentage of the devices up to the current stage, rounded down. */ maxFailures?: string | number;
+  /** Time for a device to receive, start and confirm the firmware. A device that has not responded by then counts as failed. */ deadline?: string | number;
+  /** How long a device must stay online and healthy after the update, without a reset. */ soak?: string | number;
+  /** Maximum number of devices that download or install at a time. */ concurrency?: number;
+  /** Pauses the rollout, so that no more devices start updating. */ paused?: boolean;
+  /** Withdraws the rollout. Cannot be undone. */ aborted?: boolean;
 };
 export type Rollout = Resource<RolloutSpec, Schemas["RolloutResourceStatus"]>;
 
-/** Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner. */
+/** Routes HTTP requests by host name and path to pods, deployments or cells of the same owner. */
 export type RouteSpec = {
-  /** A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label. */ host: string;
-  /** Where requests go. An exact path comes first, then the longest prefix. */ paths: Array<{
-    /** Begins with /. */ path?: string;
+  /** Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label. */ host: string;
+  /** Routing rules. An exact match takes precedence, then the longest prefix. */ paths: Array<{
+    /** URL path, starting with /. */ path?: string;
     /** prefix: the path and everything below it, by whole segments. exact: only the path. */ match?: "prefix" | "exact";
     /** Removes the path from the request, and sends it as X-Forwarded-Prefix. */ strip?: boolean;
     /** Name of a pod. Exactly one of pod, deployment and cell is given. */ pod?: string;
     /** Name of a deployment. */ deployment?: string;
     /** Name of a cell. */ cell?: string;
-    /** The port inside, which speaks HTTP/1.1. It need not be published. */ port: number;
+    /** Target port inside the workload, which must speak HTTP/1.1. It does not need to be published. */ port: number;
   }>;
-  /** Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP. */ tls?: {
-    /** node: the node's authority for routes. acme: the authority in the daemon's settings. */ issuer?: "node" | "acme";
+  /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
+    /** node: the node's CA for routes. acme: the ACME CA in the daemon's settings. */ issuer?: "node" | "acme";
     /** Name of a secret with the values tls.crt and tls.key, in PEM. */ secret?: string;
-    /** Files of the node in PEM, which are read again when they change. Needs the right to these paths. */ files?: {
+    /** PEM files on the node, which are reloaded when they change. Needs permission to use these paths. */ files?: {
       /** The certificate, followed by its intermediate certificates. */ certificate: string;
       /** The private key, not encrypted. */ key: string;
     };
-    /** Answers HTTP with a redirect to HTTPS. false: serves both. */ redirect?: boolean;
+    /** Redirects HTTP to HTTPS. If false, both are served. */ redirect?: boolean;
   };
-  /** How long the target may take to begin its response, or to take more of a request's content. */ timeout?: string | number;
-  /** How long a response that has begun, or a WebSocket, may be silent. */ idleTimeout?: string | number;
+  /** How long the target may take to start its response, or to read more of the request body. */ timeout?: string | number;
+  /** How long a started response or a WebSocket may be idle. */ idleTimeout?: string | number;
 };
 export type Route = Resource<RouteSpec, Schemas["RouteResourceStatus"]>;
 
 /** Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form. */
 export type SecretSpec = {
-  /** Values by name, as text. All values together have up to 512 KiB. */ data?: Record<string, string>;
-  /** Values by name that are not text, in Base64. */ binary?: Record<string, string>;
+  /** Text values by key. The total size of all values is limited to 512 KiB. */ data?: Record<string, string>;
+  /** Binary values by key, in Base64. */ binary?: Record<string, string>;
   /** Host of a container registry, such as ghcr.io, whose credentials are data.username and data.password. */ registry?: string;
 };
 export type Secret = Resource<SecretSpec, Schemas["ResourceStatus"]>;
 
-/** Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped. */
+/** A group that votes on initiatives, with Byzantine fault tolerant consensus among its members. The spec is the initial configuration: afterwards only initiatives can change it, except for sources and stopped. */
 export type SwarmSpec = {
-  /** Its members on this node do not run. They keep their keys and logs. */ stopped?: boolean;
-  /** The founders, which run on this node. */ members?: Array<{
-    /** Its name. */ name: string;
-    /** Its weight among the members. */ stake?: number;
-    /** Tasks that it carries out at a time. */ capacity?: number;
+  /** Stops the members on this node. They keep their keys and logs. */ stopped?: boolean;
+  /** The initial members, which run on this node. */ members?: Array<{
+    /** Name of the member. */ name: string;
+    /** The member's weight in consensus. */ stake?: number;
+    /** Number of tasks that the member runs at a time. */ capacity?: number;
     /** ADDRESS:PORT; default: a free port of 127.0.0.1. */ listen?: string;
     /** HOST:PORT at which other members reach it; default: listen. */ address?: string;
   }>;
-  /** Who decides initiatives. */ voters?: Array<{
+  /** The voters who decide on initiatives. */ voters?: Array<{
     /** The voter's name. */ name: string;
     /** The weight of the vote. */ stake?: number;
-    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key: string;
+    /** Ed25519 public key in hex, as printed by aether swarm key. */ key: string;
   }>;
-  /** Who checks feasibility and impact before the vote. */ validators?: Array<{
-    /** Its name. */ name: string;
-    /** Its Ed25519 public key in hex, as aether swarm key prints it. */ key?: string;
+  /** The validators who check feasibility and impact before the vote. */ validators?: Array<{
+    /** Name of the validator. */ name: string;
+    /** Ed25519 public key in hex, as printed by aether swarm key. */ key?: string;
     /** An automaton that validates instead of a person. */ automaton?: string;
-    /** An app that does. */ app?: string;
-    /** An agent that does. */ agent?: string;
-    /** What the agent is to look for. */ instructions?: string;
+    /** An app that validates instead of a person. */ app?: string;
+    /** An agent that validates instead of a person. */ agent?: string;
+    /** Instructions that tell the agent what to check. */ instructions?: string;
     /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
   }>;
-  /** Without validators, initiatives go straight to the vote. */ validation?: {
-    /** Validators per initiative, as far as there are so many. */ assigned?: number;
-    /** Of these, how many must approve. */ needed?: number;
-    /** How long they have. */ period?: string | number;
+  /** Validation rules. Without validators, initiatives go straight to the vote. */ validation?: {
+    /** Number of validators per initiative, if that many exist. */ assigned?: number;
+    /** Number of assigned validators that must approve. */ needed?: number;
+    /** Time that validators have to respond. */ period?: string | number;
   };
   /** How votes are counted. */ voting?: {
-    /** pbft counts heads, stake_weighted stakes; hybrid needs both. */ tally?: "pbft" | "stake_weighted" | "hybrid";
+    /** pbft counts voters, stake_weighted counts stake, and hybrid requires both. */ tally?: "pbft" | "stake_weighted" | "hybrid";
     /** The share that must approve: 0.7, or "2/3". */ threshold?: number | string;
-    /** The share of all stake that must have voted for an approval. */ participation?: number | string;
-    /** A vote weighs the square root of its stake. */ quadratic?: boolean;
+    /** The share of the total stake that must vote for an approval to be valid. */ participation?: number | string;
+    /** Weights each vote by the square root of its stake. */ quadratic?: boolean;
     /** legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded. */ mode?: "exact" | "legacy";
-    /** How long voters have. */ period?: string | number;
+    /** Time that voters have to vote. */ period?: string | number;
   };
-  /** How tasks are carried out. */ execution?: {
-    /** How long a member may be silent before its task goes to another. */ lease?: string | number;
-    /** Per task. */ attempts?: number;
+  /** How tasks are run. */ execution?: {
+    /** How long a member may be unresponsive before its task is reassigned. */ lease?: string | number;
+    /** Maximum number of attempts per task. */ attempts?: number;
   };
-  /** What misconduct costs. */ stake?: {
+  /** Deposits and penalties. */ stake?: {
     /** Locked from the proposer's stake while an initiative is open, and lost if validators reject it. */ deposit?: number;
-    /** Percent of its stake that a convicted member loses. */ penalty?: number;
-    /** A member may have a third of the stake or more, so that the swarm depends on it. */ allowDominant?: boolean;
+    /** Percentage of its stake that a member loses for proven misbehaviour. */ penalty?: number;
+    /** Allows a member to hold a third of the stake or more, which makes the swarm depend on it. */ allowDominant?: boolean;
   };
-  /** Chooses the timeouts: a primary is suspected after 0.5 s or 4 s. */ network?: "lan" | "wan";
-  /** JSON feeds that this node scouts for public goods. */ sources?: Array<{
-    /** Its name. */ name: string;
-    /** http or https. */ url: string;
-    /** For all that it finds; default: by keywords. */ category?: string;
-    /** How often it is read. */ every?: string | number;
+  /** Selects the timeouts: a primary is suspected after 0.5 s with lan, or 4 s with wan. */ network?: "lan" | "wan";
+  /** JSON feeds that this node polls for public goods to propose. */ sources?: Array<{
+    /** Name of the source. */ name: string;
+    /** An http or https URL. */ url: string;
+    /** Category for all of its discoveries; default: chosen by keywords. */ category?: string;
+    /** Polling interval. */ every?: string | number;
     /** Discoveries with at least this score become initiatives. */ proposeFrom?: number;
   }>;
-  /** Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere. */ joined?: string;
+  /** Set by aether swarm join: the fingerprint of a swarm that was created elsewhere. */ joined?: string;
 };
 export type Swarm = Resource<SwarmSpec, Schemas["ResourceStatus"]>;
 
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
-  /** Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state. */ size?: string | number;
+  /** Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory. */ size?: string | number;
   /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false. */ shared?: boolean;
 };
 export type Volume = Resource<VolumeSpec, Schemas["VolumeResourceStatus"]>;
 
-/** Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process. */
+/** Connects an automaton's input or output to MQTT, HTTP, Modbus TCP, an app or a process. */
 export type WireSpec = {
-  /** Where values come from: exactly one member. One of from and to is an automaton. */ from: {
+  /** Source of the values; set exactly one field. Either from or to must be an automaton. */ from: {
     /** AUTOMATON/OUTPUT */ automaton?: string;
     /** Subscribes to a topic. */ mqtt?: {
       /** mqtt://HOST[:PORT], or mqtts:// for TLS. */ broker: string;
-      /** The topic; may have + and #. */ topic: string;
-      /** A secret with username and password, and with ca for a private certificate authority. */ secret?: string;
+      /** The topic, which may contain the wildcards + and #. */ topic: string;
+      /** A secret with username and password, and with ca for a private CA. */ secret?: string;
       /** Quality of service. Default: 1. */ qos?: number;
-      /** Only with homeAssistant: the broker keeps what is set there. Default: true. */ retain?: boolean;
+      /** Only with homeAssistant: the broker retains values that are set from Home Assistant. Default: true. */ retain?: boolean;
       /** Announces the port to Home Assistant by MQTT discovery, with its availability. */ homeAssistant?: {
-        /** Name of the entity. Default: that of the port. */ name?: string;
-        /** Unique id of the entity. Default: from the names of owner and wire. */ id?: string;
+        /** Name of the entity. Default: the name of the port. */ name?: string;
+        /** Unique ID of the entity. Default: derived from the names of the owner and the wire. */ id?: string;
         /** Home Assistant's discovery prefix. Default: homeassistant. */ prefix?: string;
-        /** Such as temperature. */ deviceClass?: string;
+        /** Home Assistant device class, such as temperature. */ deviceClass?: string;
         /** Unit of a number, such as °C. */ unit?: string;
         /** Lowest number that can be set. Default: 0. */ min?: number;
         /** Highest number that can be set. Default: 100. */ max?: number;
@@ -1477,79 +1477,79 @@ export type WireSpec = {
     /** Polls a URL. */ http?: {
       /** http:// or https://. */ url: string;
       /** Default: GET. */ method?: "GET" | "POST";
-      /** Further headers. */ headers?: Record<string, string>;
-      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority. */ secret?: string;
+      /** Additional request headers. */ headers?: Record<string, string>;
+      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
     };
     /** Polls a Modbus TCP device. */ modbus?: {
       /** Name or address. */ host: string;
       /** Default: 502. */ port?: number;
       /** Unit identifier. Default: 1. */ unit?: number;
-      /** The table of the device. */ table: "coil" | "discreteInput" | "holdingRegister" | "inputRegister";
-      /** From 0: register 40001 of a manual is holdingRegister 0. */ address: number;
-      /** Of registers; 32 bits take two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
-      /** Of two registers. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
+      /** The Modbus data table. */ table: "coil" | "discreteInput" | "holdingRegister" | "inputRegister";
+      /** Zero-based address: register 40001 in a device manual is holdingRegister 0. */ address: number;
+      /** Data type of the registers; 32-bit types use two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
+      /** Word order of two-register values. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
     };
     /** An app of the same owner, with topic or command. */ app?: {
       /** The app. */ name: string;
-      /** What the app publishes there. */ topic?: string;
-      /** Polled; the answer is the value. */ command?: string;
+      /** Topic that the app publishes values on. */ topic?: string;
+      /** Command to poll; its answer is the value. */ command?: string;
     };
     /** Lines of the standard output of a process. */ process?: {
       /** CELL/PROCESS */ name: string;
-      /** Only lines that start with this, without it. */ prefix?: string;
+      /** Use only lines that start with this prefix, which is removed. */ prefix?: string;
     };
-    /** Takes values by POST /v1/wires/NAME/values. */ webhook?: {
+    /** Accepts values at POST /v1/wires/NAME/values. */ webhook?: {
       /** A secret whose token, of at least 16 bytes, is accepted as a bearer token for this wire alone. */ secret?: string;
     };
   };
-  /** Where values go: exactly one member. One of from and to is an automaton. */ to: {
+  /** Destination of the values; set exactly one field. Either from or to must be an automaton. */ to: {
     /** AUTOMATON/INPUT */ automaton?: string;
     /** Publishes on a topic. */ mqtt?: {
       /** mqtt://HOST[:PORT], or mqtts:// for TLS. */ broker: string;
       /** The topic. */ topic: string;
-      /** A secret with username and password, and with ca for a private certificate authority. */ secret?: string;
+      /** A secret with username and password, and with ca for a private CA. */ secret?: string;
       /** Quality of service. Default: 1. */ qos?: number;
-      /** The broker keeps the last value. Default: only with homeAssistant. */ retain?: boolean;
+      /** Whether the broker retains the last value. Default: true only with homeAssistant. */ retain?: boolean;
       /** Announces the port to Home Assistant by MQTT discovery, with its availability. */ homeAssistant?: {
-        /** Name of the entity. Default: that of the port. */ name?: string;
-        /** Unique id of the entity. Default: from the names of owner and wire. */ id?: string;
+        /** Name of the entity. Default: the name of the port. */ name?: string;
+        /** Unique ID of the entity. Default: derived from the names of the owner and the wire. */ id?: string;
         /** Home Assistant's discovery prefix. Default: homeassistant. */ prefix?: string;
-        /** Such as temperature. */ deviceClass?: string;
+        /** Home Assistant device class, such as temperature. */ deviceClass?: string;
         /** Unit of a number, such as °C. */ unit?: string;
-        /** For the statistics of a number. Default: measurement. */ stateClass?: "measurement" | "total" | "total_increasing";
+        /** Home Assistant state class, for statistics of a number. Default: measurement. */ stateClass?: "measurement" | "total" | "total_increasing";
       };
     };
     /** Calls a URL with each value. */ http?: {
       /** http:// or https://; {value} in path or query stands for the value. */ url: string;
       /** Default: POST. The value is the body, except with GET. */ method?: "GET" | "POST" | "PUT" | "PATCH";
-      /** Further headers. */ headers?: Record<string, string>;
-      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority. */ secret?: string;
+      /** Additional request headers. */ headers?: Record<string, string>;
+      /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
     };
     /** Writes to a Modbus TCP device. */ modbus?: {
       /** Name or address. */ host: string;
       /** Default: 502. */ port?: number;
       /** Unit identifier. Default: 1. */ unit?: number;
-      /** The table of the device. */ table: "coil" | "holdingRegister";
-      /** From 0: register 40001 of a manual is holdingRegister 0. */ address: number;
-      /** Of registers; 32 bits take two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
-      /** Of two registers. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
+      /** The Modbus data table. */ table: "coil" | "holdingRegister";
+      /** Zero-based address: register 40001 in a device manual is holdingRegister 0. */ address: number;
+      /** Data type of the registers; 32-bit types use two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
+      /** Word order of two-register values. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
     };
     /** An app of the same owner, with topic or command. */ app?: {
       /** The app. */ name: string;
-      /** The app receives each value there. */ topic?: string;
-      /** Sent with each value as its argument. */ command?: string;
+      /** Topic on which the app receives each value. */ topic?: string;
+      /** Command that is sent with each value as its argument. */ command?: string;
     };
     /** Runs a command in a cell for each value. */ process?: {
       /** The cell. */ name: string;
       /** Program and arguments. The value is a line on standard input, and the variable VALUE. */ command: Array<string>;
     };
   };
-  /** Messages are JSON, and the value is at this path, such as air.temperature. */ field?: string;
-  /** Numbers are multiplied by this on their way. Default: 1. */ scale?: number;
+  /** Path of the value in JSON messages, such as air.temperature. */ field?: string;
+  /** Factor that numbers are multiplied by. Default: 1. */ scale?: number;
   /** Added after scale. Default: 0. */ offset?: number;
-  /** How the other end spells true and false. */ words?: {
-    /** For true. */ on: string;
-    /** For false. */ off: string;
+  /** The strings that the other side uses for true and false. */ words?: {
+    /** String for true. */ on: string;
+    /** String for false. */ off: string;
   };
   /** Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms. */ every?: string | number;
   /** Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network]. */ allowLocal?: boolean;

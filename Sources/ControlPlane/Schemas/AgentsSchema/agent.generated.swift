@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Agent {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Agent","title":"Agent","description":"A long-lived agent in a sandbox, asleep when it is idle.","type":"object","additionalProperties":false,"properties":{"isolation":{"description":"A machine keeps its processes in sleep and forks; a cell only its files. auto: a machine if the node can run one.","type":"string","enum":["auto","machine","cell"],"default":"auto"},"image":{"description":"Its root file system. Absent: BusyBox in a machine, the node's root, read-only, in a cell.","type":"string","minLength":1,"maxLength":512},"from":{"description":"What it is a fork of. That gives the fields that are not set; later such fields keep their values, so egress: [] empties that list.","type":"object","additionalProperties":false,"required":["agent"],"properties":{"agent":{"description":"Its name.","type":"string","minLength":1,"maxLength":63},"checkpoint":{"description":"Absent: the agent as it is.","type":"string","minLength":1,"maxLength":63}}},"memory":{"description":"128Mi to 8Gi. A change restarts it.","type":["string","integer"],"format":"bytes","default":"512Mi"},"cpu":{"description":"100m to 4. A change restarts it.","type":["string","number"],"format":"cpu","default":"500m"},"disk":{"description":"Room for what it writes: 256Mi to 100Gi.","type":["string","integer"],"format":"bytes","default":"10Gi"},"state":{"description":"Idleness sets it to hibernated, and any request to the agent sets that back.","type":"string","enum":["running","hibernated","stopped"],"default":"running"},"sleepAfter":{"description":"It hibernates when it has not been busy for this long; 0s: never.","type":["string","number"],"format":"duration","default":"30m"},"restartedAt":{"description":"Another value restarts it.","type":"string","maxLength":64},"model":{"description":"Absent: agents.model of the daemon's configuration, or else the scripted one.","type":"object","additionalProperties":false,"required":["provider"],"properties":{"provider":{"description":"The kind of API; openai is any with chat completions.","type":"string","enum":["scripted","openai","anthropic"]},"name":{"description":"As the provider calls the model.","type":"string","minLength":1,"maxLength":256},"url":{"description":"The base URL, as for the provider's SDK. Absent: the provider's own.","type":"string","maxLength":2048},"instructions":{"description":"The system prompt.","type":"string","minLength":1,"maxLength":262144},"maxTokens":{"description":"Of one answer. Absent: 8192 for anthropic, otherwise the provider's default.","type":"integer","minimum":1,"maximum":1000000},"context":{"description":"How much of the record's earlier turns the model is sent, up to 8Mi. Absent: 256Ki.","type":["string","integer"],"format":"bytes"},"options":{"description":"Further members of each request, such as temperature; null removes one.","type":"object","maxProperties":64},"private":{"description":"As in egress.","type":"boolean"},"secret":{"description":"The Secret with the API key, which the egress proxy adds.","type":"string","format":"resource-name"},"key":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Absent: authorization, or x-api-key for anthropic.","type":"string","minLength":1,"maxLength":256}}},"tools":{"description":"What the model can have done.","type":"object","additionalProperties":false,"properties":{"enabled":{"description":"Absent: all of them.","type":"array","maxItems":16,"items":{"type":"string","enum":["fs.ls","fs.read","fs.write","fs.edit","search.code","workspace.snapshot","workspace.restore","cmd.run","http.request"]}},"commands":{"description":"The only programs that cmd.run starts, and without a shell.","type":"array","maxItems":256,"items":{"type":"string","minLength":1,"maxLength":4096}},"timeout":{"description":"Of one call: 1s to 24h. Absent: 60s.","type":["string","number"],"format":"duration"},"maxCalls":{"description":"In one turn. Absent: 100.","type":"integer","minimum":1,"maximum":1000},"automata":{"description":"Those of its owner whose state it may read and whose inputs it may set.","type":"array","maxItems":64,"items":{"type":"string","format":"resource-name"}},"apps":{"description":"Those of its owner to which it may send commands.","type":"array","maxItems":64,"items":{"type":"string","minLength":1,"maxLength":63}},"servers":{"description":"MCP servers, whose tools it gets as NAME__TOOL. One with command or image runs in a cell of its own while the agent is awake.","type":"array","maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"A letter, then letters, digits and -, with single _ between them.","type":"string","minLength":1,"maxLength":32},"enabled":{"description":"The only tools that the agent gets, as the server calls them. Absent: all.","type":"array","maxItems":100,"items":{"type":"string","minLength":1,"maxLength":256}},"timeout":{"description":"Of its start, and of one call: 1s to 10m. Absent: tools.timeout, up to that.","type":["string","number"],"format":"duration"},"image":{"description":"Its root file system. Absent: the node's, read-only.","type":"string","minLength":1,"maxLength":512},"command":{"description":"A program that speaks MCP on standard input and output. Absent: the image's.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string"}},"environment":{"description":"Its variables. Keys belong into secrets.","type":"object","maxProperties":256,"additionalProperties":{"type":"string"}},"secrets":{"description":"Further variables, by name, whose values the agent does not get.","type":"object","maxProperties":64,"additionalProperties":{"type":"object","additionalProperties":false,"required":["secret"],"properties":{"secret":{"description":"The name of a Secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values. Absent: its only one.","type":"string","minLength":1,"maxLength":256}}}},"egress":{"description":"The hosts that it may reach, in the form of the agent's egress. Absent: none.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["host"],"properties":{"host":{"description":"As in egress.","type":"string","minLength":1,"maxLength":262},"private":{"description":"As in egress.","type":"boolean"},"secret":{"description":"As in egress.","type":"string","format":"resource-name"},"key":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"header":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"user":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"As in egress.","type":"string","maxLength":256}}}},"memory":{"description":"32Mi to 8Gi, with the files that it writes. Absent: 512Mi.","type":["string","integer"],"format":"bytes"},"cpu":{"description":"100m to 4. Absent: 500m.","type":["string","number"],"format":"cpu"},"url":{"description":"Instead of a program: the endpoint of a server with streamable HTTP.","type":"string","maxLength":2048},"headers":{"description":"For requests to url. Keys belong into secret.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":4096}},"private":{"description":"For url, as in egress.","type":"boolean"},"secret":{"description":"A Secret whose value the node adds to each request to url.","type":"string","format":"resource-name"},"key":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"header":{"description":"As in egress.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"As in egress.","type":"string","maxLength":256}}}}}},"egress":{"description":"The hosts that it may reach with HTTP or TLS, besides that of its model.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["host"],"properties":{"host":{"description":"NAME, *.NAME, or * for every public host, for ports 80 and 443; or with :PORT.","type":"string","minLength":1,"maxLength":262},"private":{"description":"It may be the node, in a private network, or an address. Needs the right to the node's network.","type":"boolean"},"secret":{"description":"A Secret whose value the proxy adds to each request; only https works then.","type":"string","format":"resource-name"},"key":{"description":"Which of its values. Absent: its only one.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Absent: authorization.","type":"string","minLength":1,"maxLength":256},"user":{"description":"The value is this user's password in Basic authentication, as git needs it.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"Text before the value. Absent: \"Basic \" with user, otherwise \"Bearer \" in authorization.","type":"string","maxLength":256}}}},"speaks":{"description":"A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract.","type":"string","enum":["text","json","acp","websocket"]},"permissions":{"description":"When a program that speaks acp requests a permission. allow: it gets it; ask: whoever chats decides. Absent: allow.","type":"string","enum":["allow","ask"]},"permissionTimeout":{"description":"With permissions: ask, a request that nobody answers in this time is rejected: 1s to 24h. Absent: 10m.","type":["string","number"],"format":"duration"},"command":{"description":"That program. Absent: the image's.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string"}},"environment":{"description":"Variables of its programs. Keys belong into egress.","type":"object","maxProperties":256,"additionalProperties":{"type":"string"}},"e2b":{"description":"It is a sandbox of E2B's API, which sets this. Without it, it stays as an ordinary agent.","type":"object","additionalProperties":false,"required":["template"],"properties":{"template":{"description":"What it was created from.","type":"string","minLength":1,"maxLength":512},"metadata":{"description":"The client's, for finding it.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":16384}},"timeout":{"description":"The seconds that it was created with. A request that wakes it gives it as many, and at least 300.","type":"integer","minimum":0,"maximum":2592000},"startedAt":{"description":"When it was last resumed.","type":"string","maxLength":64},"endsAt":{"description":"The end of its timeout, which holds only while it runs.","type":"string","maxLength":64},"onTimeout":{"description":"What it is afterwards. Absent: deleted.","type":"string","enum":["deleted","hibernated","stopped"]},"autoResume":{"description":"Requests of E2B's SDKs and to its ports wake it.","type":"boolean"},"internet":{"description":"allow_internet_access as the client gave it; spec.egress is what holds.","type":"boolean"},"network":{"description":"As the client gave it.","type":"object","additionalProperties":false,"properties":{"allowPublicTraffic":{"description":"Its ports need no token.","type":"boolean"},"maskRequestHost":{"description":"The Host that its servers see, in which ${PORT} is replaced.","type":"string","maxLength":262},"allowOut":{"description":"Only shown; spec.egress is what holds.","type":"array","maxItems":256,"items":{"type":"string","maxLength":262}},"denyOut":{"description":"Only shown.","type":"array","maxItems":256,"items":{"type":"string","maxLength":262}}}},"request":{"description":"Hashes of the Idempotency-Key and the request that created it.","type":"string","maxLength":128}}},"e2bTemplate":{"description":"It is a snapshot or a built template of E2B's API, of which sandboxes are forks.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name there.","type":"string","minLength":1,"maxLength":128}}},"displayName":{"description":"Its name in Aura Swarm's API. Absent: metadata.name.","type":"string","maxLength":64},"runtimeVersion":{"description":"The runtime_version that it was created with in Aura Swarm's API.","type":"string","maxLength":128}}}"##)
-    /// A long-lived agent in a sandbox, asleep when it is idle.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Agent","title":"Agent","description":"A long-lived AI agent in a sandbox, which hibernates when idle.","type":"object","additionalProperties":false,"properties":{"isolation":{"description":"Where the agent runs. A machine keeps its processes across hibernation and forks; a cell keeps only its files. auto uses a machine if the node can run one.","type":"string","enum":["auto","machine","cell"],"default":"auto"},"image":{"description":"Image for the root file system. Default: BusyBox in a machine, or the node's root, read-only, in a cell.","type":"string","minLength":1,"maxLength":512},"from":{"description":"The agent to fork. Unset fields are inherited from it and keep their values on later updates, so use egress: [] to clear that list.","type":"object","additionalProperties":false,"required":["agent"],"properties":{"agent":{"description":"Name of the agent to fork.","type":"string","minLength":1,"maxLength":63},"checkpoint":{"description":"Checkpoint to fork from. Default: the agent's current state.","type":"string","minLength":1,"maxLength":63}}},"memory":{"description":"Memory, from 128Mi to 8Gi. A change restarts the agent.","type":["string","integer"],"format":"bytes","default":"512Mi"},"cpu":{"description":"CPU limit, from 100m to 4. A change restarts the agent.","type":["string","number"],"format":"cpu","default":"500m"},"disk":{"description":"Writable disk space, from 256Mi to 100Gi.","type":["string","integer"],"format":"bytes","default":"10Gi"},"state":{"description":"Desired state. It is set to hibernated when the agent is idle, and any request to the agent sets it back.","type":"string","enum":["running","hibernated","stopped"],"default":"running"},"sleepAfter":{"description":"Idle time before the agent hibernates; 0s for never.","type":["string","number"],"format":"duration","default":"30m"},"restartedAt":{"description":"Changing this value restarts the agent.","type":"string","maxLength":64},"model":{"description":"The model to use. Default: the daemon's agents.model setting, or else the scripted model.","type":"object","additionalProperties":false,"required":["provider"],"properties":{"provider":{"description":"The type of API; openai is any chat completions API.","type":"string","enum":["scripted","openai","anthropic"]},"name":{"description":"The provider's name for the model.","type":"string","minLength":1,"maxLength":256},"url":{"description":"The base URL, as for the provider's SDK. Default: the provider's own.","type":"string","maxLength":2048},"instructions":{"description":"The system prompt.","type":"string","minLength":1,"maxLength":262144},"maxTokens":{"description":"Maximum number of tokens in one answer. Default: 8192 for anthropic, otherwise the provider's default.","type":"integer","minimum":1,"maximum":1000000},"context":{"description":"Maximum size of the conversation history sent to the model, up to 8Mi. Default: 256Ki.","type":["string","integer"],"format":"bytes"},"options":{"description":"Additional fields for each request, such as temperature; null removes a field.","type":"object","maxProperties":64},"private":{"description":"Allows a URL on the node, on a private network or with an IP address, as in egress.","type":"boolean"},"secret":{"description":"The Secret with the API key, which the egress proxy adds.","type":"string","format":"resource-name"},"key":{"description":"Key within the Secret. Default: its only key.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Header that carries the API key. Default: authorization, or x-api-key for anthropic.","type":"string","minLength":1,"maxLength":256}}},"tools":{"description":"The tools that the model can call.","type":"object","additionalProperties":false,"properties":{"enabled":{"description":"Built-in tools to enable. Default: all.","type":"array","maxItems":16,"items":{"type":"string","enum":["fs.ls","fs.read","fs.write","fs.edit","search.code","workspace.snapshot","workspace.restore","cmd.run","http.request"]}},"commands":{"description":"Restricts cmd.run to these programs, which run without a shell.","type":"array","maxItems":256,"items":{"type":"string","minLength":1,"maxLength":4096}},"timeout":{"description":"Timeout of one tool call, from 1s to 24h. Default: 60s.","type":["string","number"],"format":"duration"},"maxCalls":{"description":"Maximum number of tool calls in one turn. Default: 100.","type":"integer","minimum":1,"maximum":1000},"automata":{"description":"The owner's automata whose state the agent may read and whose inputs it may set.","type":"array","maxItems":64,"items":{"type":"string","format":"resource-name"}},"apps":{"description":"The owner's apps that the agent may send commands to.","type":"array","maxItems":64,"items":{"type":"string","minLength":1,"maxLength":63}},"servers":{"description":"MCP servers, whose tools are exposed as NAME__TOOL. A server with command or image runs in its own cell while the agent is awake.","type":"array","maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the server: a letter, then letters, digits and -, with single _ between them.","type":"string","minLength":1,"maxLength":32},"enabled":{"description":"Tools to expose to the agent, by the server's names for them. Default: all.","type":"array","maxItems":100,"items":{"type":"string","minLength":1,"maxLength":256}},"timeout":{"description":"Timeout for startup and for each call, from 1s to 10m. Default: tools.timeout, capped at 10m.","type":["string","number"],"format":"duration"},"image":{"description":"Image for the server's root file system. Default: the node's root, read-only.","type":"string","minLength":1,"maxLength":512},"command":{"description":"A program that speaks MCP on standard input and output. Default: the image's command.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string"}},"environment":{"description":"Environment variables. Put API keys in secrets instead.","type":"object","maxProperties":256,"additionalProperties":{"type":"string"}},"secrets":{"description":"Environment variables taken from Secrets, by variable name. The agent cannot see their values.","type":"object","maxProperties":64,"additionalProperties":{"type":"object","additionalProperties":false,"required":["secret"],"properties":{"secret":{"description":"The name of a Secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the Secret. Default: its only key.","type":"string","minLength":1,"maxLength":256}}}},"egress":{"description":"Hosts that the server may reach, in the same format as the agent's egress. Default: none.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["host"],"properties":{"host":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":262},"private":{"description":"Same as in the agent's egress.","type":"boolean"},"secret":{"description":"Same as in the agent's egress.","type":"string","format":"resource-name"},"key":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":256},"user":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"Same as in the agent's egress.","type":"string","maxLength":256}}}},"memory":{"description":"Memory, including the files that the server writes, from 32Mi to 8Gi. Default: 512Mi.","type":["string","integer"],"format":"bytes"},"cpu":{"description":"CPU limit, from 100m to 4. Default: 500m.","type":["string","number"],"format":"cpu"},"url":{"description":"Endpoint of a streamable HTTP server, instead of a program.","type":"string","maxLength":2048},"headers":{"description":"Headers for requests to url. Put API keys in secret instead.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":4096}},"private":{"description":"Allows a private url, as in the agent's egress.","type":"boolean"},"secret":{"description":"A Secret whose value the node adds to each request to url.","type":"string","format":"resource-name"},"key":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Same as in the agent's egress.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"Same as in the agent's egress.","type":"string","maxLength":256}}}}}},"egress":{"description":"Hosts that the agent may reach over HTTP or TLS, in addition to its model's host.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["host"],"properties":{"host":{"description":"NAME, *.NAME, or * for any public host. Allows ports 80 and 443, unless you append :PORT.","type":"string","minLength":1,"maxLength":262},"private":{"description":"Allows the host to be the node, on a private network, or an IP address. Needs permission to use the node's network.","type":"boolean"},"secret":{"description":"A Secret whose value the proxy adds to each request. Only HTTPS is then allowed.","type":"string","format":"resource-name"},"key":{"description":"Key within the Secret. Default: its only key.","type":"string","minLength":1,"maxLength":256},"header":{"description":"Header that carries the secret. Default: authorization.","type":"string","minLength":1,"maxLength":256},"user":{"description":"User name for Basic authentication, as used by git. The secret is the password.","type":"string","minLength":1,"maxLength":256},"prefix":{"description":"Text before the secret in the header. Default: \"Basic \" with user, otherwise \"Bearer \" in the authorization header.","type":"string","maxLength":256}}}},"speaks":{"description":"Protocol of a program that answers instead of a model. text: one run per prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract.","type":"string","enum":["text","json","acp","websocket"]},"permissions":{"description":"How an ACP program's permission requests are handled. allow: grant them; ask: ask the user in the chat. Default: allow.","type":"string","enum":["allow","ask"]},"permissionTimeout":{"description":"With permissions: ask, the time after which an unanswered request is rejected, from 1s to 24h. Default: 10m.","type":["string","number"],"format":"duration"},"command":{"description":"The program that answers instead of a model. Default: the image's command.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string"}},"environment":{"description":"Environment variables of the agent's programs. Put API keys in egress instead.","type":"object","maxProperties":256,"additionalProperties":{"type":"string"}},"e2b":{"description":"Set by E2B's API on its sandboxes. If you remove it, the sandbox becomes an ordinary agent.","type":"object","additionalProperties":false,"required":["template"],"properties":{"template":{"description":"The template that the sandbox was created from.","type":"string","minLength":1,"maxLength":512},"metadata":{"description":"Metadata from the client, for finding the sandbox.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":16384}},"timeout":{"description":"Timeout in seconds given at creation. A request that wakes the sandbox sets this timeout again, but at least 300 seconds.","type":"integer","minimum":0,"maximum":2592000},"startedAt":{"description":"When the sandbox was last resumed.","type":"string","maxLength":64},"endsAt":{"description":"When the timeout expires. Applies only while the sandbox is running.","type":"string","maxLength":64},"onTimeout":{"description":"State of the sandbox after the timeout. Default: deleted.","type":"string","enum":["deleted","hibernated","stopped"]},"autoResume":{"description":"Wake the sandbox on requests from E2B's SDKs or to its ports.","type":"boolean"},"internet":{"description":"The client's allow_internet_access value. Informational; spec.egress is what is enforced.","type":"boolean"},"network":{"description":"Network options as the client sent them.","type":"object","additionalProperties":false,"properties":{"allowPublicTraffic":{"description":"Allows access to the sandbox's ports without a token.","type":"boolean"},"maskRequestHost":{"description":"The Host header that the sandbox's servers receive; ${PORT} is replaced with the port.","type":"string","maxLength":262},"allowOut":{"description":"Informational; spec.egress is what is enforced.","type":"array","maxItems":256,"items":{"type":"string","maxLength":262}},"denyOut":{"description":"Informational; not enforced.","type":"array","maxItems":256,"items":{"type":"string","maxLength":262}}}},"request":{"description":"Hashes of the Idempotency-Key and the request that created it.","type":"string","maxLength":128}}},"e2bTemplate":{"description":"Marks a snapshot or built template of E2B's API, from which sandboxes are forked.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name in E2B's API.","type":"string","minLength":1,"maxLength":128}}},"displayName":{"description":"Name in Aura Swarm's API. Default: metadata.name.","type":"string","maxLength":64},"runtimeVersion":{"description":"The runtime_version given at creation in Aura Swarm's API.","type":"string","maxLength":128}}}"##)
+    /// A long-lived AI agent in a sandbox, which hibernates when idle.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -36,47 +36,47 @@ extension V1 {
         object.add("runtimeVersion", runtimeVersion)
       }
       public enum Field: String, CaseIterable, Sendable { case isolation, image, from, memory, cpu, disk, state, sleepAfter, restartedAt, model, tools, egress, speaks, permissions, permissionTimeout, command, environment, e2b, e2bTemplate, displayName, runtimeVersion }
-      /// A machine keeps its processes in sleep and forks; a cell only its files. auto: a machine if the node can run one.
+      /// Where the agent runs. A machine keeps its processes across hibernation and forks; a cell keeps only its files. auto uses a machine if the node can run one.
       public var isolation: V1.Agent.Spec.Isolation { get { object.value("isolation", or: "auto") } set { object.set("isolation", newValue) } }
-      /// Its root file system. Absent: BusyBox in a machine, the node's root, read-only, in a cell.
+      /// Image for the root file system. Default: BusyBox in a machine, or the node's root, read-only, in a cell.
       public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
-      /// What it is a fork of. That gives the fields that are not set; later such fields keep their values, so egress: [] empties that list.
+      /// The agent to fork. Unset fields are inherited from it and keep their values on later updates, so use egress: [] to clear that list.
       public var from: V1.Agent.Spec.From? { get { object.value("from") } set { object.set("from", newValue) } }
-      /// 128Mi to 8Gi. A change restarts it. In bytes.
+      /// Memory, from 128Mi to 8Gi. A change restarts the agent. In bytes.
       public var memory: Int64 { object.quantity("memory", .bytes, or: "512Mi") }
-      /// 100m to 4. A change restarts it. In thousandths of a core.
+      /// CPU limit, from 100m to 4. A change restarts the agent. In thousandths of a core.
       public var cpu: Int64 { object.quantity("cpu", .cpu, or: "500m") }
-      /// Room for what it writes: 256Mi to 100Gi. In bytes.
+      /// Writable disk space, from 256Mi to 100Gi. In bytes.
       public var disk: Int64 { object.quantity("disk", .bytes, or: "10Gi") }
-      /// Idleness sets it to hibernated, and any request to the agent sets that back.
+      /// Desired state. It is set to hibernated when the agent is idle, and any request to the agent sets it back.
       public var state: V1.Agent.Spec.State { get { object.value("state", or: "running") } set { object.set("state", newValue) } }
-      /// It hibernates when it has not been busy for this long; 0s: never.
+      /// Idle time before the agent hibernates; 0s for never.
       public var sleepAfter: Duration { object.value("sleepAfter", or: "30m") }
-      /// Another value restarts it.
+      /// Changing this value restarts the agent.
       public var restartedAt: String? { get { object.value("restartedAt") } set { object.set("restartedAt", newValue) } }
-      /// Absent: agents.model of the daemon's configuration, or else the scripted one.
+      /// The model to use. Default: the daemon's agents.model setting, or else the scripted model.
       public var model: V1.Agent.Spec.Model? { get { object.value("model") } set { object.set("model", newValue) } }
-      /// What the model can have done.
+      /// The tools that the model can call.
       public var tools: V1.Agent.Spec.Tools? { get { object.value("tools") } set { object.set("tools", newValue) } }
-      /// The hosts that it may reach with HTTP or TLS, besides that of its model.
+      /// Hosts that the agent may reach over HTTP or TLS, in addition to its model's host.
       public var egress: [V1.Agent.Spec.EgressItem] { get { object.value("egress", or: nil) } set { object.set("egress", newValue) } }
-      /// A program answers instead of a model. text: one run for each prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract.
+      /// Protocol of a program that answers instead of a model. text: one run per prompt; json: lines of the stream protocol; acp: the Agent Client Protocol; websocket: Aura Swarm's runtime contract.
       public var speaks: V1.Agent.Spec.Speaks? { get { object.value("speaks") } set { object.set("speaks", newValue) } }
-      /// When a program that speaks acp requests a permission. allow: it gets it; ask: whoever chats decides. Absent: allow.
+      /// How an ACP program's permission requests are handled. allow: grant them; ask: ask the user in the chat. Default: allow.
       public var permissions: V1.Agent.Spec.Permissions? { get { object.value("permissions") } set { object.set("permissions", newValue) } }
-      /// With permissions: ask, a request that nobody answers in this time is rejected: 1s to 24h. Absent: 10m.
+      /// With permissions: ask, the time after which an unanswered request is rejected, from 1s to 24h. Default: 10m.
       public var permissionTimeout: Duration? { object.value("permissionTimeout") }
-      /// That program. Absent: the image's.
+      /// The program that answers instead of a model. Default: the image's command.
       public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
-      /// Variables of its programs. Keys belong into egress.
+      /// Environment variables of the agent's programs. Put API keys in egress instead.
       public var environment: Members<String> { get { object.value("environment", or: nil) } set { object.set("environment", newValue) } }
-      /// It is a sandbox of E2B's API, which sets this. Without it, it stays as an ordinary agent.
+      /// Set by E2B's API on its sandboxes. If you remove it, the sandbox becomes an ordinary agent.
       public var e2b: V1.Agent.Spec.E2b? { get { object.value("e2b") } set { object.set("e2b", newValue) } }
-      /// It is a snapshot or a built template of E2B's API, of which sandboxes are forks.
+      /// Marks a snapshot or built template of E2B's API, from which sandboxes are forked.
       public var e2bTemplate: V1.Agent.Spec.E2bTemplate? { get { object.value("e2bTemplate") } set { object.set("e2bTemplate", newValue) } }
-      /// Its name in Aura Swarm's API. Absent: metadata.name.
+      /// Name in Aura Swarm's API. Default: metadata.name.
       public var displayName: String? { get { object.value("displayName") } set { object.set("displayName", newValue) } }
-      /// The runtime_version that it was created with in Aura Swarm's API.
+      /// The runtime_version given at creation in Aura Swarm's API.
       public var runtimeVersion: String? { get { object.value("runtimeVersion") } set { object.set("runtimeVersion", newValue) } }
       public enum Isolation: String, Word {
         case auto = "auto"
@@ -92,9 +92,9 @@ extension V1 {
           object.add("checkpoint", checkpoint)
         }
         public enum Field: String, CaseIterable, Sendable { case agent, checkpoint }
-        /// Its name.
+        /// Name of the agent to fork.
         public var agent: String { get { object.value("agent", or: nil) } set { object.set("agent", newValue) } }
-        /// Absent: the agent as it is.
+        /// Checkpoint to fork from. Default: the agent's current state.
         public var checkpoint: String? { get { object.value("checkpoint") } set { object.set("checkpoint", newValue) } }
       }
       public enum State: String, Word {
@@ -120,27 +120,27 @@ extension V1 {
           object.add("header", header)
         }
         public enum Field: String, CaseIterable, Sendable { case provider, name, url, instructions, maxTokens, context, options, `private`, secret, key, header }
-        /// The kind of API; openai is any with chat completions.
+        /// The type of API; openai is any chat completions API.
         public var provider: V1.Agent.Spec.Model.Provider { get { object.value("provider", or: nil) } set { object.set("provider", newValue) } }
-        /// As the provider calls the model.
+        /// The provider's name for the model.
         public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-        /// The base URL, as for the provider's SDK. Absent: the provider's own.
+        /// The base URL, as for the provider's SDK. Default: the provider's own.
         public var url: String? { get { object.value("url") } set { object.set("url", newValue) } }
         /// The system prompt.
         public var instructions: String? { get { object.value("instructions") } set { object.set("instructions", newValue) } }
-        /// Of one answer. Absent: 8192 for anthropic, otherwise the provider's default.
+        /// Maximum number of tokens in one answer. Default: 8192 for anthropic, otherwise the provider's default.
         public var maxTokens: Int64? { get { object.value("maxTokens") } set { object.set("maxTokens", newValue) } }
-        /// How much of the record's earlier turns the model is sent, up to 8Mi. Absent: 256Ki. In bytes.
+        /// Maximum size of the conversation history sent to the model, up to 8Mi. Default: 256Ki. In bytes.
         public var context: Int64? { object.quantity("context", .bytes) }
-        /// Further members of each request, such as temperature; null removes one.
+        /// Additional fields for each request, such as temperature; null removes a field.
         public var options: JSON? { get { object.value("options") } set { object.set("options", newValue) } }
-        /// As in egress.
+        /// Allows a URL on the node, on a private network or with an IP address, as in egress.
         public var `private`: Bool? { get { object.value("private") } set { object.set("private", newValue) } }
         /// The Secret with the API key, which the egress proxy adds.
         public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-        /// As in egress.
+        /// Key within the Secret. Default: its only key.
         public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
-        /// Absent: authorization, or x-api-key for anthropic.
+        /// Header that carries the API key. Default: authorization, or x-api-key for anthropic.
         public var header: String? { get { object.value("header") } set { object.set("header", newValue) } }
         public enum Provider: String, Word {
           case scripted = "scripted"
@@ -162,19 +162,19 @@ extension V1 {
           object.add("servers", servers)
         }
         public enum Field: String, CaseIterable, Sendable { case enabled, commands, timeout, maxCalls, automata, apps, servers }
-        /// Absent: all of them.
+        /// Built-in tools to enable. Default: all.
         public var enabled: [V1.Agent.Spec.Tools.EnabledItem] { get { object.value("enabled", or: nil) } set { object.set("enabled", newValue) } }
-        /// The only programs that cmd.run starts, and without a shell.
+        /// Restricts cmd.run to these programs, which run without a shell.
         public var commands: [String] { get { object.value("commands", or: nil) } set { object.set("commands", newValue) } }
-        /// Of one call: 1s to 24h. Absent: 60s.
+        /// Timeout of one tool call, from 1s to 24h. Default: 60s.
         public var timeout: Duration? { object.value("timeout") }
-        /// In one turn. Absent: 100.
+        /// Maximum number of tool calls in one turn. Default: 100.
         public var maxCalls: Int64? { get { object.value("maxCalls") } set { object.set("maxCalls", newValue) } }
-        /// Those of its owner whose state it may read and whose inputs it may set.
+        /// The owner's automata whose state the agent may read and whose inputs it may set.
         public var automata: [String] { get { object.value("automata", or: nil) } set { object.set("automata", newValue) } }
-        /// Those of its owner to which it may send commands.
+        /// The owner's apps that the agent may send commands to.
         public var apps: [String] { get { object.value("apps", or: nil) } set { object.set("apps", newValue) } }
-        /// MCP servers, whose tools it gets as NAME__TOOL. One with command or image runs in a cell of its own while the agent is awake.
+        /// MCP servers, whose tools are exposed as NAME__TOOL. A server with command or image runs in its own cell while the agent is awake.
         public var servers: [V1.Agent.Spec.Tools.Server] { get { object.value("servers", or: nil) } set { object.set("servers", newValue) } }
         public enum EnabledItem: String, Word {
           case fsLs = "fs.ls"
@@ -211,39 +211,39 @@ extension V1 {
             object.add("prefix", prefix)
           }
           public enum Field: String, CaseIterable, Sendable { case name, enabled, timeout, image, command, environment, secrets, egress, memory, cpu, url, headers, `private`, secret, key, header, prefix }
-          /// A letter, then letters, digits and -, with single _ between them.
+          /// Name of the server: a letter, then letters, digits and -, with single _ between them.
           public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-          /// The only tools that the agent gets, as the server calls them. Absent: all.
+          /// Tools to expose to the agent, by the server's names for them. Default: all.
           public var enabled: [String] { get { object.value("enabled", or: nil) } set { object.set("enabled", newValue) } }
-          /// Of its start, and of one call: 1s to 10m. Absent: tools.timeout, up to that.
+          /// Timeout for startup and for each call, from 1s to 10m. Default: tools.timeout, capped at 10m.
           public var timeout: Duration? { object.value("timeout") }
-          /// Its root file system. Absent: the node's, read-only.
+          /// Image for the server's root file system. Default: the node's root, read-only.
           public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
-          /// A program that speaks MCP on standard input and output. Absent: the image's.
+          /// A program that speaks MCP on standard input and output. Default: the image's command.
           public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
-          /// Its variables. Keys belong into secrets.
+          /// Environment variables. Put API keys in secrets instead.
           public var environment: Members<String> { get { object.value("environment", or: nil) } set { object.set("environment", newValue) } }
-          /// Further variables, by name, whose values the agent does not get.
+          /// Environment variables taken from Secrets, by variable name. The agent cannot see their values.
           public var secrets: Members<V1.Agent.Spec.Tools.Server.SecretsValue> { get { object.value("secrets", or: nil) } set { object.set("secrets", newValue) } }
-          /// The hosts that it may reach, in the form of the agent's egress. Absent: none.
+          /// Hosts that the server may reach, in the same format as the agent's egress. Default: none.
           public var egress: [V1.Agent.Spec.Tools.Server.EgressItem] { get { object.value("egress", or: nil) } set { object.set("egress", newValue) } }
-          /// 32Mi to 8Gi, with the files that it writes. Absent: 512Mi. In bytes.
+          /// Memory, including the files that the server writes, from 32Mi to 8Gi. Default: 512Mi. In bytes.
           public var memory: Int64? { object.quantity("memory", .bytes) }
-          /// 100m to 4. Absent: 500m. In thousandths of a core.
+          /// CPU limit, from 100m to 4. Default: 500m. In thousandths of a core.
           public var cpu: Int64? { object.quantity("cpu", .cpu) }
-          /// Instead of a program: the endpoint of a server with streamable HTTP.
+          /// Endpoint of a streamable HTTP server, instead of a program.
           public var url: String? { get { object.value("url") } set { object.set("url", newValue) } }
-          /// For requests to url. Keys belong into secret.
+          /// Headers for requests to url. Put API keys in secret instead.
           public var headers: Members<String> { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
-          /// For url, as in egress.
+          /// Allows a private url, as in the agent's egress.
           public var `private`: Bool? { get { object.value("private") } set { object.set("private", newValue) } }
           /// A Secret whose value the node adds to each request to url.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-          /// As in egress.
+          /// Same as in the agent's egress.
           public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
-          /// As in egress.
+          /// Same as in the agent's egress.
           public var header: String? { get { object.value("header") } set { object.set("header", newValue) } }
-          /// As in egress.
+          /// Same as in the agent's egress.
           public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
           public struct SecretsValue: Fields {
             public var object: JSONObject
@@ -256,7 +256,7 @@ extension V1 {
             public enum Field: String, CaseIterable, Sendable { case secret, key }
             /// The name of a Secret.
             public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
-            /// Which of its values. Absent: its only one.
+            /// Key within the Secret. Default: its only key.
             public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
           }
           public struct EgressItem: Fields {
@@ -273,19 +273,19 @@ extension V1 {
               object.add("prefix", prefix)
             }
             public enum Field: String, CaseIterable, Sendable { case host, `private`, secret, key, header, user, prefix }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var host: String { get { object.value("host", or: nil) } set { object.set("host", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var `private`: Bool? { get { object.value("private") } set { object.set("private", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var header: String? { get { object.value("header") } set { object.set("header", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var user: String? { get { object.value("user") } set { object.set("user", newValue) } }
-            /// As in egress.
+            /// Same as in the agent's egress.
             public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
           }
         }
@@ -318,23 +318,23 @@ extension V1 {
           object.add("request", request)
         }
         public enum Field: String, CaseIterable, Sendable { case template, metadata, timeout, startedAt, endsAt, onTimeout, autoResume, internet, network, request }
-        /// What it was created from.
+        /// The template that the sandbox was created from.
         public var template: String { get { object.value("template", or: nil) } set { object.set("template", newValue) } }
-        /// The client's, for finding it.
+        /// Metadata from the client, for finding the sandbox.
         public var metadata: Members<String> { get { object.value("metadata", or: nil) } set { object.set("metadata", newValue) } }
-        /// The seconds that it was created with. A request that wakes it gives it as many, and at least 300.
+        /// Timeout in seconds given at creation. A request that wakes the sandbox sets this timeout again, but at least 300 seconds.
         public var timeout: Int64? { get { object.value("timeout") } set { object.set("timeout", newValue) } }
-        /// When it was last resumed.
+        /// When the sandbox was last resumed.
         public var startedAt: String? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
-        /// The end of its timeout, which holds only while it runs.
+        /// When the timeout expires. Applies only while the sandbox is running.
         public var endsAt: String? { get { object.value("endsAt") } set { object.set("endsAt", newValue) } }
-        /// What it is afterwards. Absent: deleted.
+        /// State of the sandbox after the timeout. Default: deleted.
         public var onTimeout: V1.Agent.Spec.E2b.OnTimeout? { get { object.value("onTimeout") } set { object.set("onTimeout", newValue) } }
-        /// Requests of E2B's SDKs and to its ports wake it.
+        /// Wake the sandbox on requests from E2B's SDKs or to its ports.
         public var autoResume: Bool? { get { object.value("autoResume") } set { object.set("autoResume", newValue) } }
-        /// allow_internet_access as the client gave it; spec.egress is what holds.
+        /// The client's allow_internet_access value. Informational; spec.egress is what is enforced.
         public var internet: Bool? { get { object.value("internet") } set { object.set("internet", newValue) } }
-        /// As the client gave it.
+        /// Network options as the client sent them.
         public var network: V1.Agent.Spec.E2b.Network? { get { object.value("network") } set { object.set("network", newValue) } }
         /// Hashes of the Idempotency-Key and the request that created it.
         public var request: String? { get { object.value("request") } set { object.set("request", newValue) } }
@@ -354,13 +354,13 @@ extension V1 {
             object.add("denyOut", denyOut)
           }
           public enum Field: String, CaseIterable, Sendable { case allowPublicTraffic, maskRequestHost, allowOut, denyOut }
-          /// Its ports need no token.
+          /// Allows access to the sandbox's ports without a token.
           public var allowPublicTraffic: Bool? { get { object.value("allowPublicTraffic") } set { object.set("allowPublicTraffic", newValue) } }
-          /// The Host that its servers see, in which ${PORT} is replaced.
+          /// The Host header that the sandbox's servers receive; ${PORT} is replaced with the port.
           public var maskRequestHost: String? { get { object.value("maskRequestHost") } set { object.set("maskRequestHost", newValue) } }
-          /// Only shown; spec.egress is what holds.
+          /// Informational; spec.egress is what is enforced.
           public var allowOut: [String] { get { object.value("allowOut", or: nil) } set { object.set("allowOut", newValue) } }
-          /// Only shown.
+          /// Informational; not enforced.
           public var denyOut: [String] { get { object.value("denyOut", or: nil) } set { object.set("denyOut", newValue) } }
         }
       }
@@ -372,7 +372,7 @@ extension V1 {
           object.add("name", name)
         }
         public enum Field: String, CaseIterable, Sendable { case name }
-        /// Its name there.
+        /// Name in E2B's API.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       }
     }
@@ -404,31 +404,31 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, id, isolation, isolationReason, sandbox, controlPlane, lastFault, busy }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Agent.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
-      /// Its id in Aura Swarm's API
+      /// ID in Aura Swarm's API
       public var id: String? { get { object.value("id") } set { object.set("id", newValue) } }
-      /// Absent until its sandbox has been made
+      /// Absent until the sandbox has been created
       public var isolation: V1.Agent.Status.Isolation? { get { object.value("isolation") } set { object.set("isolation", newValue) } }
-      /// Why it is not in a machine
+      /// Why the agent does not run in a machine
       public var isolationReason: String? { get { object.value("isolationReason") } set { object.set("isolationReason", newValue) } }
       public var sandbox: String? { get { object.value("sandbox") } set { object.set("sandbox", newValue) } }
       /// On Kubernetes: the daemon that runs it
       public var controlPlane: String? { get { object.value("controlPlane") } set { object.set("controlPlane", newValue) } }
       public var lastFault: V1.Agent.Status.LastFault? { get { object.value("lastFault") } set { object.set("lastFault", newValue) } }
-      /// What keeps it awake
+      /// What is keeping the agent awake
       public var busy: [String] { get { object.value("busy", or: nil) } set { object.set("busy", newValue) } }
       public struct Usage: Fields {
         public var object: JSONObject

@@ -36,7 +36,7 @@ extension V1 {
     public var version: String? { get { object.value("version") } set { object.set("version", newValue) } }
     public var device: String? { get { object.value("device") } set { object.set("device", newValue) } }
     public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
-    /// On a device: why it does not run
+    /// On a device: why the app is not running
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     public var sha256: String { get { object.value("sha256", or: nil) } set { object.set("sha256", newValue) } }
     public var size: Int64? { get { object.value("size") } set { object.set("size", newValue) } }

@@ -98,7 +98,7 @@ extension V1 {
       object.add("event", event)
     }
     public enum Field: String, CaseIterable, Sendable { case action, count, state, event }
-    /// restart is reset
+    /// restart is an alias for reset
     public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
     /// For step: number of ticks
     public var count: Int64? { get { object.value("count") } set { object.set("count", newValue) } }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Wire {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Wire","title":"Wire","description":"Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process.","type":"object","additionalProperties":false,"required":["from","to"],"properties":{"from":{"description":"Where values come from: exactly one member. One of from and to is an automaton.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"automaton":{"description":"AUTOMATON/OUTPUT","type":"string","minLength":1,"maxLength":1024},"mqtt":{"description":"Subscribes to a topic.","type":"object","additionalProperties":false,"required":["broker","topic"],"properties":{"broker":{"description":"mqtt://HOST[:PORT], or mqtts:// for TLS.","type":"string","minLength":1,"maxLength":300},"topic":{"description":"The topic; may have + and #.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with username and password, and with ca for a private certificate authority.","type":"string","minLength":1,"maxLength":256},"qos":{"description":"Quality of service. Default: 1.","type":"integer","minimum":0,"maximum":2},"retain":{"description":"Only with homeAssistant: the broker keeps what is set there. Default: true.","type":"boolean"},"homeAssistant":{"description":"Announces the port to Home Assistant by MQTT discovery, with its availability.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of the entity. Default: that of the port.","type":"string","minLength":1,"maxLength":256},"id":{"description":"Unique id of the entity. Default: from the names of owner and wire.","type":"string","minLength":1,"maxLength":128},"prefix":{"description":"Home Assistant's discovery prefix. Default: homeassistant.","type":"string","minLength":1,"maxLength":256},"deviceClass":{"description":"Such as temperature.","type":"string","minLength":1,"maxLength":64},"unit":{"description":"Unit of a number, such as °C.","type":"string","minLength":1,"maxLength":32},"min":{"description":"Lowest number that can be set. Default: 0.","type":"number"},"max":{"description":"Highest number that can be set. Default: 100.","type":"number"},"step":{"description":"Step of a number. Default: 1 for whole numbers, else 0.1.","type":"number","minimum":0.001}}}}},"http":{"description":"Polls a URL.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"http:// or https://.","type":"string","minLength":1,"maxLength":2048},"method":{"description":"Default: GET.","type":"string","enum":["GET","POST"]},"headers":{"description":"Further headers.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":1024}},"secret":{"description":"A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority.","type":"string","minLength":1,"maxLength":256}}},"modbus":{"description":"Polls a Modbus TCP device.","type":"object","additionalProperties":false,"required":["host","table","address"],"properties":{"host":{"description":"Name or address.","type":"string","minLength":1,"maxLength":253},"port":{"description":"Default: 502.","type":"integer","minimum":1,"maximum":65535},"unit":{"description":"Unit identifier. Default: 1.","type":"integer","minimum":0,"maximum":255},"table":{"description":"The table of the device.","type":"string","enum":["coil","discreteInput","holdingRegister","inputRegister"]},"address":{"description":"From 0: register 40001 of a manual is holdingRegister 0.","type":"integer","minimum":0,"maximum":65535},"type":{"description":"Of registers; 32 bits take two. Default: uint16.","type":"string","enum":["uint16","int16","uint32","int32","float32"]},"wordOrder":{"description":"Of two registers. Default: highFirst.","type":"string","enum":["highFirst","lowFirst"]}}},"app":{"description":"An app of the same owner, with topic or command.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"The app.","type":"string","minLength":1,"maxLength":256},"topic":{"description":"What the app publishes there.","type":"string","minLength":1,"maxLength":128},"command":{"description":"Polled; the answer is the value.","type":"string","minLength":1,"maxLength":256}}},"process":{"description":"Lines of the standard output of a process.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"CELL/PROCESS","type":"string","minLength":1,"maxLength":1024},"prefix":{"description":"Only lines that start with this, without it.","type":"string","minLength":1,"maxLength":256}}},"webhook":{"description":"Takes values by POST /v1/wires/NAME/values.","type":"object","additionalProperties":false,"properties":{"secret":{"description":"A secret whose token, of at least 16 bytes, is accepted as a bearer token for this wire alone.","type":"string","minLength":1,"maxLength":256}}}}},"to":{"description":"Where values go: exactly one member. One of from and to is an automaton.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"automaton":{"description":"AUTOMATON/INPUT","type":"string","minLength":1,"maxLength":1024},"mqtt":{"description":"Publishes on a topic.","type":"object","additionalProperties":false,"required":["broker","topic"],"properties":{"broker":{"description":"mqtt://HOST[:PORT], or mqtts:// for TLS.","type":"string","minLength":1,"maxLength":300},"topic":{"description":"The topic.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with username and password, and with ca for a private certificate authority.","type":"string","minLength":1,"maxLength":256},"qos":{"description":"Quality of service. Default: 1.","type":"integer","minimum":0,"maximum":2},"retain":{"description":"The broker keeps the last value. Default: only with homeAssistant.","type":"boolean"},"homeAssistant":{"description":"Announces the port to Home Assistant by MQTT discovery, with its availability.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of the entity. Default: that of the port.","type":"string","minLength":1,"maxLength":256},"id":{"description":"Unique id of the entity. Default: from the names of owner and wire.","type":"string","minLength":1,"maxLength":128},"prefix":{"description":"Home Assistant's discovery prefix. Default: homeassistant.","type":"string","minLength":1,"maxLength":256},"deviceClass":{"description":"Such as temperature.","type":"string","minLength":1,"maxLength":64},"unit":{"description":"Unit of a number, such as °C.","type":"string","minLength":1,"maxLength":32},"stateClass":{"description":"For the statistics of a number. Default: measurement.","type":"string","enum":["measurement","total","total_increasing"]}}}}},"http":{"description":"Calls a URL with each value.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"http:// or https://; {value} in path or query stands for the value.","type":"string","minLength":1,"maxLength":2048},"method":{"description":"Default: POST. The value is the body, except with GET.","type":"string","enum":["GET","POST","PUT","PATCH"]},"headers":{"description":"Further headers.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":1024}},"secret":{"description":"A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority.","type":"string","minLength":1,"maxLength":256}}},"modbus":{"description":"Writes to a Modbus TCP device.","type":"object","additionalProperties":false,"required":["host","table","address"],"properties":{"host":{"description":"Name or address.","type":"string","minLength":1,"maxLength":253},"port":{"description":"Default: 502.","type":"integer","minimum":1,"maximum":65535},"unit":{"description":"Unit identifier. Default: 1.","type":"integer","minimum":0,"maximum":255},"table":{"description":"The table of the device.","type":"string","enum":["coil","holdingRegister"]},"address":{"description":"From 0: register 40001 of a manual is holdingRegister 0.","type":"integer","minimum":0,"maximum":65535},"type":{"description":"Of registers; 32 bits take two. Default: uint16.","type":"string","enum":["uint16","int16","uint32","int32","float32"]},"wordOrder":{"description":"Of two registers. Default: highFirst.","type":"string","enum":["highFirst","lowFirst"]}}},"app":{"description":"An app of the same owner, with topic or command.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"The app.","type":"string","minLength":1,"maxLength":256},"topic":{"description":"The app receives each value there.","type":"string","minLength":1,"maxLength":128},"command":{"description":"Sent with each value as its argument.","type":"string","minLength":1,"maxLength":256}}},"process":{"description":"Runs a command in a cell for each value.","type":"object","additionalProperties":false,"required":["name","command"],"properties":{"name":{"description":"The cell.","type":"string","minLength":1,"maxLength":1024},"command":{"description":"Program and arguments. The value is a line on standard input, and the variable VALUE.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}}}}}},"field":{"description":"Messages are JSON, and the value is at this path, such as air.temperature.","type":"string","minLength":1,"maxLength":256},"scale":{"description":"Numbers are multiplied by this on their way. Default: 1.","type":"number"},"offset":{"description":"Added after scale. Default: 0.","type":"number"},"words":{"description":"How the other end spells true and false.","type":"object","additionalProperties":false,"required":["on","off"],"properties":{"on":{"description":"For true.","type":"string","minLength":1,"maxLength":256},"off":{"description":"For false.","type":"string","minLength":1,"maxLength":256}}},"every":{"description":"Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms.","type":["string","number"],"format":"duration"},"allowLocal":{"description":"Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network].","type":"boolean","default":false}}}"##)
-    /// Carries values between a port of an automaton and MQTT, HTTP, Modbus TCP, an app or a process.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Wire","title":"Wire","description":"Connects an automaton's input or output to MQTT, HTTP, Modbus TCP, an app or a process.","type":"object","additionalProperties":false,"required":["from","to"],"properties":{"from":{"description":"Source of the values; set exactly one field. Either from or to must be an automaton.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"automaton":{"description":"AUTOMATON/OUTPUT","type":"string","minLength":1,"maxLength":1024},"mqtt":{"description":"Subscribes to a topic.","type":"object","additionalProperties":false,"required":["broker","topic"],"properties":{"broker":{"description":"mqtt://HOST[:PORT], or mqtts:// for TLS.","type":"string","minLength":1,"maxLength":300},"topic":{"description":"The topic, which may contain the wildcards + and #.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with username and password, and with ca for a private CA.","type":"string","minLength":1,"maxLength":256},"qos":{"description":"Quality of service. Default: 1.","type":"integer","minimum":0,"maximum":2},"retain":{"description":"Only with homeAssistant: the broker retains values that are set from Home Assistant. Default: true.","type":"boolean"},"homeAssistant":{"description":"Announces the port to Home Assistant by MQTT discovery, with its availability.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of the entity. Default: the name of the port.","type":"string","minLength":1,"maxLength":256},"id":{"description":"Unique ID of the entity. Default: derived from the names of the owner and the wire.","type":"string","minLength":1,"maxLength":128},"prefix":{"description":"Home Assistant's discovery prefix. Default: homeassistant.","type":"string","minLength":1,"maxLength":256},"deviceClass":{"description":"Home Assistant device class, such as temperature.","type":"string","minLength":1,"maxLength":64},"unit":{"description":"Unit of a number, such as °C.","type":"string","minLength":1,"maxLength":32},"min":{"description":"Lowest number that can be set. Default: 0.","type":"number"},"max":{"description":"Highest number that can be set. Default: 100.","type":"number"},"step":{"description":"Step of a number. Default: 1 for whole numbers, else 0.1.","type":"number","minimum":0.001}}}}},"http":{"description":"Polls a URL.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"http:// or https://.","type":"string","minLength":1,"maxLength":2048},"method":{"description":"Default: GET.","type":"string","enum":["GET","POST"]},"headers":{"description":"Additional request headers.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":1024}},"secret":{"description":"A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.","type":"string","minLength":1,"maxLength":256}}},"modbus":{"description":"Polls a Modbus TCP device.","type":"object","additionalProperties":false,"required":["host","table","address"],"properties":{"host":{"description":"Name or address.","type":"string","minLength":1,"maxLength":253},"port":{"description":"Default: 502.","type":"integer","minimum":1,"maximum":65535},"unit":{"description":"Unit identifier. Default: 1.","type":"integer","minimum":0,"maximum":255},"table":{"description":"The Modbus data table.","type":"string","enum":["coil","discreteInput","holdingRegister","inputRegister"]},"address":{"description":"Zero-based address: register 40001 in a device manual is holdingRegister 0.","type":"integer","minimum":0,"maximum":65535},"type":{"description":"Data type of the registers; 32-bit types use two. Default: uint16.","type":"string","enum":["uint16","int16","uint32","int32","float32"]},"wordOrder":{"description":"Word order of two-register values. Default: highFirst.","type":"string","enum":["highFirst","lowFirst"]}}},"app":{"description":"An app of the same owner, with topic or command.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"The app.","type":"string","minLength":1,"maxLength":256},"topic":{"description":"Topic that the app publishes values on.","type":"string","minLength":1,"maxLength":128},"command":{"description":"Command to poll; its answer is the value.","type":"string","minLength":1,"maxLength":256}}},"process":{"description":"Lines of the standard output of a process.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"CELL/PROCESS","type":"string","minLength":1,"maxLength":1024},"prefix":{"description":"Use only lines that start with this prefix, which is removed.","type":"string","minLength":1,"maxLength":256}}},"webhook":{"description":"Accepts values at POST /v1/wires/NAME/values.","type":"object","additionalProperties":false,"properties":{"secret":{"description":"A secret whose token, of at least 16 bytes, is accepted as a bearer token for this wire alone.","type":"string","minLength":1,"maxLength":256}}}}},"to":{"description":"Destination of the values; set exactly one field. Either from or to must be an automaton.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"automaton":{"description":"AUTOMATON/INPUT","type":"string","minLength":1,"maxLength":1024},"mqtt":{"description":"Publishes on a topic.","type":"object","additionalProperties":false,"required":["broker","topic"],"properties":{"broker":{"description":"mqtt://HOST[:PORT], or mqtts:// for TLS.","type":"string","minLength":1,"maxLength":300},"topic":{"description":"The topic.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with username and password, and with ca for a private CA.","type":"string","minLength":1,"maxLength":256},"qos":{"description":"Quality of service. Default: 1.","type":"integer","minimum":0,"maximum":2},"retain":{"description":"Whether the broker retains the last value. Default: true only with homeAssistant.","type":"boolean"},"homeAssistant":{"description":"Announces the port to Home Assistant by MQTT discovery, with its availability.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of the entity. Default: the name of the port.","type":"string","minLength":1,"maxLength":256},"id":{"description":"Unique ID of the entity. Default: derived from the names of the owner and the wire.","type":"string","minLength":1,"maxLength":128},"prefix":{"description":"Home Assistant's discovery prefix. Default: homeassistant.","type":"string","minLength":1,"maxLength":256},"deviceClass":{"description":"Home Assistant device class, such as temperature.","type":"string","minLength":1,"maxLength":64},"unit":{"description":"Unit of a number, such as °C.","type":"string","minLength":1,"maxLength":32},"stateClass":{"description":"Home Assistant state class, for statistics of a number. Default: measurement.","type":"string","enum":["measurement","total","total_increasing"]}}}}},"http":{"description":"Calls a URL with each value.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"http:// or https://; {value} in path or query stands for the value.","type":"string","minLength":1,"maxLength":2048},"method":{"description":"Default: POST. The value is the body, except with GET.","type":"string","enum":["GET","POST","PUT","PATCH"]},"headers":{"description":"Additional request headers.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":1024}},"secret":{"description":"A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.","type":"string","minLength":1,"maxLength":256}}},"modbus":{"description":"Writes to a Modbus TCP device.","type":"object","additionalProperties":false,"required":["host","table","address"],"properties":{"host":{"description":"Name or address.","type":"string","minLength":1,"maxLength":253},"port":{"description":"Default: 502.","type":"integer","minimum":1,"maximum":65535},"unit":{"description":"Unit identifier. Default: 1.","type":"integer","minimum":0,"maximum":255},"table":{"description":"The Modbus data table.","type":"string","enum":["coil","holdingRegister"]},"address":{"description":"Zero-based address: register 40001 in a device manual is holdingRegister 0.","type":"integer","minimum":0,"maximum":65535},"type":{"description":"Data type of the registers; 32-bit types use two. Default: uint16.","type":"string","enum":["uint16","int16","uint32","int32","float32"]},"wordOrder":{"description":"Word order of two-register values. Default: highFirst.","type":"string","enum":["highFirst","lowFirst"]}}},"app":{"description":"An app of the same owner, with topic or command.","type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"The app.","type":"string","minLength":1,"maxLength":256},"topic":{"description":"Topic on which the app receives each value.","type":"string","minLength":1,"maxLength":128},"command":{"description":"Command that is sent with each value as its argument.","type":"string","minLength":1,"maxLength":256}}},"process":{"description":"Runs a command in a cell for each value.","type":"object","additionalProperties":false,"required":["name","command"],"properties":{"name":{"description":"The cell.","type":"string","minLength":1,"maxLength":1024},"command":{"description":"Program and arguments. The value is a line on standard input, and the variable VALUE.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}}}}}},"field":{"description":"Path of the value in JSON messages, such as air.temperature.","type":"string","minLength":1,"maxLength":256},"scale":{"description":"Factor that numbers are multiplied by. Default: 1.","type":"number"},"offset":{"description":"Added after scale. Default: 0.","type":"number"},"words":{"description":"The strings that the other side uses for true and false.","type":"object","additionalProperties":false,"required":["on","off"],"properties":{"on":{"description":"String for true.","type":"string","minLength":1,"maxLength":256},"off":{"description":"String for false.","type":"string","minLength":1,"maxLength":256}}},"every":{"description":"Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms.","type":["string","number"],"format":"duration"},"allowLocal":{"description":"Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network].","type":"boolean","default":false}}}"##)
+    /// Connects an automaton's input or output to MQTT, HTTP, Modbus TCP, an app or a process.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -23,17 +23,17 @@ extension V1 {
         object.add("allowLocal", allowLocal)
       }
       public enum Field: String, CaseIterable, Sendable { case from, to, field, scale, offset, words, every, allowLocal }
-      /// Where values come from: exactly one member. One of from and to is an automaton.
+      /// Source of the values; set exactly one field. Either from or to must be an automaton.
       public var from: V1.Wire.Spec.From { get { object.value("from", or: nil) } set { object.set("from", newValue) } }
-      /// Where values go: exactly one member. One of from and to is an automaton.
+      /// Destination of the values; set exactly one field. Either from or to must be an automaton.
       public var to: V1.Wire.Spec.To { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
-      /// Messages are JSON, and the value is at this path, such as air.temperature.
+      /// Path of the value in JSON messages, such as air.temperature.
       public var field: String? { get { object.value("field") } set { object.set("field", newValue) } }
-      /// Numbers are multiplied by this on their way. Default: 1.
+      /// Factor that numbers are multiplied by. Default: 1.
       public var scale: Double? { get { object.value("scale") } set { object.set("scale", newValue) } }
       /// Added after scale. Default: 0.
       public var offset: Double? { get { object.value("offset") } set { object.set("offset", newValue) } }
-      /// How the other end spells true and false.
+      /// The strings that the other side uses for true and false.
       public var words: V1.Wire.Spec.Words? { get { object.value("words") } set { object.set("words", newValue) } }
       /// Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms.
       public var every: Duration? { object.value("every") }
@@ -65,7 +65,7 @@ extension V1 {
         public var app: V1.Wire.Spec.From.App? { get { object.value("app") } set { object.set("app", newValue) } }
         /// Lines of the standard output of a process.
         public var process: V1.Wire.Spec.From.Process? { get { object.value("process") } set { object.set("process", newValue) } }
-        /// Takes values by POST /v1/wires/NAME/values.
+        /// Accepts values at POST /v1/wires/NAME/values.
         public var webhook: V1.Wire.Spec.From.Webhook? { get { object.value("webhook") } set { object.set("webhook", newValue) } }
         public struct Mqtt: Fields {
           public var object: JSONObject
@@ -82,13 +82,13 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case broker, topic, secret, qos, retain, homeAssistant }
           /// mqtt://HOST[:PORT], or mqtts:// for TLS.
           public var broker: String { get { object.value("broker", or: nil) } set { object.set("broker", newValue) } }
-          /// The topic; may have + and #.
+          /// The topic, which may contain the wildcards + and #.
           public var topic: String { get { object.value("topic", or: nil) } set { object.set("topic", newValue) } }
-          /// A secret with username and password, and with ca for a private certificate authority.
+          /// A secret with username and password, and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
           /// Quality of service. Default: 1.
           public var qos: Int64? { get { object.value("qos") } set { object.set("qos", newValue) } }
-          /// Only with homeAssistant: the broker keeps what is set there. Default: true.
+          /// Only with homeAssistant: the broker retains values that are set from Home Assistant. Default: true.
           public var retain: Bool? { get { object.value("retain") } set { object.set("retain", newValue) } }
           /// Announces the port to Home Assistant by MQTT discovery, with its availability.
           public var homeAssistant: V1.Wire.Spec.From.Mqtt.HomeAssistant? { get { object.value("homeAssistant") } set { object.set("homeAssistant", newValue) } }
@@ -107,13 +107,13 @@ extension V1 {
               object.add("step", step)
             }
             public enum Field: String, CaseIterable, Sendable { case name, id, prefix, deviceClass, unit, min, max, step }
-            /// Name of the entity. Default: that of the port.
+            /// Name of the entity. Default: the name of the port.
             public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-            /// Unique id of the entity. Default: from the names of owner and wire.
+            /// Unique ID of the entity. Default: derived from the names of the owner and the wire.
             public var id: String? { get { object.value("id") } set { object.set("id", newValue) } }
             /// Home Assistant's discovery prefix. Default: homeassistant.
             public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
-            /// Such as temperature.
+            /// Home Assistant device class, such as temperature.
             public var deviceClass: String? { get { object.value("deviceClass") } set { object.set("deviceClass", newValue) } }
             /// Unit of a number, such as °C.
             public var unit: String? { get { object.value("unit") } set { object.set("unit", newValue) } }
@@ -140,9 +140,9 @@ extension V1 {
           public var url: String { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
           /// Default: GET.
           public var method: V1.Wire.Spec.From.Http.Method? { get { object.value("method") } set { object.set("method", newValue) } }
-          /// Further headers.
+          /// Additional request headers.
           public var headers: Members<String> { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
-          /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority.
+          /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
           public enum Method: String, Word {
             case get = "GET"
@@ -169,13 +169,13 @@ extension V1 {
           public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
           /// Unit identifier. Default: 1.
           public var unit: Int64? { get { object.value("unit") } set { object.set("unit", newValue) } }
-          /// The table of the device.
+          /// The Modbus data table.
           public var table: V1.Wire.Spec.From.Modbus.Table { get { object.value("table", or: nil) } set { object.set("table", newValue) } }
-          /// From 0: register 40001 of a manual is holdingRegister 0.
+          /// Zero-based address: register 40001 in a device manual is holdingRegister 0.
           public var address: Int64 { get { object.value("address", or: nil) } set { object.set("address", newValue) } }
-          /// Of registers; 32 bits take two. Default: uint16.
+          /// Data type of the registers; 32-bit types use two. Default: uint16.
           public var type: V1.Wire.Spec.From.Modbus.TypeValue? { get { object.value("type") } set { object.set("type", newValue) } }
-          /// Of two registers. Default: highFirst.
+          /// Word order of two-register values. Default: highFirst.
           public var wordOrder: V1.Wire.Spec.From.Modbus.WordOrder? { get { object.value("wordOrder") } set { object.set("wordOrder", newValue) } }
           public enum Table: String, Word {
             case coil = "coil"
@@ -207,9 +207,9 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case name, topic, command }
           /// The app.
           public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-          /// What the app publishes there.
+          /// Topic that the app publishes values on.
           public var topic: String? { get { object.value("topic") } set { object.set("topic", newValue) } }
-          /// Polled; the answer is the value.
+          /// Command to poll; its answer is the value.
           public var command: String? { get { object.value("command") } set { object.set("command", newValue) } }
         }
         public struct Process: Fields {
@@ -223,7 +223,7 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case name, prefix }
           /// CELL/PROCESS
           public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-          /// Only lines that start with this, without it.
+          /// Use only lines that start with this prefix, which is removed.
           public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
         }
         public struct Webhook: Fields {
@@ -280,11 +280,11 @@ extension V1 {
           public var broker: String { get { object.value("broker", or: nil) } set { object.set("broker", newValue) } }
           /// The topic.
           public var topic: String { get { object.value("topic", or: nil) } set { object.set("topic", newValue) } }
-          /// A secret with username and password, and with ca for a private certificate authority.
+          /// A secret with username and password, and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
           /// Quality of service. Default: 1.
           public var qos: Int64? { get { object.value("qos") } set { object.set("qos", newValue) } }
-          /// The broker keeps the last value. Default: only with homeAssistant.
+          /// Whether the broker retains the last value. Default: true only with homeAssistant.
           public var retain: Bool? { get { object.value("retain") } set { object.set("retain", newValue) } }
           /// Announces the port to Home Assistant by MQTT discovery, with its availability.
           public var homeAssistant: V1.Wire.Spec.To.Mqtt.HomeAssistant? { get { object.value("homeAssistant") } set { object.set("homeAssistant", newValue) } }
@@ -301,17 +301,17 @@ extension V1 {
               object.add("stateClass", stateClass)
             }
             public enum Field: String, CaseIterable, Sendable { case name, id, prefix, deviceClass, unit, stateClass }
-            /// Name of the entity. Default: that of the port.
+            /// Name of the entity. Default: the name of the port.
             public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-            /// Unique id of the entity. Default: from the names of owner and wire.
+            /// Unique ID of the entity. Default: derived from the names of the owner and the wire.
             public var id: String? { get { object.value("id") } set { object.set("id", newValue) } }
             /// Home Assistant's discovery prefix. Default: homeassistant.
             public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
-            /// Such as temperature.
+            /// Home Assistant device class, such as temperature.
             public var deviceClass: String? { get { object.value("deviceClass") } set { object.set("deviceClass", newValue) } }
             /// Unit of a number, such as °C.
             public var unit: String? { get { object.value("unit") } set { object.set("unit", newValue) } }
-            /// For the statistics of a number. Default: measurement.
+            /// Home Assistant state class, for statistics of a number. Default: measurement.
             public var stateClass: V1.Wire.Spec.To.Mqtt.HomeAssistant.StateClass? { get { object.value("stateClass") } set { object.set("stateClass", newValue) } }
             public enum StateClass: String, Word {
               case measurement = "measurement"
@@ -335,9 +335,9 @@ extension V1 {
           public var url: String { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
           /// Default: POST. The value is the body, except with GET.
           public var method: V1.Wire.Spec.To.Http.Method? { get { object.value("method") } set { object.set("method", newValue) } }
-          /// Further headers.
+          /// Additional request headers.
           public var headers: Members<String> { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
-          /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private certificate authority.
+          /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
           public enum Method: String, Word {
             case get = "GET"
@@ -366,13 +366,13 @@ extension V1 {
           public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
           /// Unit identifier. Default: 1.
           public var unit: Int64? { get { object.value("unit") } set { object.set("unit", newValue) } }
-          /// The table of the device.
+          /// The Modbus data table.
           public var table: V1.Wire.Spec.To.Modbus.Table { get { object.value("table", or: nil) } set { object.set("table", newValue) } }
-          /// From 0: register 40001 of a manual is holdingRegister 0.
+          /// Zero-based address: register 40001 in a device manual is holdingRegister 0.
           public var address: Int64 { get { object.value("address", or: nil) } set { object.set("address", newValue) } }
-          /// Of registers; 32 bits take two. Default: uint16.
+          /// Data type of the registers; 32-bit types use two. Default: uint16.
           public var type: V1.Wire.Spec.To.Modbus.TypeValue? { get { object.value("type") } set { object.set("type", newValue) } }
-          /// Of two registers. Default: highFirst.
+          /// Word order of two-register values. Default: highFirst.
           public var wordOrder: V1.Wire.Spec.To.Modbus.WordOrder? { get { object.value("wordOrder") } set { object.set("wordOrder", newValue) } }
           public enum Table: String, Word {
             case coil = "coil"
@@ -406,9 +406,9 @@ extension V1 {
           object.add("off", off)
         }
         public enum Field: String, CaseIterable, Sendable { case on, off }
-        /// For true.
+        /// String for true.
         public var on: String { get { object.value("on", or: nil) } set { object.set("on", newValue) } }
-        /// For false.
+        /// String for false.
         public var off: String { get { object.value("off", or: nil) } set { object.set("off", newValue) } }
       }
     }
@@ -441,17 +441,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, from, to, values, refused, failures, value, valueAt, lastRefusal, lastRefusalAt }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Wire.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -460,7 +460,7 @@ extension V1 {
       public var values: Int64 { get { object.value("values", or: 0) } set { object.set("values", newValue) } }
       public var refused: Int64 { get { object.value("refused", or: 0) } set { object.set("refused", newValue) } }
       public var failures: Int64 { get { object.value("failures", or: 0) } set { object.set("failures", newValue) } }
-      /// The last one
+      /// The last value
       public var value: JSON? { get { object.value("value") } set { object.set("value", newValue) } }
       public var valueAt: Timestamp? { get { object.value("valueAt") } set { object.set("valueAt", newValue) } }
       public var lastRefusal: String? { get { object.value("lastRefusal") } set { object.set("lastRefusal", newValue) } }

@@ -13,7 +13,7 @@ extension V1 {
       object.add("value", value)
     }
     public enum Field: String, CaseIterable, Sendable { case value }
-    /// As the input got it
+    /// The value as written to the input
     public var value: JSON { get { object.value("value", or: nil) } set { object.set("value", newValue) } }
   }
 }

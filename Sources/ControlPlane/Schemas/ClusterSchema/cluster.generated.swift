@@ -24,7 +24,7 @@ extension V1 {
     public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
     /// Absent while it is not connected
     public var leader: String? { get { object.value("leader") } set { object.set("leader", newValue) } }
-    /// It leads, or has a session with the leader
+    /// Whether it is the leader or connected to the leader
     public var connected: Bool? { get { object.value("connected") } set { object.set("connected", newValue) } }
     /// Why it is not connected
     public var problem: String? { get { object.value("problem") } set { object.set("problem", newValue) } }
@@ -42,11 +42,11 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case lifetimeSeconds, uses, labels, controlPlane }
     /// Default 3600
     public var lifetimeSeconds: Int64? { get { object.value("lifetimeSeconds") } set { object.set("lifetimeSeconds", newValue) } }
-    /// How many machines may join; default 1
+    /// Number of hosts that may join; default 1
     public var uses: Int64? { get { object.value("uses") } set { object.set("uses", newValue) } }
-    /// For the nodes that join with it
+    /// Labels for the nodes that join with the token
     public var labels: Members<String> { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
-    /// For further control planes; needs etcd
+    /// For additional control planes; needs etcd
     public var controlPlane: Bool? { get { object.value("controlPlane") } set { object.set("controlPlane", newValue) } }
   }
   public struct JoinToken: Fields {
@@ -65,7 +65,7 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case id, token, uses, expiresAt, labels, controlPlane, createdBy }
     public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
     public var token: String? { get { object.value("token") } set { object.set("token", newValue) } }
-    /// How many are left
+    /// Remaining uses
     public var uses: Int64 { get { object.value("uses", or: nil) } set { object.set("uses", newValue) } }
     public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }
     public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
@@ -85,12 +85,12 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case token, name, labels, through, listen }
     public var token: String { get { object.value("token", or: nil) } set { object.set("token", newValue) } }
-    /// Of the node; default: the host name
+    /// Name of the node; default: the host name
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
     public var labels: Members<String> { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
     /// HOST:PORT, used instead of the addresses that the control planes advertise
     public var through: [String] { get { object.value("through", or: nil) } set { object.set("through", newValue) } }
-    /// Of a control plane: ADDRESS:PORT of its Node API
+    /// For a control plane: ADDRESS:PORT of its Node API
     public var listen: String? { get { object.value("listen") } set { object.set("listen", newValue) } }
   }
   public struct ClusterChange: Fields {
@@ -136,11 +136,11 @@ extension V1 {
       public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var node: String { get { object.value("node", or: nil) } set { object.set("node", newValue) } }
-      /// Since the backup
+      /// How the resource has changed since the backup
       public var change: String { get { object.value("change", or: nil) } set { object.set("change", newValue) } }
-      /// Other nodes with data under its name
+      /// Other nodes that have data under the same name
       public var rivals: [String] { get { object.value("rivals", or: nil) } set { object.set("rivals", newValue) } }
-      /// Otherwise the node deletes it
+      /// Whether this copy is kept; otherwise the node deletes it
       public var kept: Bool { get { object.value("kept", or: nil) } set { object.set("kept", newValue) } }
     }
   }

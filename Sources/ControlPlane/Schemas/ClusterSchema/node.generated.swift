@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Node {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Node","title":"Node","description":"A machine of the cluster, or a Kubernetes cluster, on which work is placed.","type":"object","additionalProperties":false,"properties":{"cordoned":{"description":"Nothing new is placed on it.","type":"boolean","default":false},"drain":{"description":"Its work moves to other nodes, and nothing new is placed on it.","type":"boolean","default":false},"taints":{"description":"Keep away the work that does not tolerate them.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["key"],"properties":{"key":{"description":"Such as gpu.","type":"string","minLength":1,"maxLength":253},"value":{"description":"A toleration without a value accepts every one.","type":"string","minLength":1,"maxLength":253},"effect":{"description":"preferNoSchedule: used only if no other node fits. noSchedule: nothing new. noExecute: what is there moves, too.","type":"string","enum":["preferNoSchedule","noSchedule","noExecute"],"default":"noSchedule"}}}},"capacity":{"description":"What the work on it may declare in sum. Absent: what the node reports.","type":"object","additionalProperties":false,"properties":{"cpu":{"description":"Cores.","type":["string","number"],"format":"cpu"},"memory":{"description":"Bytes.","type":["string","integer"],"format":"bytes"},"workloads":{"description":"Resources of all kinds.","type":"integer","minimum":0,"maximum":10000000}}}}}"##)
-    /// A machine of the cluster, or a Kubernetes cluster, on which work is placed.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Node","title":"Node","description":"A host in the cluster, or a Kubernetes cluster, that runs workloads.","type":"object","additionalProperties":false,"properties":{"cordoned":{"description":"No new workloads are placed on the node.","type":"boolean","default":false},"drain":{"description":"Moves the node's workloads to other nodes, and places no new ones on it.","type":"boolean","default":false},"taints":{"description":"Taints repel workloads that do not tolerate them.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["key"],"properties":{"key":{"description":"Key of the taint, such as gpu.","type":"string","minLength":1,"maxLength":253},"value":{"description":"Value of the taint. A toleration without a value matches any value.","type":"string","minLength":1,"maxLength":253},"effect":{"description":"preferNoSchedule: use the node only if no other fits. noSchedule: place no new workloads. noExecute: also evict running workloads.","type":"string","enum":["preferNoSchedule","noSchedule","noExecute"],"default":"noSchedule"}}}},"capacity":{"description":"Total resources that the node's workloads may declare. Default: what the node reports.","type":"object","additionalProperties":false,"properties":{"cpu":{"description":"CPU cores.","type":["string","number"],"format":"cpu"},"memory":{"description":"Memory in bytes.","type":["string","integer"],"format":"bytes"},"workloads":{"description":"Number of workloads of all kinds.","type":"integer","minimum":0,"maximum":10000000}}}}}"##)
+    /// A host in the cluster, or a Kubernetes cluster, that runs workloads.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -19,13 +19,13 @@ extension V1 {
         object.add("capacity", capacity)
       }
       public enum Field: String, CaseIterable, Sendable { case cordoned, drain, taints, capacity }
-      /// Nothing new is placed on it.
+      /// No new workloads are placed on the node.
       public var cordoned: Bool { get { object.value("cordoned", or: false) } set { object.set("cordoned", newValue) } }
-      /// Its work moves to other nodes, and nothing new is placed on it.
+      /// Moves the node's workloads to other nodes, and places no new ones on it.
       public var drain: Bool { get { object.value("drain", or: false) } set { object.set("drain", newValue) } }
-      /// Keep away the work that does not tolerate them.
+      /// Taints repel workloads that do not tolerate them.
       public var taints: [V1.Node.Spec.Taint] { get { object.value("taints", or: nil) } set { object.set("taints", newValue) } }
-      /// What the work on it may declare in sum. Absent: what the node reports.
+      /// Total resources that the node's workloads may declare. Default: what the node reports.
       public var capacity: V1.Node.Spec.Capacity? { get { object.value("capacity") } set { object.set("capacity", newValue) } }
       public struct Taint: Fields {
         public var object: JSONObject
@@ -37,11 +37,11 @@ extension V1 {
           object.add("effect", effect)
         }
         public enum Field: String, CaseIterable, Sendable { case key, value, effect }
-        /// Such as gpu.
+        /// Key of the taint, such as gpu.
         public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
-        /// A toleration without a value accepts every one.
+        /// Value of the taint. A toleration without a value matches any value.
         public var value: String? { get { object.value("value") } set { object.set("value", newValue) } }
-        /// preferNoSchedule: used only if no other node fits. noSchedule: nothing new. noExecute: what is there moves, too.
+        /// preferNoSchedule: use the node only if no other fits. noSchedule: place no new workloads. noExecute: also evict running workloads.
         public var effect: V1.Node.Spec.Taint.Effect { get { object.value("effect", or: "noSchedule") } set { object.set("effect", newValue) } }
         public enum Effect: String, Word {
           case preferNoSchedule = "preferNoSchedule"
@@ -59,11 +59,11 @@ extension V1 {
           object.add("workloads", workloads)
         }
         public enum Field: String, CaseIterable, Sendable { case cpu, memory, workloads }
-        /// Cores. In thousandths of a core.
+        /// CPU cores. In thousandths of a core.
         public var cpu: Int64? { object.quantity("cpu", .cpu) }
-        /// Bytes. In bytes.
+        /// Memory in bytes. In bytes.
         public var memory: Int64? { object.quantity("memory", .bytes) }
-        /// Resources of all kinds.
+        /// Number of workloads of all kinds.
         public var workloads: Int64? { get { object.value("workloads") } set { object.set("workloads", newValue) } }
       }
     }
@@ -106,21 +106,21 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, role, connected, since, version, `protocol`, address, addresses, key, epoch, arrivalRevision, awaitsRecovery, refusal, diskPressure, capacity, allocated, kinds, onlyReplicas, labels, taints }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Node.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
-      /// Absent until its machine has joined
+      /// Absent until the host has joined
       public var role: V1.Node.Status.Role? { get { object.value("role") } set { object.set("role", newValue) } }
       public var connected: Bool { get { object.value("connected", or: false) } set { object.set("connected", newValue) } }
       /// When connected last changed
@@ -128,21 +128,21 @@ extension V1 {
       public var version: String? { get { object.value("version") } set { object.set("version", newValue) } }
       public var `protocol`: Int64? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
       public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
-      /// Where other nodes reach a control plane
+      /// Addresses at which other nodes reach a control plane
       public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
-      /// The fingerprint of its key
+      /// Fingerprint of the node's key
       public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
       public var epoch: Int64 { get { object.value("epoch", or: 0) } set { object.set("epoch", newValue) } }
-      /// The latest revision at which a resource has arrived on it
+      /// The latest revision at which a resource arrived on the node
       public var arrivalRevision: Int64? { get { object.value("arrivalRevision") } set { object.set("arrivalRevision", newValue) } }
-      /// It knows more than a restored store
+      /// The node has seen later changes than the restored store
       public var awaitsRecovery: Bool { get { object.value("awaitsRecovery", or: false) } set { object.set("awaitsRecovery", newValue) } }
-      /// Why it is not connected
+      /// Why the node is not connected
       public var refusal: String? { get { object.value("refusal") } set { object.set("refusal", newValue) } }
       public var diskPressure: String? { get { object.value("diskPressure") } set { object.set("diskPressure", newValue) } }
       public var capacity: V1.NodeAmounts? { get { object.value("capacity") } set { object.set("capacity", newValue) } }
       public var allocated: V1.NodeAmounts? { get { object.value("allocated") } set { object.set("allocated", newValue) } }
-      /// What it can run
+      /// Kinds that the node can run
       public var kinds: [String] { get { object.value("kinds", or: nil) } set { object.set("kinds", newValue) } }
       public var onlyReplicas: Bool { get { object.value("onlyReplicas", or: false) } set { object.set("onlyReplicas", newValue) } }
       public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }

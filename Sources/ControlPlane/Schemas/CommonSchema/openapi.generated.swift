@@ -5,7 +5,7 @@ import Model
 
 extension V1 {
   public typealias Labels = Members<String>
-  /// `admin`, `viewer`, or roles of the configuration's policy
+  /// `admin`, `viewer`, or roles from the daemon's policy
   public typealias Roles = [String]
   public struct NewUser: Fields {
     public var object: JSONObject
@@ -21,7 +21,7 @@ extension V1 {
     public var roles: V1.Roles { get { object.value("roles", or: nil) } set { object.set("roles", newValue) } }
     public var team: V1.Team? { get { object.value("team") } set { object.set("team", newValue) } }
   }
-  /// The owner whose resources the user works on
+  /// The owner whose resources the user shares
   public typealias Team = String
   public struct UserTeam: Fields {
     public var object: JSONObject
@@ -74,7 +74,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case name, owner, team, roles, access }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-    /// Whose resources the request is about
+    /// The owner whose resources the request acts on
     public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
     public var team: V1.Team? { get { object.value("team") } set { object.set("team", newValue) } }
     public var roles: [String] { get { object.value("roles", or: nil) } set { object.set("roles", newValue) } }
@@ -91,7 +91,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case items, `continue` }
     public var items: [V1.AuditPage.Item] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
-    /// Absent: there is nothing older
+    /// Absent if there are no older entries
     public var `continue`: String? { get { object.value("continue") } set { object.set("continue", newValue) } }
     public struct Item: Fields {
       public var object: JSONObject
@@ -130,7 +130,7 @@ extension V1 {
       public var lost: Int64? { get { object.value("lost") } set { object.set("lost", newValue) } }
     }
   }
-  /// By the name of the quota: an amount, `unlimited`, or null for that of the configuration
+  /// Quotas by name: an amount, `unlimited`, or null to use the configured value
   public typealias QuotaChanges = JSON
   public struct UserRoles: Fields {
     public var object: JSONObject
@@ -295,13 +295,13 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case id, name, serial, expiresAt, certificate, authority }
     /// SPIFFE ID
     public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
-    /// The holder as a user
+    /// User name of the holder
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var serial: String { get { object.value("serial", or: nil) } set { object.set("serial", newValue) } }
     public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }
     /// PEM
     public var certificate: String { get { object.value("certificate", or: nil) } set { object.set("certificate", newValue) } }
-    /// The daemon's authorities in PEM
+    /// The daemon's CA certificates in PEM
     public var authority: String { get { object.value("authority", or: nil) } set { object.set("authority", newValue) } }
   }
   public struct CertificateStatus: Fields {
@@ -330,9 +330,9 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case trustDomain, certificate, authority, renewalAt }
     public var trustDomain: String { get { object.value("trustDomain", or: nil) } set { object.set("trustDomain", newValue) } }
-    /// PEM, followed by certificates that lead to earlier authorities
+    /// PEM, followed by certificates that chain to earlier CAs
     public var certificate: String { get { object.value("certificate", or: nil) } set { object.set("certificate", newValue) } }
-    /// The authorities to trust, in PEM
+    /// The CA certificates to trust, in PEM
     public var authority: String { get { object.value("authority", or: nil) } set { object.set("authority", newValue) } }
     /// When the daemon renews a certificate next
     public var renewalAt: Timestamp { get { object.value("renewalAt", or: nil) } set { object.set("renewalAt", newValue) } }
@@ -345,7 +345,7 @@ extension V1 {
       object.add("authority", authority)
     }
     public enum Field: String, CaseIterable, Sendable { case authority }
-    /// Replace the authority's key as well
+    /// Also replace the CA key
     public var authority: Bool { get { object.value("authority", or: false) } set { object.set("authority", newValue) } }
   }
   public struct Manifest: Fields {
@@ -378,12 +378,12 @@ extension V1 {
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
       public var annotations: V1.Labels { get { object.value("annotations", or: nil) } set { object.set("annotations", newValue) } }
-      /// Who must agree to every change, such as swarm/grants
+      /// The swarm that must approve every change, such as swarm/grants
       public var approval: String? { get { object.value("approval") } set { object.set("approval", newValue) } }
       public var placement: V1.NodePlacement? { get { object.value("placement") } set { object.set("placement", newValue) } }
     }
   }
-  /// On which nodes of a cluster it may run
+  /// Which nodes of a cluster the workload may run on
   public struct NodePlacement: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -398,18 +398,18 @@ extension V1 {
       object.add("moveAfter", moveAfter)
     }
     public enum Field: String, CaseIterable, Sendable { case node, selector, tolerations, spreadGroup, spreadBy, onNodeLoss, moveAfter }
-    /// The only node that is accepted
+    /// Run only on this node
     public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
-    /// Labels of the node, such as zone=a,!spot
+    /// Node label selector, such as zone=a,!spot
     public var selector: String? { get { object.value("selector") } set { object.set("selector", newValue) } }
-    /// Taints that are accepted: KEY, KEY=VALUE or *
+    /// Tolerated taints: KEY, KEY=VALUE or *
     public var tolerations: [String] { get { object.value("tolerations", or: nil) } set { object.set("tolerations", newValue) } }
     /// Resources with the same group are kept apart
     public var spreadGroup: String? { get { object.value("spreadGroup") } set { object.set("spreadGroup", newValue) } }
-    /// The label of nodes over whose values it is spread
+    /// Node label whose values the workload is spread across
     public var spreadBy: String? { get { object.value("spreadBy") } set { object.set("spreadBy", newValue) } }
     public var onNodeLoss: String? { get { object.value("onNodeLoss") } set { object.set("onNodeLoss", newValue) } }
-    /// How long its node must have been away; default 60s
+    /// How long the node must be down before the workload moves; default 60s
     public var moveAfter: String? { get { object.value("moveAfter") } set { object.set("moveAfter", newValue) } }
   }
   public typealias Manifests = [V1.Manifest]
@@ -453,7 +453,7 @@ extension V1 {
       public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
       public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
       public var annotations: V1.Labels { get { object.value("annotations", or: nil) } set { object.set("annotations", newValue) } }
-      /// Who must agree to every change, such as swarm/grants
+      /// The swarm that must approve every change, such as swarm/grants
       public var approval: String? { get { object.value("approval") } set { object.set("approval", newValue) } }
       public var placement: V1.NodePlacement? { get { object.value("placement") } set { object.set("placement", newValue) } }
       public var uid: String { get { object.value("uid", or: nil) } set { object.set("uid", newValue) } }
@@ -508,13 +508,13 @@ extension V1 {
       public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
       /// With dryRun: the effect of the change on the running workload
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// With dryRun: the action without it
+      /// With dryRun: the action that a real apply would take
       public var planned: String? { get { object.value("planned") } set { object.set("planned", newValue) } }
       /// With dryRun, for callers who may read the resource. Values of secrets are left out.
       public var changes: [V1.ApplyResults.Result.Change] { get { object.value("changes", or: nil) } set { object.set("changes", newValue) } }
-      /// What runs inside it and restarts with it
+      /// Resources inside it that restart with it
       public var restarts: [V1.Reference] { get { object.value("restarts", or: nil) } set { object.set("restarts", newValue) } }
-      /// What runs and reads this changed resource
+      /// Running workloads that use this changed resource
       public var usedBy: [V1.Reference] { get { object.value("usedBy", or: nil) } set { object.set("usedBy", newValue) } }
       public var resource: V1.Resource { get { object.value("resource", or: nil) } set { object.set("resource", newValue) } }
       public struct Change: Fields {
@@ -551,9 +551,9 @@ extension V1 {
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var uid: String? { get { object.value("uid") } set { object.set("uid", newValue) } }
       public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
-      /// It is kept since others are inside it
+      /// Set if it is kept because it contains other resources
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// It is kept since its deletion failed, or waits for approval
+      /// Set if it is kept because its deletion failed or is waiting for approval
       public var error: JSON? { get { object.value("error") } set { object.set("error", newValue) } }
     }
   }
@@ -637,7 +637,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case used, limit }
     public var used: Int64? { get { object.value("used") } set { object.set("used", newValue) } }
-    /// Absent - no limit
+    /// Absent if there is no limit
     public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
   }
   public struct Quotas: Fields {
@@ -834,7 +834,7 @@ extension V1 {
       case `true` = "True"
     }
   }
-  /// What the `status` of every kind can have
+  /// Status fields common to all kinds
   public struct ResourceStatus: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -854,17 +854,17 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions }
     /// Such as Pending, Running, Failed, Terminating
     public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-    /// The `metadata.generation` that this status is about
+    /// The `metadata.generation` that this status reflects
     public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
     /// One word in CamelCase, for programs
     public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-    /// When a command that has failed on the node is tried again
+    /// When a failed operation on the node will be retried
     public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
     /// The node on which its data has been created
     public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-    /// While it runs; not in watches
+    /// Current usage while it is running; omitted in watches
     public var usage: V1.ResourceStatus.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
     public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
     public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -901,14 +901,14 @@ extension V1 {
     public var hostAddress: String { get { object.value("hostAddress", or: nil) } set { object.set("hostAddress", newValue) } }
     public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
     public var `protocol`: V1.PortClaim.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
-    /// Of two workloads that want the same port, the earlier one has it
+    /// If two workloads claim the same port, the earlier claim wins
     public var declaredAt: Timestamp { get { object.value("declaredAt", or: nil) } set { object.set("declaredAt", newValue) } }
     public enum ProtocolValue: String, Word {
       case tcp = "tcp"
       case udp = "udp"
     }
   }
-  /// Where a workload runs on Kubernetes, and what a restarted daemon continues from
+  /// Where a workload runs on Kubernetes, and the state that the daemon resumes from after a restart
   public struct KubernetesPlace: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -934,15 +934,15 @@ extension V1 {
     public var services: [String] { get { object.value("services", or: nil) } set { object.set("services", newValue) } }
     public var serving: Bool { get { object.value("serving", or: false) } set { object.set("serving", newValue) } }
     public var claim: String? { get { object.value("claim") } set { object.set("claim", newValue) } }
-    /// Of its pod or claim
+    /// UID of its pod or claim
     public var uid: String? { get { object.value("uid") } set { object.set("uid", newValue) } }
     public var run: String? { get { object.value("run") } set { object.set("run", newValue) } }
     public var fingerprint: String? { get { object.value("fingerprint") } set { object.set("fingerprint", newValue) } }
-    /// In pods before this one
+    /// Restarts in previous pods
     public var earlierRestarts: Int64 { get { object.value("earlierRestarts", or: 0) } set { object.set("earlierRestarts", newValue) } }
-    /// Restarts on request
+    /// Number of requested restarts
     public var turn: Int64 { get { object.value("turn", or: 0) } set { object.set("turn", newValue) } }
-    /// Of a machine: the status of its process
+    /// For a machine: the status of its process
     public var process: JSON? { get { object.value("process") } set { object.set("process", newValue) } }
   }
   public struct WorkloadPart: Fields {
@@ -958,9 +958,9 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case kind, name, path, route }
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-    /// Of the resource
+    /// API path of the resource
     public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
-    /// Of the verb
+    /// API path of the verb's endpoint
     public var route: String { get { object.value("route", or: nil) } set { object.set("route", newValue) } }
   }
   public struct WorkloadMatch: Fields {
@@ -976,7 +976,7 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case kind, name, several, parts }
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-    /// Whether it has any number of parts, which come and go
+    /// Whether it has a variable number of parts
     public var several: Bool { get { object.value("several", or: nil) } set { object.set("several", newValue) } }
     public var parts: [V1.WorkloadPart] { get { object.value("parts", or: nil) } set { object.set("parts", newValue) } }
   }
@@ -995,7 +995,7 @@ extension V1 {
     public var memoryBytes: Int64 { get { object.value("memoryBytes", or: nil) } set { object.set("memoryBytes", newValue) } }
     /// How many cells, processes or machines it has
     public var parts: Int64 { get { object.value("parts", or: nil) } set { object.set("parts", newValue) } }
-    /// How many of them run and have reported; the figures are theirs
+    /// Number of parts that are running and have reported; the metrics cover only these
     public var measured: Int64 { get { object.value("measured", or: nil) } set { object.set("measured", newValue) } }
   }
 }

@@ -6,7 +6,7 @@ import Model
 
 extension V1 {
   public enum Cell {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Cell","title":"Cell","description":"An isolated environment on a node: namespaces, a root file system and limits that its processes share.","type":"object","additionalProperties":false,"properties":{"limits":{"description":"Limits for all processes of the cell together. Absent: no limits.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuQuota":{"description":"CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu.","type":"integer","minimum":1000,"maximum":4096000000},"cpuPeriod":{"description":"Length of a period in microseconds. Absent: 100000.","type":"integer","minimum":1000,"maximum":1000000},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"cpus":{"description":"The cores that it may use, such as 0-3,6. Absent: all.","type":"string","minLength":1,"maxLength":1024},"memoryNodes":{"description":"The memory nodes (NUMA) that it may use, such as 0. Absent: all.","type":"string","minLength":1,"maxLength":1024},"memory":{"description":"Maximum memory. Above it the kernel kills a process (OOM).","type":["string","integer"],"format":"bytes"},"memoryHigh":{"description":"Above it processes are slowed down and their memory is reclaimed.","type":["string","integer"],"format":"bytes"},"memoryLow":{"description":"Memory that is reclaimed only when others have none left to give.","type":["string","integer"],"format":"bytes"},"memoryMin":{"description":"Memory that is never reclaimed.","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"hugePages":{"description":"Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit.","type":"object","maxProperties":8,"additionalProperties":{"type":["string","integer"],"format":"bytes"}},"ioWeight":{"description":"Relative share of disk time when disks are busy.","type":"integer","minimum":1,"maximum":10000},"io":{"description":"Limits for single disks.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["device"],"properties":{"device":{"description":"Its numbers, such as 8:0 (lsblk).","type":"string","minLength":3,"maxLength":21},"readBytes":{"description":"Per second.","type":["string","integer"],"format":"bytes"},"writeBytes":{"description":"Per second.","type":["string","integer"],"format":"bytes"},"reads":{"description":"Operations per second.","type":"integer","minimum":1,"maximum":4294967295},"writes":{"description":"Operations per second.","type":"integer","minimum":1,"maximum":4294967295}}}},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304}}},"namespaces":{"description":"Which kernel namespaces the cell has of its own. False: it shares the node's.","type":"object","additionalProperties":false,"default":{},"properties":{"mount":{"type":"boolean","default":true,"description":"File system mounts."},"pid":{"type":"boolean","default":true,"description":"Process ids."},"network":{"type":"boolean","default":true,"description":"Network interfaces, addresses and ports."},"ipc":{"type":"boolean","default":true,"description":"System V IPC and message queues."},"uts":{"type":"boolean","default":true,"description":"Hostname."},"cgroup":{"type":"boolean","default":true,"description":"View of control groups."},"user":{"type":"boolean","default":true,"description":"User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root."}}},"root":{"description":"The root file system.","type":"object","additionalProperties":false,"default":{},"properties":{"path":{"description":"Directory on the node. Absent: /, unless there is an image.","type":"string","format":"absolute-path"},"image":{"description":"Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"When to fetch the image from its registry.","type":"string","enum":["missing","always","never"]},"mode":{"description":"readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly.","type":"string","enum":["readOnly","overlay","readWrite"]}}},"mounts":{"description":"Directories and files mounted into the root in this order, but each before those inside it.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["volume","target"],"properties":{"volume":{"description":"Name of a volume.","type":"string","format":"resource-name"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"},"subPath":{"description":"Directory or file in the volume to mount instead of all of it. A missing one is created as a directory.","type":"string","minLength":1,"maxLength":1024},"copy":{"description":"An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["secret","target"],"properties":{"secret":{"description":"Name of a secret, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["config","target"],"properties":{"config":{"description":"Name of a config, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Only this value, as the file target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: of the file, in octal. Absent: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Absent: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["emptyDir","target"],"properties":{"emptyDir":{"description":"Name of a directory that the containers of the pod share.","type":"string","minLength":1,"maxLength":63},"target":{"description":"Mount point inside the container.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"}}}]}},"hostname":{"description":"Hostname inside the cell. Absent: the last component of the name.","type":"string","minLength":1,"maxLength":64},"domainname":{"description":"NIS domain name inside the cell. Absent: that of the node.","type":"string","minLength":1,"maxLength":64},"sysctls":{"description":"Kernel settings of the cell's own namespaces, such as net.core.somaxconn.","type":"object","maxProperties":64,"additionalProperties":{"type":"string","minLength":1,"maxLength":1024}},"devices":{"description":"Devices of the node that the cell may read and write, as far as their modes allow.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"Device file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Where it appears in the cell. Absent: as on the node.","type":"string","format":"absolute-path"}}}},"daemon":{"description":"Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443.","type":"boolean"},"replica":{"description":"It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments and pods set this.","type":"boolean"},"pod":{"description":"The cells inside it are its containers: they share its network, IPC, host name and users. It has no root or processes itself. Pods set this.","type":"boolean"},"initContainers":{"description":"Of a pod: cells inside it whose processes main complete one after the other before those of containers start, and again when it is created anew. Pods set this.","type":"array","maxItems":8,"items":{"type":"string","minLength":1,"maxLength":63}},"containers":{"description":"Of a pod: cells inside it whose processes main start in this order and end in reverse. Its ports take clients while all are ready. Pods set this.","type":"array","minItems":1,"maxItems":16,"items":{"type":"string","minLength":1,"maxLength":63}},"emptyDirs":{"description":"Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"medium":{"description":"memory counts towards the limits of whoever writes, and is empty again after a reboot.","type":"string","enum":["disk","memory"],"default":"disk"},"size":{"description":"Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit.","type":["string","integer"],"format":"bytes"}}}},"shmSize":{"description":"Size of /dev/shm, which the containers of a pod share. Absent: 64Mi.","type":["string","integer"],"format":"bytes"},"autoRemove":{"description":"Delete the cell when all its processes have ended and will not be restarted.","type":"boolean"},"services":{"description":"Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","port"],"properties":{"name":{"description":"Several cells may announce the same name.","type":"string","minLength":1,"maxLength":62},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"check":{"description":"The health check. Without http, grpc and exec, a TCP port must accept a connection.","type":"object","additionalProperties":false,"default":{},"properties":{"http":{"description":"GET of this path must have a status from 200 to 399.","type":"string","maxLength":2048},"grpc":{"description":"grpc.health.v1 must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The TCP port to check. Absent: that of the service.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Failed checks in a row that make a healthy service unhealthy.","type":"integer","minimum":1,"maximum":100,"default":2}}}}}},"ports":{"description":"Ports of the cell that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"description":"http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped.","type":"string","enum":["tcp","udp","http"],"default":"tcp"},"clientAddress":{"description":"Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol.","type":"string","enum":["hidden","keep","proxyProtocol"]},"loopback":{"description":"Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.","type":"boolean"},"direct":{"description":"The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses.","type":"boolean"},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the cell's loopback. Absent: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"},"others":{"description":"Further networks, each a declared Network.","type":"array","maxItems":15,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"}}}},"hosts":{"description":"Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Limits for each of its links.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Bytes per second that it receives, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Bytes per second that it sends.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Outside destinations that processes may connect to: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Absent: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Absent: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}},"isolation":{"description":"namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own.","type":"string","enum":["namespaces","machine"]},"stopped":{"description":"End its processes and free its ports, memory and volumes. What it has written over its image stays.","type":"boolean"},"paused":{"description":"Freeze every process of the cell.","type":"boolean","default":false}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Cell","title":"Cell","description":"An isolated environment on a node: namespaces, a root file system and limits that its processes share.","type":"object","additionalProperties":false,"properties":{"limits":{"description":"Limits for all processes of the cell together. Default: no limits.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuQuota":{"description":"CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu.","type":"integer","minimum":1000,"maximum":4096000000},"cpuPeriod":{"description":"Length of a period in microseconds. Default: 100000.","type":"integer","minimum":1000,"maximum":1000000},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"cpus":{"description":"CPU cores that the cell may use, such as 0-3,6. Default: all.","type":"string","minLength":1,"maxLength":1024},"memoryNodes":{"description":"NUMA memory nodes that the cell may use, such as 0. Default: all.","type":"string","minLength":1,"maxLength":1024},"memory":{"description":"Maximum memory. Above it the kernel kills a process (OOM).","type":["string","integer"],"format":"bytes"},"memoryHigh":{"description":"Throttling threshold: above it, processes are slowed down and their memory is reclaimed.","type":["string","integer"],"format":"bytes"},"memoryLow":{"description":"Memory that is reclaimed only when none can be reclaimed elsewhere.","type":["string","integer"],"format":"bytes"},"memoryMin":{"description":"Memory that is never reclaimed.","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Default: none.","type":["string","integer"],"format":"bytes"},"hugePages":{"description":"Memory in huge pages, by page size: {2Mi: 64Mi}. Default: no limit.","type":"object","maxProperties":8,"additionalProperties":{"type":["string","integer"],"format":"bytes"}},"ioWeight":{"description":"Relative share of disk time when disks are busy.","type":"integer","minimum":1,"maximum":10000},"io":{"description":"Per-disk I/O limits.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["device"],"properties":{"device":{"description":"Major and minor device number, such as 8:0 (see lsblk).","type":"string","minLength":3,"maxLength":21},"readBytes":{"description":"Bytes read per second.","type":["string","integer"],"format":"bytes"},"writeBytes":{"description":"Bytes written per second.","type":["string","integer"],"format":"bytes"},"reads":{"description":"Read operations per second.","type":"integer","minimum":1,"maximum":4294967295},"writes":{"description":"Write operations per second.","type":"integer","minimum":1,"maximum":4294967295}}}},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304}}},"namespaces":{"description":"Kernel namespaces to create for the cell. If one is false, the cell shares the node's.","type":"object","additionalProperties":false,"default":{},"properties":{"mount":{"type":"boolean","default":true,"description":"File system mounts."},"pid":{"type":"boolean","default":true,"description":"Process ids."},"network":{"type":"boolean","default":true,"description":"Network interfaces, addresses and ports."},"ipc":{"type":"boolean","default":true,"description":"System V IPC and message queues."},"uts":{"type":"boolean","default":true,"description":"Hostname."},"cgroup":{"type":"boolean","default":true,"description":"View of control groups."},"user":{"type":"boolean","default":true,"description":"User and group IDs: user 0 in the cell owns nothing outside it. If false, user 0 is the node's root."}}},"root":{"description":"The root file system.","type":"object","additionalProperties":false,"default":{},"properties":{"path":{"description":"Directory on the node. Default: /, unless there is an image.","type":"string","format":"absolute-path"},"image":{"description":"Container image, such as debian:12, ghcr.io/owner/name@sha256:… or an imported image.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"When to pull the image from its registry.","type":"string","enum":["missing","always","never"]},"mode":{"description":"readOnly: no writes. overlay: writes go to a layer that lasts as long as the cell. readWrite: writes change the directory on the node. Default: overlay for images, otherwise readOnly.","type":"string","enum":["readOnly","overlay","readWrite"]}}},"mounts":{"description":"Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["volume","target"],"properties":{"volume":{"description":"Name of a volume.","type":"string","format":"resource-name"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"},"subPath":{"description":"Directory or file in the volume to mount instead of all of it. A missing one is created as a directory.","type":"string","minLength":1,"maxLength":1024},"copy":{"description":"Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["secret","target"],"properties":{"secret":{"description":"Name of a secret, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Mount only this key, as the file at target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: the file mode, in octal. Default: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Default: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Default: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["config","target"],"properties":{"config":{"description":"Name of a config, whose values become files in memory.","type":"string","format":"resource-name"},"target":{"description":"Directory inside the cell; with key, a file.","type":"string","format":"absolute-path"},"key":{"description":"Mount only this key, as the file at target.","type":"string","minLength":1,"maxLength":253},"permissions":{"description":"With key: the file mode, in octal. Default: \"444\".","type":"string","minLength":3,"maxLength":4},"user":{"description":"With key: the owner of the file. Default: 0.","type":"integer","minimum":0,"maximum":65535},"group":{"description":"With key: the group of the file. Default: 0.","type":"integer","minimum":0,"maximum":65535}}},{"type":"object","additionalProperties":false,"required":["emptyDir","target"],"properties":{"emptyDir":{"description":"Name of a directory that the containers of the pod share.","type":"string","minLength":1,"maxLength":63},"target":{"description":"Mount point inside the container.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readWrite"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the cell.","type":"string","format":"absolute-path"}}}]}},"hostname":{"description":"Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1.","type":"string","minLength":1,"maxLength":64},"domainname":{"description":"NIS domain name inside the cell. Default: the node's.","type":"string","minLength":1,"maxLength":64},"sysctls":{"description":"Kernel settings of the cell's own namespaces, such as net.core.somaxconn.","type":"object","maxProperties":64,"additionalProperties":{"type":"string","minLength":1,"maxLength":1024}},"devices":{"description":"Devices of the node that the cell may read and write, subject to their file modes.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"Device file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Path inside the cell. Default: the same as on the node.","type":"string","format":"absolute-path"}}}},"daemon":{"description":"Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443.","type":"boolean"},"replica":{"description":"Marks the cell as one of several replicas NAME/... that share their ports. While ready, they resolve as NAME in their network. Set by deployments and pods.","type":"boolean"},"pod":{"description":"Marks the cell as a pod: its child cells are containers that share its network, IPC, host name and users. It has no root file system or processes itself. Set by pods.","type":"boolean"},"initContainers":{"description":"In a pod: child cells whose main processes run to completion one at a time before the containers start, and again when the pod is recreated. Set by pods.","type":"array","maxItems":8,"items":{"type":"string","minLength":1,"maxLength":63}},"containers":{"description":"In a pod: child cells whose main processes start in this order and stop in reverse order. The pod's ports accept clients while all are ready. Set by pods.","type":"array","minItems":1,"maxItems":16,"items":{"type":"string","minLength":1,"maxLength":63}},"emptyDirs":{"description":"Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"medium":{"description":"Storage medium. memory counts towards the limits of the writer, and is cleared by a reboot.","type":"string","enum":["disk","memory"],"default":"disk"},"size":{"description":"Size limit; writes beyond it fail. Required with memory. On disk, it is at least 16Mi, and unlimited by default.","type":["string","integer"],"format":"bytes"}}}},"shmSize":{"description":"Size of /dev/shm, which the containers of a pod share. Default: 64Mi.","type":["string","integer"],"format":"bytes"},"autoRemove":{"description":"Delete the cell when all its processes have exited and will not be restarted.","type":"boolean"},"services":{"description":"Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","port"],"properties":{"name":{"description":"Name of the service. Several cells may announce the same name.","type":"string","minLength":1,"maxLength":62},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"check":{"description":"Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection.","type":"object","additionalProperties":false,"default":{},"properties":{"http":{"description":"Path for an HTTP GET, which must return a status from 200 to 399.","type":"string","maxLength":2048},"grpc":{"description":"Service that grpc.health.v1 must report as serving; empty for the whole server.","type":"string","maxLength":512},"exec":{"description":"Command that must exit with status 0.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"TCP port to check. Default: the service's port.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Interval between checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"Time after which a check fails.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Consecutive failed checks after which a healthy service is unhealthy.","type":"integer","minimum":1,"maximum":100,"default":2}}}}}},"ports":{"description":"Ports of the cell that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"description":"Protocol of the port. http is TCP with HTTP/1, where clients are asked to reconnect before a process is stopped.","type":"string","enum":["tcp","udp","http"],"default":"tcp"},"clientAddress":{"description":"Source address that the program sees. keep (the default): the client's address. hidden: connections from other hosts come from 192.0.0.6. proxyProtocol: like hidden, and connections start with a PROXY protocol header.","type":"string","enum":["hidden","keep","proxyProtocol"]},"loopback":{"description":"Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either.","type":"boolean"},"direct":{"description":"The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses.","type":"boolean"},"port":{"description":"Port inside the cell.","type":"integer","minimum":1,"maximum":65535},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the cell's loopback. Default: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Additional DNS names in the network.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Static IPv4 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"},"address6":{"description":"Static IPv6 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"},"others":{"description":"Additional networks, each of which must be a declared Network.","type":"array","maxItems":15,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Additional DNS names in the network.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Static IPv4 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"},"address6":{"description":"Static IPv6 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"}}}},"hosts":{"description":"Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Bandwidth limits for each network interface.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Incoming bytes per second, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Outgoing bytes per second.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Allowed outbound destinations: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Default: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Protocol to allow. Default: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}},"isolation":{"description":"namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine.","type":"string","enum":["namespaces","machine"]},"stopped":{"description":"Stop the cell's processes and release its ports, memory and volumes. Its writable layer is kept.","type":"boolean"},"paused":{"description":"Freeze every process of the cell.","type":"boolean","default":false}}}"##)
     /// An isolated environment on a node: namespaces, a root file system and limits that its processes share.
     public struct Spec: Fields {
       public var object: JSONObject
@@ -37,47 +37,47 @@ extension V1 {
         object.add("paused", paused)
       }
       public enum Field: String, CaseIterable, Sendable { case limits, namespaces, root, mounts, hostname, domainname, sysctls, devices, daemon, replica, pod, initContainers, containers, emptyDirs, shmSize, autoRemove, services, ports, network, isolation, stopped, paused }
-      /// Limits for all processes of the cell together. Absent: no limits.
+      /// Limits for all processes of the cell together. Default: no limits.
       public var limits: V1.Cell.Spec.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
-      /// Which kernel namespaces the cell has of its own. False: it shares the node's.
+      /// Kernel namespaces to create for the cell. If one is false, the cell shares the node's.
       public var namespaces: V1.Cell.Spec.Namespaces { get { object.value("namespaces", or: [:]) } set { object.set("namespaces", newValue) } }
       /// The root file system.
       public var root: V1.Cell.Spec.Root { get { object.value("root", or: [:]) } set { object.set("root", newValue) } }
-      /// Directories and files mounted into the root in this order, but each before those inside it.
+      /// Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it.
       public var mounts: [V1.Cell.Spec.Mount] { get { object.value("mounts", or: []) } set { object.set("mounts", newValue) } }
-      /// Hostname inside the cell. Absent: the last component of the name.
+      /// Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1.
       public var hostname: String? { get { object.value("hostname") } set { object.set("hostname", newValue) } }
-      /// NIS domain name inside the cell. Absent: that of the node.
+      /// NIS domain name inside the cell. Default: the node's.
       public var domainname: String? { get { object.value("domainname") } set { object.set("domainname", newValue) } }
       /// Kernel settings of the cell's own namespaces, such as net.core.somaxconn.
       public var sysctls: Members<String> { get { object.value("sysctls", or: nil) } set { object.set("sysctls", newValue) } }
-      /// Devices of the node that the cell may read and write, as far as their modes allow.
+      /// Devices of the node that the cell may read and write, subject to their file modes.
       public var devices: [V1.Cell.Spec.Device] { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
-      /// Give the cell an identity and the programs of Aether: a process without a command is then an aetherd of its own, on port 7443.
+      /// Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443.
       public var daemon: Bool? { get { object.value("daemon") } set { object.set("daemon", newValue) } }
-      /// It is one of several cells NAME/..., which share their ports and are found in their network as NAME while they are ready. Deployments and pods set this.
+      /// Marks the cell as one of several replicas NAME/... that share their ports. While ready, they resolve as NAME in their network. Set by deployments and pods.
       public var replica: Bool? { get { object.value("replica") } set { object.set("replica", newValue) } }
-      /// The cells inside it are its containers: they share its network, IPC, host name and users. It has no root or processes itself. Pods set this.
+      /// Marks the cell as a pod: its child cells are containers that share its network, IPC, host name and users. It has no root file system or processes itself. Set by pods.
       public var pod: Bool? { get { object.value("pod") } set { object.set("pod", newValue) } }
-      /// Of a pod: cells inside it whose processes main complete one after the other before those of containers start, and again when it is created anew. Pods set this.
+      /// In a pod: child cells whose main processes run to completion one at a time before the containers start, and again when the pod is recreated. Set by pods.
       public var initContainers: [String] { get { object.value("initContainers", or: nil) } set { object.set("initContainers", newValue) } }
-      /// Of a pod: cells inside it whose processes main start in this order and end in reverse. Its ports take clients while all are ready. Pods set this.
+      /// In a pod: child cells whose main processes start in this order and stop in reverse order. The pod's ports accept clients while all are ready. Set by pods.
       public var containers: [String] { get { object.value("containers", or: nil) } set { object.set("containers", newValue) } }
       /// Directories that the containers of a pod can mount. They are empty at first, and last as long as the replica.
       public var emptyDirs: [V1.Cell.Spec.EmptyDir] { get { object.value("emptyDirs", or: nil) } set { object.set("emptyDirs", newValue) } }
-      /// Size of /dev/shm, which the containers of a pod share. Absent: 64Mi. In bytes.
+      /// Size of /dev/shm, which the containers of a pod share. Default: 64Mi. In bytes.
       public var shmSize: Int64? { object.quantity("shmSize", .bytes) }
-      /// Delete the cell when all its processes have ended and will not be restarted.
+      /// Delete the cell when all its processes have exited and will not be restarted.
       public var autoRemove: Bool? { get { object.value("autoRemove") } set { object.set("autoRemove", newValue) } }
-      /// Services that the cell announces. While one is healthy, cells of the same network find it as NAME.service.
+      /// Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service.
       public var services: [V1.Cell.Spec.Service] { get { object.value("services", or: nil) } set { object.set("services", newValue) } }
       /// Ports of the cell that are published on the node.
       public var ports: [V1.Cell.Spec.Port] { get { object.value("ports", or: []) } set { object.set("ports", newValue) } }
-      /// Network access beyond the cell's loopback. Absent: none.
+      /// Network access beyond the cell's loopback. Default: none.
       public var network: V1.Cell.Spec.Network? { get { object.value("network") } set { object.set("network", newValue) } }
-      /// namespaces (the default) shares the node's kernel; machine runs the cell in a virtual machine of its own.
+      /// namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine.
       public var isolation: V1.Cell.Spec.Isolation? { get { object.value("isolation") } set { object.set("isolation", newValue) } }
-      /// End its processes and free its ports, memory and volumes. What it has written over its image stays.
+      /// Stop the cell's processes and release its ports, memory and volumes. Its writable layer is kept.
       public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
       /// Freeze every process of the cell.
       public var paused: Bool { get { object.value("paused", or: false) } set { object.set("paused", newValue) } }
@@ -107,29 +107,29 @@ extension V1 {
         public var cpu: Int64? { object.quantity("cpu", .cpu) }
         /// CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu.
         public var cpuQuota: Int64? { get { object.value("cpuQuota") } set { object.set("cpuQuota", newValue) } }
-        /// Length of a period in microseconds. Absent: 100000.
+        /// Length of a period in microseconds. Default: 100000.
         public var cpuPeriod: Int64? { get { object.value("cpuPeriod") } set { object.set("cpuPeriod", newValue) } }
         /// Relative share of CPU time when the cores are busy.
         public var cpuWeight: Int64? { get { object.value("cpuWeight") } set { object.set("cpuWeight", newValue) } }
-        /// The cores that it may use, such as 0-3,6. Absent: all.
+        /// CPU cores that the cell may use, such as 0-3,6. Default: all.
         public var cpus: String? { get { object.value("cpus") } set { object.set("cpus", newValue) } }
-        /// The memory nodes (NUMA) that it may use, such as 0. Absent: all.
+        /// NUMA memory nodes that the cell may use, such as 0. Default: all.
         public var memoryNodes: String? { get { object.value("memoryNodes") } set { object.set("memoryNodes", newValue) } }
         /// Maximum memory. Above it the kernel kills a process (OOM). In bytes.
         public var memory: Int64? { object.quantity("memory", .bytes) }
-        /// Above it processes are slowed down and their memory is reclaimed. In bytes.
+        /// Throttling threshold: above it, processes are slowed down and their memory is reclaimed. In bytes.
         public var memoryHigh: Int64? { object.quantity("memoryHigh", .bytes) }
-        /// Memory that is reclaimed only when others have none left to give. In bytes.
+        /// Memory that is reclaimed only when none can be reclaimed elsewhere. In bytes.
         public var memoryLow: Int64? { object.quantity("memoryLow", .bytes) }
         /// Memory that is never reclaimed. In bytes.
         public var memoryMin: Int64? { object.quantity("memoryMin", .bytes) }
-        /// Swap in addition to limits.memory, which must be set. Absent: none. In bytes.
+        /// Swap in addition to limits.memory, which must be set. Default: none. In bytes.
         public var swap: Int64? { object.quantity("swap", .bytes) }
-        /// Memory in huge pages, by page size: {2Mi: 64Mi}. Absent: no limit.
+        /// Memory in huge pages, by page size: {2Mi: 64Mi}. Default: no limit.
         public var hugePages: Members<JSON> { get { object.value("hugePages", or: nil) } set { object.set("hugePages", newValue) } }
         /// Relative share of disk time when disks are busy.
         public var ioWeight: Int64? { get { object.value("ioWeight") } set { object.set("ioWeight", newValue) } }
-        /// Limits for single disks.
+        /// Per-disk I/O limits.
         public var io: [V1.Cell.Spec.Limits.IoItem] { get { object.value("io", or: nil) } set { object.set("io", newValue) } }
         /// Maximum number of processes and threads.
         public var processes: Int64? { get { object.value("processes") } set { object.set("processes", newValue) } }
@@ -145,15 +145,15 @@ extension V1 {
             object.add("writes", writes)
           }
           public enum Field: String, CaseIterable, Sendable { case device, readBytes, writeBytes, reads, writes }
-          /// Its numbers, such as 8:0 (lsblk).
+          /// Major and minor device number, such as 8:0 (see lsblk).
           public var device: String { get { object.value("device", or: nil) } set { object.set("device", newValue) } }
-          /// Per second. In bytes.
+          /// Bytes read per second. In bytes.
           public var readBytes: Int64? { object.quantity("readBytes", .bytes) }
-          /// Per second. In bytes.
+          /// Bytes written per second. In bytes.
           public var writeBytes: Int64? { object.quantity("writeBytes", .bytes) }
-          /// Operations per second.
+          /// Read operations per second.
           public var reads: Int64? { get { object.value("reads") } set { object.set("reads", newValue) } }
-          /// Operations per second.
+          /// Write operations per second.
           public var writes: Int64? { get { object.value("writes") } set { object.set("writes", newValue) } }
         }
       }
@@ -183,7 +183,7 @@ extension V1 {
         public var uts: Bool { get { object.value("uts", or: true) } set { object.set("uts", newValue) } }
         /// View of control groups.
         public var cgroup: Bool { get { object.value("cgroup", or: true) } set { object.set("cgroup", newValue) } }
-        /// User and group ids: user 0 inside owns nothing outside. False: user 0 is the node's root.
+        /// User and group IDs: user 0 in the cell owns nothing outside it. If false, user 0 is the node's root.
         public var user: Bool { get { object.value("user", or: true) } set { object.set("user", newValue) } }
       }
       public struct Root: Fields {
@@ -197,13 +197,13 @@ extension V1 {
           object.add("mode", mode)
         }
         public enum Field: String, CaseIterable, Sendable { case path, image, pull, mode }
-        /// Directory on the node. Absent: /, unless there is an image.
+        /// Directory on the node. Default: /, unless there is an image.
         public var path: String? { get { object.value("path") } set { object.set("path", newValue) } }
-        /// Container image, such as debian:12, ghcr.io/owner/name@sha256:… or one that was loaded.
+        /// Container image, such as debian:12, ghcr.io/owner/name@sha256:… or an imported image.
         public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
-        /// When to fetch the image from its registry.
+        /// When to pull the image from its registry.
         public var pull: V1.Cell.Spec.Root.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
-        /// readOnly: nobody can write. overlay: writes go to a layer that lives as long as the cell. readWrite: writes change the directory of the node. Absent: overlay for images, else readOnly.
+        /// readOnly: no writes. overlay: writes go to a layer that lasts as long as the cell. readWrite: writes change the directory on the node. Default: overlay for images, otherwise readOnly.
         public var mode: V1.Cell.Spec.Root.Mode? { get { object.value("mode") } set { object.set("mode", newValue) } }
         public enum Pull: String, Word {
           case missing = "missing"
@@ -243,23 +243,23 @@ extension V1 {
         /// Mount point inside the cell.
         public var target: String { get { object.value("target", or: nil) } set { object.set("target", newValue) } }
         public var mode: V1.Cell.Spec.Mount.Mode? { get { object.value("mode") } set { object.set("mode", newValue) } }
-        /// User N of the cell owns what user N of the node owns. False: the cell accesses it like an unprivileged account of the node. Absent: true with readWrite.
+        /// If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite.
         public var keepOwners: Bool? { get { object.value("keepOwners") } set { object.set("keepOwners", newValue) } }
         /// Name of a volume.
         public var volume: String? { get { object.value("volume") } set { object.set("volume", newValue) } }
         /// Directory or file in the volume to mount instead of all of it. A missing one is created as a directory.
         public var subPath: String? { get { object.value("subPath") } set { object.set("subPath", newValue) } }
-        /// An empty volume first gets what the cell's image has at the target, with its owner and mode. Absent: true without subPath.
+        /// Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath.
         public var copy: Bool? { get { object.value("copy") } set { object.set("copy", newValue) } }
         /// Name of a secret, whose values become files in memory.
         public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-        /// Only this value, as the file target.
+        /// Mount only this key, as the file at target.
         public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
-        /// With key: of the file, in octal. Absent: "444".
+        /// With key: the file mode, in octal. Default: "444".
         public var permissions: String? { get { object.value("permissions") } set { object.set("permissions", newValue) } }
-        /// With key: the owner of the file. Absent: 0.
+        /// With key: the owner of the file. Default: 0.
         public var user: Int64? { get { object.value("user") } set { object.set("user", newValue) } }
-        /// With key: the group of the file. Absent: 0.
+        /// With key: the group of the file. Default: 0.
         public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
         /// Name of a config, whose values become files in memory.
         public var config: String? { get { object.value("config") } set { object.set("config", newValue) } }
@@ -283,7 +283,7 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case source, target }
         /// Device file on the node.
         public var source: String { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
-        /// Where it appears in the cell. Absent: as on the node.
+        /// Path inside the cell. Default: the same as on the node.
         public var target: String? { get { object.value("target") } set { object.set("target", newValue) } }
       }
       public struct EmptyDir: Fields {
@@ -297,9 +297,9 @@ extension V1 {
         }
         public enum Field: String, CaseIterable, Sendable { case name, medium, size }
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-        /// memory counts towards the limits of whoever writes, and is empty again after a reboot.
+        /// Storage medium. memory counts towards the limits of the writer, and is cleared by a reboot.
         public var medium: V1.Cell.Spec.EmptyDir.Medium { get { object.value("medium", or: "disk") } set { object.set("medium", newValue) } }
-        /// Writes beyond it fail. Needed with memory; on disk at least 16Mi, and absent: no limit. In bytes.
+        /// Size limit; writes beyond it fail. Required with memory. On disk, it is at least 16Mi, and unlimited by default. In bytes.
         public var size: Int64? { object.quantity("size", .bytes) }
         public enum Medium: String, Word {
           case disk = "disk"
@@ -317,12 +317,12 @@ extension V1 {
           object.add("check", check)
         }
         public enum Field: String, CaseIterable, Sendable { case name, port, `protocol`, check }
-        /// Several cells may announce the same name.
+        /// Name of the service. Several cells may announce the same name.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
         /// Port inside the cell.
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
         public var `protocol`: V1.Cell.Spec.Service.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
-        /// The health check. Without http, grpc and exec, a TCP port must accept a connection.
+        /// Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection.
         public var check: V1.Cell.Spec.Service.Check { get { object.value("check", or: [:]) } set { object.set("check", newValue) } }
         public enum ProtocolValue: String, Word {
           case tcp = "tcp"
@@ -342,19 +342,19 @@ extension V1 {
             object.add("failures", failures)
           }
           public enum Field: String, CaseIterable, Sendable { case http, grpc, exec, port, interval, timeout, failures }
-          /// GET of this path must have a status from 200 to 399.
+          /// Path for an HTTP GET, which must return a status from 200 to 399.
           public var http: String? { get { object.value("http") } set { object.set("http", newValue) } }
-          /// grpc.health.v1 must report this service as serving; empty: the whole server.
+          /// Service that grpc.health.v1 must report as serving; empty for the whole server.
           public var grpc: String? { get { object.value("grpc") } set { object.set("grpc", newValue) } }
-          /// This command must exit with 0.
+          /// Command that must exit with status 0.
           public var exec: [String] { get { object.value("exec", or: nil) } set { object.set("exec", newValue) } }
-          /// The TCP port to check. Absent: that of the service.
+          /// TCP port to check. Default: the service's port.
           public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
-          /// Time between two checks.
+          /// Interval between checks.
           public var interval: Duration { object.value("interval", or: "5s") }
-          /// A check that takes longer has failed.
+          /// Time after which a check fails.
           public var timeout: Duration { object.value("timeout", or: "2s") }
-          /// Failed checks in a row that make a healthy service unhealthy.
+          /// Consecutive failed checks after which a healthy service is unhealthy.
           public var failures: Int64 { get { object.value("failures", or: 2) } set { object.set("failures", newValue) } }
         }
       }
@@ -372,11 +372,11 @@ extension V1 {
           object.add("hostAddress", hostAddress)
         }
         public enum Field: String, CaseIterable, Sendable { case `protocol`, clientAddress, loopback, direct, port, hostPort, hostAddress }
-        /// http: TCP with HTTP/1, whose clients are asked to reconnect before a process is stopped.
+        /// Protocol of the port. http is TCP with HTTP/1, where clients are asked to reconnect before a process is stopped.
         public var `protocol`: V1.Cell.Spec.Port.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
-        /// Absent, keep: connections come from the client's address. hidden: those of other machines come from 192.0.0.6. proxyProtocol: likewise, and they begin with a line of the PROXY protocol.
+        /// Source address that the program sees. keep (the default): the client's address. hidden: connections from other hosts come from 192.0.0.6. proxyProtocol: like hidden, and connections start with a PROXY protocol header.
         public var clientAddress: V1.Cell.Spec.Port.ClientAddress? { get { object.value("clientAddress") } set { object.set("clientAddress", newValue) } }
-        /// Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.
+        /// Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either.
         public var loopback: Bool? { get { object.value("loopback") } set { object.set("loopback", newValue) } }
         /// The kernel forwards TCP clients (DNAT) to the cell's address in its network, which is faster. The program must listen on all addresses.
         public var direct: Bool? { get { object.value("direct") } set { object.set("direct", newValue) } }
@@ -412,21 +412,21 @@ extension V1 {
           object.add("egress", egress)
         }
         public enum Field: String, CaseIterable, Sendable { case name, aliases, address, address6, others, hosts, bandwidth, egress }
-        /// A private network of the owner. Its cells reach each other by name; cells of other owners cannot join it.
+        /// Name of one of the owner's private networks. Its cells reach each other by name; other owners' cells cannot join it.
         public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-        /// Further names under which the network's members find it.
+        /// Additional DNS names in the network.
         public var aliases: [String] { get { object.value("aliases", or: nil) } set { object.set("aliases", newValue) } }
-        /// Its IPv4 address in the range of a declared Network. Absent: the node chooses one.
+        /// Static IPv4 address in the range of a declared Network. Default: assigned by the node.
         public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
-        /// Its IPv6 address, likewise.
+        /// Static IPv6 address in the range of a declared Network. Default: assigned by the node.
         public var address6: String? { get { object.value("address6") } set { object.set("address6", newValue) } }
-        /// Further networks, each a declared Network.
+        /// Additional networks, each of which must be a declared Network.
         public var others: [V1.Cell.Spec.Network.Other] { get { object.value("others", or: nil) } set { object.set("others", newValue) } }
-        /// Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.
+        /// Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network.
         public var hosts: Members<String> { get { object.value("hosts", or: nil) } set { object.set("hosts", newValue) } }
-        /// Limits for each of its links.
+        /// Bandwidth limits for each network interface.
         public var bandwidth: V1.Cell.Spec.Network.Bandwidth? { get { object.value("bandwidth") } set { object.set("bandwidth", newValue) } }
-        /// Outside destinations that processes may connect to: all, none, or a list.
+        /// Allowed outbound destinations: all, none, or a list.
         public var egress: TextOr<[V1.Cell.Spec.Network.EgressItem]> { get { object.value("egress", or: "none") } set { object.set("egress", newValue) } }
         public struct Other: Fields {
           public var object: JSONObject
@@ -440,11 +440,11 @@ extension V1 {
           }
           public enum Field: String, CaseIterable, Sendable { case name, aliases, address, address6 }
           public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-          /// Further names under which the network's members find it.
+          /// Additional DNS names in the network.
           public var aliases: [String] { get { object.value("aliases", or: nil) } set { object.set("aliases", newValue) } }
-          /// Its IPv4 address in the range of a declared Network. Absent: the node chooses one.
+          /// Static IPv4 address in the range of a declared Network. Default: assigned by the node.
           public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
-          /// Its IPv6 address, likewise.
+          /// Static IPv6 address in the range of a declared Network. Default: assigned by the node.
           public var address6: String? { get { object.value("address6") } set { object.set("address6", newValue) } }
         }
         public struct Bandwidth: Fields {
@@ -456,9 +456,9 @@ extension V1 {
             object.add("egress", egress)
           }
           public enum Field: String, CaseIterable, Sendable { case ingress, egress }
-          /// Bytes per second that it receives, such as 10Mi. In bytes.
+          /// Incoming bytes per second, such as 10Mi. In bytes.
           public var ingress: Int64? { object.quantity("ingress", .bytes) }
-          /// Bytes per second that it sends. In bytes.
+          /// Outgoing bytes per second. In bytes.
           public var egress: Int64? { object.quantity("egress", .bytes) }
         }
         public struct EgressItem: Fields {
@@ -473,9 +473,9 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case to, ports, `protocol` }
           /// A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.
           public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
-          /// Ports such as 443 or 8000-8100. Absent: all.
+          /// Ports such as 443 or 8000-8100. Default: all.
           public var ports: [TextOr<Int64>] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
-          /// Absent: TCP and UDP.
+          /// Protocol to allow. Default: TCP and UDP.
           public var `protocol`: V1.Cell.Spec.Network.EgressItem.ProtocolValue? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
           public typealias ProtocolValue = V1.Cell.Spec.Service.ProtocolValue
         }
@@ -513,17 +513,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, readyAt, addresses, processes, backups, layer, ports, restarts }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Cell.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -531,12 +531,12 @@ extension V1 {
       public var readyAt: Timestamp? { get { object.value("readyAt") } set { object.set("readyAt", newValue) } }
       public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
       public var processes: V1.Cell.Status.Processes? { get { object.value("processes") } set { object.set("processes", newValue) } }
-      /// The backups for which it is paused
+      /// Backups that have paused the cell
       public var backups: [String] { get { object.value("backups", or: nil) } set { object.set("backups", newValue) } }
-      /// Set while it has files that it has written over its image
+      /// Set while the cell has files in its writable layer
       public var layer: String? { get { object.value("layer") } set { object.set("layer", newValue) } }
       public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
-      /// Of all that runs in it
+      /// Total restarts of all processes in the cell
       public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
       public struct Usage: Fields {
         public var object: JSONObject

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  /// The limit for which a process was killed
+  /// The limit that caused a process to be killed
   public struct ReachedLimit: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -16,12 +16,12 @@ extension V1 {
       object.add("bytes", bytes)
     }
     public enum Field: String, CaseIterable, Sendable { case kind, field, bytes }
-    /// Of the resource that sets it
+    /// Kind of the resource that sets the limit
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var field: String { get { object.value("field", or: nil) } set { object.set("field", newValue) } }
     public var bytes: Int64? { get { object.value("bytes") } set { object.set("bytes", newValue) } }
   }
-  /// How a run has ended
+  /// How a run of a process ended
   public struct ProcessExit: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -39,7 +39,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case reason, summary, exitCode, signal, limit, pid, startedAt, finishedAt, message }
     public var reason: V1.ProcessExit.Reason { get { object.value("reason", or: nil) } set { object.set("reason", newValue) } }
-    /// For tables, such as 0 or SIGSEGV
+    /// Short form for tables, such as 0 or SIGSEGV
     public var summary: String { get { object.value("summary", or: nil) } set { object.set("summary", newValue) } }
     public var exitCode: Int64? { get { object.value("exitCode") } set { object.set("exitCode", newValue) } }
     public var signal: String? { get { object.value("signal") } set { object.set("signal", newValue) } }
@@ -74,9 +74,9 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case wanted, ready, updated, summary, cells }
     public var wanted: Int64 { get { object.value("wanted", or: nil) } set { object.set("wanted", newValue) } }
     public var ready: Int64 { get { object.value("ready", or: nil) } set { object.set("ready", newValue) } }
-    /// Of the current revision
+    /// Replicas at the current revision
     public var updated: Int64 { get { object.value("updated", or: nil) } set { object.set("updated", newValue) } }
-    /// Such as 2/3
+    /// Ready and desired replicas, such as 2/3
     public var summary: String { get { object.value("summary", or: nil) } set { object.set("summary", newValue) } }
     public var cells: [String] { get { object.value("cells", or: nil) } set { object.set("cells", newValue) } }
   }
@@ -98,9 +98,9 @@ extension V1 {
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
     public var outcome: V1.Revision.Outcome { get { object.value("outcome", or: nil) } set { object.set("outcome", newValue) } }
-    /// Identifies all that its replicas are made from
+    /// Identifies the full configuration of the revision's replicas
     public var version: String { get { object.value("version", or: nil) } set { object.set("version", newValue) } }
-    /// A name in templates
+    /// Key in templates
     public var template: String { get { object.value("template", or: nil) } set { object.set("template", newValue) } }
     /// Why it was rolled back
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }

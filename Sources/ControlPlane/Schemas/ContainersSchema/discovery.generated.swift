@@ -36,7 +36,7 @@ extension V1 {
       public var network: String? { get { object.value("network") } set { object.set("network", newValue) } }
       public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
       public var `protocol`: String { get { object.value("protocol", or: nil) } set { object.set("protocol", newValue) } }
-      /// Of the cell in its network
+      /// Addresses of the cell in its network
       public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
       /// ADDRESS:PORT on the node
       public var published: [String] { get { object.value("published", or: nil) } set { object.set("published", newValue) } }

@@ -20,17 +20,17 @@ extension V1 {
       object.add("configuration", configuration)
     }
     public enum Field: String, CaseIterable, Sendable { case name, names, digest, owner, size, layers, createdAt, configuration }
-    /// The name by which it was asked for, otherwise its first name or digest
+    /// The requested name, otherwise the image's first name or digest
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var names: [String] { get { object.value("names", or: nil) } set { object.set("names", newValue) } }
-    /// Of the manifest
+    /// Digest of the manifest
     public var digest: String { get { object.value("digest", or: nil) } set { object.set("digest", newValue) } }
     public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
     /// Bytes of the files in all layers
     public var size: Int64 { get { object.value("size", or: nil) } set { object.set("size", newValue) } }
     public var layers: Int64 { get { object.value("layers", or: nil) } set { object.set("layers", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
-    /// How its makers want it to be started
+    /// The image's runtime configuration
     public var configuration: V1.Image.Configuration { get { object.value("configuration", or: nil) } set { object.set("configuration", newValue) } }
     public struct Configuration: Fields {
       public var object: JSONObject

@@ -31,7 +31,7 @@ extension V1 {
     public var number: Int64 { get { object.value("number", or: nil) } set { object.set("number", newValue) } }
     public var process: String { get { object.value("process", or: nil) } set { object.set("process", newValue) } }
     public var trigger: V1.JobRun.Trigger { get { object.value("trigger", or: nil) } set { object.set("trigger", newValue) } }
-    /// From 1
+    /// Attempt number, starting at 1
     public var attempt: Int64 { get { object.value("attempt", or: nil) } set { object.set("attempt", newValue) } }
     /// The number of the first attempt
     public var first: Int64 { get { object.value("first", or: nil) } set { object.set("first", newValue) } }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Network {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Network","title":"Network","description":"A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network.","type":"object","additionalProperties":false,"properties":{"range":{"description":"Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Absent: the node chooses one.","type":"string","minLength":1,"maxLength":18},"ipv6":{"description":"Members have an IPv6 address as well. Absent: only with range6.","type":"boolean"},"range6":{"description":"IPv6 network such as fd00:1::/64. Absent: the node chooses one.","type":"string","minLength":1,"maxLength":49},"internal":{"description":"Nothing leaves through this network, whatever the egress of its members.","type":"boolean"},"bandwidth":{"description":"Limits for each member.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Bytes per second that it receives, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Bytes per second that it sends.","type":["string","integer"],"format":"bytes"}}},"policy":{"description":"Who may open connections to members. Absent: all members, and nobody else.","type":"object","additionalProperties":false,"properties":{"default":{"description":"For connections between members that no rule matches. Absent: allow.","type":"string","enum":["allow","deny"]},"rules":{"description":"The first rule that matches decides.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"properties":{"action":{"description":"Absent: allow.","type":"string","enum":["allow","deny"]},"from":{"description":"Absent: all members.","type":"object","additionalProperties":false,"properties":{"owner":{"description":"Cells of this owner; without network, in any network.","type":"string","minLength":1,"maxLength":253},"network":{"description":"Members of this network instead of the present one.","type":"string","minLength":1,"maxLength":63},"names":{"description":"Any of these cells, pods, deployments, machines or aliases.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":253}},"labels":{"description":"Cells that have all of these labels.","type":"object","maxProperties":16,"additionalProperties":{"type":"string","maxLength":253}}}},"to":{"description":"Absent: all members.","type":"object","additionalProperties":false,"properties":{"names":{"description":"Any of these cells, pods, deployments, machines or aliases.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":253}},"labels":{"description":"Cells that have all of these labels.","type":"object","maxProperties":16,"additionalProperties":{"type":"string","maxLength":253}}}},"ports":{"description":"Ports such as 443 or 8000-8100. Absent: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Absent: all.","type":"string","enum":["tcp","udp"]}}}}}}}}"##)
-    /// A bridge with its own addresses and policy, for the cells of its owner that name it in spec.network.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Network","title":"Network","description":"A bridge network with its own addresses and policy. The owner's cells join it with spec.network.","type":"object","additionalProperties":false,"properties":{"range":{"description":"Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Default: assigned by the node.","type":"string","minLength":1,"maxLength":18},"ipv6":{"description":"Also give members an IPv6 address. Default: true if range6 is set.","type":"boolean"},"range6":{"description":"IPv6 network such as fd00:1::/64. Default: assigned by the node.","type":"string","minLength":1,"maxLength":49},"internal":{"description":"Blocks outbound traffic through this network, regardless of its members' egress.","type":"boolean"},"bandwidth":{"description":"Bandwidth limits for each member.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Incoming bytes per second, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Outgoing bytes per second.","type":["string","integer"],"format":"bytes"}}},"policy":{"description":"Who may open connections to members. Default: all members, and nobody else.","type":"object","additionalProperties":false,"properties":{"default":{"description":"Action for connections between members that match no rule. Default: allow.","type":"string","enum":["allow","deny"]},"rules":{"description":"The first rule that matches decides.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"properties":{"action":{"description":"Action for matching connections. Default: allow.","type":"string","enum":["allow","deny"]},"from":{"description":"Source of the connection. Default: all members.","type":"object","additionalProperties":false,"properties":{"owner":{"description":"Cells of this owner; without network, in any network.","type":"string","minLength":1,"maxLength":253},"network":{"description":"Match members of this other network instead.","type":"string","minLength":1,"maxLength":63},"names":{"description":"Any of these cells, pods, deployments, machines or aliases.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":253}},"labels":{"description":"Cells that have all of these labels.","type":"object","maxProperties":16,"additionalProperties":{"type":"string","maxLength":253}}}},"to":{"description":"Destination of the connection. Default: all members.","type":"object","additionalProperties":false,"properties":{"names":{"description":"Any of these cells, pods, deployments, machines or aliases.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":253}},"labels":{"description":"Cells that have all of these labels.","type":"object","maxProperties":16,"additionalProperties":{"type":"string","maxLength":253}}}},"ports":{"description":"Ports such as 443 or 8000-8100. Default: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Protocol to match. Default: all.","type":"string","enum":["tcp","udp"]}}}}}}}}"##)
+    /// A bridge network with its own addresses and policy. The owner's cells join it with spec.network.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -21,17 +21,17 @@ extension V1 {
         object.add("policy", policy)
       }
       public enum Field: String, CaseIterable, Sendable { case range, ipv6, range6, `internal`, bandwidth, policy }
-      /// Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Absent: the node chooses one.
+      /// Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Default: assigned by the node.
       public var range: String? { get { object.value("range") } set { object.set("range", newValue) } }
-      /// Members have an IPv6 address as well. Absent: only with range6.
+      /// Also give members an IPv6 address. Default: true if range6 is set.
       public var ipv6: Bool? { get { object.value("ipv6") } set { object.set("ipv6", newValue) } }
-      /// IPv6 network such as fd00:1::/64. Absent: the node chooses one.
+      /// IPv6 network such as fd00:1::/64. Default: assigned by the node.
       public var range6: String? { get { object.value("range6") } set { object.set("range6", newValue) } }
-      /// Nothing leaves through this network, whatever the egress of its members.
+      /// Blocks outbound traffic through this network, regardless of its members' egress.
       public var `internal`: Bool? { get { object.value("internal") } set { object.set("internal", newValue) } }
-      /// Limits for each member.
+      /// Bandwidth limits for each member.
       public var bandwidth: V1.Network.Spec.Bandwidth? { get { object.value("bandwidth") } set { object.set("bandwidth", newValue) } }
-      /// Who may open connections to members. Absent: all members, and nobody else.
+      /// Who may open connections to members. Default: all members, and nobody else.
       public var policy: V1.Network.Spec.Policy? { get { object.value("policy") } set { object.set("policy", newValue) } }
       public typealias Bandwidth = V1.Cell.Spec.Network.Bandwidth
       public struct Policy: Fields {
@@ -43,7 +43,7 @@ extension V1 {
           object.add("rules", rules)
         }
         public enum Field: String, CaseIterable, Sendable { case `default`, rules }
-        /// For connections between members that no rule matches. Absent: allow.
+        /// Action for connections between members that match no rule. Default: allow.
         public var `default`: V1.Network.Spec.Policy.Default? { get { object.value("default") } set { object.set("default", newValue) } }
         /// The first rule that matches decides.
         public var rules: [V1.Network.Spec.Policy.Rule] { get { object.value("rules", or: nil) } set { object.set("rules", newValue) } }
@@ -63,15 +63,15 @@ extension V1 {
             object.add("protocol", `protocol`)
           }
           public enum Field: String, CaseIterable, Sendable { case action, from, to, ports, `protocol` }
-          /// Absent: allow.
+          /// Action for matching connections. Default: allow.
           public var action: V1.Network.Spec.Policy.Rule.Action? { get { object.value("action") } set { object.set("action", newValue) } }
-          /// Absent: all members.
+          /// Source of the connection. Default: all members.
           public var from: V1.Network.Spec.Policy.Rule.From? { get { object.value("from") } set { object.set("from", newValue) } }
-          /// Absent: all members.
+          /// Destination of the connection. Default: all members.
           public var to: V1.Network.Spec.Policy.Rule.To? { get { object.value("to") } set { object.set("to", newValue) } }
-          /// Ports such as 443 or 8000-8100. Absent: all.
+          /// Ports such as 443 or 8000-8100. Default: all.
           public var ports: [TextOr<Int64>] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
-          /// Absent: all.
+          /// Protocol to match. Default: all.
           public var `protocol`: V1.Network.Spec.Policy.Rule.ProtocolValue? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
           public typealias Action = V1.Network.Spec.Policy.Default
           public struct From: Fields {
@@ -87,7 +87,7 @@ extension V1 {
             public enum Field: String, CaseIterable, Sendable { case owner, network, names, labels }
             /// Cells of this owner; without network, in any network.
             public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
-            /// Members of this network instead of the present one.
+            /// Match members of this other network instead.
             public var network: String? { get { object.value("network") } set { object.set("network", newValue) } }
             /// Any of these cells, pods, deployments, machines or aliases.
             public var names: [String] { get { object.value("names", or: nil) } set { object.set("names", newValue) } }
@@ -138,17 +138,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, range, gateway, range6, gateway6, memberCount, members }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Network.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Process {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Process","title":"Process","description":"A program that runs in a cell. The cell is the name without its last component.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","default":{},"additionalProperties":{"oneOf":[{"type":"string","maxLength":65536},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},{"type":"object","additionalProperties":false,"required":["config","key"],"properties":{"config":{"description":"Name of a config.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"group":{"description":"Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.","type":"integer","minimum":0,"maximum":4294967294},"supplementaryGroups":{"description":"Supplementary group ids.","type":"array","default":[],"maxItems":64,"items":{"type":"integer","minimum":0,"maximum":4294967294}},"stdin":{"description":"Text passed on standard input, followed by end of file. Absent: empty input.","type":"string"},"tty":{"description":"Allocate a terminal.","type":"boolean","default":false},"keepDescendants":{"description":"What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.","type":"boolean"},"limits":{"description":"Limits for this process and its children, within those of the cell.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"memory":{"description":"Maximum memory. Above it the kernel kills the process (OOM).","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Absent: none.","type":["string","integer"],"format":"bytes"},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304},"openFiles":{"description":"Maximum number of open file descriptors (RLIMIT_NOFILE).","type":"integer","minimum":3,"maximum":1048576},"fileSize":{"description":"Maximum size of a written file (RLIMIT_FSIZE).","type":["string","integer"],"format":"bytes"},"coreSize":{"description":"Maximum size of a core dump (RLIMIT_CORE).","type":["string","integer"],"format":"bytes","default":0},"ulimits":{"description":"Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.","type":"object","maxProperties":16,"additionalProperties":{"type":"object","additionalProperties":false,"required":["soft","hard"],"properties":{"soft":{"description":"The limit in effect; -1: unlimited.","type":"integer","minimum":-1},"hard":{"description":"How far the process may raise it; -1: unlimited.","type":"integer","minimum":-1}}}}}},"capabilities":{"description":"Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.","type":"array","default":[],"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":64}},"seccomp":{"description":"Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.","type":"string","enum":["default","unconfined"],"default":"default"},"restart":{"description":"What happens when the process ends.","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"always: restart it. onFailure: restart it only after a failure. never: do not restart it.","type":"string","enum":["always","onFailure","never"],"default":"always"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with each restart up to this value.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"After running this long, the delay starts again at backoffMin.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Restarts before the process is given up as failed. Absent: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"stop":{"description":"How the process is stopped.","type":"object","additionalProperties":false,"default":{},"properties":{"signal":{"description":"Signal that is sent first.","type":"string","format":"signal","default":"SIGTERM"},"gracePeriod":{"description":"Time between the signal and SIGKILL.","type":["string","number"],"format":"duration","default":"5s"},"drainPeriod":{"description":"With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.","type":["string","number"],"format":"duration","default":"5s"}}},"stopped":{"description":"It does not run. The commands stop and start set this.","type":"boolean"},"reload":{"description":"How the process is told to read its configuration again.","type":"object","additionalProperties":false,"properties":{"signal":{"description":"Sent to the process itself, not to its children.","type":"string","format":"signal","default":"SIGHUP"}}},"onChange":{"description":"What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.","type":"string","enum":["ignore","reload","restart"]},"probes":{"description":"Checks of its health, each with one of http, tcp, grpc and exec.","type":"object","additionalProperties":false,"properties":{"startup":{"description":"Must pass once before the others begin. The process is restarted if it has not within failures times interval.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":60}}},"holdClients":{"description":"False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true.","type":"boolean"},"readiness":{"description":"While it fails, the ports of the cell take no new clients.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}},"liveness":{"description":"When it fails, the process is restarted.","type":"object","additionalProperties":false,"properties":{"http":{"description":"GET of this path at port must have a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"This port must accept a connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"grpc.health.v1 at port must report this service as serving; empty: the whole server.","type":"string","maxLength":512},"exec":{"description":"This command must exit with 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"The port of http and grpc, on the loopback of the cell.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Time between two checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"A check that takes longer has failed.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"How many checks in a row must fail.","type":"integer","minimum":1,"maximum":1000,"default":3}}}}},"log":{"description":"How much of its output is kept.","type":"object","additionalProperties":false,"default":{},"properties":{"maxSize":{"description":"Size of one log file.","type":["string","integer"],"format":"bytes","default":"4Mi"},"maxFiles":{"description":"Number of log files, including the current one.","type":"integer","minimum":1,"maximum":100,"default":4}}}}}"##)
-    /// A program that runs in a cell. The cell is the name without its last component.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Process","title":"Process","description":"A program that runs in a cell. The cell is the process's name without its last component.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Additional arguments. Without command, they replace the image's default arguments.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","default":{},"additionalProperties":{"oneOf":[{"type":"string","maxLength":65536},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},{"type":"object","additionalProperties":false,"required":["config","key"],"properties":{"config":{"description":"Name of a config.","type":"string","format":"resource-name"},"key":{"description":"Key within the config.","type":"string","minLength":1,"maxLength":253}}}]}},"directory":{"description":"Working directory. Default: the image's, or /.","type":"string","format":"absolute-path"},"user":{"description":"User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"group":{"description":"Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id.","type":"integer","minimum":0,"maximum":4294967294},"supplementaryGroups":{"description":"Supplementary group ids.","type":"array","default":[],"maxItems":64,"items":{"type":"integer","minimum":0,"maximum":4294967294}},"stdin":{"description":"Text passed on standard input, followed by end of file. Default: empty input.","type":"string"},"tty":{"description":"Allocate a terminal.","type":"boolean","default":false},"keepDescendants":{"description":"Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits.","type":"boolean"},"limits":{"description":"Limits for this process and its children, within those of the cell.","type":"object","additionalProperties":false,"default":{},"properties":{"cpu":{"description":"CPU time in cores, such as 0.5 or 500m.","type":["string","number"],"format":"cpu"},"cpuWeight":{"description":"Relative share of CPU time when the cores are busy.","type":"integer","minimum":1,"maximum":10000},"memory":{"description":"Maximum memory. Above it the kernel kills the process (OOM).","type":["string","integer"],"format":"bytes"},"swap":{"description":"Swap in addition to limits.memory, which must be set. Default: none.","type":["string","integer"],"format":"bytes"},"processes":{"description":"Maximum number of processes and threads.","type":"integer","minimum":1,"maximum":4194304},"openFiles":{"description":"Maximum number of open file descriptors (RLIMIT_NOFILE).","type":"integer","minimum":3,"maximum":1048576},"fileSize":{"description":"Maximum size of a written file (RLIMIT_FSIZE).","type":["string","integer"],"format":"bytes"},"coreSize":{"description":"Maximum size of a core dump (RLIMIT_CORE).","type":["string","integer"],"format":"bytes","default":0},"ulimits":{"description":"Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize.","type":"object","maxProperties":16,"additionalProperties":{"type":"object","additionalProperties":false,"required":["soft","hard"],"properties":{"soft":{"description":"The limit in effect; -1: unlimited.","type":"integer","minimum":-1},"hard":{"description":"How far the process may raise it; -1: unlimited.","type":"integer","minimum":-1}}}}}},"capabilities":{"description":"Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped.","type":"array","default":[],"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":64}},"seccomp":{"description":"Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.","type":"string","enum":["default","unconfined"],"default":"default"},"restart":{"description":"What happens when the process exits.","type":"object","additionalProperties":false,"default":{},"properties":{"policy":{"description":"always: restart it. onFailure: restart it only after a failure. never: do not restart it.","type":"string","enum":["always","onFailure","never"],"default":"always"},"backoffMin":{"description":"Delay before the first restart.","type":["string","number"],"format":"duration","default":"100ms"},"backoffMax":{"description":"Maximum delay; the delay doubles with each restart up to this value.","type":["string","number"],"format":"duration","default":"30s"},"resetAfter":{"description":"After running this long, the delay starts again at backoffMin.","type":["string","number"],"format":"duration","default":"60s"},"limit":{"description":"Maximum number of restarts, after which the process stays failed. Default: no limit.","type":"integer","minimum":0,"maximum":1000000}}},"stop":{"description":"How the process is stopped.","type":"object","additionalProperties":false,"default":{},"properties":{"signal":{"description":"Signal that is sent first.","type":"string","format":"signal","default":"SIGTERM"},"gracePeriod":{"description":"Time between the signal and SIGKILL.","type":["string","number"],"format":"duration","default":"5s"},"drainPeriod":{"description":"With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal.","type":["string","number"],"format":"duration","default":"5s"}}},"stopped":{"description":"Stops the process. Set by aether stop and aether start.","type":"boolean"},"reload":{"description":"How the process is told to reload its configuration.","type":"object","additionalProperties":false,"properties":{"signal":{"description":"Sent to the process itself, not to its children.","type":"string","format":"signal","default":"SIGHUP"}}},"onChange":{"description":"What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod.","type":"string","enum":["ignore","reload","restart"]},"probes":{"description":"Health checks, each with one of http, tcp, grpc or exec.","type":"object","additionalProperties":false,"properties":{"startup":{"description":"Must pass once before the other probes start. The process is restarted if it does not pass within failures times interval.","type":"object","additionalProperties":false,"properties":{"http":{"description":"Path for an HTTP GET on port, which must return a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"Port that must accept a TCP connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"Service that grpc.health.v1 on port must report as serving; empty for the whole server.","type":"string","maxLength":512},"exec":{"description":"Command that must exit with status 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"Port for http and grpc, on the cell's loopback interface.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Interval between checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"Time after which a check fails.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Consecutive failed checks after which the probe fails.","type":"integer","minimum":1,"maximum":1000,"default":60}}},"holdClients":{"description":"If false, probes only report status: the cell's ports and names route to the process whether or not it is ready. Default: true.","type":"boolean"},"readiness":{"description":"While this probe fails, the cell's ports accept no new clients.","type":"object","additionalProperties":false,"properties":{"http":{"description":"Path for an HTTP GET on port, which must return a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"Port that must accept a TCP connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"Service that grpc.health.v1 on port must report as serving; empty for the whole server.","type":"string","maxLength":512},"exec":{"description":"Command that must exit with status 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"Port for http and grpc, on the cell's loopback interface.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Interval between checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"Time after which a check fails.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Consecutive failed checks after which the probe fails.","type":"integer","minimum":1,"maximum":1000,"default":3}}},"liveness":{"description":"When this probe fails, the process is restarted.","type":"object","additionalProperties":false,"properties":{"http":{"description":"Path for an HTTP GET on port, which must return a status from 200 to 399.","type":"string","maxLength":2048},"tcp":{"description":"Port that must accept a TCP connection.","type":"integer","minimum":1,"maximum":65535},"grpc":{"description":"Service that grpc.health.v1 on port must report as serving; empty for the whole server.","type":"string","maxLength":512},"exec":{"description":"Command that must exit with status 0. It runs with the user and environment of the process.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":65536}},"port":{"description":"Port for http and grpc, on the cell's loopback interface.","type":"integer","minimum":1,"maximum":65535},"interval":{"description":"Interval between checks.","type":["string","number"],"format":"duration","default":"5s"},"timeout":{"description":"Time after which a check fails.","type":["string","number"],"format":"duration","default":"2s"},"failures":{"description":"Consecutive failed checks after which the probe fails.","type":"integer","minimum":1,"maximum":1000,"default":3}}}}},"log":{"description":"Log retention.","type":"object","additionalProperties":false,"default":{},"properties":{"maxSize":{"description":"Size of one log file.","type":["string","integer"],"format":"bytes","default":"4Mi"},"maxFiles":{"description":"Number of log files, including the current one.","type":"integer","minimum":1,"maximum":100,"default":4}}}}}"##)
+    /// A program that runs in a cell. The cell is the process's name without its last component.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -35,25 +35,25 @@ extension V1 {
         object.add("log", log)
       }
       public enum Field: String, CaseIterable, Sendable { case command, args, environment, directory, user, group, supplementaryGroups, stdin, tty, keepDescendants, limits, capabilities, seccomp, restart, stop, stopped, reload, onChange, probes, log }
-      /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the cell's image.
+      /// Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image.
       public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
-      /// Further arguments. Without command they replace the default arguments of the image.
+      /// Additional arguments. Without command, they replace the image's default arguments.
       public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
       /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
       public var environment: Members<TextOr<V1.Process.Spec.EnvironmentValue>> { get { object.value("environment", or: [:]) } set { object.set("environment", newValue) } }
-      /// Working directory. Absent: that of the image, or /.
+      /// Working directory. Default: the image's, or /.
       public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
-      /// User id; or USER or USER:GROUP with names of the cell's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+      /// User ID, or USER or USER:GROUP with names from the cell's /etc/passwd and /etc/group. Default: the image's user, or 0.
       public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
-      /// Group id. Absent: the user's group in the cell's /etc/passwd, or the same number as the user id.
+      /// Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id.
       public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
       /// Supplementary group ids.
       public var supplementaryGroups: [Int64] { get { object.value("supplementaryGroups", or: []) } set { object.set("supplementaryGroups", newValue) } }
-      /// Text passed on standard input, followed by end of file. Absent: empty input.
+      /// Text passed on standard input, followed by end of file. Default: empty input.
       public var stdin: String? { get { object.value("stdin") } set { object.set("stdin", newValue) } }
       /// Allocate a terminal.
       public var tty: Bool { get { object.value("tty", or: false) } set { object.set("tty", newValue) } }
-      /// What it leaves in the background runs until the process is deleted or restarted. Absent: it is killed when the process ends.
+      /// Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits.
       public var keepDescendants: Bool? { get { object.value("keepDescendants") } set { object.set("keepDescendants", newValue) } }
       /// Limits for this process and its children, within those of the cell.
       public var limits: V1.Process.Spec.Limits { get { object.value("limits", or: [:]) } set { object.set("limits", newValue) } }
@@ -61,19 +61,19 @@ extension V1 {
       public var capabilities: [String] { get { object.value("capabilities", or: []) } set { object.set("capabilities", newValue) } }
       /// Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter.
       public var seccomp: V1.Process.Spec.Seccomp { get { object.value("seccomp", or: "default") } set { object.set("seccomp", newValue) } }
-      /// What happens when the process ends.
+      /// What happens when the process exits.
       public var restart: V1.Process.Spec.Restart { get { object.value("restart", or: [:]) } set { object.set("restart", newValue) } }
       /// How the process is stopped.
       public var stop: V1.Process.Spec.Stop { get { object.value("stop", or: [:]) } set { object.set("stop", newValue) } }
-      /// It does not run. The commands stop and start set this.
+      /// Stops the process. Set by aether stop and aether start.
       public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
-      /// How the process is told to read its configuration again.
+      /// How the process is told to reload its configuration.
       public var reload: V1.Process.Spec.Reload? { get { object.value("reload") } set { object.set("reload", newValue) } }
-      /// What happens when a secret or config changes that it has as a variable, or its cell as files. reload restarts it for variables. Absent: ignore; in a deployment or pod restart.
+      /// What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod.
       public var onChange: V1.Process.Spec.OnChange? { get { object.value("onChange") } set { object.set("onChange", newValue) } }
-      /// Checks of its health, each with one of http, tcp, grpc and exec.
+      /// Health checks, each with one of http, tcp, grpc or exec.
       public var probes: V1.Process.Spec.Probes? { get { object.value("probes") } set { object.set("probes", newValue) } }
-      /// How much of its output is kept.
+      /// Log retention.
       public var log: V1.Process.Spec.Log { get { object.value("log", or: [:]) } set { object.set("log", newValue) } }
       public struct EnvironmentValue: Fields {
         public var object: JSONObject
@@ -87,7 +87,7 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case secret, key, config }
         /// Name of a secret.
         public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-        /// Which of its values.
+        /// Key within the secret.
         public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
         /// Name of a config.
         public var config: String? { get { object.value("config") } set { object.set("config", newValue) } }
@@ -114,7 +114,7 @@ extension V1 {
         public var cpuWeight: Int64? { get { object.value("cpuWeight") } set { object.set("cpuWeight", newValue) } }
         /// Maximum memory. Above it the kernel kills the process (OOM). In bytes.
         public var memory: Int64? { object.quantity("memory", .bytes) }
-        /// Swap in addition to limits.memory, which must be set. Absent: none. In bytes.
+        /// Swap in addition to limits.memory, which must be set. Default: none. In bytes.
         public var swap: Int64? { object.quantity("swap", .bytes) }
         /// Maximum number of processes and threads.
         public var processes: Int64? { get { object.value("processes") } set { object.set("processes", newValue) } }
@@ -124,7 +124,7 @@ extension V1 {
         public var fileSize: Int64? { object.quantity("fileSize", .bytes) }
         /// Maximum size of a core dump (RLIMIT_CORE). In bytes.
         public var coreSize: Int64 { object.quantity("coreSize", .bytes, or: 0) }
-        /// Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They come before openFiles, fileSize and coreSize.
+        /// Resource limits by their names in getrlimit(2), such as memlock or nproc, in the kernel's units. They take precedence over openFiles, fileSize and coreSize.
         public var ulimits: Members<V1.Process.Spec.Limits.UlimitsValue> { get { object.value("ulimits", or: nil) } set { object.set("ulimits", newValue) } }
         public struct UlimitsValue: Fields {
           public var object: JSONObject
@@ -165,7 +165,7 @@ extension V1 {
         public var backoffMax: Duration { object.value("backoffMax", or: "30s") }
         /// After running this long, the delay starts again at backoffMin.
         public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
-        /// Restarts before the process is given up as failed. Absent: no limit.
+        /// Maximum number of restarts, after which the process stays failed. Default: no limit.
         public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
         public enum Policy: String, Word {
           case always = "always"
@@ -187,7 +187,7 @@ extension V1 {
         public var signal: String { get { object.value("signal", or: "SIGTERM") } set { object.set("signal", newValue) } }
         /// Time between the signal and SIGKILL.
         public var gracePeriod: Duration { object.value("gracePeriod", or: "5s") }
-        /// With a startup or readiness probe, or in a replica: how long open connections of the cell's ports may take to end before the signal.
+        /// With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal.
         public var drainPeriod: Duration { object.value("drainPeriod", or: "5s") }
       }
       public struct Reload: Fields {
@@ -217,13 +217,13 @@ extension V1 {
           object.add("liveness", liveness)
         }
         public enum Field: String, CaseIterable, Sendable { case startup, holdClients, readiness, liveness }
-        /// Must pass once before the others begin. The process is restarted if it has not within failures times interval.
+        /// Must pass once before the other probes start. The process is restarted if it does not pass within failures times interval.
         public var startup: V1.Process.Spec.Probes.Startup? { get { object.value("startup") } set { object.set("startup", newValue) } }
-        /// False: the probes only report. Ports and names of the cell lead to the process whether it is ready or not. Absent: true.
+        /// If false, probes only report status: the cell's ports and names route to the process whether or not it is ready. Default: true.
         public var holdClients: Bool? { get { object.value("holdClients") } set { object.set("holdClients", newValue) } }
-        /// While it fails, the ports of the cell take no new clients.
+        /// While this probe fails, the cell's ports accept no new clients.
         public var readiness: V1.Process.Spec.Probes.Readiness? { get { object.value("readiness") } set { object.set("readiness", newValue) } }
-        /// When it fails, the process is restarted.
+        /// When this probe fails, the process is restarted.
         public var liveness: V1.Process.Spec.Probes.Liveness? { get { object.value("liveness") } set { object.set("liveness", newValue) } }
         public struct Startup: Fields {
           public var object: JSONObject
@@ -240,21 +240,21 @@ extension V1 {
             object.add("failures", failures)
           }
           public enum Field: String, CaseIterable, Sendable { case http, tcp, grpc, exec, port, interval, timeout, failures }
-          /// GET of this path at port must have a status from 200 to 399.
+          /// Path for an HTTP GET on port, which must return a status from 200 to 399.
           public var http: String? { get { object.value("http") } set { object.set("http", newValue) } }
-          /// This port must accept a connection.
+          /// Port that must accept a TCP connection.
           public var tcp: Int64? { get { object.value("tcp") } set { object.set("tcp", newValue) } }
-          /// grpc.health.v1 at port must report this service as serving; empty: the whole server.
+          /// Service that grpc.health.v1 on port must report as serving; empty for the whole server.
           public var grpc: String? { get { object.value("grpc") } set { object.set("grpc", newValue) } }
-          /// This command must exit with 0. It runs with the user and environment of the process.
+          /// Command that must exit with status 0. It runs with the user and environment of the process.
           public var exec: [String] { get { object.value("exec", or: nil) } set { object.set("exec", newValue) } }
-          /// The port of http and grpc, on the loopback of the cell.
+          /// Port for http and grpc, on the cell's loopback interface.
           public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
-          /// Time between two checks.
+          /// Interval between checks.
           public var interval: Duration { object.value("interval", or: "5s") }
-          /// A check that takes longer has failed.
+          /// Time after which a check fails.
           public var timeout: Duration { object.value("timeout", or: "2s") }
-          /// How many checks in a row must fail.
+          /// Consecutive failed checks after which the probe fails.
           public var failures: Int64 { get { object.value("failures", or: 60) } set { object.set("failures", newValue) } }
         }
         public struct Readiness: Fields {
@@ -272,21 +272,21 @@ extension V1 {
             object.add("failures", failures)
           }
           public enum Field: String, CaseIterable, Sendable { case http, tcp, grpc, exec, port, interval, timeout, failures }
-          /// GET of this path at port must have a status from 200 to 399.
+          /// Path for an HTTP GET on port, which must return a status from 200 to 399.
           public var http: String? { get { object.value("http") } set { object.set("http", newValue) } }
-          /// This port must accept a connection.
+          /// Port that must accept a TCP connection.
           public var tcp: Int64? { get { object.value("tcp") } set { object.set("tcp", newValue) } }
-          /// grpc.health.v1 at port must report this service as serving; empty: the whole server.
+          /// Service that grpc.health.v1 on port must report as serving; empty for the whole server.
           public var grpc: String? { get { object.value("grpc") } set { object.set("grpc", newValue) } }
-          /// This command must exit with 0. It runs with the user and environment of the process.
+          /// Command that must exit with status 0. It runs with the user and environment of the process.
           public var exec: [String] { get { object.value("exec", or: nil) } set { object.set("exec", newValue) } }
-          /// The port of http and grpc, on the loopback of the cell.
+          /// Port for http and grpc, on the cell's loopback interface.
           public var port: Int64? { get { object.value("port") } set { object.set("port", newValue) } }
-          /// Time between two checks.
+          /// Interval between checks.
           public var interval: Duration { object.value("interval", or: "5s") }
-          /// A check that takes longer has failed.
+          /// Time after which a check fails.
           public var timeout: Duration { object.value("timeout", or: "2s") }
-          /// How many checks in a row must fail.
+          /// Consecutive failed checks after which the probe fails.
           public var failures: Int64 { get { object.value("failures", or: 3) } set { object.set("failures", newValue) } }
         }
         public typealias Liveness = V1.Process.Spec.Probes.Readiness
@@ -339,35 +339,35 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, pid, startedAt, finishedAt, exitCode, signal, limit, droppedOutputBytes, restarts, outOfMemoryKills, nextRestartAt, lastExit, history }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Process.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
-      /// While it runs
+      /// Process ID, while it is running
       public var pid: Int64? { get { object.value("pid") } set { object.set("pid", newValue) } }
       public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
       public var finishedAt: Timestamp? { get { object.value("finishedAt") } set { object.set("finishedAt", newValue) } }
       public var exitCode: Int64? { get { object.value("exitCode") } set { object.set("exitCode", newValue) } }
       public var signal: String? { get { object.value("signal") } set { object.set("signal", newValue) } }
       public var limit: V1.ReachedLimit? { get { object.value("limit") } set { object.set("limit", newValue) } }
-      /// Lost because the log could not be written
+      /// Bytes of output lost because the log could not be written
       public var droppedOutputBytes: Int64 { get { object.value("droppedOutputBytes", or: 0) } set { object.set("droppedOutputBytes", newValue) } }
-      /// Since its specification last changed
+      /// Restarts since the spec last changed
       public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
       public var outOfMemoryKills: Int64 { get { object.value("outOfMemoryKills", or: 0) } set { object.set("outOfMemoryKills", newValue) } }
       public var nextRestartAt: Timestamp? { get { object.value("nextRestartAt") } set { object.set("nextRestartAt", newValue) } }
       public var lastExit: V1.ProcessExit? { get { object.value("lastExit") } set { object.set("lastExit", newValue) } }
-      /// What a restarted daemon continues from
+      /// Internal state that the daemon resumes from after a restart
       public var history: V1.Process.Status.History? { get { object.value("history") } set { object.set("history", newValue) } }
       public typealias Usage = V1.Cell.Status.Usage
       public struct History: Fields {

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Route {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Where requests go. An exact path comes first, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"Begins with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment and cell is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"port":{"description":"The port inside, which speaks HTTP/1.1. It need not be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's authority for routes. acme: the authority in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"Files of the node in PEM, which are read again when they change. Needs the right to these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Answers HTTP with a redirect to HTTPS. false: serves both.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to begin its response, or to take more of a request's content.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a response that has begun, or a WebSocket, may be silent.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
-    /// Leads HTTP requests for a host name and its paths to ports of pods, deployments or cells of the same owner.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments or cells of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment and cell is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"port":{"description":"Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response or a WebSocket may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
+    /// Routes HTTP requests by host name and path to pods, deployments or cells of the same owner.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -20,15 +20,15 @@ extension V1 {
         object.add("idleTimeout", idleTimeout)
       }
       public enum Field: String, CaseIterable, Sendable { case host, paths, tls, timeout, idleTimeout }
-      /// A name in lower case, such as shop.example.com. *.example.com stands for every name with one more label.
+      /// Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.
       public var host: String { get { object.value("host", or: nil) } set { object.set("host", newValue) } }
-      /// Where requests go. An exact path comes first, then the longest prefix.
+      /// Routing rules. An exact match takes precedence, then the longest prefix.
       public var paths: [V1.Route.Spec.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
-      /// Serves HTTPS, with a certificate from exactly one of issuer, secret and files. Absent: only HTTP.
+      /// Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.
       public var tls: V1.Route.Spec.Tls? { get { object.value("tls") } set { object.set("tls", newValue) } }
-      /// How long the target may take to begin its response, or to take more of a request's content.
+      /// How long the target may take to start its response, or to read more of the request body.
       public var timeout: Duration { object.value("timeout", or: "60s") }
-      /// How long a response that has begun, or a WebSocket, may be silent.
+      /// How long a started response or a WebSocket may be idle.
       public var idleTimeout: Duration { object.value("idleTimeout", or: "1h") }
       public struct Path: Fields {
         public var object: JSONObject
@@ -44,7 +44,7 @@ extension V1 {
           object.add("port", port)
         }
         public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, port }
-        /// Begins with /.
+        /// URL path, starting with /.
         public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
         /// prefix: the path and everything below it, by whole segments. exact: only the path.
         public var match: V1.Route.Spec.Path.Match { get { object.value("match", or: "prefix") } set { object.set("match", newValue) } }
@@ -56,7 +56,7 @@ extension V1 {
         public var deployment: String? { get { object.value("deployment") } set { object.set("deployment", newValue) } }
         /// Name of a cell.
         public var cell: String? { get { object.value("cell") } set { object.set("cell", newValue) } }
-        /// The port inside, which speaks HTTP/1.1. It need not be published.
+        /// Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
         public enum Match: String, Word {
           case prefix = "prefix"
@@ -74,13 +74,13 @@ extension V1 {
           object.add("redirect", redirect)
         }
         public enum Field: String, CaseIterable, Sendable { case issuer, secret, files, redirect }
-        /// node: the node's authority for routes. acme: the authority in the daemon's settings.
+        /// node: the node's CA for routes. acme: the ACME CA in the daemon's settings.
         public var issuer: V1.Route.Spec.Tls.Issuer? { get { object.value("issuer") } set { object.set("issuer", newValue) } }
         /// Name of a secret with the values tls.crt and tls.key, in PEM.
         public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-        /// Files of the node in PEM, which are read again when they change. Needs the right to these paths.
+        /// PEM files on the node, which are reloaded when they change. Needs permission to use these paths.
         public var files: V1.Route.Spec.Tls.Files? { get { object.value("files") } set { object.set("files", newValue) } }
-        /// Answers HTTP with a redirect to HTTPS. false: serves both.
+        /// Redirects HTTP to HTTPS. If false, both are served.
         public var redirect: Bool { get { object.value("redirect", or: true) } set { object.set("redirect", newValue) } }
         public enum Issuer: String, Word {
           case node = "node"
@@ -126,22 +126,22 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, url, ready, paths, certificate }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Route.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       public var url: String? { get { object.value("url") } set { object.set("url", newValue) } }
-      /// How many of its paths have a replica, such as 1/2
+      /// Number of paths that have a replica, such as 1/2
       public var ready: String? { get { object.value("ready") } set { object.set("ready", newValue) } }
       public var paths: [V1.Route.Status.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
       public var certificate: V1.Route.Status.Certificate? { get { object.value("certificate") } set { object.set("certificate", newValue) } }

@@ -6,7 +6,7 @@ import Model
 
 extension V1 {
   public enum Volume {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Volume","title":"Volume","description":"A directory that outlives the cells that mount it.","type":"object","additionalProperties":false,"properties":{"size":{"description":"Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state.","type":["string","integer"],"format":"bytes"},"shared":{"description":"Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false.","type":"boolean"}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Volume","title":"Volume","description":"A directory that outlives the cells that mount it.","type":"object","additionalProperties":false,"properties":{"size":{"description":"Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory.","type":["string","integer"],"format":"bytes"},"shared":{"description":"Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false.","type":"boolean"}}}"##)
     /// A directory that outlives the cells that mount it.
     public struct Spec: Fields {
       public var object: JSONObject
@@ -17,7 +17,7 @@ extension V1 {
         object.add("shared", shared)
       }
       public enum Field: String, CaseIterable, Sendable { case size, shared }
-      /// Size of a file system of its own, from 16Mi; it can be raised later. Needs a daemon that runs as root. Absent: it shares the disk of the daemon's state. In bytes.
+      /// Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory. In bytes.
       public var size: Int64? { object.quantity("size", .bytes) }
       /// Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false.
       public var shared: Bool? { get { object.value("shared") } set { object.set("shared", newValue) } }
@@ -48,23 +48,23 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, size, sharedByDefault, used, free, diskPressure, users }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Volume.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       /// Bytes; absent without a limit
       public var size: Int64? { get { object.value("size") } set { object.set("size", newValue) } }
-      /// It was created before spec.shared existed
+      /// Whether the volume was created before spec.shared existed
       public var sharedByDefault: Bool { get { object.value("sharedByDefault", or: false) } set { object.set("sharedByDefault", newValue) } }
       /// Bytes
       public var used: Int64? { get { object.value("used") } set { object.set("used", newValue) } }

@@ -25,7 +25,7 @@ extension V1 {
       }
       public enum Field: String, CaseIterable, Sendable { case name, automaton, points }
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-      /// Whose output it is; absent for a figure of the device
+      /// The automaton that has this output; absent for a device metric
       public var automaton: String? { get { object.value("automaton") } set { object.set("automaton", newValue) } }
       /// Milliseconds since 1970, and the value
       public var points: [[Double]] { get { object.value("points", or: nil) } set { object.set("points", newValue) } }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Device {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Device","title":"Device","description":"A microcontroller or small computer that connects to this node. Enrolment creates it, or finds it declared. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt.","type":"object","additionalProperties":false,"properties":{"profile":{"description":"The target profile, which limits what is placed on it. Absent: the one that follows from its type.","type":"string","enum":["desktop_v1","esp32_lua_v1","esp32_ir_v1","mcxn947_lua_v1","avr_uno_v1"]},"settings":{"description":"Texts by name that are kept in its flash. A name that is removed here is removed there, except server.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":255}},"maintenance":{"description":"When it may be disrupted by reboots and updates. Absent: always.","type":"object","additionalProperties":false,"required":["windows"],"properties":{"timeZone":{"description":"UTC, an IANA name such as Europe/Berlin, or a POSIX rule.","type":"string","minLength":1,"maxLength":128,"default":"UTC"},"windows":{"description":"Periods that recur every week.","type":"array","minItems":1,"maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["start","duration"],"properties":{"days":{"description":"The days on which it starts. Absent: every day.","type":"array","minItems":1,"maxItems":7,"items":{"type":"string","enum":["mon","tue","wed","thu","fri","sat","sun"]}},"start":{"description":"The time of day, such as 02:30.","type":"string","minLength":1,"maxLength":5},"duration":{"description":"From 1s to 7d.","type":["string","number"],"format":"duration"}}}}}},"keyLifetime":{"description":"Its key is replaced when it is this old; 0: only on command.","type":["string","number"],"format":"duration","default":"90d"},"disabled":{"description":"Ends its session and refuses new ones. It keeps its key.","type":"boolean","default":false}}}"##)
-    /// A microcontroller or small computer that connects to this node. Enrolment creates it, or finds it declared. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Device","title":"Device","description":"A microcontroller or small computer that connects to this node. Enrolment creates the resource unless it already exists. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt.","type":"object","additionalProperties":false,"properties":{"profile":{"description":"The target profile, which limits what can run on the device. Default: derived from the device type.","type":"string","enum":["desktop_v1","esp32_lua_v1","esp32_ir_v1","mcxn947_lua_v1","avr_uno_v1"]},"settings":{"description":"Key-value settings stored in the device's flash. Removing a key here removes it from the device, except for server.","type":"object","maxProperties":32,"additionalProperties":{"type":"string","maxLength":255}},"maintenance":{"description":"When reboots and updates may disrupt the device. Default: at any time.","type":"object","additionalProperties":false,"required":["windows"],"properties":{"timeZone":{"description":"UTC, an IANA name such as Europe/Berlin, or a POSIX rule.","type":"string","minLength":1,"maxLength":128,"default":"UTC"},"windows":{"description":"Weekly maintenance windows.","type":"array","minItems":1,"maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["start","duration"],"properties":{"days":{"description":"Days on which the window starts. Default: every day.","type":"array","minItems":1,"maxItems":7,"items":{"type":"string","enum":["mon","tue","wed","thu","fri","sat","sun"]}},"start":{"description":"Start time, such as 02:30.","type":"string","minLength":1,"maxLength":5},"duration":{"description":"Length of the window, from 1s to 7d.","type":["string","number"],"format":"duration"}}}}}},"keyLifetime":{"description":"Age at which the device's key is rotated; 0 for manual rotation only.","type":["string","number"],"format":"duration","default":"90d"},"disabled":{"description":"Disconnects the device and refuses new sessions. It keeps its key.","type":"boolean","default":false}}}"##)
+    /// A microcontroller or small computer that connects to this node. Enrolment creates the resource unless it already exists. Its status has phase (Pending, Online, Offline), transport, address, protocol, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled and keyIssuedAt.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -20,15 +20,15 @@ extension V1 {
         object.add("disabled", disabled)
       }
       public enum Field: String, CaseIterable, Sendable { case profile, settings, maintenance, keyLifetime, disabled }
-      /// The target profile, which limits what is placed on it. Absent: the one that follows from its type.
+      /// The target profile, which limits what can run on the device. Default: derived from the device type.
       public var profile: V1.Device.Spec.Profile? { get { object.value("profile") } set { object.set("profile", newValue) } }
-      /// Texts by name that are kept in its flash. A name that is removed here is removed there, except server.
+      /// Key-value settings stored in the device's flash. Removing a key here removes it from the device, except for server.
       public var settings: Members<String> { get { object.value("settings", or: nil) } set { object.set("settings", newValue) } }
-      /// When it may be disrupted by reboots and updates. Absent: always.
+      /// When reboots and updates may disrupt the device. Default: at any time.
       public var maintenance: V1.Device.Spec.Maintenance? { get { object.value("maintenance") } set { object.set("maintenance", newValue) } }
-      /// Its key is replaced when it is this old; 0: only on command.
+      /// Age at which the device's key is rotated; 0 for manual rotation only.
       public var keyLifetime: Duration { object.value("keyLifetime", or: "90d") }
-      /// Ends its session and refuses new ones. It keeps its key.
+      /// Disconnects the device and refuses new sessions. It keeps its key.
       public var disabled: Bool { get { object.value("disabled", or: false) } set { object.set("disabled", newValue) } }
       public enum Profile: String, Word {
         case desktopV1 = "desktop_v1"
@@ -48,7 +48,7 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case timeZone, windows }
         /// UTC, an IANA name such as Europe/Berlin, or a POSIX rule.
         public var timeZone: String { get { object.value("timeZone", or: "UTC") } set { object.set("timeZone", newValue) } }
-        /// Periods that recur every week.
+        /// Weekly maintenance windows.
         public var windows: [V1.Device.Spec.Maintenance.Window] { get { object.value("windows", or: nil) } set { object.set("windows", newValue) } }
         public struct Window: Fields {
           public var object: JSONObject
@@ -60,11 +60,11 @@ extension V1 {
             object.add("duration", duration)
           }
           public enum Field: String, CaseIterable, Sendable { case days, start, duration }
-          /// The days on which it starts. Absent: every day.
+          /// Days on which the window starts. Default: every day.
           public var days: [V1.Device.Spec.Maintenance.Window.Day] { get { object.value("days", or: nil) } set { object.set("days", newValue) } }
-          /// The time of day, such as 02:30.
+          /// Start time, such as 02:30.
           public var start: String { get { object.value("start", or: nil) } set { object.set("start", newValue) } }
-          /// From 1s to 7d.
+          /// Length of the window, from 1s to 7d.
           public var duration: Duration { object.value("duration", or: nil) }
           public enum Day: String, Word {
             case mon = "mon"
@@ -79,7 +79,7 @@ extension V1 {
       }
     }
     public static let kind = "Device"
-    /// Phases: Pending, Online, Offline, Failed, Terminating. What describes its connection stays while it is away.
+    /// Phases: Pending, Online, Offline, Failed, Terminating. The connection fields keep their values while the device is offline.
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -112,17 +112,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, transport, address, `protocol`, attributes, instance, profile, board, firmware, healthy, problems, lastSeen, enrolled, keyIssuedAt }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Device.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -130,7 +130,7 @@ extension V1 {
       public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
       /// 1 or 2; 0 for CoAP and DDI
       public var `protocol`: Int64? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
-      /// What a client of DDI has told
+      /// Attributes reported by a DDI client
       public var attributes: JSON? { get { object.value("attributes") } set { object.set("attributes", newValue) } }
       /// Changes when the device is reset; only while it is online
       public var instance: String? { get { object.value("instance") } set { object.set("instance", newValue) } }
@@ -138,12 +138,12 @@ extension V1 {
       public var board: String? { get { object.value("board") } set { object.set("board", newValue) } }
       /// version, sha256, state and more, as the device describes it
       public var firmware: JSON? { get { object.value("firmware") } set { object.set("firmware", newValue) } }
-      /// It is online, and reports no problem
+      /// Whether the device is online and reports no problem
       public var healthy: Bool { get { object.value("healthy", or: false) } set { object.set("healthy", newValue) } }
       public var problems: [String] { get { object.value("problems", or: nil) } set { object.set("problems", newValue) } }
-      /// Its last message; in a watch, when its session began or ended
+      /// Time of the last message; in a watch, when the session began or ended
       public var lastSeen: Timestamp? { get { object.value("lastSeen") } set { object.set("lastSeen", newValue) } }
-      /// It has a key
+      /// Whether the device has a key
       public var enrolled: Bool { get { object.value("enrolled", or: false) } set { object.set("enrolled", newValue) } }
       public var keyIssuedAt: Timestamp? { get { object.value("keyIssuedAt") } set { object.set("keyIssuedAt", newValue) } }
       public struct Usage: Fields {

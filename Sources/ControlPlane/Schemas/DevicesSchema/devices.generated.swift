@@ -17,9 +17,9 @@ extension V1 {
       object.add("uses", uses)
     }
     public enum Field: String, CaseIterable, Sendable { case name, prefix, labels, `for`, uses }
-    /// The one device that it is for. If that has a key, enrolment replaces it
+    /// Limits the token to this device. If the device has a key, enrolment replaces it
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-    /// How the names of its devices begin
+    /// Name prefix of the devices that enrol with the token
     public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
     public var labels: Members<String> { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
     /// How long it is valid, from 1s to 365d; 1h by default
@@ -118,7 +118,7 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case transport, address, name, reason, count, lastSeen }
       public var transport: String { get { object.value("transport", or: nil) } set { object.set("transport", newValue) } }
       public var address: String { get { object.value("address", or: nil) } set { object.set("address", newValue) } }
-      /// What it calls itself; may be empty
+      /// The name that the device reports; may be empty
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var reason: String { get { object.value("reason", or: nil) } set { object.set("reason", newValue) } }
       public var count: Int64 { get { object.value("count", or: nil) } set { object.set("count", newValue) } }
@@ -189,13 +189,13 @@ extension V1 {
     public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
     /// For `shell`
     public var line: String? { get { object.value("line") } set { object.set("line", newValue) } }
-    /// A request with the key of a listed command adds no other
+    /// Idempotency key; nothing is queued if a listed command has the same key
     public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
-    /// How long it may wait, from 1s to 365d; 7d by default
+    /// How long the command may stay queued, from 1s to 365d; 7d by default
     public var `for`: TextOr<Double>? { get { object.value("for") } set { object.set("for", newValue) } }
-    /// It waits for a maintenance window; `reboot` always is
+    /// Wait for a maintenance window; always true for `reboot`
     public var disruptive: Bool? { get { object.value("disruptive") } set { object.set("disruptive", newValue) } }
-    /// It does not wait for a maintenance window
+    /// Do not wait for a maintenance window
     public var force: Bool? { get { object.value("force") } set { object.set("force", newValue) } }
   }
   public struct DeviceCommand: Fields {

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Firmware {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Firmware","title":"Firmware","description":"A release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its specification cannot change. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5.","type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"The file.","type":"object","additionalProperties":false,"properties":{"artifact":{"description":"sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts.","type":"string","maxLength":80},"file":{"description":"A path relative to the manifest, which aether apply uploads.","type":"string","maxLength":4096}}},"fileName":{"description":"What DDI targets are told that it is called; SWUpdate takes only names that end in .swu. Absent: the name of the resource.","type":"string","minLength":1,"maxLength":128},"version":{"description":"For a file that is not an image. Absent: the name of the resource.","type":"string","minLength":1,"maxLength":64}}}"##)
-    /// A release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its specification cannot change. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Firmware","title":"Firmware","description":"A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5.","type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"The firmware file.","type":"object","additionalProperties":false,"properties":{"artifact":{"description":"sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts.","type":"string","maxLength":80},"file":{"description":"A path relative to the manifest, which aether apply uploads.","type":"string","maxLength":4096}}},"fileName":{"description":"File name reported to DDI targets; SWUpdate accepts only names that end in .swu. Default: the name of the resource.","type":"string","minLength":1,"maxLength":128},"version":{"description":"Version, for a file that is not an image. Default: the name of the resource.","type":"string","minLength":1,"maxLength":64}}}"##)
+    /// A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -18,11 +18,11 @@ extension V1 {
         object.add("version", version)
       }
       public enum Field: String, CaseIterable, Sendable { case source, fileName, version }
-      /// The file.
+      /// The firmware file.
       public var source: V1.Firmware.Spec.Source { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
-      /// What DDI targets are told that it is called; SWUpdate takes only names that end in .swu. Absent: the name of the resource.
+      /// File name reported to DDI targets; SWUpdate accepts only names that end in .swu. Default: the name of the resource.
       public var fileName: String? { get { object.value("fileName") } set { object.set("fileName", newValue) } }
-      /// For a file that is not an image. Absent: the name of the resource.
+      /// Version, for a file that is not an image. Default: the name of the resource.
       public var version: String? { get { object.value("version") } set { object.set("version", newValue) } }
       public struct Source: Fields {
         public var object: JSONObject
@@ -66,17 +66,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, version, format, sha256, securityCounter, size, sha1, md5 }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Firmware.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }

@@ -37,13 +37,13 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case device, phase, updated, state, message, kind, name, generation, execution, inputs, outputs, variables, version }
     public var device: String { get { object.value("device", or: nil) } set { object.set("device", newValue) } }
     public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
-    /// Whether the device has the version that is declared
+    /// Whether the device has the declared version
     public var updated: Bool { get { object.value("updated", or: nil) } set { object.set("updated", newValue) } }
     public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     public var kind: String? { get { object.value("kind") } set { object.set("kind", newValue) } }
     public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-    /// Of the work; updated refers to it
+    /// Generation of the workload, which updated refers to
     public var generation: Int64? { get { object.value("generation") } set { object.set("generation", newValue) } }
     public var execution: String? { get { object.value("execution") } set { object.set("execution", newValue) } }
     public var inputs: JSON? { get { object.value("inputs") } set { object.set("inputs", newValue) } }
@@ -66,9 +66,9 @@ extension V1 {
     public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
     /// Only these automata of the devices
     public var automata: [String] { get { object.value("automata", or: nil) } set { object.set("automata", newValue) } }
-    /// Also all automata on devices that are connected with these
+    /// Include all connected automata on devices
     public var network: Bool? { get { object.value("network") } set { object.set("network", newValue) } }
-    /// Only tell what would be restored
+    /// Only report what would be restored
     public var dryRun: Bool? { get { object.value("dryRun") } set { object.set("dryRun", newValue) } }
   }
   public struct NetworkRewindRequest: Fields {
@@ -88,9 +88,9 @@ extension V1 {
     public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
     /// Only these automata of the devices
     public var automata: [String] { get { object.value("automata", or: nil) } set { object.set("automata", newValue) } }
-    /// Also all automata on devices that are connected with these
+    /// Include all connected automata on devices
     public var network: Bool? { get { object.value("network") } set { object.set("network", newValue) } }
-    /// Only tell what would be restored
+    /// Only report what would be restored
     public var dryRun: Bool? { get { object.value("dryRun") } set { object.set("dryRun", newValue) } }
   }
   public struct Rewind: Fields {
@@ -127,7 +127,7 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case device, automaton, at, cursor, eventsReplayed, state, variables, fingerprint, inFlight }
     public var device: String { get { object.value("device", or: nil) } set { object.set("device", newValue) } }
     public var automaton: String { get { object.value("automaton", or: nil) } set { object.set("automaton", newValue) } }
-    /// Of its last record in the cut
+    /// Time of its last record up to the rewind point
     public var at: Timestamp { get { object.value("at", or: nil) } set { object.set("at", newValue) } }
     public var cursor: Int64 { get { object.value("cursor", or: nil) } set { object.set("cursor", newValue) } }
     public var eventsReplayed: Int64 { get { object.value("eventsReplayed", or: nil) } set { object.set("eventsReplayed", newValue) } }
@@ -169,7 +169,7 @@ extension V1 {
     public var failed: Int64 { get { object.value("failed", or: nil) } set { object.set("failed", newValue) } }
     public var dropped: Int64 { get { object.value("dropped", or: nil) } set { object.set("dropped", newValue) } }
     public var lastError: String? { get { object.value("lastError") } set { object.set("lastError", newValue) } }
-    /// The last one that was delivered
+    /// The last delivered value
     public var value: JSON? { get { object.value("value") } set { object.set("value", newValue) } }
     public var valueAt: Timestamp? { get { object.value("valueAt") } set { object.set("valueAt", newValue) } }
     public var latencyMilliseconds: V1.DeviceConnection.LatencyMilliseconds? { get { object.value("latencyMilliseconds") } set { object.set("latencyMilliseconds", newValue) } }
@@ -205,7 +205,7 @@ extension V1 {
     public var output: String? { get { object.value("output") } set { object.set("output", newValue) } }
     public var input: String? { get { object.value("input") } set { object.set("input", newValue) } }
     public var onNode: Bool { get { object.value("onNode", or: nil) } set { object.set("onNode", newValue) } }
-    /// The first 256
+    /// The first 256 devices
     public var devices: [String] { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
     public var deviceCount: Int64 { get { object.value("deviceCount", or: nil) } set { object.set("deviceCount", newValue) } }
   }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Rollout {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Rollout","title":"Rollout","description":"Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).","type":"object","additionalProperties":false,"required":["firmware"],"properties":{"firmware":{"description":"The name of a Firmware. Cannot change.","type":"string","minLength":1,"maxLength":512},"artifact":{"description":"The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change.","type":"string","maxLength":80},"device":{"description":"Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"name":{"description":"One device.","type":"string","minLength":1,"maxLength":63},"label":{"description":"Labels, such as site=a,!canary.","type":"string","minLength":1,"maxLength":4096}}},"stages":{"description":"How many devices are updated by the end of each stage: rising percentages or counts. Cannot change.","type":"array","minItems":1,"maxItems":16,"default":["100%"],"items":{"oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":1,"maximum":1000000}]}},"maxFailures":{"description":"Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down.","default":"5%","oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":0,"maximum":1000000}]},"deadline":{"description":"The time for a device to receive, start and confirm the firmware. After it, silence is a failure.","type":["string","number"],"format":"duration","default":"15m"},"soak":{"description":"How long a device must then stay online and healthy, without a reset.","type":["string","number"],"format":"duration","default":"1m"},"concurrency":{"description":"Devices that receive or install at a time.","type":"integer","minimum":1,"maximum":1000,"default":100},"paused":{"description":"No further device is started.","type":"boolean","default":false},"aborted":{"description":"It is withdrawn. Cannot be undone.","type":"boolean","default":false}}}"##)
-    /// Brings firmware to devices in stages, stops when too many fail, and then brings back those that were updated. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Rollout","title":"Rollout","description":"Rolls out firmware to devices in stages. If too many fail, it stops and rolls back the updated devices. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).","type":"object","additionalProperties":false,"required":["firmware"],"properties":{"firmware":{"description":"The name of a Firmware. Immutable.","type":"string","minLength":1,"maxLength":512},"artifact":{"description":"The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Immutable.","type":"string","maxLength":80},"device":{"description":"Devices to update, among those that exist when the rollout starts. Default: all of the owner's devices. Immutable.","type":"object","additionalProperties":false,"minProperties":1,"maxProperties":1,"properties":{"name":{"description":"Name of a single device.","type":"string","minLength":1,"maxLength":63},"label":{"description":"Label selector, such as site=a,!canary.","type":"string","minLength":1,"maxLength":4096}}},"stages":{"description":"Cumulative number of devices updated by the end of each stage, as increasing percentages or counts. Immutable.","type":"array","minItems":1,"maxItems":16,"default":["100%"],"items":{"oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":1,"maximum":1000000}]}},"maxFailures":{"description":"Number of failures to tolerate: a count, or a percentage of the devices up to the current stage, rounded down.","default":"5%","oneOf":[{"type":"string","maxLength":16},{"type":"integer","minimum":0,"maximum":1000000}]},"deadline":{"description":"Time for a device to receive, start and confirm the firmware. A device that has not responded by then counts as failed.","type":["string","number"],"format":"duration","default":"15m"},"soak":{"description":"How long a device must stay online and healthy after the update, without a reset.","type":["string","number"],"format":"duration","default":"1m"},"concurrency":{"description":"Maximum number of devices that download or install at a time.","type":"integer","minimum":1,"maximum":1000,"default":100},"paused":{"description":"Pauses the rollout, so that no more devices start updating.","type":"boolean","default":false},"aborted":{"description":"Withdraws the rollout. Cannot be undone.","type":"boolean","default":false}}}"##)
+    /// Rolls out firmware to devices in stages. If too many fail, it stops and rolls back the updated devices. Its status has phase (Pending, Running, Paused, Completed, Withdrawing, Withdrawn, Failed), reason, message, version, stage (from 1), progress, startedAt, finishedAt, devices (counts by state, total and failed) and stages (size, updating, updated, failed and reverted of each).
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -25,25 +25,25 @@ extension V1 {
         object.add("aborted", aborted)
       }
       public enum Field: String, CaseIterable, Sendable { case firmware, artifact, device, stages, maxFailures, deadline, soak, concurrency, paused, aborted }
-      /// The name of a Firmware. Cannot change.
+      /// The name of a Firmware. Immutable.
       public var firmware: String { get { object.value("firmware", or: nil) } set { object.set("firmware", newValue) } }
-      /// The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Cannot change.
+      /// The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Immutable.
       public var artifact: String? { get { object.value("artifact") } set { object.set("artifact", newValue) } }
-      /// Which devices, among those that exist at its start. Absent: all of the owner's. Cannot change.
+      /// Devices to update, among those that exist when the rollout starts. Default: all of the owner's devices. Immutable.
       public var device: V1.Rollout.Spec.Device? { get { object.value("device") } set { object.set("device", newValue) } }
-      /// How many devices are updated by the end of each stage: rising percentages or counts. Cannot change.
+      /// Cumulative number of devices updated by the end of each stage, as increasing percentages or counts. Immutable.
       public var stages: [TextOr<Int64>] { get { object.value("stages", or: ["100%"]) } set { object.set("stages", newValue) } }
-      /// Failures that are tolerated: a count, or a percentage of the devices up to the present stage, rounded down.
+      /// Number of failures to tolerate: a count, or a percentage of the devices up to the current stage, rounded down.
       public var maxFailures: TextOr<Int64> { get { object.value("maxFailures", or: "5%") } set { object.set("maxFailures", newValue) } }
-      /// The time for a device to receive, start and confirm the firmware. After it, silence is a failure.
+      /// Time for a device to receive, start and confirm the firmware. A device that has not responded by then counts as failed.
       public var deadline: Duration { object.value("deadline", or: "15m") }
-      /// How long a device must then stay online and healthy, without a reset.
+      /// How long a device must stay online and healthy after the update, without a reset.
       public var soak: Duration { object.value("soak", or: "1m") }
-      /// Devices that receive or install at a time.
+      /// Maximum number of devices that download or install at a time.
       public var concurrency: Int64 { get { object.value("concurrency", or: 100) } set { object.set("concurrency", newValue) } }
-      /// No further device is started.
+      /// Pauses the rollout, so that no more devices start updating.
       public var paused: Bool { get { object.value("paused", or: false) } set { object.set("paused", newValue) } }
-      /// It is withdrawn. Cannot be undone.
+      /// Withdraws the rollout. Cannot be undone.
       public var aborted: Bool { get { object.value("aborted", or: false) } set { object.set("aborted", newValue) } }
       public struct Device: Fields {
         public var object: JSONObject
@@ -54,9 +54,9 @@ extension V1 {
           object.add("label", label)
         }
         public enum Field: String, CaseIterable, Sendable { case name, label }
-        /// One device.
+        /// Name of a single device.
         public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-        /// Labels, such as site=a,!canary.
+        /// Label selector, such as site=a,!canary.
         public var label: String? { get { object.value("label") } set { object.set("label", newValue) } }
       }
     }
@@ -88,26 +88,26 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, version, stage, progress, devices, stages, startedAt, finishedAt }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Rollout.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       public var version: String? { get { object.value("version") } set { object.set("version", newValue) } }
-      /// From 1
+      /// Current stage, starting at 1
       public var stage: Int64? { get { object.value("stage") } set { object.set("stage", newValue) } }
       /// Updated devices, such as 3/10
       public var progress: String? { get { object.value("progress") } set { object.set("progress", newValue) } }
-      /// Their numbers: total, failed, and by state
+      /// Device counts: total, failed, and by state
       public var devices: Members<Int64> { get { object.value("devices", or: nil) } set { object.set("devices", newValue) } }
       public var stages: [V1.Rollout.Status.Stage] { get { object.value("stages", or: nil) } set { object.set("stages", newValue) } }
       public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }

@@ -15,7 +15,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case items, total }
     public var items: [V1.RolloutDevice] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
-    /// Of all that match
+    /// Total number of matching devices
     public var total: Int64 { get { object.value("total", or: nil) } set { object.set("total", newValue) } }
   }
   public struct RolloutDevice: Fields {
@@ -36,17 +36,17 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case name, state, failed, message, since, stage, from, sent, size }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
-    /// It counts against `spec.maxFailures`
+    /// Whether it counts against `spec.maxFailures`
     public var failed: Bool { get { object.value("failed", or: nil) } set { object.set("failed", newValue) } }
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
     public var since: String { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
-    /// From 1; absent until it is started
+    /// Stage number, starting at 1; absent until its update starts
     public var stage: Int64? { get { object.value("stage") } set { object.set("stage", newValue) } }
     /// The version that it ran before
     public var from: String? { get { object.value("from") } set { object.set("from", newValue) } }
-    /// Bytes of the present transfer
+    /// Bytes sent in the current transfer
     public var sent: Int64? { get { object.value("sent") } set { object.set("sent", newValue) } }
-    /// Of the present transfer, which may be a delta
+    /// Size of the current transfer, which may be a delta
     public var size: Int64? { get { object.value("size") } set { object.set("size", newValue) } }
   }
   public struct FirmwareToken: Fields {
@@ -68,7 +68,7 @@ extension V1 {
     public var device: String? { get { object.value("device") } set { object.set("device", newValue) } }
     public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
     public var token: String? { get { object.value("token") } set { object.set("token", newValue) } }
-    /// The base of the device API on this machine
+    /// Base URL of the device API on this host
     public var url: String? { get { object.value("url") } set { object.set("url", newValue) } }
   }
   public struct UploadFirmwareAnswer: Fields {

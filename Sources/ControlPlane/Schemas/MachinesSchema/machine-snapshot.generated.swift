@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum MachineSnapshot {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/MachineSnapshot","title":"MachineSnapshot","description":"Memory and disk of a machine at one moment, from which clones start.","type":"object","additionalProperties":false,"required":["machine"],"properties":{"machine":{"description":"The machine of which it is taken, once.","type":"string","format":"resource-name"}}}"##)
-    /// Memory and disk of a machine at one moment, from which clones start.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/MachineSnapshot","title":"MachineSnapshot","description":"A point-in-time copy of a machine's memory and disk, from which clones start.","type":"object","additionalProperties":false,"required":["machine"],"properties":{"machine":{"description":"The machine to snapshot. The snapshot is taken once.","type":"string","format":"resource-name"}}}"##)
+    /// A point-in-time copy of a machine's memory and disk, from which clones start.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -16,7 +16,7 @@ extension V1 {
         object.add("machine", machine)
       }
       public enum Field: String, CaseIterable, Sendable { case machine }
-      /// The machine of which it is taken, once.
+      /// The machine to snapshot. The snapshot is taken once.
       public var machine: String { get { object.value("machine", or: nil) } set { object.set("machine", newValue) } }
     }
     public static let kind = "MachineSnapshot"
@@ -46,17 +46,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, spares, version, driver, bytes, memory, cpus, clones }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.MachineSnapshot.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Machine {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Machine","title":"Machine","description":"A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted.","type":"object","additionalProperties":false,"properties":{"image":{"description":"Its root file system. Absent, like from and kernel: the guest's own, with BusyBox.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"Whether creating the machine fetches the image. Absent: missing.","type":"string","enum":["missing","always","never"]},"from":{"description":"A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set.","type":"string","format":"resource-name"},"kernel":{"description":"Boots this instead of Aether's guest, with disks as its only disks.","type":"object","additionalProperties":false,"required":["path"],"properties":{"path":{"description":"A kernel on the node: ELF with a PVH entry, or bzImage.","type":"string","format":"absolute-path"},"initrd":{"description":"An initial RAM disk on the node.","type":"string","format":"absolute-path"},"args":{"description":"Words of its command line.","type":"array","maxItems":128,"items":{"type":"string","maxLength":1024}}}},"memory":{"description":"From 128Mi. Absent: 512Mi. More than it booted with needs a reboot.","type":["string","integer"],"format":"bytes"},"cpus":{"description":"Virtual processors. Absent: 1. More than it booted with need a reboot.","type":"integer","minimum":1,"maximum":64},"disk":{"description":"Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi.","type":["string","integer"],"format":"bytes"},"driver":{"description":"The hypervisor. Absent: machines.driver of the daemon.","type":"string","enum":["qemu","firecracker","cloud-hypervisor"]},"state":{"description":"What it should be.","type":"string","enum":["running","paused","hibernated","stopped"],"default":"running"},"process":{"description":"A program that is started at each boot; {} for that of the image.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Further arguments. Without command they replace the default arguments of the image.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","additionalProperties":{"type":"string","maxLength":65536}},"directory":{"description":"Working directory. Absent: that of the image, or /.","type":"string","format":"absolute-path"},"user":{"description":"User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"tty":{"description":"Gives it a terminal.","type":"boolean"}}},"stop":{"description":"How the machine is stopped. A change applies from its next boot.","type":"object","additionalProperties":false,"properties":{"gracePeriod":{"description":"Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s.","type":["string","number"],"format":"duration"}}},"autoRemove":{"description":"Delete the machine when its process has ended.","type":"boolean"},"mounts":{"description":"Directories and files of the node, shared by virtio-fs, and file systems in memory.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"}}}]}},"disks":{"description":"Raw disk files of the node as block devices.","type":"array","default":[],"maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"A file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Where its file system is mounted; / makes it the root. Absent: nowhere.","type":"string","format":"absolute-path"},"format":{"description":"Its file system. Absent: whichever fits.","type":"string","enum":["ext4","xfs","vfat"]},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"}}}},"ports":{"description":"Ports of the machine that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"port":{"description":"Port inside the machine.","type":"integer","minimum":1,"maximum":65535},"loopback":{"description":"Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.","type":"boolean"},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the machine's loopback. Absent: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Further names under which the network's members find it.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Its IPv4 address in the range of a declared Network. Absent: the node chooses one.","type":"string","format":"ip"},"address6":{"description":"Its IPv6 address, likewise.","type":"string","format":"ip"},"hosts":{"description":"Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Limits for each of its links.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Bytes per second that it receives, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Bytes per second that it sends.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Outside destinations that processes may connect to: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Absent: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Absent: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}}}}"##)
-    /// A microVM: a kernel of its own around an image, with a disk that lasts until it is deleted.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Machine","title":"Machine","description":"A microVM that runs an image with its own kernel. Its disk persists until the machine is deleted.","type":"object","additionalProperties":false,"properties":{"image":{"description":"Image for the root file system. Without image, from or kernel, the guest's built-in BusyBox system is used.","type":"string","minLength":1,"maxLength":512},"pull":{"description":"Whether to pull the image when the machine is created. Default: missing.","type":"string","enum":["missing","always","never"]},"from":{"description":"A MachineSnapshot to clone. memory, cpus and process are inherited from it unless set.","type":"string","format":"resource-name"},"kernel":{"description":"A custom kernel to boot instead of Aether's guest. The machine then has only the disks listed in disks.","type":"object","additionalProperties":false,"required":["path"],"properties":{"path":{"description":"A kernel on the node: ELF with a PVH entry, or bzImage.","type":"string","format":"absolute-path"},"initrd":{"description":"An initial RAM disk on the node.","type":"string","format":"absolute-path"},"args":{"description":"Kernel command-line arguments.","type":"array","maxItems":128,"items":{"type":"string","maxLength":1024}}}},"memory":{"description":"Memory, at least 128Mi. Default: 512Mi. Growing beyond the boot size needs a reboot.","type":["string","integer"],"format":"bytes"},"cpus":{"description":"Number of virtual CPUs. Default: 1. Growing beyond the boot count needs a reboot.","type":"integer","minimum":1,"maximum":64},"disk":{"description":"Writable disk space, from 256Mi to 4Ti. Only written data takes space on the node. Default: 16Gi.","type":["string","integer"],"format":"bytes"},"driver":{"description":"The hypervisor. Default: the daemon's machines.driver setting.","type":"string","enum":["qemu","firecracker","cloud-hypervisor"]},"state":{"description":"Desired state.","type":"string","enum":["running","paused","hibernated","stopped"],"default":"running"},"process":{"description":"A program to start at each boot; {} runs the image's command.","type":"object","additionalProperties":false,"properties":{"command":{"description":"Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the machine's image.","type":"array","minItems":1,"maxItems":1024,"items":{"type":"string","maxLength":65536}},"args":{"description":"Additional arguments. Without command, they replace the image's default arguments.","type":"array","maxItems":1024,"items":{"type":"string","maxLength":65536}},"environment":{"description":"Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.","type":"object","additionalProperties":{"type":"string","maxLength":65536}},"directory":{"description":"Working directory. Default: the image's, or /.","type":"string","format":"absolute-path"},"user":{"description":"User ID, or USER or USER:GROUP with names from the machine's /etc/passwd and /etc/group. Default: the image's user, or 0.","oneOf":[{"type":"integer","minimum":0,"maximum":4294967294},{"type":"string","minLength":1,"maxLength":255}]},"tty":{"description":"Allocate a terminal.","type":"boolean"}}},"stop":{"description":"How the machine is stopped. A change applies from its next boot.","type":"object","additionalProperties":false,"properties":{"gracePeriod":{"description":"Time for the guest to power off before it is killed, up to 1h. Default: 30s, with a process 40s.","type":["string","number"],"format":"duration"}}},"autoRemove":{"description":"Delete the machine when its process exits.","type":"boolean"},"mounts":{"description":"Directories and files of the node, shared by virtio-fs, and file systems in memory.","type":"array","default":[],"maxItems":64,"items":{"oneOf":[{"type":"object","additionalProperties":false,"required":["source","target"],"properties":{"source":{"description":"Directory or file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"},"keepOwners":{"description":"If true, user N in the machine owns the files of user N on the node. If false, the machine has the access of an unprivileged account on the node. Default: true with readWrite.","type":"boolean"}}},{"type":"object","additionalProperties":false,"required":["tmpfs","target"],"properties":{"tmpfs":{"description":"Size of an in-memory file system, empty at the start.","type":["string","integer"],"format":"bytes"},"target":{"description":"Mount point inside the machine.","type":"string","format":"absolute-path"}}}]}},"disks":{"description":"Raw disk files on the node to attach as block devices.","type":"array","default":[],"maxItems":16,"items":{"type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"A file on the node.","type":"string","format":"absolute-path"},"target":{"description":"Mount point of the disk's file system; / makes it the root. Default: not mounted.","type":"string","format":"absolute-path"},"format":{"description":"File system type. Default: detected automatically.","type":"string","enum":["ext4","xfs","vfat"]},"mode":{"type":"string","enum":["readOnly","readWrite"],"default":"readOnly"}}}},"ports":{"description":"Ports of the machine that are published on the node.","type":"array","default":[],"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port","hostPort"],"properties":{"protocol":{"type":"string","enum":["tcp","udp"],"default":"tcp"},"port":{"description":"Port inside the machine.","type":"integer","minimum":1,"maximum":65535},"loopback":{"description":"Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either.","type":"boolean"},"hostPort":{"description":"Port on the node.","type":"integer","minimum":1,"maximum":65535},"hostAddress":{"description":"Address on the node.","type":"string","format":"ip","default":"127.0.0.1"}}}},"network":{"description":"Network access beyond the machine's loopback. Default: none.","type":"object","additionalProperties":false,"properties":{"name":{"description":"Name of one of the owner's private networks. Its cells and machines reach each other by name; other owners' cells cannot join it.","type":"string","minLength":1,"maxLength":63},"aliases":{"description":"Additional DNS names in the network.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":253}},"address":{"description":"Static IPv4 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"},"address6":{"description":"Static IPv6 address in the range of a declared Network. Default: assigned by the node.","type":"string","format":"ip"},"hosts":{"description":"Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","minLength":1,"maxLength":45}},"bandwidth":{"description":"Bandwidth limits for each network interface.","type":"object","additionalProperties":false,"properties":{"ingress":{"description":"Incoming bytes per second, such as 10Mi.","type":["string","integer"],"format":"bytes"},"egress":{"description":"Outgoing bytes per second.","type":["string","integer"],"format":"bytes"}}},"egress":{"description":"Allowed outbound destinations: all, none, or a list.","default":"none","oneOf":[{"type":"string","enum":["none","all"]},{"type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["to"],"properties":{"to":{"description":"A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.","type":"string","minLength":1,"maxLength":253},"ports":{"description":"Ports such as 443 or 8000-8100. Default: all.","type":"array","maxItems":64,"items":{"oneOf":[{"type":"integer","minimum":1,"maximum":65535},{"type":"string","minLength":1,"maxLength":11}]}},"protocol":{"description":"Protocol to allow. Default: TCP and UDP.","type":"string","enum":["tcp","udp"]}}}}]}}}}}"##)
+    /// A microVM that runs an image with its own kernel. Its disk persists until the machine is deleted.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -31,37 +31,37 @@ extension V1 {
         object.add("network", network)
       }
       public enum Field: String, CaseIterable, Sendable { case image, pull, from, kernel, memory, cpus, disk, driver, state, process, stop, autoRemove, mounts, disks, ports, network }
-      /// Its root file system. Absent, like from and kernel: the guest's own, with BusyBox.
+      /// Image for the root file system. Without image, from or kernel, the guest's built-in BusyBox system is used.
       public var image: String? { get { object.value("image") } set { object.set("image", newValue) } }
-      /// Whether creating the machine fetches the image. Absent: missing.
+      /// Whether to pull the image when the machine is created. Default: missing.
       public var pull: V1.Machine.Spec.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
-      /// A MachineSnapshot of which it is a clone. That gives memory, cpus and process unless they are set.
+      /// A MachineSnapshot to clone. memory, cpus and process are inherited from it unless set.
       public var from: String? { get { object.value("from") } set { object.set("from", newValue) } }
-      /// Boots this instead of Aether's guest, with disks as its only disks.
+      /// A custom kernel to boot instead of Aether's guest. The machine then has only the disks listed in disks.
       public var kernel: V1.Machine.Spec.Kernel? { get { object.value("kernel") } set { object.set("kernel", newValue) } }
-      /// From 128Mi. Absent: 512Mi. More than it booted with needs a reboot. In bytes.
+      /// Memory, at least 128Mi. Default: 512Mi. Growing beyond the boot size needs a reboot. In bytes.
       public var memory: Int64? { object.quantity("memory", .bytes) }
-      /// Virtual processors. Absent: 1. More than it booted with need a reboot.
+      /// Number of virtual CPUs. Default: 1. Growing beyond the boot count needs a reboot.
       public var cpus: Int64? { get { object.value("cpus") } set { object.set("cpus", newValue) } }
-      /// Room for what it writes, 256Mi to 4Ti; only what is written takes space on the node. Absent: 16Gi. In bytes.
+      /// Writable disk space, from 256Mi to 4Ti. Only written data takes space on the node. Default: 16Gi. In bytes.
       public var disk: Int64? { object.quantity("disk", .bytes) }
-      /// The hypervisor. Absent: machines.driver of the daemon.
+      /// The hypervisor. Default: the daemon's machines.driver setting.
       public var driver: V1.Machine.Spec.Driver? { get { object.value("driver") } set { object.set("driver", newValue) } }
-      /// What it should be.
+      /// Desired state.
       public var state: V1.Machine.Spec.State { get { object.value("state", or: "running") } set { object.set("state", newValue) } }
-      /// A program that is started at each boot; {} for that of the image.
+      /// A program to start at each boot; {} runs the image's command.
       public var process: V1.Machine.Spec.Process? { get { object.value("process") } set { object.set("process", newValue) } }
       /// How the machine is stopped. A change applies from its next boot.
       public var stop: V1.Machine.Spec.Stop? { get { object.value("stop") } set { object.set("stop", newValue) } }
-      /// Delete the machine when its process has ended.
+      /// Delete the machine when its process exits.
       public var autoRemove: Bool? { get { object.value("autoRemove") } set { object.set("autoRemove", newValue) } }
       /// Directories and files of the node, shared by virtio-fs, and file systems in memory.
       public var mounts: [V1.Machine.Spec.Mount] { get { object.value("mounts", or: []) } set { object.set("mounts", newValue) } }
-      /// Raw disk files of the node as block devices.
+      /// Raw disk files on the node to attach as block devices.
       public var disks: [V1.Machine.Spec.Disk] { get { object.value("disks", or: []) } set { object.set("disks", newValue) } }
       /// Ports of the machine that are published on the node.
       public var ports: [V1.Machine.Spec.Port] { get { object.value("ports", or: []) } set { object.set("ports", newValue) } }
-      /// Network access beyond the machine's loopback. Absent: none.
+      /// Network access beyond the machine's loopback. Default: none.
       public var network: V1.Machine.Spec.Network? { get { object.value("network") } set { object.set("network", newValue) } }
       public enum Pull: String, Word {
         case missing = "missing"
@@ -82,7 +82,7 @@ extension V1 {
         public var path: String { get { object.value("path", or: nil) } set { object.set("path", newValue) } }
         /// An initial RAM disk on the node.
         public var initrd: String? { get { object.value("initrd") } set { object.set("initrd", newValue) } }
-        /// Words of its command line.
+        /// Kernel command-line arguments.
         public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
       }
       public enum Driver: String, Word {
@@ -109,17 +109,17 @@ extension V1 {
           object.add("tty", tty)
         }
         public enum Field: String, CaseIterable, Sendable { case command, args, environment, directory, user, tty }
-        /// Program and arguments. A program without a slash is looked up in PATH. Absent: the entry point of the machine's image.
+        /// Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the machine's image.
         public var command: [String] { get { object.value("command", or: nil) } set { object.set("command", newValue) } }
-        /// Further arguments. Without command they replace the default arguments of the image.
+        /// Additional arguments. Without command, they replace the image's default arguments.
         public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
         /// Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults.
         public var environment: Members<String> { get { object.value("environment", or: nil) } set { object.set("environment", newValue) } }
-        /// Working directory. Absent: that of the image, or /.
+        /// Working directory. Default: the image's, or /.
         public var directory: String? { get { object.value("directory") } set { object.set("directory", newValue) } }
-        /// User id; or USER or USER:GROUP with names of the machine's /etc/passwd and /etc/group. Absent: that of the image, or 0.
+        /// User ID, or USER or USER:GROUP with names from the machine's /etc/passwd and /etc/group. Default: the image's user, or 0.
         public var user: TextOr<Int64>? { get { object.value("user") } set { object.set("user", newValue) } }
-        /// Gives it a terminal.
+        /// Allocate a terminal.
         public var tty: Bool? { get { object.value("tty") } set { object.set("tty", newValue) } }
       }
       public struct Stop: Fields {
@@ -130,7 +130,7 @@ extension V1 {
           object.add("gracePeriod", gracePeriod)
         }
         public enum Field: String, CaseIterable, Sendable { case gracePeriod }
-        /// Time for the guest to power off before it is killed, up to 1h. Absent: 30s, with a process 40s.
+        /// Time for the guest to power off before it is killed, up to 1h. Default: 30s, with a process 40s.
         public var gracePeriod: Duration? { object.value("gracePeriod") }
       }
       public struct Mount: Fields {
@@ -150,7 +150,7 @@ extension V1 {
         /// Mount point inside the machine.
         public var target: String { get { object.value("target", or: nil) } set { object.set("target", newValue) } }
         public var mode: V1.Machine.Spec.Mount.Mode { get { object.value("mode", or: "readOnly") } set { object.set("mode", newValue) } }
-        /// User N of the machine owns what user N of the node owns. False: the machine accesses it like an unprivileged account of the node. Absent: true with readWrite.
+        /// If true, user N in the machine owns the files of user N on the node. If false, the machine has the access of an unprivileged account on the node. Default: true with readWrite.
         public var keepOwners: Bool? { get { object.value("keepOwners") } set { object.set("keepOwners", newValue) } }
         /// Size of an in-memory file system, empty at the start. In bytes.
         public var tmpfs: Int64? { object.quantity("tmpfs", .bytes) }
@@ -172,9 +172,9 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case source, target, format, mode }
         /// A file on the node.
         public var source: String { get { object.value("source", or: nil) } set { object.set("source", newValue) } }
-        /// Where its file system is mounted; / makes it the root. Absent: nowhere.
+        /// Mount point of the disk's file system; / makes it the root. Default: not mounted.
         public var target: String? { get { object.value("target") } set { object.set("target", newValue) } }
-        /// Its file system. Absent: whichever fits.
+        /// File system type. Default: detected automatically.
         public var format: V1.Machine.Spec.Disk.Format? { get { object.value("format") } set { object.set("format", newValue) } }
         public var mode: V1.Machine.Spec.Disk.Mode { get { object.value("mode", or: "readOnly") } set { object.set("mode", newValue) } }
         public enum Format: String, Word {
@@ -199,7 +199,7 @@ extension V1 {
         public var `protocol`: V1.Machine.Spec.Port.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
         /// Port inside the machine.
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
-        /// Whether clients reach a program that listens only on loopback. Absent: they do. With false, clients on the node do not come from loopback either.
+        /// Whether clients can reach a program that listens only on loopback. Default: true. If false, connections from the node do not come from loopback either.
         public var loopback: Bool? { get { object.value("loopback") } set { object.set("loopback", newValue) } }
         /// Port on the node.
         public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
@@ -224,19 +224,19 @@ extension V1 {
           object.add("egress", egress)
         }
         public enum Field: String, CaseIterable, Sendable { case name, aliases, address, address6, hosts, bandwidth, egress }
-        /// A private network of the owner. Its cells and machines reach each other by name; cells of other owners cannot join it.
+        /// Name of one of the owner's private networks. Its cells and machines reach each other by name; other owners' cells cannot join it.
         public var name: String? { get { object.value("name") } set { object.set("name", newValue) } }
-        /// Further names under which the network's members find it.
+        /// Additional DNS names in the network.
         public var aliases: [String] { get { object.value("aliases", or: nil) } set { object.set("aliases", newValue) } }
-        /// Its IPv4 address in the range of a declared Network. Absent: the node chooses one.
+        /// Static IPv4 address in the range of a declared Network. Default: assigned by the node.
         public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
-        /// Its IPv6 address, likewise.
+        /// Static IPv6 address in the range of a declared Network. Default: assigned by the node.
         public var address6: String? { get { object.value("address6") } set { object.set("address6", newValue) } }
-        /// Names that it alone resolves, each to an address, or to gateway: the node's address in its declared Network.
+        /// Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network.
         public var hosts: Members<String> { get { object.value("hosts", or: nil) } set { object.set("hosts", newValue) } }
-        /// Limits for each of its links.
+        /// Bandwidth limits for each network interface.
         public var bandwidth: V1.Machine.Spec.Network.Bandwidth? { get { object.value("bandwidth") } set { object.set("bandwidth", newValue) } }
-        /// Outside destinations that processes may connect to: all, none, or a list.
+        /// Allowed outbound destinations: all, none, or a list.
         public var egress: TextOr<[V1.Machine.Spec.Network.EgressItem]> { get { object.value("egress", or: "none") } set { object.set("egress", newValue) } }
         public struct Bandwidth: Fields {
           public var object: JSONObject
@@ -247,9 +247,9 @@ extension V1 {
             object.add("egress", egress)
           }
           public enum Field: String, CaseIterable, Sendable { case ingress, egress }
-          /// Bytes per second that it receives, such as 10Mi. In bytes.
+          /// Incoming bytes per second, such as 10Mi. In bytes.
           public var ingress: Int64? { object.quantity("ingress", .bytes) }
-          /// Bytes per second that it sends. In bytes.
+          /// Outgoing bytes per second. In bytes.
           public var egress: Int64? { object.quantity("egress", .bytes) }
         }
         public struct EgressItem: Fields {
@@ -264,9 +264,9 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case to, ports, `protocol` }
           /// A hostname (*.example.org: all its subdomains), an address, or a network such as 10.1.0.0/16.
           public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
-          /// Ports such as 443 or 8000-8100. Absent: all.
+          /// Ports such as 443 or 8000-8100. Default: all.
           public var ports: [TextOr<Int64>] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
-          /// Absent: TCP and UDP.
+          /// Protocol to allow. Default: TCP and UDP.
           public var `protocol`: V1.Machine.Spec.Network.EgressItem.ProtocolValue? { get { object.value("protocol") } set { object.set("protocol", newValue) } }
           public typealias ProtocolValue = V1.Machine.Spec.Port.ProtocolValue
         }
@@ -302,17 +302,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, driver, restarts, pid, lastLoss, addresses, accelerator, booted, saved, process, ports }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Machine.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -323,7 +323,7 @@ extension V1 {
       public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }
       public var accelerator: V1.Machine.Status.Accelerator? { get { object.value("accelerator") } set { object.set("accelerator", newValue) } }
       public var booted: V1.MachineSize? { get { object.value("booted") } set { object.set("booted", newValue) } }
-      /// While it hibernates
+      /// Set while the machine is hibernated
       public var saved: V1.Machine.Status.Saved? { get { object.value("saved") } set { object.set("saved", newValue) } }
       public var process: V1.Machine.Status.Process? { get { object.value("process") } set { object.set("process", newValue) } }
       public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  /// What a machine has booted with
+  /// The size that a machine booted with
   public struct MachineSize: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }

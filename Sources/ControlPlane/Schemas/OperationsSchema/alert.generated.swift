@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Alert {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Which resources; they must match every field. Absent: all of the owner's.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or beginnings of names followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Labels, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"What counts as a problem: only the rules that are named.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"It should be ready, and has not been for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Its phase is Failed or Error, or it is a job whose last run failed without a further attempt.","type":"boolean"},"restarts":{"description":"It restarts often.","type":"object","additionalProperties":false,"properties":{"count":{"description":"This many restarts or more.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Within this time. It is over after as long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"It was killed for lack of memory in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"A new version did not work, and the previous one runs again.","type":"boolean"},"phase":{"description":"It stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"For this long.","type":["string","number"],"format":"duration","default":0}}}}},"groupWait":{"description":"How long a notice waits for further changes, and the least time between two notices.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Time after which a notice is repeated while something fires; at least 1m. Absent: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notices as JSON with POST.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a value of a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"Certificates in PEM that are trusted instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"The server may be this node or in a private network. Needs the right to the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notices by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The port is 587, or by tls 465 or 25.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One address, or several.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"For the login. Absent: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"For the login. Absent: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Which of its values.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"Certificates in PEM that are trusted instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"The server may be this node or in a private network. Needs the right to the node's network.","type":"boolean","default":false}}}}}"##)
-    /// Tells a webhook or a mailbox when something is wrong with resources of its owner, and when that is over.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Resources to watch, which must match every field. Default: all of the owner's resources.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Resource kinds, such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or prefixes followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Label selector, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"Conditions that fire the alert. Only the listed rules apply.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"Fires when a resource that should be ready has not been ready for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Fires when the phase is Failed or Error, or when a job's last run failed with no retry left.","type":"boolean"},"restarts":{"description":"Fires when a resource restarts repeatedly.","type":"object","additionalProperties":false,"properties":{"count":{"description":"Minimum number of restarts.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Time window for the count. The alert resolves after this long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"Fires when a resource was OOM-killed in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"Fires when a new version failed and was rolled back.","type":"boolean"},"phase":{"description":"Fires when a resource stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Phases, such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"How long the resource must stay in them.","type":["string","number"],"format":"duration","default":0}}}}},"groupWait":{"description":"How long to wait for more changes before sending a notification, and the minimum time between notifications.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notifications as JSON in POST requests.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notifications by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One or more recipient addresses.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"SMTP user name. Default: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"SMTP password. Default: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}}}}"##)
+    /// Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -21,17 +21,17 @@ extension V1 {
         object.add("mail", mail)
       }
       public enum Field: String, CaseIterable, Sendable { case watch, when, groupWait, `repeat`, webhook, mail }
-      /// Which resources; they must match every field. Absent: all of the owner's.
+      /// Resources to watch, which must match every field. Default: all of the owner's resources.
       public var watch: V1.Alert.Spec.Watch? { get { object.value("watch") } set { object.set("watch", newValue) } }
-      /// What counts as a problem: only the rules that are named.
+      /// Conditions that fire the alert. Only the listed rules apply.
       public var when: V1.Alert.Spec.When { get { object.value("when", or: ["notReady": "2m", "failed": true, "restarts": [:], "outOfMemory": true, "rolledBack": true]) } set { object.set("when", newValue) } }
-      /// How long a notice waits for further changes, and the least time between two notices.
+      /// How long to wait for more changes before sending a notification, and the minimum time between notifications.
       public var groupWait: Duration { object.value("groupWait", or: "30s") }
-      /// Time after which a notice is repeated while something fires; at least 1m. Absent: never.
+      /// Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.
       public var `repeat`: Duration? { object.value("repeat") }
-      /// Sends notices as JSON with POST.
+      /// Sends notifications as JSON in POST requests.
       public var webhook: V1.Alert.Spec.Webhook? { get { object.value("webhook") } set { object.set("webhook", newValue) } }
-      /// Sends notices by SMTP.
+      /// Sends notifications by SMTP.
       public var mail: V1.Alert.Spec.Mail? { get { object.value("mail") } set { object.set("mail", newValue) } }
       public struct Watch: Fields {
         public var object: JSONObject
@@ -43,11 +43,11 @@ extension V1 {
           object.add("selector", selector)
         }
         public enum Field: String, CaseIterable, Sendable { case kinds, names, selector }
-        /// Such as Process or Job.
+        /// Resource kinds, such as Process or Job.
         public var kinds: [String] { get { object.value("kinds", or: nil) } set { object.set("kinds", newValue) } }
-        /// Names, or beginnings of names followed by *, such as shop/*.
+        /// Names, or prefixes followed by *, such as shop/*.
         public var names: [String] { get { object.value("names", or: nil) } set { object.set("names", newValue) } }
-        /// Labels, such as tier=web,env!=test.
+        /// Label selector, such as tier=web,env!=test.
         public var selector: String? { get { object.value("selector") } set { object.set("selector", newValue) } }
       }
       public struct When: Fields {
@@ -63,17 +63,17 @@ extension V1 {
           object.add("phase", phase)
         }
         public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, phase }
-        /// It should be ready, and has not been for this long.
+        /// Fires when a resource that should be ready has not been ready for this long.
         public var notReady: Duration? { object.value("notReady") }
-        /// Its phase is Failed or Error, or it is a job whose last run failed without a further attempt.
+        /// Fires when the phase is Failed or Error, or when a job's last run failed with no retry left.
         public var failed: Bool? { get { object.value("failed") } set { object.set("failed", newValue) } }
-        /// It restarts often.
+        /// Fires when a resource restarts repeatedly.
         public var restarts: V1.Alert.Spec.When.Restarts? { get { object.value("restarts") } set { object.set("restarts", newValue) } }
-        /// It was killed for lack of memory in the last 10 minutes.
+        /// Fires when a resource was OOM-killed in the last 10 minutes.
         public var outOfMemory: Bool? { get { object.value("outOfMemory") } set { object.set("outOfMemory", newValue) } }
-        /// A new version did not work, and the previous one runs again.
+        /// Fires when a new version failed and was rolled back.
         public var rolledBack: Bool? { get { object.value("rolledBack") } set { object.set("rolledBack", newValue) } }
-        /// It stays in certain phases.
+        /// Fires when a resource stays in certain phases.
         public var phase: V1.Alert.Spec.When.Phase? { get { object.value("phase") } set { object.set("phase", newValue) } }
         public struct Restarts: Fields {
           public var object: JSONObject
@@ -84,9 +84,9 @@ extension V1 {
             object.add("within", within)
           }
           public enum Field: String, CaseIterable, Sendable { case count, within }
-          /// This many restarts or more.
+          /// Minimum number of restarts.
           public var count: Int64 { get { object.value("count", or: 3) } set { object.set("count", newValue) } }
-          /// Within this time. It is over after as long without a restart.
+          /// Time window for the count. The alert resolves after this long without a restart.
           public var within: Duration { object.value("within", or: "10m") }
         }
         public struct Phase: Fields {
@@ -98,9 +98,9 @@ extension V1 {
             object.add("for", `for`)
           }
           public enum Field: String, CaseIterable, Sendable { case `in`, `for` }
-          /// Such as Stopped or Running.
+          /// Phases, such as Stopped or Running.
           public var `in`: [String] { get { object.value("in", or: nil) } set { object.set("in", newValue) } }
-          /// For this long.
+          /// How long the resource must stay in them.
           public var `for`: Duration { object.value("for", or: 0) }
         }
       }
@@ -116,15 +116,15 @@ extension V1 {
           object.add("private", `private`)
         }
         public enum Field: String, CaseIterable, Sendable { case url, token, format, authority, `private` }
-        /// An https or http URL, or a value of a secret that holds one.
+        /// An https or http URL, or a reference to a secret that holds one.
         public var url: TextOr<V1.Alert.Spec.Webhook.Url> { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
         /// Sent as Authorization: Bearer.
         public var token: V1.Alert.Spec.Webhook.Token? { get { object.value("token") } set { object.set("token", newValue) } }
-        /// alertmanager: the body of Prometheus Alertmanager's webhook, with the member text. text: only that member.
+        /// alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.
         public var format: V1.Alert.Spec.Webhook.Format { get { object.value("format", or: "alertmanager") } set { object.set("format", newValue) } }
-        /// Certificates in PEM that are trusted instead of the node's.
+        /// CA certificates in PEM to trust instead of the node's.
         public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
-        /// The server may be this node or in a private network. Needs the right to the node's network.
+        /// Allows the server to be this node or on a private network. Needs permission to use the node's network.
         public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
         public struct Url: Fields {
           public var object: JSONObject
@@ -137,7 +137,7 @@ extension V1 {
           public enum Field: String, CaseIterable, Sendable { case secret, key }
           /// Name of a secret.
           public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
-          /// Which of its values.
+          /// Key within the secret.
           public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
         }
         public typealias Token = V1.Alert.Spec.Webhook.Url
@@ -161,21 +161,21 @@ extension V1 {
           object.add("private", `private`)
         }
         public enum Field: String, CaseIterable, Sendable { case server, from, to, tls, username, password, authority, `private` }
-        /// HOST or HOST:PORT. The port is 587, or by tls 465 or 25.
+        /// HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.
         public var server: String { get { object.value("server", or: nil) } set { object.set("server", newValue) } }
         /// Address of the sender.
         public var from: String { get { object.value("from", or: nil) } set { object.set("from", newValue) } }
-        /// One address, or several.
+        /// One or more recipient addresses.
         public var to: TextOr<[String]> { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
         /// starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.
         public var tls: V1.Alert.Spec.Mail.Tls { get { object.value("tls", or: "starttls") } set { object.set("tls", newValue) } }
-        /// For the login. Absent: the address in from.
+        /// SMTP user name. Default: the address in from.
         public var username: String? { get { object.value("username") } set { object.set("username", newValue) } }
-        /// For the login. Absent: no login.
+        /// SMTP password. Default: no login.
         public var password: V1.Alert.Spec.Mail.Password? { get { object.value("password") } set { object.set("password", newValue) } }
-        /// Certificates in PEM that are trusted instead of the node's.
+        /// CA certificates in PEM to trust instead of the node's.
         public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
-        /// The server may be this node or in a private network. Needs the right to the node's network.
+        /// Allows the server to be this node or on a private network. Needs permission to use the node's network.
         public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
         public enum Tls: String, Word {
           case starttls = "starttls"
@@ -209,17 +209,17 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, firing, problems, receivers }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Alert.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
@@ -266,9 +266,9 @@ extension V1 {
         public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
         public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
         public var changedAt: Timestamp { get { object.value("changedAt", or: nil) } set { object.set("changedAt", newValue) } }
-        /// When it ends by itself
+        /// When the problem resolves automatically
         public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
-        /// What each receiver has been told
+        /// What each receiver was last notified of
         public var told: Members<V1.Alert.Status.Problem.ToldValue> { get { object.value("told", or: nil) } set { object.set("told", newValue) } }
         public enum Rule: String, Word {
           case failed = "Failed"

@@ -24,7 +24,7 @@ extension V1 {
       }
       public enum Field: String, CaseIterable, Sendable { case receiver, error }
       public var receiver: String { get { object.value("receiver", or: nil) } set { object.set("receiver", newValue) } }
-      /// Absent: the receiver accepted the notice
+      /// Absent if the receiver accepted the notification
       public var error: String? { get { object.value("error") } set { object.set("error", newValue) } }
     }
   }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Backup {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Backup","title":"Backup","description":"Encrypted, incremental backups of all nodes, stored by restic. Only administrators can declare one.","type":"object","additionalProperties":false,"required":["repository","secret"],"properties":{"repository":{"description":"/FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.","type":"string","minLength":1,"maxLength":255},"options":{"description":"Extended options of restic, such as s3.region=eu-west-1.","type":"array","maxItems":32,"items":{"type":"string","minLength":3,"maxLength":1024}},"schedule":{"description":"As for jobs, such as \"0 2 * * *\" or @daily. Absent: only on request.","type":"string","minLength":1,"maxLength":255},"timeZone":{"description":"The time zone of the schedule.","type":"string","minLength":1,"maxLength":255,"default":"UTC"},"keep":{"description":"Which complete backups stay in the repository.","type":"object","additionalProperties":false,"minProperties":1,"default":{"last":3,"daily":7,"weekly":4,"monthly":6},"properties":{"last":{"description":"The latest ones.","type":"integer","minimum":1,"maximum":100000},"hourly":{"description":"The last one of each of so many hours.","type":"integer","minimum":1,"maximum":100000},"daily":{"description":"The last one of each of so many days.","type":"integer","minimum":1,"maximum":100000},"weekly":{"description":"The last one of each of so many weeks.","type":"integer","minimum":1,"maximum":100000},"monthly":{"description":"The last one of each of so many months.","type":"integer","minimum":1,"maximum":100000},"yearly":{"description":"The last one of each of so many years.","type":"integer","minimum":1,"maximum":100000}}},"verifyPercent":{"description":"How much of the repository's data is read back after each backup. Its structure is always checked.","type":"integer","minimum":0,"maximum":100,"default":2},"pauseLimit":{"description":"How long a workload may be frozen while its changed files are copied. If that is not enough, it continues, and the backup is incomplete.","type":["string","number"],"format":"duration","default":"1m"},"lateAfter":{"description":"A scheduled backup that has not finished this long after it was due counts as failed, for alerts.","type":["string","number"],"format":"duration","default":"6h"},"hooks":{"description":"Commands that run in workloads, such as a dump of a database to its volume.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"A cell, a deployment, a pod, or POD/CONTAINER.","type":"string","minLength":1,"maxLength":255},"owner":{"description":"Whose workload it is. Absent: the backup's owner.","type":"string","minLength":1,"maxLength":255},"before":{"description":"Runs before the backup. If it fails, the backup is incomplete.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"after":{"description":"Runs afterwards, also when the backup has failed.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"timeout":{"description":"For each command.","type":["string","number"],"format":"duration","default":"10m"}}}}}}"##)
-    /// Encrypted, incremental backups of all nodes, stored by restic. Only administrators can declare one.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Backup","title":"Backup","description":"Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one.","type":"object","additionalProperties":false,"required":["repository","secret"],"properties":{"repository":{"description":"/FOLDER, sftp:USER@HOST:/FOLDER or s3:https://HOST/BUCKET. The first backup creates it.","type":"string","minLength":1,"maxLength":1024},"secret":{"description":"A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.","type":"string","minLength":1,"maxLength":255},"options":{"description":"Extended restic options, such as s3.region=eu-west-1.","type":"array","maxItems":32,"items":{"type":"string","minLength":3,"maxLength":1024}},"schedule":{"description":"Schedule in the same format as for jobs, such as \"0 2 * * *\" or @daily. Default: manual backups only.","type":"string","minLength":1,"maxLength":255},"timeZone":{"description":"The time zone of the schedule.","type":"string","minLength":1,"maxLength":255,"default":"UTC"},"keep":{"description":"Retention policy for complete backups.","type":"object","additionalProperties":false,"minProperties":1,"default":{"last":3,"daily":7,"weekly":4,"monthly":6},"properties":{"last":{"description":"Number of most recent backups to keep.","type":"integer","minimum":1,"maximum":100000},"hourly":{"description":"Number of hourly backups to keep: the last one of each hour.","type":"integer","minimum":1,"maximum":100000},"daily":{"description":"Number of daily backups to keep: the last one of each day.","type":"integer","minimum":1,"maximum":100000},"weekly":{"description":"Number of weekly backups to keep: the last one of each week.","type":"integer","minimum":1,"maximum":100000},"monthly":{"description":"Number of monthly backups to keep: the last one of each month.","type":"integer","minimum":1,"maximum":100000},"yearly":{"description":"Number of yearly backups to keep: the last one of each year.","type":"integer","minimum":1,"maximum":100000}}},"verifyPercent":{"description":"Percentage of the repository's data that is read back after each backup. Its structure is always checked.","type":"integer","minimum":0,"maximum":100,"default":2},"pauseLimit":{"description":"How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete.","type":["string","number"],"format":"duration","default":"1m"},"lateAfter":{"description":"A scheduled backup that has not finished this long after it was due counts as failed, for alerts.","type":["string","number"],"format":"duration","default":"6h"},"hooks":{"description":"Commands to run in workloads, for example to dump a database to its volume.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"A cell, a deployment, a pod, or POD/CONTAINER.","type":"string","minLength":1,"maxLength":255},"owner":{"description":"Owner of the workload. Default: the backup's owner.","type":"string","minLength":1,"maxLength":255},"before":{"description":"Runs before the backup. If it fails, the backup is incomplete.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"after":{"description":"Runs after the backup, even if it failed.","type":"array","minItems":1,"maxItems":256,"items":{"type":"string","maxLength":4096}},"timeout":{"description":"Timeout of each command.","type":["string","number"],"format":"duration","default":"10m"}}}}}}"##)
+    /// Encrypted, incremental backups of all nodes, stored by restic. Only administrators can create one.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -29,21 +29,21 @@ extension V1 {
       public var repository: String { get { object.value("repository", or: nil) } set { object.set("repository", newValue) } }
       /// A secret with RESTIC_PASSWORD, and for S3 with AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY.
       public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
-      /// Extended options of restic, such as s3.region=eu-west-1.
+      /// Extended restic options, such as s3.region=eu-west-1.
       public var options: [String] { get { object.value("options", or: nil) } set { object.set("options", newValue) } }
-      /// As for jobs, such as "0 2 * * *" or @daily. Absent: only on request.
+      /// Schedule in the same format as for jobs, such as "0 2 * * *" or @daily. Default: manual backups only.
       public var schedule: String? { get { object.value("schedule") } set { object.set("schedule", newValue) } }
       /// The time zone of the schedule.
       public var timeZone: String { get { object.value("timeZone", or: "UTC") } set { object.set("timeZone", newValue) } }
-      /// Which complete backups stay in the repository.
+      /// Retention policy for complete backups.
       public var keep: V1.Backup.Spec.Keep { get { object.value("keep", or: ["last": 3, "daily": 7, "weekly": 4, "monthly": 6]) } set { object.set("keep", newValue) } }
-      /// How much of the repository's data is read back after each backup. Its structure is always checked.
+      /// Percentage of the repository's data that is read back after each backup. Its structure is always checked.
       public var verifyPercent: Int64 { get { object.value("verifyPercent", or: 2) } set { object.set("verifyPercent", newValue) } }
-      /// How long a workload may be frozen while its changed files are copied. If that is not enough, it continues, and the backup is incomplete.
+      /// How long a workload may be frozen while its changed files are copied. If copying takes longer, the workload resumes and the backup is incomplete.
       public var pauseLimit: Duration { object.value("pauseLimit", or: "1m") }
       /// A scheduled backup that has not finished this long after it was due counts as failed, for alerts.
       public var lateAfter: Duration { object.value("lateAfter", or: "6h") }
-      /// Commands that run in workloads, such as a dump of a database to its volume.
+      /// Commands to run in workloads, for example to dump a database to its volume.
       public var hooks: [V1.Backup.Spec.Hook] { get { object.value("hooks", or: nil) } set { object.set("hooks", newValue) } }
       public struct Keep: Fields {
         public var object: JSONObject
@@ -58,17 +58,17 @@ extension V1 {
           object.add("yearly", yearly)
         }
         public enum Field: String, CaseIterable, Sendable { case last, hourly, daily, weekly, monthly, yearly }
-        /// The latest ones.
+        /// Number of most recent backups to keep.
         public var last: Int64? { get { object.value("last") } set { object.set("last", newValue) } }
-        /// The last one of each of so many hours.
+        /// Number of hourly backups to keep: the last one of each hour.
         public var hourly: Int64? { get { object.value("hourly") } set { object.set("hourly", newValue) } }
-        /// The last one of each of so many days.
+        /// Number of daily backups to keep: the last one of each day.
         public var daily: Int64? { get { object.value("daily") } set { object.set("daily", newValue) } }
-        /// The last one of each of so many weeks.
+        /// Number of weekly backups to keep: the last one of each week.
         public var weekly: Int64? { get { object.value("weekly") } set { object.set("weekly", newValue) } }
-        /// The last one of each of so many months.
+        /// Number of monthly backups to keep: the last one of each month.
         public var monthly: Int64? { get { object.value("monthly") } set { object.set("monthly", newValue) } }
-        /// The last one of each of so many years.
+        /// Number of yearly backups to keep: the last one of each year.
         public var yearly: Int64? { get { object.value("yearly") } set { object.set("yearly", newValue) } }
       }
       public struct Hook: Fields {
@@ -85,13 +85,13 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case `in`, owner, before, after, timeout }
         /// A cell, a deployment, a pod, or POD/CONTAINER.
         public var `in`: String { get { object.value("in", or: nil) } set { object.set("in", newValue) } }
-        /// Whose workload it is. Absent: the backup's owner.
+        /// Owner of the workload. Default: the backup's owner.
         public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
         /// Runs before the backup. If it fails, the backup is incomplete.
         public var before: [String] { get { object.value("before", or: nil) } set { object.set("before", newValue) } }
-        /// Runs afterwards, also when the backup has failed.
+        /// Runs after the backup, even if it failed.
         public var after: [String] { get { object.value("after", or: nil) } set { object.set("after", newValue) } }
-        /// For each command.
+        /// Timeout of each command.
         public var timeout: Duration { object.value("timeout", or: "10m") }
       }
     }
@@ -120,24 +120,24 @@ extension V1 {
       public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, lastRun, lastSuccessAt, nextRunAt, repositories }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
-      /// The `metadata.generation` that this status is about
+      /// The `metadata.generation` that this status reflects
       public var observedGeneration: Int64? { get { object.value("observedGeneration") } set { object.set("observedGeneration", newValue) } }
       /// One word in CamelCase, for programs
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
-      /// When a command that has failed on the node is tried again
+      /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created
       public var dataOn: String? { get { object.value("dataOn") } set { object.set("dataOn", newValue) } }
-      /// While it runs; not in watches
+      /// Current usage while it is running; omitted in watches
       public var usage: V1.Backup.Status.Usage? { get { object.value("usage") } set { object.set("usage", newValue) } }
       public var kubernetes: V1.KubernetesPlace? { get { object.value("kubernetes") } set { object.set("kubernetes", newValue) } }
       public var conditions: [V1.Condition] { get { object.value("conditions", or: nil) } set { object.set("conditions", newValue) } }
       public var lastRun: V1.BackupRun? { get { object.value("lastRun") } set { object.set("lastRun", newValue) } }
       public var lastSuccessAt: Timestamp? { get { object.value("lastSuccessAt") } set { object.set("lastSuccessAt", newValue) } }
       public var nextRunAt: Timestamp? { get { object.value("nextRunAt") } set { object.set("nextRunAt", newValue) } }
-      /// Those that have been written to
+      /// Repositories that have been written to
       public var repositories: [String] { get { object.value("repositories", or: nil) } set { object.set("repositories", newValue) } }
       public typealias Usage = V1.Alert.Status.Usage
     }

@@ -42,7 +42,7 @@ extension V1 {
         object.add("node", node)
       }
       public enum Field: String, CaseIterable, Sendable { case id, complete, node }
-      /// Its start in UTC, such as 20270131-020000
+      /// Start time in UTC, such as 20270131-020000
       public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
       public var complete: Bool { get { object.value("complete", or: nil) } set { object.set("complete", newValue) } }
       public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
@@ -64,11 +64,11 @@ extension V1 {
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var owner: String? { get { object.value("owner") } set { object.set("owner", newValue) } }
-    /// Another name for it
+    /// Restore it under this name
     public var `as`: String? { get { object.value("as") } set { object.set("as", newValue) } }
-    /// The id of a backup. Absent: the latest
+    /// ID of the backup. Default: the latest
     public var from: String? { get { object.value("from") } set { object.set("from", newValue) } }
-    /// The node that had it. Absent: the one that has it now, or the leader
+    /// Node that the resource was on. Default: its current node, or the leader
     public var node: String? { get { object.value("node") } set { object.set("node", newValue) } }
   }
   public struct BackupRun: Fields {

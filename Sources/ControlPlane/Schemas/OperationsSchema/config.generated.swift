@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Config {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Config","title":"Config","description":"Settings and configuration files, which processes get as variables or files. Whoever may get it reads the values.","type":"object","additionalProperties":false,"properties":{"data":{"description":"Values by name, as text. All values together have up to 512 KiB.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}},"binary":{"description":"Values by name that are not text, in Base64.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}}}}"##)
-    /// Settings and configuration files, which processes get as variables or files. Whoever may get it reads the values.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Config","title":"Config","description":"Settings and configuration files that processes get as environment variables or files. Anyone with get permission can read the values.","type":"object","additionalProperties":false,"properties":{"data":{"description":"Text values by key. The total size of all values is limited to 512 KiB.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}},"binary":{"description":"Binary values by key, in Base64.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}}}}"##)
+    /// Settings and configuration files that processes get as environment variables or files. Anyone with get permission can read the values.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -17,9 +17,9 @@ extension V1 {
         object.add("binary", binary)
       }
       public enum Field: String, CaseIterable, Sendable { case data, binary }
-      /// Values by name, as text. All values together have up to 512 KiB.
+      /// Text values by key. The total size of all values is limited to 512 KiB.
       public var data: Members<String> { get { object.value("data", or: nil) } set { object.set("data", newValue) } }
-      /// Values by name that are not text, in Base64.
+      /// Binary values by key, in Base64.
       public var binary: Members<String> { get { object.value("binary", or: nil) } set { object.set("binary", newValue) } }
     }
     public static let kind = "Config"

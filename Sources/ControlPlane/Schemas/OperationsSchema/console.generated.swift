@@ -17,7 +17,7 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case url, expiresAt, notice }
     public var url: String { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
     public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }
-    /// Why the address is not one without TLS
+    /// Why a URL without TLS was not returned
     public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
   }
   /// `ticket`, or `token`, or `code` with `state` and `attempt`
@@ -60,14 +60,14 @@ extension V1 {
     public var user: String { get { object.value("user", or: nil) } set { object.set("user", newValue) } }
     public var method: String { get { object.value("method", or: nil) } set { object.set("method", newValue) } }
     public var origin: String { get { object.value("origin", or: nil) } set { object.set("origin", newValue) } }
-    /// The address from which it began
+    /// Client address that started the session
     public var remote: String { get { object.value("remote", or: nil) } set { object.set("remote", newValue) } }
-    /// Its `User-Agent`
+    /// The browser's `User-Agent`
     public var browser: String { get { object.value("browser", or: nil) } set { object.set("browser", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var usedAt: Timestamp { get { object.value("usedAt", or: nil) } set { object.set("usedAt", newValue) } }
     public var expiresAt: Timestamp { get { object.value("expiresAt", or: nil) } set { object.set("expiresAt", newValue) } }
-    /// It is the session of this request
+    /// Whether this is the session of the request
     public var current: Bool { get { object.value("current", or: nil) } set { object.set("current", newValue) } }
   }
   public struct DescribeSignInAnswer: Fields {

@@ -14,9 +14,9 @@ extension V1 {
       object.add("unreadable", unreadable)
     }
     public enum Field: String, CaseIterable, Sendable { case sealed, unreadable }
-    /// Sealed with the new key
+    /// Secrets encrypted with the new key
     public var sealed: Int64 { get { object.value("sealed", or: nil) } set { object.set("sealed", newValue) } }
-    /// Left as they are, since none of the daemon's keys opens them
+    /// Secrets left unchanged because none of the daemon's keys can decrypt them
     public var unreadable: Int64 { get { object.value("unreadable", or: nil) } set { object.set("unreadable", newValue) } }
   }
 }

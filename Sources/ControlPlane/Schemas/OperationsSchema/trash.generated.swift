@@ -15,7 +15,7 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case items, unreachable }
     public var items: [V1.Trash.Item] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
-    /// Nodes whose trash is left out
+    /// Unreachable nodes, whose trash is not listed
     public var unreachable: [String] { get { object.value("unreachable", or: nil) } set { object.set("unreachable", newValue) } }
     public struct Item: Fields {
       public var object: JSONObject

@@ -5,8 +5,8 @@ import JSON
 import Model
 
 extension V1.Initiative {
-  public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Initiative","title":"Initiative","description":"What a swarm decides.","type":"object","additionalProperties":false,"required":["title"],"properties":{"title":{"description":"One line.","type":"string","maxLength":200,"minLength":1},"description":{"description":"For validators and voters.","type":"string","maxLength":16384},"category":{"description":"Such as climate.","type":"string","maxLength":63},"amount":{"description":"What it costs, in the swarm's own unit.","type":"integer","minimum":0,"maximum":1000000000000},"data":{"description":"Anything else that validators and voters should see.","type":"object","additionalProperties":true},"tasks":{"description":"Carried out side by side once it is approved.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete there.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048}}}},"expect":{"description":"The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Only this member may carry it out.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Per attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"onFailure":{"description":"Carried out if a task has failed for good.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete there.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048}}}},"expect":{"description":"The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Only this member may carry it out.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Per attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"member":{"description":"A change of the members.","type":"object","additionalProperties":false,"required":["name","action"],"properties":{"name":{"description":"Which.","type":"string","format":"resource-name","maxLength":63},"action":{"description":"What to do.","type":"string","enum":["add","remove","change","rotate"]},"stake":{"description":"For add and change.","type":"integer","minimum":1,"maximum":1000000000000},"capacity":{"description":"For add and change.","type":"integer","minimum":0,"maximum":1000},"address":{"description":"For add and change: HOST:PORT.","type":"string","maxLength":253},"invitation":{"description":"For add: the public key of its token.","type":"string","maxLength":64},"forced":{"description":"Although it moves more than a third of the stake, or gives a member a third.","type":"boolean"}}},"voters":{"description":"Voters to add, change or remove.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Which.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"0 removes the voter.","type":"integer","minimum":0,"maximum":1000000000000},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64}}}},"validators":{"description":"Validators to add or replace; one with only its name is removed.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that does.","type":"string","maxLength":253},"agent":{"description":"An agent that does.","type":"string","maxLength":253},"instructions":{"description":"What the agent is to look for.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"rules":{"description":"Fields of validation, voting, execution and stake to change, as in a Swarm.","type":"object","additionalProperties":true},"access":{"description":"Lets an account run commands inside a resource, and control it, for 15 minutes.","type":"object","additionalProperties":false,"required":["account","kind","name","member"],"properties":{"account":{"description":"Who.","type":"string","maxLength":255},"kind":{"description":"Such as Cell.","type":"string","maxLength":63},"name":{"description":"Its name.","type":"string","maxLength":2048},"uid":{"description":"Not a later resource of the same name.","type":"string","maxLength":80},"member":{"description":"On whose node.","type":"string","format":"resource-name","maxLength":63}}}}}"##)
-  /// What a swarm decides.
+  public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Initiative","title":"Initiative","description":"A proposal that a swarm votes on.","type":"object","additionalProperties":false,"required":["title"],"properties":{"title":{"description":"A one-line title.","type":"string","maxLength":200,"minLength":1},"description":{"description":"Details for validators and voters.","type":"string","maxLength":16384},"category":{"description":"A category, such as climate.","type":"string","maxLength":63},"amount":{"description":"The cost, in the swarm's own unit.","type":"integer","minimum":0,"maximum":1000000000000},"data":{"description":"Anything else that validators and voters should see.","type":"object","additionalProperties":true},"tasks":{"description":"Tasks that run in parallel once the initiative is approved.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the task.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete on that node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Kind of the resource, such as Cell.","type":"string","maxLength":63},"name":{"description":"Name of the resource.","type":"string","maxLength":2048}}}},"expect":{"description":"Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Run the task only on this member.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Timeout of each attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"onFailure":{"description":"Tasks that run if a task fails permanently.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the task.","type":"string","format":"resource-name","maxLength":63},"apply":{"description":"Resources to create or update, together, on one member's node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":true}},"delete":{"description":"Resources to delete on that node.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["kind","name"],"properties":{"kind":{"description":"Kind of the resource, such as Cell.","type":"string","maxLength":63},"name":{"description":"Name of the resource.","type":"string","maxLength":2048}}}},"expect":{"description":"Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":80}},"member":{"description":"Run the task only on this member.","type":"string","format":"resource-name","maxLength":63},"until":{"description":"When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully.","type":"string","enum":["stored","ready","completed"],"default":"ready"},"timeout":{"description":"Timeout of each attempt.","type":["string","number"],"format":"duration","default":"10m"}}}},"member":{"description":"A membership change.","type":"object","additionalProperties":false,"required":["name","action"],"properties":{"name":{"description":"Name of the member.","type":"string","format":"resource-name","maxLength":63},"action":{"description":"The change to make.","type":"string","enum":["add","remove","change","rotate"]},"stake":{"description":"For add and change: the member's stake.","type":"integer","minimum":1,"maximum":1000000000000},"capacity":{"description":"For add and change: the number of tasks that the member runs at a time.","type":"integer","minimum":0,"maximum":1000},"address":{"description":"For add and change: HOST:PORT.","type":"string","maxLength":253},"invitation":{"description":"For add: the public key of the join token.","type":"string","maxLength":64},"forced":{"description":"Allows a change that moves more than a third of the stake, or gives one member a third.","type":"boolean"}}},"voters":{"description":"Voters to add, change or remove.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the voter.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"Weight of the vote; 0 removes the voter.","type":"integer","minimum":0,"maximum":1000000000000},"key":{"description":"Ed25519 public key in hex, as printed by aether swarm key.","type":"string","maxLength":64}}}},"validators":{"description":"Validators to add or replace. An entry with only a name removes that validator.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the validator.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Ed25519 public key in hex, as printed by aether swarm key.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that validates instead of a person.","type":"string","maxLength":253},"agent":{"description":"An agent that validates instead of a person.","type":"string","maxLength":253},"instructions":{"description":"Instructions that tell the agent what to check.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"rules":{"description":"Fields of validation, voting, execution and stake to change, as in a Swarm.","type":"object","additionalProperties":true},"access":{"description":"Lets an account run commands inside a resource, and control it, for 15 minutes.","type":"object","additionalProperties":false,"required":["account","kind","name","member"],"properties":{"account":{"description":"The account that gets access.","type":"string","maxLength":255},"kind":{"description":"Kind of the resource, such as Cell.","type":"string","maxLength":63},"name":{"description":"Name of the resource.","type":"string","maxLength":2048},"uid":{"description":"UID of the resource, so that access does not extend to a later resource with the same name.","type":"string","maxLength":80},"member":{"description":"The member whose node has the resource.","type":"string","format":"resource-name","maxLength":63}}}}}"##)
+  /// A proposal that a swarm votes on.
   public struct Spec: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -26,25 +26,25 @@ extension V1.Initiative {
       object.add("access", access)
     }
     public enum Field: String, CaseIterable, Sendable { case title, description, category, amount, data, tasks, onFailure, member, voters, validators, rules, access }
-    /// One line.
+    /// A one-line title.
     public var title: String { get { object.value("title", or: nil) } set { object.set("title", newValue) } }
-    /// For validators and voters.
+    /// Details for validators and voters.
     public var description: String? { get { object.value("description") } set { object.set("description", newValue) } }
-    /// Such as climate.
+    /// A category, such as climate.
     public var category: String? { get { object.value("category") } set { object.set("category", newValue) } }
-    /// What it costs, in the swarm's own unit.
+    /// The cost, in the swarm's own unit.
     public var amount: Int64? { get { object.value("amount") } set { object.set("amount", newValue) } }
     /// Anything else that validators and voters should see.
     public var data: JSON? { get { object.value("data") } set { object.set("data", newValue) } }
-    /// Carried out side by side once it is approved.
+    /// Tasks that run in parallel once the initiative is approved.
     public var tasks: [V1.Initiative.Spec.Task] { get { object.value("tasks", or: nil) } set { object.set("tasks", newValue) } }
-    /// Carried out if a task has failed for good.
+    /// Tasks that run if a task fails permanently.
     public var onFailure: [V1.Initiative.Spec.OnFailureItem] { get { object.value("onFailure", or: nil) } set { object.set("onFailure", newValue) } }
-    /// A change of the members.
+    /// A membership change.
     public var member: V1.Initiative.Spec.Member? { get { object.value("member") } set { object.set("member", newValue) } }
     /// Voters to add, change or remove.
     public var voters: [V1.Initiative.Spec.Voter] { get { object.value("voters", or: nil) } set { object.set("voters", newValue) } }
-    /// Validators to add or replace; one with only its name is removed.
+    /// Validators to add or replace. An entry with only a name removes that validator.
     public var validators: [V1.Initiative.Spec.Validator] { get { object.value("validators", or: nil) } set { object.set("validators", newValue) } }
     /// Fields of validation, voting, execution and stake to change, as in a Swarm.
     public var rules: JSON? { get { object.value("rules") } set { object.set("rules", newValue) } }
@@ -64,19 +64,19 @@ extension V1.Initiative {
         object.add("timeout", timeout)
       }
       public enum Field: String, CaseIterable, Sendable { case name, apply, delete, expect, member, until, timeout }
-      /// Its name.
+      /// Name of the task.
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       /// Resources to create or update, together, on one member's node.
       public var apply: [JSON] { get { object.value("apply", or: nil) } set { object.set("apply", newValue) } }
-      /// Resources to delete there.
+      /// Resources to delete on that node.
       public var delete: [V1.Initiative.Spec.Task.DeleteItem] { get { object.value("delete", or: nil) } set { object.set("delete", newValue) } }
-      /// The task fails if one of these resources is in another version, by KIND/NAME: UID, UID/GENERATION, or none.
+      /// Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs.
       public var expect: Members<String> { get { object.value("expect", or: nil) } set { object.set("expect", newValue) } }
-      /// Only this member may carry it out.
+      /// Run the task only on this member.
       public var member: String? { get { object.value("member") } set { object.set("member", newValue) } }
-      /// stored: it is done when the node has accepted the change. ready: when the resources run. completed: when its processes and apps have ended well.
+      /// When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully.
       public var until: V1.Initiative.Spec.Task.Until { get { object.value("until", or: "ready") } set { object.set("until", newValue) } }
-      /// Per attempt.
+      /// Timeout of each attempt.
       public var timeout: Duration { object.value("timeout", or: "10m") }
       public struct DeleteItem: Fields {
         public var object: JSONObject
@@ -87,9 +87,9 @@ extension V1.Initiative {
           object.add("name", name)
         }
         public enum Field: String, CaseIterable, Sendable { case kind, name }
-        /// Such as Cell.
+        /// Kind of the resource, such as Cell.
         public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
-        /// Its name.
+        /// Name of the resource.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       }
       public enum Until: String, Word {
@@ -113,19 +113,19 @@ extension V1.Initiative {
         object.add("forced", forced)
       }
       public enum Field: String, CaseIterable, Sendable { case name, action, stake, capacity, address, invitation, forced }
-      /// Which.
+      /// Name of the member.
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-      /// What to do.
+      /// The change to make.
       public var action: V1.Initiative.Spec.Member.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
-      /// For add and change.
+      /// For add and change: the member's stake.
       public var stake: Int64? { get { object.value("stake") } set { object.set("stake", newValue) } }
-      /// For add and change.
+      /// For add and change: the number of tasks that the member runs at a time.
       public var capacity: Int64? { get { object.value("capacity") } set { object.set("capacity", newValue) } }
       /// For add and change: HOST:PORT.
       public var address: String? { get { object.value("address") } set { object.set("address", newValue) } }
-      /// For add: the public key of its token.
+      /// For add: the public key of the join token.
       public var invitation: String? { get { object.value("invitation") } set { object.set("invitation", newValue) } }
-      /// Although it moves more than a third of the stake, or gives a member a third.
+      /// Allows a change that moves more than a third of the stake, or gives one member a third.
       public var forced: Bool? { get { object.value("forced") } set { object.set("forced", newValue) } }
       public enum Action: String, Word {
         case add = "add"
@@ -144,11 +144,11 @@ extension V1.Initiative {
         object.add("key", key)
       }
       public enum Field: String, CaseIterable, Sendable { case name, stake, key }
-      /// Which.
+      /// Name of the voter.
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-      /// 0 removes the voter.
+      /// Weight of the vote; 0 removes the voter.
       public var stake: Int64? { get { object.value("stake") } set { object.set("stake", newValue) } }
-      /// Its Ed25519 public key in hex, as aether swarm key prints it.
+      /// Ed25519 public key in hex, as printed by aether swarm key.
       public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
     }
     public typealias Validator = V1.Swarm.Spec.Validator
@@ -164,15 +164,15 @@ extension V1.Initiative {
         object.add("member", member)
       }
       public enum Field: String, CaseIterable, Sendable { case account, kind, name, uid, member }
-      /// Who.
+      /// The account that gets access.
       public var account: String { get { object.value("account", or: nil) } set { object.set("account", newValue) } }
-      /// Such as Cell.
+      /// Kind of the resource, such as Cell.
       public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
-      /// Its name.
+      /// Name of the resource.
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-      /// Not a later resource of the same name.
+      /// UID of the resource, so that access does not extend to a later resource with the same name.
       public var uid: String? { get { object.value("uid") } set { object.set("uid", newValue) } }
-      /// On whose node.
+      /// The member whose node has the resource.
       public var member: String { get { object.value("member", or: nil) } set { object.set("member", newValue) } }
     }
   }

@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Swarm {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Swarm","title":"Swarm","description":"Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped.","type":"object","additionalProperties":false,"properties":{"stopped":{"description":"Its members on this node do not run. They keep their keys and logs.","type":"boolean"},"members":{"description":"The founders, which run on this node.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"Its weight among the members.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"capacity":{"description":"Tasks that it carries out at a time.","type":"integer","minimum":0,"maximum":1000,"default":4},"listen":{"description":"ADDRESS:PORT; default: a free port of 127.0.0.1.","type":"string","maxLength":253},"address":{"description":"HOST:PORT at which other members reach it; default: listen.","type":"string","maxLength":253}}}},"voters":{"description":"Who decides initiatives.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name","key"],"properties":{"name":{"description":"The voter's name.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"The weight of the vote.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64}}}},"validators":{"description":"Who checks feasibility and impact before the vote.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Its Ed25519 public key in hex, as aether swarm key prints it.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that does.","type":"string","maxLength":253},"agent":{"description":"An agent that does.","type":"string","maxLength":253},"instructions":{"description":"What the agent is to look for.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"validation":{"description":"Without validators, initiatives go straight to the vote.","type":"object","additionalProperties":false,"properties":{"assigned":{"description":"Validators per initiative, as far as there are so many.","type":"integer","minimum":1,"maximum":16,"default":3},"needed":{"description":"Of these, how many must approve.","type":"integer","minimum":1,"maximum":16,"default":2},"period":{"description":"How long they have.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"voting":{"description":"How votes are counted.","type":"object","additionalProperties":false,"properties":{"tally":{"description":"pbft counts heads, stake_weighted stakes; hybrid needs both.","type":"string","enum":["pbft","stake_weighted","hybrid"],"default":"hybrid"},"threshold":{"description":"The share that must approve: 0.7, or \"2/3\".","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.7},"participation":{"description":"The share of all stake that must have voted for an approval.","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.5},"quadratic":{"description":"A vote weighs the square root of its stake.","type":"boolean","default":false},"mode":{"description":"legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded.","type":"string","enum":["exact","legacy"],"default":"exact"},"period":{"description":"How long voters have.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"execution":{"description":"How tasks are carried out.","type":"object","additionalProperties":false,"properties":{"lease":{"description":"How long a member may be silent before its task goes to another.","type":["string","number"],"format":"duration","default":"30s"},"attempts":{"description":"Per task.","type":"integer","minimum":1,"maximum":10,"default":3}},"default":{}},"stake":{"description":"What misconduct costs.","type":"object","additionalProperties":false,"properties":{"deposit":{"description":"Locked from the proposer's stake while an initiative is open, and lost if validators reject it.","type":"integer","minimum":0,"maximum":1000000000000,"default":0},"penalty":{"description":"Percent of its stake that a convicted member loses.","type":"integer","minimum":0,"maximum":100,"default":50},"allowDominant":{"description":"A member may have a third of the stake or more, so that the swarm depends on it.","type":"boolean","default":false}},"default":{}},"network":{"description":"Chooses the timeouts: a primary is suspected after 0.5 s or 4 s.","type":"string","enum":["lan","wan"],"default":"lan"},"sources":{"description":"JSON feeds that this node scouts for public goods.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","url"],"properties":{"name":{"description":"Its name.","type":"string","format":"resource-name","maxLength":63},"url":{"description":"http or https.","type":"string","maxLength":2048},"category":{"description":"For all that it finds; default: by keywords.","type":"string","maxLength":63},"every":{"description":"How often it is read.","type":["string","number"],"format":"duration","default":"1h"},"proposeFrom":{"description":"Discoveries with at least this score become initiatives.","type":"integer","minimum":0,"maximum":100}}}},"joined":{"description":"Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere.","type":"string","maxLength":64}}}"##)
-    /// Members that agree though some of them lie, and the voters who decide through them. This is how it is founded: afterwards only initiatives change it, except for sources and stopped.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Swarm","title":"Swarm","description":"A group that votes on initiatives, with Byzantine fault tolerant consensus among its members. The spec is the initial configuration: afterwards only initiatives can change it, except for sources and stopped.","type":"object","additionalProperties":false,"properties":{"stopped":{"description":"Stops the members on this node. They keep their keys and logs.","type":"boolean"},"members":{"description":"The initial members, which run on this node.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the member.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"The member's weight in consensus.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"capacity":{"description":"Number of tasks that the member runs at a time.","type":"integer","minimum":0,"maximum":1000,"default":4},"listen":{"description":"ADDRESS:PORT; default: a free port of 127.0.0.1.","type":"string","maxLength":253},"address":{"description":"HOST:PORT at which other members reach it; default: listen.","type":"string","maxLength":253}}}},"voters":{"description":"The voters who decide on initiatives.","type":"array","maxItems":256,"items":{"type":"object","additionalProperties":false,"required":["name","key"],"properties":{"name":{"description":"The voter's name.","type":"string","format":"resource-name","maxLength":63},"stake":{"description":"The weight of the vote.","type":"integer","minimum":1,"maximum":1000000000000,"default":1000},"key":{"description":"Ed25519 public key in hex, as printed by aether swarm key.","type":"string","maxLength":64}}}},"validators":{"description":"The validators who check feasibility and impact before the vote.","type":"array","maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["name"],"properties":{"name":{"description":"Name of the validator.","type":"string","format":"resource-name","maxLength":63},"key":{"description":"Ed25519 public key in hex, as printed by aether swarm key.","type":"string","maxLength":64},"automaton":{"description":"An automaton that validates instead of a person.","type":"string","maxLength":253},"app":{"description":"An app that validates instead of a person.","type":"string","maxLength":253},"agent":{"description":"An agent that validates instead of a person.","type":"string","maxLength":253},"instructions":{"description":"Instructions that tell the agent what to check.","type":"string","maxLength":4096},"member":{"description":"The member on whose node the automaton, app or agent runs; default: the first.","type":"string","format":"resource-name","maxLength":63}}}},"validation":{"description":"Validation rules. Without validators, initiatives go straight to the vote.","type":"object","additionalProperties":false,"properties":{"assigned":{"description":"Number of validators per initiative, if that many exist.","type":"integer","minimum":1,"maximum":16,"default":3},"needed":{"description":"Number of assigned validators that must approve.","type":"integer","minimum":1,"maximum":16,"default":2},"period":{"description":"Time that validators have to respond.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"voting":{"description":"How votes are counted.","type":"object","additionalProperties":false,"properties":{"tally":{"description":"pbft counts voters, stake_weighted counts stake, and hybrid requires both.","type":"string","enum":["pbft","stake_weighted","hybrid"],"default":"hybrid"},"threshold":{"description":"The share that must approve: 0.7, or \"2/3\".","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.7},"participation":{"description":"The share of the total stake that must vote for an approval to be valid.","oneOf":[{"type":"number","minimum":0,"maximum":1},{"type":"string","maxLength":19}],"default":0.5},"quadratic":{"description":"Weights each vote by the square root of its stake.","type":"boolean","default":false},"mode":{"description":"legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded.","type":"string","enum":["exact","legacy"],"default":"exact"},"period":{"description":"Time that voters have to vote.","type":["string","number"],"format":"duration","default":"24h"}},"default":{}},"execution":{"description":"How tasks are run.","type":"object","additionalProperties":false,"properties":{"lease":{"description":"How long a member may be unresponsive before its task is reassigned.","type":["string","number"],"format":"duration","default":"30s"},"attempts":{"description":"Maximum number of attempts per task.","type":"integer","minimum":1,"maximum":10,"default":3}},"default":{}},"stake":{"description":"Deposits and penalties.","type":"object","additionalProperties":false,"properties":{"deposit":{"description":"Locked from the proposer's stake while an initiative is open, and lost if validators reject it.","type":"integer","minimum":0,"maximum":1000000000000,"default":0},"penalty":{"description":"Percentage of its stake that a member loses for proven misbehaviour.","type":"integer","minimum":0,"maximum":100,"default":50},"allowDominant":{"description":"Allows a member to hold a third of the stake or more, which makes the swarm depend on it.","type":"boolean","default":false}},"default":{}},"network":{"description":"Selects the timeouts: a primary is suspected after 0.5 s with lan, or 4 s with wan.","type":"string","enum":["lan","wan"],"default":"lan"},"sources":{"description":"JSON feeds that this node polls for public goods to propose.","type":"array","maxItems":32,"items":{"type":"object","additionalProperties":false,"required":["name","url"],"properties":{"name":{"description":"Name of the source.","type":"string","format":"resource-name","maxLength":63},"url":{"description":"An http or https URL.","type":"string","maxLength":2048},"category":{"description":"Category for all of its discoveries; default: chosen by keywords.","type":"string","maxLength":63},"every":{"description":"Polling interval.","type":["string","number"],"format":"duration","default":"1h"},"proposeFrom":{"description":"Discoveries with at least this score become initiatives.","type":"integer","minimum":0,"maximum":100}}}},"joined":{"description":"Set by aether swarm join: the fingerprint of a swarm that was created elsewhere.","type":"string","maxLength":64}}}"##)
+    /// A group that votes on initiatives, with Byzantine fault tolerant consensus among its members. The spec is the initial configuration: afterwards only initiatives can change it, except for sources and stopped.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -26,27 +26,27 @@ extension V1 {
         object.add("joined", joined)
       }
       public enum Field: String, CaseIterable, Sendable { case stopped, members, voters, validators, validation, voting, execution, stake, network, sources, joined }
-      /// Its members on this node do not run. They keep their keys and logs.
+      /// Stops the members on this node. They keep their keys and logs.
       public var stopped: Bool? { get { object.value("stopped") } set { object.set("stopped", newValue) } }
-      /// The founders, which run on this node.
+      /// The initial members, which run on this node.
       public var members: [V1.Swarm.Spec.Member] { get { object.value("members", or: nil) } set { object.set("members", newValue) } }
-      /// Who decides initiatives.
+      /// The voters who decide on initiatives.
       public var voters: [V1.Swarm.Spec.Voter] { get { object.value("voters", or: nil) } set { object.set("voters", newValue) } }
-      /// Who checks feasibility and impact before the vote.
+      /// The validators who check feasibility and impact before the vote.
       public var validators: [V1.Swarm.Spec.Validator] { get { object.value("validators", or: nil) } set { object.set("validators", newValue) } }
-      /// Without validators, initiatives go straight to the vote.
+      /// Validation rules. Without validators, initiatives go straight to the vote.
       public var validation: V1.Swarm.Spec.Validation { get { object.value("validation", or: [:]) } set { object.set("validation", newValue) } }
       /// How votes are counted.
       public var voting: V1.Swarm.Spec.Voting { get { object.value("voting", or: [:]) } set { object.set("voting", newValue) } }
-      /// How tasks are carried out.
+      /// How tasks are run.
       public var execution: V1.Swarm.Spec.Execution { get { object.value("execution", or: [:]) } set { object.set("execution", newValue) } }
-      /// What misconduct costs.
+      /// Deposits and penalties.
       public var stake: V1.Swarm.Spec.Stake { get { object.value("stake", or: [:]) } set { object.set("stake", newValue) } }
-      /// Chooses the timeouts: a primary is suspected after 0.5 s or 4 s.
+      /// Selects the timeouts: a primary is suspected after 0.5 s with lan, or 4 s with wan.
       public var network: V1.Swarm.Spec.Network { get { object.value("network", or: "lan") } set { object.set("network", newValue) } }
-      /// JSON feeds that this node scouts for public goods.
+      /// JSON feeds that this node polls for public goods to propose.
       public var sources: [V1.Swarm.Spec.Source] { get { object.value("sources", or: nil) } set { object.set("sources", newValue) } }
-      /// Set by aether swarm join: the fingerprint of a swarm that was founded elsewhere.
+      /// Set by aether swarm join: the fingerprint of a swarm that was created elsewhere.
       public var joined: String? { get { object.value("joined") } set { object.set("joined", newValue) } }
       public struct Member: Fields {
         public var object: JSONObject
@@ -60,11 +60,11 @@ extension V1 {
           object.add("address", address)
         }
         public enum Field: String, CaseIterable, Sendable { case name, stake, capacity, listen, address }
-        /// Its name.
+        /// Name of the member.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-        /// Its weight among the members.
+        /// The member's weight in consensus.
         public var stake: Int64 { get { object.value("stake", or: 1000) } set { object.set("stake", newValue) } }
-        /// Tasks that it carries out at a time.
+        /// Number of tasks that the member runs at a time.
         public var capacity: Int64 { get { object.value("capacity", or: 4) } set { object.set("capacity", newValue) } }
         /// ADDRESS:PORT; default: a free port of 127.0.0.1.
         public var listen: String? { get { object.value("listen") } set { object.set("listen", newValue) } }
@@ -85,7 +85,7 @@ extension V1 {
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
         /// The weight of the vote.
         public var stake: Int64 { get { object.value("stake", or: 1000) } set { object.set("stake", newValue) } }
-        /// Its Ed25519 public key in hex, as aether swarm key prints it.
+        /// Ed25519 public key in hex, as printed by aether swarm key.
         public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
       }
       public struct Validator: Fields {
@@ -102,17 +102,17 @@ extension V1 {
           object.add("member", member)
         }
         public enum Field: String, CaseIterable, Sendable { case name, key, automaton, app, agent, instructions, member }
-        /// Its name.
+        /// Name of the validator.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-        /// Its Ed25519 public key in hex, as aether swarm key prints it.
+        /// Ed25519 public key in hex, as printed by aether swarm key.
         public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
         /// An automaton that validates instead of a person.
         public var automaton: String? { get { object.value("automaton") } set { object.set("automaton", newValue) } }
-        /// An app that does.
+        /// An app that validates instead of a person.
         public var app: String? { get { object.value("app") } set { object.set("app", newValue) } }
-        /// An agent that does.
+        /// An agent that validates instead of a person.
         public var agent: String? { get { object.value("agent") } set { object.set("agent", newValue) } }
-        /// What the agent is to look for.
+        /// Instructions that tell the agent what to check.
         public var instructions: String? { get { object.value("instructions") } set { object.set("instructions", newValue) } }
         /// The member on whose node the automaton, app or agent runs; default: the first.
         public var member: String? { get { object.value("member") } set { object.set("member", newValue) } }
@@ -127,11 +127,11 @@ extension V1 {
           object.add("period", period)
         }
         public enum Field: String, CaseIterable, Sendable { case assigned, needed, period }
-        /// Validators per initiative, as far as there are so many.
+        /// Number of validators per initiative, if that many exist.
         public var assigned: Int64 { get { object.value("assigned", or: 3) } set { object.set("assigned", newValue) } }
-        /// Of these, how many must approve.
+        /// Number of assigned validators that must approve.
         public var needed: Int64 { get { object.value("needed", or: 2) } set { object.set("needed", newValue) } }
-        /// How long they have.
+        /// Time that validators have to respond.
         public var period: Duration { object.value("period", or: "24h") }
       }
       public struct Voting: Fields {
@@ -147,17 +147,17 @@ extension V1 {
           object.add("period", period)
         }
         public enum Field: String, CaseIterable, Sendable { case tally, threshold, participation, quadratic, mode, period }
-        /// pbft counts heads, stake_weighted stakes; hybrid needs both.
+        /// pbft counts voters, stake_weighted counts stake, and hybrid requires both.
         public var tally: V1.Swarm.Spec.Voting.Tally { get { object.value("tally", or: "hybrid") } set { object.set("tally", newValue) } }
         /// The share that must approve: 0.7, or "2/3".
         public var threshold: TextOr<Double> { get { object.value("threshold", or: 0.7) } set { object.set("threshold", newValue) } }
-        /// The share of all stake that must have voted for an approval.
+        /// The share of the total stake that must vote for an approval to be valid.
         public var participation: TextOr<Double> { get { object.value("participation", or: 0.5) } set { object.set("participation", newValue) } }
-        /// A vote weighs the square root of its stake.
+        /// Weights each vote by the square root of its stake.
         public var quadratic: Bool { get { object.value("quadratic", or: false) } set { object.set("quadratic", newValue) } }
         /// legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded.
         public var mode: V1.Swarm.Spec.Voting.Mode { get { object.value("mode", or: "exact") } set { object.set("mode", newValue) } }
-        /// How long voters have.
+        /// Time that voters have to vote.
         public var period: Duration { object.value("period", or: "24h") }
         public enum Tally: String, Word {
           case pbft = "pbft"
@@ -178,9 +178,9 @@ extension V1 {
           object.add("attempts", attempts)
         }
         public enum Field: String, CaseIterable, Sendable { case lease, attempts }
-        /// How long a member may be silent before its task goes to another.
+        /// How long a member may be unresponsive before its task is reassigned.
         public var lease: Duration { object.value("lease", or: "30s") }
-        /// Per task.
+        /// Maximum number of attempts per task.
         public var attempts: Int64 { get { object.value("attempts", or: 3) } set { object.set("attempts", newValue) } }
       }
       public struct Stake: Fields {
@@ -195,9 +195,9 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case deposit, penalty, allowDominant }
         /// Locked from the proposer's stake while an initiative is open, and lost if validators reject it.
         public var deposit: Int64 { get { object.value("deposit", or: 0) } set { object.set("deposit", newValue) } }
-        /// Percent of its stake that a convicted member loses.
+        /// Percentage of its stake that a member loses for proven misbehaviour.
         public var penalty: Int64 { get { object.value("penalty", or: 50) } set { object.set("penalty", newValue) } }
-        /// A member may have a third of the stake or more, so that the swarm depends on it.
+        /// Allows a member to hold a third of the stake or more, which makes the swarm depend on it.
         public var allowDominant: Bool { get { object.value("allowDominant", or: false) } set { object.set("allowDominant", newValue) } }
       }
       public enum Network: String, Word {
@@ -216,13 +216,13 @@ extension V1 {
           object.add("proposeFrom", proposeFrom)
         }
         public enum Field: String, CaseIterable, Sendable { case name, url, category, every, proposeFrom }
-        /// Its name.
+        /// Name of the source.
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-        /// http or https.
+        /// An http or https URL.
         public var url: String { get { object.value("url", or: nil) } set { object.set("url", newValue) } }
-        /// For all that it finds; default: by keywords.
+        /// Category for all of its discoveries; default: chosen by keywords.
         public var category: String? { get { object.value("category") } set { object.set("category", newValue) } }
-        /// How often it is read.
+        /// Polling interval.
         public var every: Duration { object.value("every", or: "1h") }
         /// Discoveries with at least this score become initiatives.
         public var proposeFrom: Int64? { get { object.value("proposeFrom") } set { object.set("proposeFrom", newValue) } }

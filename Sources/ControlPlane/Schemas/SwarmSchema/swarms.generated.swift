@@ -38,18 +38,18 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case name, id, fingerprint, epoch, view, primary, height, checkpoint, logHash, quorum, seenBy, mode, members, voters, validators, validation, voting, execution, stake, open, totals, evidence, accused, problems, genesis }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
-    /// What ballots are bound to
+    /// The ID that ballots are bound to
     public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
-    /// What receipts are checked against
+    /// The fingerprint that receipts are verified against
     public var fingerprint: String { get { object.value("fingerprint", or: nil) } set { object.set("fingerprint", newValue) } }
     public var epoch: Int64 { get { object.value("epoch", or: nil) } set { object.set("epoch", newValue) } }
     public var view: Int64 { get { object.value("view", or: nil) } set { object.set("view", newValue) } }
     public var primary: String { get { object.value("primary", or: nil) } set { object.set("primary", newValue) } }
     public var height: Int64 { get { object.value("height", or: nil) } set { object.set("height", newValue) } }
     public var checkpoint: Int64 { get { object.value("checkpoint", or: nil) } set { object.set("checkpoint", newValue) } }
-    /// Equal at all honest members at one height
+    /// The same on all honest members at a given height
     public var logHash: String { get { object.value("logHash", or: nil) } set { object.set("logHash", newValue) } }
-    /// Whether this node hears enough members
+    /// Whether this node is in contact with a quorum of members
     public var quorum: Bool { get { object.value("quorum", or: nil) } set { object.set("quorum", newValue) } }
     public var seenBy: String { get { object.value("seenBy", or: nil) } set { object.set("seenBy", newValue) } }
     public var mode: String { get { object.value("mode", or: nil) } set { object.set("mode", newValue) } }
@@ -236,7 +236,7 @@ extension V1 {
     /// Whether it runs on this node
     public var local: Bool { get { object.value("local", or: nil) } set { object.set("local", newValue) } }
     public var mode: String { get { object.value("mode", or: nil) } set { object.set("mode", newValue) } }
-    /// Its stake in the present epoch; 0 until it has joined
+    /// The member's stake in the current epoch; 0 until it has joined
     public var weight: Int64 { get { object.value("weight", or: nil) } set { object.set("weight", newValue) } }
     public var height: Int64? { get { object.value("height") } set { object.set("height", newValue) } }
     public var lag: Int64? { get { object.value("lag") } set { object.set("lag", newValue) } }
@@ -257,7 +257,7 @@ extension V1 {
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
     public var stake: Int64 { get { object.value("stake", or: nil) } set { object.set("stake", newValue) } }
-    /// Of the last proposal that this voter has signed
+    /// Number of the last proposal that this voter signed
     public var number: Int64? { get { object.value("number") } set { object.set("number", newValue) } }
   }
   public struct SwarmValidator: Fields {
@@ -393,10 +393,10 @@ extension V1 {
     public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
     public var limit: Timestamp? { get { object.value("limit") } set { object.set("limit", newValue) } }
     public var compensation: Bool { get { object.value("compensation", or: nil) } set { object.set("compensation", newValue) } }
-    /// One for each attempt
+    /// The member that ran each attempt
     public var members: [String] { get { object.value("members", or: nil) } set { object.set("members", newValue) } }
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
-    /// In the list of all tasks
+    /// The task's initiative; only in the list of all tasks
     public var initiative: Int64? { get { object.value("initiative") } set { object.set("initiative", newValue) } }
   }
   public struct SwarmEvent: Fields {
