@@ -617,6 +617,16 @@ paths:
           description: "Events"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}
+  /v1/workloads:
+    get:
+      operationId: listWorkloads
+      tags: [workloads]
+      summary: "One row for each workload that the caller declared and may read, with its state, ports and usage"
+      parameters:
+        - {$ref: "#/components/parameters/Selector"}
+        - {name: all, in: query, description: "Also the cells and processes that a deployment, pod, job or cell consists of", schema: {type: boolean, default: false}}
+      responses:
+        "200": {description: "The workloads, sorted by name", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadList"}}}}
   /v1/workloads/{name}:
     get:
       operationId: findWorkload
@@ -624,7 +634,7 @@ paths:
       summary: "Resolve NAME, KIND/NAME or POD/CONTAINER to a workload and the endpoints that perform a verb on it"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-        - {name: verb, in: query, required: true, schema: {type: string, enum: [logs, exec, copy, ports, start, stop, restart, usage, events]}}
+        - {name: verb, in: query, required: true, schema: {type: string, enum: [logs, exec, copy, ports, start, stop, restart, scale, usage, events]}}
         - {name: kind, in: query, description: "Only this kind, such as `Pod`", schema: {type: string}}
       responses:
         "200": {description: "The workload", content: {application/json: {schema: {$ref: "#/components/schemas/WorkloadMatch"}}}}
@@ -746,6 +756,19 @@ paths:
       requestBody: {required: true, content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}
       responses:
         "200": {description: "The resource, or the state of its kind", content: {application/json: {schema: {type: object}}}}
+        "409": {$ref: "#/components/responses/Conflict"}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/{kinds}/{name}/scale:
+    post:
+      operationId: scaleWorkload
+      tags: [workloads]
+      summary: "Set the number of replicas; this needs the same permissions and approvals as any change of the spec"
+      parameters:
+        - {$ref: "#/components/parameters/WorkloadKinds"}
+        - {$ref: "#/components/parameters/Name"}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, required: [replicas], properties: {replicas: {type: integer, minimum: 0}}}}}}
+      responses:
+        "200": {description: "The resource", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/{kinds}/{name}/usage:
@@ -1293,6 +1316,32 @@ components:
         name: {type: string}
         several: {type: boolean, description: "Whether it has a variable number of parts"}
         parts: {type: array, items: {$ref: "#/components/schemas/WorkloadPart"}}
+    WorkloadRow:
+      type: object
+      required: [kind, name, state, health, images, ports, labels, createdAt]
+      properties:
+        kind: {type: string}
+        name: {type: string}
+        state: {type: string, description: "Its phase; for a cell, that of its processes if none of them runs"}
+        health: {type: string, enum: [healthy, pending, degraded, failed, inactive], description: "`inactive`: completed, or stopped on request"}
+        message: {type: string, description: "Why it is not healthy"}
+        ready: {type: integer, description: "Number of replicas or processes that are ready"}
+        desired: {type: integer, description: "Number of replicas or processes that should be ready"}
+        restarts: {type: integer}
+        images: {type: array, items: {type: string}}
+        ports: {type: array, items: {type: string}, description: "Published ports, such as `127.0.0.1:8080->80/tcp`"}
+        cpuMillicores: {type: integer, description: "Sum over all replicas; absent if nothing runs"}
+        memoryBytes: {type: integer}
+        memoryLimitBytes: {type: integer}
+        processes: {type: integer}
+        labels: {$ref: "#/components/schemas/Labels"}
+        createdAt: {type: string, format: date-time}
+        partOf: {type: string, description: "With `all`: the workload that it belongs to, as `KIND/NAME`"}
+    WorkloadList:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/WorkloadRow"}}
     WorkloadUsage:
       type: object
       required: [cpuMillicores, memoryBytes, parts, measured]

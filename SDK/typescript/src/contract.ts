@@ -1752,6 +1752,8 @@ export interface Schemas {
   KubernetesPlace: { pod?: string; container?: string; node?: string; services?: Array<string>; serving?: boolean; claim?: string; uid?: string; run?: string; fingerprint?: string; earlierRestarts?: number; turn?: number; process?: Record<string, unknown> };
   WorkloadPart: { kind: string; name: string; path: string; route: string };
   WorkloadMatch: { kind: string; name: string; several: boolean; parts: Array<Schemas["WorkloadPart"]> };
+  WorkloadRow: { kind: string; name: string; state: string; health: "healthy" | "pending" | "degraded" | "failed" | "inactive"; message?: string; ready?: number; desired?: number; restarts?: number; images: Array<string>; ports: Array<string>; cpuMillicores?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number; labels: Schemas["Labels"]; createdAt: string; partOf?: string };
+  WorkloadList: { items: Array<Schemas["WorkloadRow"]> };
   WorkloadUsage: { cpuMillicores: number; memoryBytes: number; parts: number; measured: number };
   PlacementList: { items: Array<Schemas["Placement"]> };
   Placement: { device: string; phase: "Pending" | "Waiting" | "Running" | "Paused" | "Stopped" | "Failed" | "Refused" | "Offline"; updated: boolean; state?: string; message?: string; kind?: "Automaton" | "App"; name?: string; generation?: number; execution?: string; inputs?: Record<string, unknown>; outputs?: Record<string, unknown>; variables?: Record<string, unknown>; version?: string };
@@ -1924,9 +1926,11 @@ export interface Operations {
   "PUT /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { dryRun?: boolean }; json?: Manifest; body?: Body; answer: Resource };
   "DELETE /v1/{kinds}/{name}": { params: { kinds: string; name: string }; query?: { purge?: boolean }; answer: Resource };
   "GET /v1/{kinds}/{name}/events": { params: { kinds: string; name: string }; answer: Schemas["EventList"] };
-  "GET /v1/workloads/{name}": { params: { name: string }; query: { verb: "logs" | "exec" | "copy" | "ports" | "start" | "stop" | "restart" | "usage" | "events"; kind?: string }; answer: Schemas["WorkloadMatch"] };
+  "GET /v1/workloads": { query?: { selector?: string; all?: boolean }; answer: Schemas["WorkloadList"] };
+  "GET /v1/workloads/{name}": { params: { name: string }; query: { verb: "logs" | "exec" | "copy" | "ports" | "start" | "stop" | "restart" | "scale" | "usage" | "events"; kind?: string }; answer: Schemas["WorkloadMatch"] };
   "PUT /v1/{kinds}/{name}/files": { params: { kinds: string; name: string }; query: { container?: string; path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
   "POST /v1/{kinds}/{name}/control": { params: { kinds: string; name: string }; json: { action: string }; answer: Record<string, unknown> };
+  "POST /v1/{kinds}/{name}/scale": { params: { kinds: string; name: string }; json: { replicas: number }; answer: Resource };
   "GET /v1/{kinds}/{name}/usage": { params: { kinds: string; name: string }; query?: { container?: string }; answer: Schemas["WorkloadUsage"] };
   "POST /v1/dev/token": { json: Schemas["TokenRequest"]; answer: Schemas["Token"] };
   "GET /v1/automata/{name}/devices": { params: { name: string }; answer: Schemas["PlacementList"] };

@@ -980,6 +980,66 @@ extension V1 {
     public var several: Bool { get { object.value("several", or: nil) } set { object.set("several", newValue) } }
     public var parts: [V1.WorkloadPart] { get { object.value("parts", or: nil) } set { object.set("parts", newValue) } }
   }
+  public struct WorkloadRow: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(kind: String, name: String, state: String, health: String, message: String? = nil, ready: Int64? = nil, desired: Int64? = nil, restarts: Int64? = nil, images: [String], ports: [String], cpuMillicores: Int64? = nil, memoryBytes: Int64? = nil, memoryLimitBytes: Int64? = nil, processes: Int64? = nil, labels: V1.Labels, createdAt: Timestamp, partOf: String? = nil) {
+      object = [:]
+      object.add("kind", kind)
+      object.add("name", name)
+      object.add("state", state)
+      object.add("health", health)
+      object.add("message", message)
+      object.add("ready", ready)
+      object.add("desired", desired)
+      object.add("restarts", restarts)
+      object.add("images", images)
+      object.add("ports", ports)
+      object.add("cpuMillicores", cpuMillicores)
+      object.add("memoryBytes", memoryBytes)
+      object.add("memoryLimitBytes", memoryLimitBytes)
+      object.add("processes", processes)
+      object.add("labels", labels)
+      object.add("createdAt", createdAt)
+      object.add("partOf", partOf)
+    }
+    public enum Field: String, CaseIterable, Sendable { case kind, name, state, health, message, ready, desired, restarts, images, ports, cpuMillicores, memoryBytes, memoryLimitBytes, processes, labels, createdAt, partOf }
+    public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Its phase; for a cell, that of its processes if none of them runs
+    public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+    /// `inactive`: completed, or stopped on request
+    public var health: String { get { object.value("health", or: nil) } set { object.set("health", newValue) } }
+    /// Why it is not healthy
+    public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    /// Number of replicas or processes that are ready
+    public var ready: Int64? { get { object.value("ready") } set { object.set("ready", newValue) } }
+    /// Number of replicas or processes that should be ready
+    public var desired: Int64? { get { object.value("desired") } set { object.set("desired", newValue) } }
+    public var restarts: Int64? { get { object.value("restarts") } set { object.set("restarts", newValue) } }
+    public var images: [String] { get { object.value("images", or: nil) } set { object.set("images", newValue) } }
+    /// Published ports, such as `127.0.0.1:8080->80/tcp`
+    public var ports: [String] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
+    /// Sum over all replicas; absent if nothing runs
+    public var cpuMillicores: Int64? { get { object.value("cpuMillicores") } set { object.set("cpuMillicores", newValue) } }
+    public var memoryBytes: Int64? { get { object.value("memoryBytes") } set { object.set("memoryBytes", newValue) } }
+    public var memoryLimitBytes: Int64? { get { object.value("memoryLimitBytes") } set { object.set("memoryLimitBytes", newValue) } }
+    public var processes: Int64? { get { object.value("processes") } set { object.set("processes", newValue) } }
+    public var labels: V1.Labels { get { object.value("labels", or: nil) } set { object.set("labels", newValue) } }
+    public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
+    /// With `all`: the workload that it belongs to, as `KIND/NAME`
+    public var partOf: String? { get { object.value("partOf") } set { object.set("partOf", newValue) } }
+  }
+  public struct WorkloadList: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.WorkloadRow]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [V1.WorkloadRow] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+  }
   public struct WorkloadUsage: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
