@@ -1,6 +1,10 @@
 /// A command of a command line program as data, from which help, parsing and shell completion are derived.
 public struct Command: Sendable {
   public var name: String
+  /// Other names that are accepted.
+  public var aliases: [String]
+  /// The heading under which help lists it; empty: "commands".
+  public var group = ""
   /// One line for the list of commands.
   public var summary: String
   /// Paragraphs for the command's own help, such as examples.
@@ -16,11 +20,13 @@ public struct Command: Sendable {
   public var run: (@Sendable (ParsedArguments) async throws -> Int32)?
 
   public init(
-    _ name: String, _ summary: String, discussion: String = "", options: [Option] = [], operands: [Operand] = [],
+    _ name: String, _ summary: String, aliases: [String] = [], discussion: String = "", options: [Option] = [],
+    operands: [Operand] = [],
     subcommands: [Command] = [], isHidden: Bool = false, runsCommand: Bool = false,
     run: (@Sendable (ParsedArguments) async throws -> Int32)? = nil
   ) {
     self.name = name
+    self.aliases = aliases
     self.summary = summary
     self.discussion = discussion
     self.options = options
@@ -29,6 +35,10 @@ public struct Command: Sendable {
     self.isHidden = isHidden
     self.runsCommand = runsCommand
     self.run = run
+  }
+
+  func subcommand(_ word: String) -> Command? {
+    subcommands.first { $0.name == word } ?? subcommands.first { $0.aliases.contains(word) }
   }
 }
 
@@ -60,6 +70,16 @@ public struct Option: Sendable {
   /// The accepted values; empty: any value.
   public var choices: [String]
   public var completion: Completion
+  /// Other names that are accepted; values are read by ``name``.
+  public var aliases: [String] = []
+
+  public func aliased(_ names: String...) -> Option {
+    var option = self
+    option.aliases += names
+    return option
+  }
+
+  var names: [String] { [name] + aliases }
 
   public static func flag(_ name: String, _ short: Character? = nil, _ summary: String) -> Option {
     Option(

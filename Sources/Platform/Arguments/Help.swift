@@ -13,8 +13,13 @@ extension Command {
     for operand in operands { text += " \(operand.usage)" }
     if runsCommand { text += " [COMMAND ...]" }
     text += "\n"
+    if !aliases.isEmpty { text += "aliases: \(aliases.joined(separator: ", "))\n" }
     if !discussion.isEmpty { text += "\n\(discussion)\n" }
-    if !visible.isEmpty { text += "\ncommands:\n" + Command.columns(visible.map { ($0.name, $0.summary) }) }
+    for (index, command) in visible.enumerated() where !visible[..<index].contains(where: { $0.group == command.group })
+    {
+      let rows = visible.filter { $0.group == command.group }.map { ($0.name, $0.summary) }
+      text += "\n\(command.group.isEmpty ? "commands" : command.group):\n" + Command.columns(rows)
+    }
     if !operands.isEmpty { text += "\narguments:\n" + Command.columns(operands.map { ($0.name, $0.summary) }) }
     let own = path.count == 1 ? [] : options
     if !own.isEmpty { text += "\noptions:\n" + Command.columns(own.map(\.helpRow)) }
@@ -55,6 +60,7 @@ extension Option {
     if !choices.isEmpty { right += " (\(choices.joined(separator: ", ")))" }
     if let defaultValue { right += " [default: \(defaultValue)]" }
     if isRepeatable { right += "; may be repeated" }
+    if !aliases.isEmpty { right += "; also " + aliases.map { "--" + $0 }.joined(separator: ", ") }
     return (left, right)
   }
 }

@@ -30,10 +30,12 @@ private struct ManualPage {
   mutating func add(_ command: Command, path: String) {
     if command.isHidden { return }
     let path = "\(path) \(command.name)"
-    if command.run != nil {
+    // A command that only groups others is listed if it has options for them.
+    if command.run != nil || !command.options.isEmpty {
       let options = command.options.isEmpty ? "" : " [OPTION ...]"
       request("SS", [path + options + command.operands.map { " " + $0.usage }.joined()])
-      text(command.summary + ".")
+      let aliases = command.aliases.isEmpty ? "" : " Aliases: \(command.aliases.joined(separator: ", "))."
+      text(command.summary + "." + aliases)
       if !command.discussion.isEmpty {
         request("PP")
         verbatim(command.discussion)

@@ -39,14 +39,14 @@ extension Command {
         let text = argument.dropFirst(2)
         let name = String(text.prefix { $0 != "=" })
         let inlineValue = text.firstIndex(of: "=").map { String(text[text.index(after: $0)...]) }
-        guard let option = options.first(where: { $0.name == name }) else {
+        guard let option = options.first(where: { $0.names.contains(name) }) else {
           throw parsed.error("unknown option --\(name)" + Command.suggestion(name, options.map(\.name), prefix: "--"))
         }
         try parsed.take(option, "--\(name)", inlineValue, arguments, &index)
       } else if argument.hasPrefix("-"), argument.count > 1 {
         try parsed.takeShort(argument.dropFirst(), options, arguments, &index)
       } else if positional.isEmpty, !command.subcommands.isEmpty {
-        guard let next = command.subcommands.first(where: { $0.name == argument }) else {
+        guard let next = command.subcommand(argument) else {
           let names = command.subcommands.filter { !$0.isHidden }.map(\.name)
           throw parsed.error("unknown command \(argument)" + Command.suggestion(argument, names, prefix: ""))
         }
@@ -76,7 +76,7 @@ extension Command {
 extension Option {
   /// Whether an argument is this option, alone or with more.
   fileprivate func begins(_ argument: String) -> Bool {
-    argument.prefix { $0 != "=" } == "--\(name)" || short.map { argument.hasPrefix("-\($0)") } == true
+    names.contains { argument.prefix { $0 != "=" } == "--\($0)" } || short.map { argument.hasPrefix("-\($0)") } == true
   }
 }
 

@@ -80,9 +80,9 @@ extension Command {
       if pending != nil {
         pending = nil
       } else if word.hasPrefix("-") {
-        let option = options.first { "--\($0.name)" == word || $0.short.map { "-\($0)" } == word }
+        let option = options.first { $0.names.map { "--" + $0 }.contains(word) || $0.short.map { "-\($0)" } == word }
         if let option, option.kind != .flag { pending = option }
-      } else if operands.isEmpty, let next = command.subcommands.first(where: { $0.name == word }) {
+      } else if operands.isEmpty, let next = command.subcommand(word) {
         command = next
         options += next.options
       } else {
