@@ -15,6 +15,25 @@ paths:
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/AutomatonState"}}}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/automata/{name}/logs:
+    get:
+      operationId: automatonLogs
+      tags: [automata]
+      summary: "Transitions, script output and errors of an automaton, as readable lines"
+      parameters:
+        - {$ref: "#/components/parameters/Name"}
+        - {$ref: "#/components/parameters/Follow"}
+        - {$ref: "#/components/parameters/Tail"}
+        - {$ref: "#/components/parameters/LogsSince"}
+        - {$ref: "#/components/parameters/Stream"}
+        - {$ref: "#/components/parameters/Timestamps"}
+        - {$ref: "#/components/parameters/Previous"}
+      responses:
+        "200":
+          description: "Lines, as for processes"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {text/plain: {schema: {type: string}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
   /v1/automata/{name}/trace:
     get:
       operationId: automatonTrace

@@ -13,6 +13,7 @@ paths:
         - {$ref: "#/components/parameters/LogsSince"}
         - {$ref: "#/components/parameters/Stream"}
         - {$ref: "#/components/parameters/Timestamps"}
+        - {$ref: "#/components/parameters/Previous"}
       responses:
         "200":
           description: "Lines; with `Accept: application/x-ndjson` one `LogEntry` per line"
@@ -208,7 +209,7 @@ components:
           properties:
             readyAt: {type: string, format: date-time, description: "When the cell was created on the node"}
             addresses: {type: array, items: {type: string}}
-            processes: {type: object, required: [total, running], properties: {total: {type: integer}, running: {type: integer}}}
+            processes: {type: object, required: [total, running], properties: {total: {type: integer, description: "Declared processes"}, running: {type: integer}, summary: {type: string, description: "Running and declared processes, such as 0/1"}}}
             backups: {type: array, items: {type: string}, description: "Backups that have paused the cell"}
             layer: {type: string, description: "Set while the cell has files in its writable layer"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}

@@ -57,6 +57,7 @@ paths:
         - {$ref: "#/components/parameters/LogsSince"}
         - {$ref: "#/components/parameters/Stream"}
         - {$ref: "#/components/parameters/Timestamps"}
+        - {$ref: "#/components/parameters/Previous"}
         - {name: console, in: query, description: "Return the console output even if the machine has a process", schema: {type: boolean, default: false}}
       responses:
         "200":

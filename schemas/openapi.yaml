@@ -653,6 +653,7 @@ paths:
         - {$ref: "#/components/parameters/LogsSince"}
         - {$ref: "#/components/parameters/Stream"}
         - {$ref: "#/components/parameters/Timestamps"}
+        - {$ref: "#/components/parameters/Previous"}
       responses:
         "200": {description: "Lines", content: {text/plain: {schema: {type: string}}, application/x-ndjson: {schema: {type: string}}}}
         "409": {$ref: "#/components/responses/Conflict"}
@@ -833,6 +834,7 @@ components:
     Container: {name: container, in: query, description: "For a pod, select this container; commands, files and ports default to the first one", schema: {type: string}}
     Follow: {name: follow, in: query, description: Keep sending new lines, schema: {type: boolean, default: false}}
     Tail: {name: tail, in: query, description: Number of lines from the end of the history, schema: {type: integer, minimum: 0, maximum: 1000000}}
+    Previous: {name: previous, in: query, description: "The log of the last run that has ended, or of the revision that was rolled back or replaced; it is never followed", schema: {type: boolean, default: false}}
     Timestamps: {name: timestamps, in: query, description: Add a timestamp before each line, schema: {type: boolean, default: false}}
   schemas:
     Labels: {type: object, additionalProperties: {type: string}}
@@ -1210,6 +1212,8 @@ components:
         time: {type: string, format: date-time}
         stream: {type: string, enum: [stdout, stderr]}
         line: {type: string}
+        partial: {type: boolean, description: "The program has not ended this line yet"}
+        process: {type: string, description: "Only in the merged log of several processes"}
     Version:
       type: object
       required: [version, features]

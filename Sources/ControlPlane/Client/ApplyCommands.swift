@@ -157,8 +157,9 @@ enum ApplyCommands {
     }
     // A pruned cell frees its ports, and a changed secret restarts what uses it.
     let isIndirect = !pruned.isEmpty || results.contains { !$0.usedBy.isEmpty }
-    try await Waiting.untilReady(targets, isIndirect: isIndirect, client, deadline) {
-      try Output.write($0 + "\n", to: STDERR_FILENO)
-    }
+    try await Waiting.untilReady(
+      targets, isIndirect: isIndirect, client, deadline,
+      failed: { await FailureLog.print(of: $1, $0, client) },
+      report: { try Output.write($0 + "\n", to: STDERR_FILENO) })
   }
 }

@@ -1,6 +1,6 @@
 /// Removes control sequences from untrusted text on its way to a terminal, in chunks, so that it cannot move the
 /// cursor, change the terminal, or disguise itself as other text. The characters after an escape stay visible.
-public struct PlainStream {
+public struct PlainStream: Sendable {
   /// Passes colours and text styles through (`ESC [ … m`, SGR), as programs write them into their logs.
   public var keepsColours = false
   /// The beginning of an incomplete character or colour sequence.

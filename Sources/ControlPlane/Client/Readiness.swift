@@ -87,11 +87,12 @@ extension Waiting {
   ///
   /// - Parameters:
   ///   - isIndirect: a change of other resources may reach these a moment later.
+  ///   - failed: gets the resource that has failed or is overdue, before the error is thrown.
   ///   - report: gets a line for each new state.
   /// - Throws: ``APIError`` `internal` for a failure, `conflict` if another change came in between, `requestTimeout`.
   public static func untilReady(
     _ targets: [Target], isIndirect: Bool = false, _ client: APIClient, _ deadline: ContinuousClock.Instant,
-    report: (String) throws -> Void
+    failed: ((KindDescription, V1.Resource) async -> Void)? = nil, report: (String) throws -> Void
   ) async throws {
     let kinds = try await client.kinds()
     if isIndirect, !targets.isEmpty { try await Task.sleep(until: min(.now + statusDelay, deadline)) }
@@ -99,7 +100,8 @@ extension Waiting {
     var states = [String](repeating: "Pending", count: targets.count)
     var suspected: [Int: ContinuousClock.Instant] = [:]
     func line(_ index: Int) -> String { "\(targets[index].kind.singular) \(targets[index].name) is \(states[index])" }
-    try await poll(deadline) {
+    var latest: [Int: V1.Resource] = [:]
+    func check() async throws -> (done: Bool, present: String) {
       var parents: [String: V1.Resource] = [:]
       do {
         for index in open {
@@ -107,6 +109,7 @@ extension Waiting {
           // The parent is read first: once its status is new, that of its resources is no older.
           let parent = try await parent(of: target, kinds, &parents, client)
           let resource = try await client.resource(target.kind.path(target.name))
+          latest[index] = resource
           var readiness = try readiness(of: resource, parent: parent, target)
           if case .reached = readiness, Readiness.predates(resource, parent) {
             let since = suspected[index] ?? .now
@@ -116,6 +119,7 @@ extension Waiting {
           switch readiness {
           case .failed(let state):
             states[index] = state
+            await failed?(target.kind, resource)
             throw APIError(.internal, line(index))
           case .waiting(let state) where state == states[index]: continue
           case .waiting(let state): states[index] = state
@@ -129,6 +133,10 @@ extension Waiting {
         return (false, error.message)
       }
       return (open.isEmpty, open.prefix(8).map(line).joined(separator: "; "))
+    }
+    do { try await poll(deadline, check) } catch let error as APIError where error.code == .requestTimeout {
+      for index in open.prefix(3) { if let resource = latest[index] { await failed?(targets[index].kind, resource) } }
+      throw error
     }
   }
 

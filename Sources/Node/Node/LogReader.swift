@@ -27,6 +27,8 @@ public actor LogReader {
 
   /// Bytes per read.
   private static let pieceSize = 65_536
+  /// The end of a line is left out up to this size. A longer one may be all that the log has.
+  private static let remainderBytesMax = 65_536
 
   public nonisolated var unownedExecutor: UnownedSerialExecutor { sequence.loop.asUnownedSerialExecutor() }
 
@@ -102,6 +104,7 @@ public actor LogReader {
       skipCount -= 1
       return false
     }
+    if line.lacksBeginning, !line.isPartial, line.bytes.count <= LogReader.remainderBytesMax { return false }
     return line.time >= sequence.since
   }
 

@@ -16,6 +16,8 @@ public struct LogEntry: Sendable, Equatable {
   public var isPartial: Bool
   /// Without the newline.
   public var bytes: [UInt8]
+  /// Its beginning was in a file that has been rotated out.
+  var lacksBeginning = false
 
   public init(time: WallTime, stream: Stream, isPartial: Bool, bytes: [UInt8]) {
     self.time = time
@@ -108,8 +110,10 @@ struct LogLines {
   /// Returns the line that this record completes, with the record's time, so that lines are ordered by time.
   mutating func add(_ record: LogEntry) -> LogEntry? {
     guard var line = open.removeValue(forKey: record.stream) else {
-      if record.isPartial { open[record.stream] = record }
-      return record.isPartial ? nil : record
+      guard record.isPartial else { return record }
+      open[record.stream] = record
+      open[record.stream]?.lacksBeginning = record.bytes.isEmpty
+      return nil
     }
     line.bytes += record.bytes
     line.time = record.time

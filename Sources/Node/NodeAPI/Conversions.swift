@@ -42,6 +42,8 @@ extension ProcessDefaults {
 extension Timestamp {
   /// - Parameter wall: nanoseconds since the Unix epoch.
   public init(wall: WallTime) { self.init(milliseconds: Int64(clamping: wall / 1_000_000)) }
+
+  public var wall: WallTime { WallTime(min(max(0, milliseconds), Int64.max / 1_000_000)) * 1_000_000 }
 }
 
 extension WorkloadUsage {

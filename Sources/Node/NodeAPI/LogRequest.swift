@@ -10,16 +10,22 @@ public struct LogRequest: Sendable {
   private enum StreamChoice: String, CaseIterable { case stdout, stderr, all }
 
   public let query: LogQuery
+  /// It asks for the log of an earlier run, which is never followed.
+  public let isPrevious: Bool
   private let isJSON: Bool
   private let hasTimes: Bool
 
-  /// - Parameter further: parameters that the caller reads.
-  public init(_ request: HTTPRequest, further: Set<String> = []) throws {
-    try request.checkQuery(further.union(["follow", "tail", "since", "stream", "timestamps"]))
+  /// - Parameters:
+  ///   - further: parameters that the caller reads.
+  ///   - hasPrevious: whether the caller heeds ``isPrevious``.
+  public init(_ request: HTTPRequest, further: Set<String> = [], hasPrevious: Bool = false) throws {
+    try request.checkQuery(further.union(["follow", "tail", "since", "stream", "timestamps", "previous"]))
     try request.requireAccept("text/plain", "application/x-ndjson")
     isJSON = !request.accepts("text/plain")
     hasTimes = try request.queryFlag("timestamps")
-    let follow = try request.queryFlag("follow")
+    isPrevious = try request.queryFlag("previous")
+    guard hasPrevious || !isPrevious else { throw APIError.noPreviousLog }
+    let follow = try request.queryFlag("follow") && !request.queryFlag("previous")
     let tail = try request.queryInteger("tail", 0...1_000_000).map { Int($0) }
     var since: WallTime = 0
     if let time = try request.queryTime("since") {
@@ -78,7 +84,7 @@ extension LogEntry {
         "time": .string(time.description), "stream": .string(stream == .output ? "stdout" : "stderr"),
         "line": .string(text),
       ]
-      entry.write(to: &output)
+      (isPartial ? entry.with(["partial": true]) : entry).write(to: &output)
     } else {
       if hasTime {
         output += time.description.utf8

@@ -14,54 +14,81 @@ public enum LogOutput {
     .flag("timestamps", "t", "Print a timestamp before each line"),
     .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
   ]
+  public static let previousOption = Option.flag(
+    "previous", "p", "Print the log of the last run that ended; not for apps, agents and devices")
+  /// Those of `aether logs` and of the command `logs` of each kind.
+  public static let workloadOptions = options + [previousOption]
 
+  public static func check(_ arguments: ParsedArguments) throws { _ = try LogOptions(arguments) }
+
+  /// - Parameters:
+  ///   - source: what each line names, where it is one log among several.
+  ///   - follows: `nil`: as the options say.
+  ///   - since: from then on, whatever the options say.
+  ///   - start: further parameters that say where it begins.
+  ///   - isPlain: no escape sequence is printed, not even to a file.
+  ///   - route: its path, up to where a parameter can follow.
+  public static func run(
+    _ arguments: ParsedArguments, of source: String? = nil, follows: Bool? = nil, since: Timestamp? = nil,
+    start: [String] = [], isPlain: Bool = false, route: (APIClient) async throws -> String
+  ) async throws -> Int32 {
+    var options = try LogOptions(arguments)
+    options.follows = follows ?? options.follows
+    options.start = since.map { ["since=" + APIClient.segment($0.description)] } ?? options.start + start
+    if isPlain { options.filter = PlainStream() }
+    let client = try APIClient(arguments)
+    let path = try await route(client)
+    guard options.follows || source != nil else {
+      let response = try await options.open(path, options.start + ["timestamps=\(options.hasTimes)"], client)
+      try await Output.write(response.body, options.filter)
+      return 0
+    }
+    var log = FollowedLog(client: client, path: path, options: options, cursor: options.cursor(for: source))
+    try await log.run()
+    return 0
+  }
+}
+
+/// What the options ask of a log.
+struct LogOptions: Sendable {
+  let isJSON: Bool
+  let hasTimes: Bool
+  let isPrevious: Bool
+  var follows: Bool
   /// The parameters that say where the log begins.
-  @discardableResult
-  public static func check(_ arguments: ParsedArguments) throws -> [String] {
-    var query: [String] = []
-    if let tail = arguments.value("tail") { query.append("tail=" + APIClient.segment(tail)) }
+  var start: [String] = []
+  /// `nil`: lines are printed unchanged.
+  var filter: PlainStream?
+  /// The parameters of every request.
+  private var selection: [String] = []
+
+  init(_ arguments: ParsedArguments) throws {
+    isJSON = arguments.value("output") == "json"
+    hasTimes = arguments.flag("timestamps")
+    isPrevious = arguments.flag("previous")
+    follows = arguments.flag("follow") && !arguments.flag("previous")
+    if let tail = arguments.value("tail") { start.append("tail=" + APIClient.segment(tail)) }
     if let since = arguments.value("since") {
       guard let moment = Moment.parse(since) else {
         throw UsageError("--since is \"\(since)\"; accepted: \(Moment.accepted)", path: arguments.path)
       }
-      query.append("since=" + APIClient.segment(moment.description))
+      start.append("since=" + APIClient.segment(moment.description))
     }
-    return query
+    if let stream = arguments.value("stream"), stream != "all" { selection.append("stream=" + stream) }
+    if isPrevious { selection.append("previous=true") }
+    // Programs colour their lines. Colours are the only escape sequences that reach a terminal.
+    if isatty(STDOUT_FILENO) == 1 { filter = PlainStream(keepsColours: true) }
   }
 
-  /// - Parameters:
-  ///   - source: what each line names, where it is one log among several.
-  ///   - isWhole: from its beginning, whatever the options say.
-  ///   - follows: `nil`: as the options say.
-  ///   - since: from then on, whatever the options say.
-  ///   - route: its path, up to where a parameter can follow.
-  public static func run(
-    _ arguments: ParsedArguments, of source: String? = nil, isWhole: Bool = false, follows: Bool? = nil,
-    since: Timestamp? = nil,
-    route: (APIClient) async throws -> String
-  ) async throws -> Int32 {
-    let isJSON = arguments.value("output") == "json"
-    let hasTimes = arguments.flag("timestamps")
-    let stream = arguments.value("stream").flatMap { $0 == "all" ? nil : "stream=\($0)&" } ?? ""
-    let follows = follows ?? arguments.flag("follow")
-    var query = try since.map { ["since=" + APIClient.segment($0.description)] } ?? (isWhole ? [] : check(arguments))
-    let client = try APIClient(arguments)
-    let path = try await route(client) + stream
-    // Programs colour their lines. Colours are the only escape sequences that reach a terminal.
-    let filter = isatty(STDOUT_FILENO) == 1 ? PlainStream(keepsColours: true) : nil
-    guard follows || source != nil else {
-      query.append("timestamps=\(hasTimes)")
-      let response = try await client.open(
-        "GET", path + query.joined(separator: "&"),
-        headers: ["accept": isJSON ? "application/x-ndjson" : "text/plain"])
-      try await Output.write(response.body, filter)
-      return 0
-    }
-    var position = LogPosition(isJSON: isJSON, hasTimes: hasTimes)
-    position.source = source
-    var log = FollowedLog(
-      client: client, path: path, follows: follows, position: position, filter: filter)
-    try await log.run(from: query)
-    return 0
+  func cursor(for source: String?) -> LogCursor {
+    let isTail = start.contains { $0.hasPrefix("tail=") && $0 != "tail=0" }
+    return LogCursor(isJSON: isJSON, hasTimes: hasTimes, source: source, isTail: isTail)
+  }
+
+  /// - Parameter path: up to where a parameter can follow.
+  func open(_ path: String, _ query: [String], _ client: APIClient) async throws -> HTTPClient.Response {
+    try await client.open(
+      "GET", path + (selection + query).joined(separator: "&"),
+      headers: ["accept": isJSON ? "application/x-ndjson" : "text/plain"])
   }
 }

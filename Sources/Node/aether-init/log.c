@@ -2,6 +2,7 @@
 // ` (the CRI log format of Kubernetes), where P means that the line continues in the next record of that stream. A line
 // that a program leaves without a newline ends with an empty record.
 // TIME is RFC 3339 in UTC with nanoseconds. `ID.log` is the current file; `ID.log.1` is the newest rotated one.
+// A file that begins in the middle of a line has an empty P record first, so that readers can tell.
 #include "init.h"
 
 #include <errno.h>
@@ -91,6 +92,22 @@ static void write_head(char *at, int is_errors) {
   memcpy(at + STAMP_SIZE, is_errors ? " stderr F " : " stdout F ", 10);
 }
 
+// Writes a record without text. `tag` is F or P.
+static int write_empty(struct log *log, const char *time, int is_errors, char tag) {
+  char record[HEAD_SIZE + 1];
+  write_head(record, is_errors);
+  if (time) memcpy(record, time, STAMP_SIZE);
+  record[HEAD_SIZE - 2] = tag;
+  record[HEAD_SIZE] = '\n';
+  ssize_t written = write(log->fd, record, sizeof record);
+  if (written != (ssize_t)sizeof record) {
+    if (written > 0) (void)!ftruncate(log->fd, (off_t)log->size);
+    return -1;
+  }
+  log->size += sizeof record;
+  return 0;
+}
+
 // Repairs a log after a crash: truncates an incomplete record at the end of the file and ends lines that will never be
 // continued, so that the next record starts a new line.
 static int mend(struct log *log) {
@@ -107,18 +124,8 @@ static int mend(struct log *log) {
     // "stderr" or "stdout". The first line read may lack its beginning.
     if (is_whole && next - line > HEAD_SIZE) goes_on[line[STAMP_SIZE + 4] == 'e'] = line[HEAD_SIZE - 2] == 'P';
   }
-  for (int i = 0; i < 2; i++) {
-    if (!goes_on[i] || log->is_open[i]) continue;
-    char record[HEAD_SIZE + 1];
-    write_head(record, i);
-    record[HEAD_SIZE] = '\n';
-    ssize_t written = write(log->fd, record, sizeof record);
-    if (written != (ssize_t)sizeof record) {
-      if (written > 0) (void)!ftruncate(log->fd, (off_t)log->size);
-      return -1;
-    }
-    log->size += sizeof record;
-  }
+  for (int i = 0; i < 2; i++)
+    if (goes_on[i] && !log->is_open[i] && write_empty(log, NULL, i, 'F')) return -1;
   return 0;
 }
 
@@ -153,11 +160,14 @@ void continue_log(struct process *process, int fd) {
 static int append(struct process *process, const char *bytes, size_t count, size_t of_which_text) {
   struct log *log = &process->log;
   size_t done = 0;
-  if (log->fd >= 0 && log->size_max && log->size > 0 && log->size + count > log->size_max) rotate(process);
+  int is_full = log->fd >= 0 && log->size_max && log->size > 0 && log->size + count > log->size_max;
+  if (is_full) rotate(process);
   if (log->fd < 0 && open_log(process)) {
     log->dropped += of_which_text;
     return -1;
   }
+  for (int i = 0; is_full && i < 2; i++)
+    if (log->is_open[i]) write_empty(log, bytes, i, 'P');
   while (done < count) {
     ssize_t written = write(log->fd, bytes + done, count - done);
     if (written < 0 && errno == EINTR) continue;
@@ -225,6 +235,7 @@ int log_output(struct process *process, int is_errors) {
       at += length + (newline != NULL);
     }
     failed = append(process, output, used, text);
+    log->is_open[is_errors] = 0;  // only the last record of a read can be partial
   }
   if (failed) {
     log->dropped += (uint64_t)(end - at);

@@ -61,7 +61,7 @@ def containers_pass_requests_to_their_parts(node):
     until(lambda: len(re.findall(r"(?m)^web/v1-\S+/main \| up \S+$", text(ada, "GET", "deployments/web/logs"))) == 2)
     until(lambda: re.fullmatch(r"shop/\S+/side/main \| beside\n", text(ada, "GET", "pods/shop/logs?container=side")))
     lines = ada.send("GET", "/v1/pods/shop/logs", headers={"Accept": "application/x-ndjson"}).text.splitlines()
-    same([(line["process"].split("/")[2], line["line"].split()[0]) for line in map(json.loads, lines)], [("api", "up"), ("side", "beside")])
+    same({(line["process"].split("/")[2], line["line"].split()[0]) for line in map(json.loads, lines)}, {("api", "up"), ("side", "beside")})
     same(text(ada, "GET", "jobs/chores%2Fonce/logs"), "done\n")
     same(node.sh("aether logs job/chores/once"), "done")
     same(text(ada, "POST", "pods/shop/exec?container=side&command=cat&command=/who"), "side\n")
@@ -162,6 +162,9 @@ def machines_agents_apps_and_automata(node):
     before = node.sh(boot).split()
     node.sh("aether restart dev")
     after = node.sh(boot).split()
+    assert node.sh("aether logs --previous machine/dev")
+    for command in ["logs app/ledger", "logs agent/scout", "app logs ledger", "agent logs scout"]:
+        node.refuses(f"aether {command} -t --since 1h -n 5 -o json -p", "its log includes earlier runs")
     assert after[0] != before[0] and after[1] == "4711", (before, after)
 
     node.refuses("aether exec ledger -- true", "exec is not possible for apps")

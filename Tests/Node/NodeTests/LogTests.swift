@@ -130,6 +130,22 @@ import Testing
     }
   }
 
+  @Test(arguments: [1, 3] as [UInt32]) func aRotatedLogBeginsWithAWholeLine(filesMax: UInt32) async throws {
+    try await TestNode.with { node, _ in
+      _ = try await node.createCell(CellConfiguration(id: "c"))
+      // seq writes blocks, which end in the middle of lines.
+      _ = try await node.run("seq -f 'line-%0995g' 1000", cell: "c") {
+        $0.log = .init(sizeMax: 40_000, filesMax: filesMax)
+      }
+      for tail in [nil, 1000] {
+        var lines: [String] = []
+        for await entry in try node.logs(cell: "c", process: "p", tail: tail) { lines.append(entry.text) }
+        let numbers = lines.compactMap { $0.hasPrefix("line-") ? Int($0.dropFirst(5)) : nil }
+        #expect(lines.count < 1000 && numbers == Array((1001 - lines.count)..<1001))
+      }
+    }
+  }
+
   @Test func followingAcrossRotationAndRestartOfTheProcess() async throws {
     try await TestNode.with { node, _ in
       _ = try await node.createCell(CellConfiguration(id: "c"))

@@ -94,6 +94,8 @@ import Testing
         "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
         // Follows a device that the test has made, without an end; device_telemetry.py covers it.
         "--exclude-path", "/v1/devices/{name}/logs",
+        // The same for an automaton; automata.py covers it.
+        "--exclude-operation-id", "automatonLogs",
         // Schemathesis cannot make tar archives; volumes.py sends damaged ones.
         "--exclude-operation-id", "writeCellFiles", "--exclude-operation-id", "restoreVolume",
         // The same for every kind; verbs.py covers them.

@@ -1,3 +1,4 @@
+import { useState } from "react";
 import type { Resource } from "aether";
 import { go } from "@/data/route";
 import { kindOf, routeOf } from "@/data/session";
@@ -5,7 +6,7 @@ import { useResources } from "@/data/store";
 import { Logs } from "@/parts/Logs";
 import { mergedSourcesMax } from "@/parts/logs/feeds";
 import type { ResourceProps } from "@/shell/registry";
-import { Empty, useCommand } from "@/ui";
+import { Button, Empty, useCommand } from "@/ui";
 import { hasReplicas, parentOf, processesOf } from "./members";
 
 /** The log of a process; of a cell, deployment or pod those of all its processes, or of the one in the address. */
@@ -15,7 +16,8 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
   const processes = kind === "Process" ? [resource] : processesOf(resource);
   const canMerge = processes.length <= mergedSourcesMax && (processes.length > 1 || hasReplicas(resource));
   const one = processes.find(({ metadata }) => metadata.name === wanted) ?? (canMerge ? undefined : processes.at(0));
-  useCommand(["logs", "-f", one?.metadata.name ?? name]);
+  const [isPrevious, setPrevious] = useState(false);
+  useCommand(["logs", isPrevious ? "--previous" : "-f", one?.metadata.name ?? name]);
   if (!one && !canMerge) {
     return <Empty title="This cell has no processes">Their output appears here when you declare one.</Empty>;
   }
@@ -25,7 +27,8 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
     <Logs
       key={one?.metadata.uid}
       name={one?.metadata.name ?? name}
-      path={one && routeOf(one, "logs")}
+      path={one || isPrevious ? routeOf(one ?? resource, "logs") : undefined}
+      query={isPrevious ? { previous: true } : undefined}
       version={(one ? [one] : processes).map(({ status }) => status?.phase).join()}
       sources={processes.map((process) => ({ name: short(process), path: routeOf(process, "logs") }))}
     >
@@ -40,6 +43,7 @@ export default function LogsTab({ resource, rest: [wanted] }: ResourceProps & { 
           {processes.map((each) => <option key={each.metadata.uid} value={each.metadata.name}>{short(each)}</option>)}
         </select>
       )}
+      <Button aria-pressed={isPrevious} onClick={() => setPrevious(!isPrevious)}>Previous</Button>
     </Logs>
   );
 }

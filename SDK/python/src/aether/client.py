@@ -104,12 +104,16 @@ class Client(Typed):
         stream: Literal["stdout", "stderr", "all"] | None = None,
         console: bool = False,
         container: str | None = None,
+        previous: bool = False,
     ) -> Generator[LogEntry, None, None]:
-        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods."""
+        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods.
+
+        `previous` selects the last run that has ended, or the revision that was rolled back or replaced.
+        """
         if isinstance(since, datetime):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         query = {"follow": follow, "tail": tail, "since": since, "stream": stream, "console": console or None}
-        query["container"] = container
+        query |= {"container": container, "previous": previous or None}
         headers = {"accept": "application/x-ndjson"}
         exchange = self._send("GET", path("/v1/{}/{}/logs", plural, name), query=query, headers=headers)
         with contextlib.closing(exchange):

@@ -67,7 +67,7 @@ struct NodeResources: Sendable {
   private func started(_ created: Resource) async throws -> Resource {
     let name = created.metadata.name
     let now = try await gateway.store.wait(for: created) { now in
-      let isWaiting = CellWait.isHopeful(now.commonStatus)
+      let isWaiting = now.commonStatus.reason == CellWait.starting
       return !now.isDeleting && now.isDecided && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
     guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }

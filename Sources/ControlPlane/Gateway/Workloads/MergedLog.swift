@@ -7,8 +7,6 @@ import Store
 
 /// The logs of the parts of a workload in one response, each line with the name of its part.
 struct MergedLog: Sendable {
-  private static let partsMax = 256
-  private static let lineBytesMax = 16 << 20
   /// Bounds how often the parts are listed while their owner's resources keep changing.
   private static let listingPause = Duration.milliseconds(250)
 
@@ -18,45 +16,82 @@ struct MergedLog: Sendable {
   let list: @Sendable () async throws -> [Resource]
   let open: @Sendable (_ part: Resource, _ request: HTTPRequest) async throws -> HTTPResponse
 
-  private typealias Log = (part: Resource, response: HTTPResponse)
+  private struct Log {
+    let part: Resource
+    let response: HTTPResponse
+    let cursor: Monitor<LogCursor>
+  }
+
   private var isJSON: Bool { !request.accepts("text/plain") }
 
-  /// Without `follow`, one log after the other. With it, lines as they come, also of new parts, until the workload is
+  /// The lines so far, merged by time. With `follow`, then lines as they come, also of new parts, until the workload is
   /// deleted.
   func response(beginningWith parts: [Resource]) async throws -> HTTPResponse {
     try request.requireAccept("text/plain", "application/x-ndjson")
-    let follows = try request.queryFlag("follow")
-    let logs = try await logs(of: parts, request)
+    let isPrevious = try request.queryFlag("previous")
+    let follows = try request.queryFlag("follow") && !isPrevious
+    // Without a history to print, no line after the response has begun may be missed.
+    let hasHistory = !follows || request.query("tail").first != "0"
+    let first =
+      try await isPrevious ? previousLogs() : logs(of: parts, hasHistory ? request.without(["follow"]) : request)
     let body = HTTPResponse.Body.stream(length: nil) { writer in
-      if follows { return try await follow(logs, writer) }
-      for log in logs { try await copy(log, to: writer) }
+      guard hasHistory else { return try await follow(first, after: [:], writer) }
+      for log in first { log.cursor.update { $0.skipsUnfinished = follows } }
+      let histories = first.map { log -> LogMerge.Log in { try await read(log, $0) } }
+      try await LogMerge.run(histories) { try await writer.write($0) }
+      guard follows else { return }
+      let cursors = Dictionary(first.map { ($0.part.metadata.uid, $0.cursor.value) }) { $1 }
+      try await follow(logs(of: parts, request, after: cursors), after: cursors, writer)
     }
     return HTTPResponse(
       headers: ["content-type": isJSON ? "application/x-ndjson" : "text/plain; charset=utf-8"], body: body)
   }
 
+  private func previousLogs() async throws -> [Log] {
+    let parts = try await PreviousLog.$isWanted.withValue(true) { try await list() }
+    let logs = try await logs(of: parts, request)
+    guard logs.isEmpty else { return logs }
+    throw APIError(
+      .failedPrecondition,
+      "\(whole.kind.lowercased()) \(whole.metadata.name) has no previous log: nothing in it has ended or been replaced")
+  }
+
   /// Without the parts that have no log yet, or no longer.
-  private func logs(of parts: [Resource], _ request: HTTPRequest) async throws -> [Log] {
-    guard parts.count <= Self.partsMax else {
+  ///
+  /// - Parameter cursors: how far the logs of parts have been read, by uid.
+  private func logs(of parts: [Resource], _ request: HTTPRequest, after cursors: [String: LogCursor] = [:])
+    async throws -> [Log]
+  {
+    guard parts.count <= LogMerge.logsMax else {
       throw APIError(
         .failedPrecondition,
-        "\(parts.count) logs exceed the limit of \(Self.partsMax) per response; read them one at a time")
+        "\(parts.count) logs exceed the limit of \(LogMerge.logsMax) per response; read them one at a time")
     }
+    let hasTimes = try request.queryFlag("timestamps")
+    let isTail = request.query("tail").contains { $0 != "0" }
     var logs: [Log] = []
     for part in parts {
-      do { logs.append((part, try await open(part, request).successful())) } catch {
+      var cursor =
+        cursors[part.metadata.uid]
+        ?? LogCursor(isJSON: isJSON, hasTimes: hasTimes, source: part.metadata.name, isTail: isTail)
+      var request = request.setting("timestamps", "true")
+      if let time = cursor.resume() { request = request.without(["tail"]).setting("since", time) }
+      do {
+        logs.append(Log(part: part, response: try await open(part, request).successful(), cursor: Monitor(cursor)))
+      } catch {
         guard [.notFound, .failedPrecondition].contains(APIError(wrapping: error).code) else { throw error }
       }
     }
     return logs
   }
 
-  private func follow(_ first: [Log], _ writer: HTTPBodyWriter) async throws {
+  private func follow(_ first: [Log], after cursors: [String: LogCursor], _ writer: HTTPBodyWriter) async throws {
     let isWriting = Monitor(false)
-    let shared = HTTPBodyWriter { lines in
+    let write: LogMerge.Give = { lines in
+      guard !lines.isEmpty else { return }
       try await isWriting.when { exchange(&$0, with: true) ? nil : true }
       defer { isWriting.update { $0 = false } }
-      try await writer.write(lines)
+      try await writer.write(lines.flatMap(\.bytes))
     }
     // The group reports the failure of a log only when this loop has ended.
     let failure = Latch()
@@ -67,7 +102,7 @@ struct MergedLog: Sendable {
         for log in new {
           followed.insert(log.part.metadata.uid)
           group.addTask {
-            do { try await copy(log, to: shared) } catch {
+            do { try await read(log, write) } catch {
               failure.open()
               throw error
             }
@@ -77,7 +112,8 @@ struct MergedLog: Sendable {
         guard try await isPresent(whole) else { return }
         let parts = try await list()
         followed.formIntersection(parts.map(\.metadata.uid))
-        new = try await logs(of: parts.filter { !followed.contains($0.metadata.uid) }, request.without(["tail"]))
+        let added = parts.filter { !followed.contains($0.metadata.uid) }
+        new = try await logs(of: added, request.without(["tail"]), after: cursors)
         guard new.isEmpty else { continue }
         let filter = ChangeFilter(owner: whole.metadata.owner)
         try await race([{ try await store.nextChange(after: revision, filter) }, failure.wait])
@@ -90,31 +126,22 @@ struct MergedLog: Sendable {
     try await store.find(resource.key).map { $0.metadata.uid == resource.metadata.uid && !$0.isDeleting } ?? false
   }
 
-  /// In whole lines.
-  private func copy(_ log: Log, to writer: HTTPBodyWriter) async throws {
-    let name = log.part.metadata.name
-    let prefix = isJSON ? Array("{\"process\":".utf8) + JSON.string(name).bytes() + [0x2C] : Array("\(name) | ".utf8)
-    @Sendable func write(_ lines: [UInt8]) async throws {
-      let each = lines.split(separator: 10, omittingEmptySubsequences: false).dropLast()
-      if !each.isEmpty { try await writer.write(each.flatMap { prefix + $0.dropFirst(isJSON ? 1 : 0) + [10] }) }
-    }
-    let unfinished = Monitor<[UInt8]>([])
+  private func read(_ log: Log, _ give: @escaping LogMerge.Give) async throws {
     do {
-      try await log.response.read { piece in
-        let lines = unfinished.update { rest -> [UInt8] in
-          guard let end = piece.lastIndex(of: 10) else {
-            rest += piece
-            return rest.count > Self.lineBytesMax ? exchange(&rest, with: []) + [10] : []
-          }
-          return exchange(&rest, with: Array(piece[(end + 1)...])) + piece[...end]
-        }
-        try await write(lines)
-      }
+      try await log.response.read { piece in try await give(log.cursor.update { try $0.take(piece) }) }
     } catch {
       // The log of a part goes with it.
       if try await isPresent(log.part) { throw error }
     }
-    if !unfinished.value.isEmpty { try await write(unfinished.value + [10]) }
+    try await give(log.cursor.update { $0.rest() })
+  }
+}
+
+extension HTTPRequest {
+  fileprivate func setting(_ parameter: String, _ value: String) -> HTTPRequest {
+    var request = without([parameter])
+    request.head.query = (request.head.query.map { $0 + "&" } ?? "") + parameter + "=" + PercentCoding.encode(value)
+    return request
   }
 }
 

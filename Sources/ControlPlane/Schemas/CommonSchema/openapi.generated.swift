@@ -715,16 +715,22 @@ extension V1 {
   public struct LogEntry: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(time: Timestamp, stream: String, line: String) {
+    public init(time: Timestamp, stream: String, line: String, partial: Bool? = nil, process: String? = nil) {
       object = [:]
       object.add("time", time)
       object.add("stream", stream)
       object.add("line", line)
+      object.add("partial", partial)
+      object.add("process", process)
     }
-    public enum Field: String, CaseIterable, Sendable { case time, stream, line }
+    public enum Field: String, CaseIterable, Sendable { case time, stream, line, partial, process }
     public var time: Timestamp { get { object.value("time", or: nil) } set { object.set("time", newValue) } }
     public var stream: String { get { object.value("stream", or: nil) } set { object.set("stream", newValue) } }
     public var line: String { get { object.value("line", or: nil) } set { object.set("line", newValue) } }
+    /// The program has not ended this line yet
+    public var partial: Bool? { get { object.value("partial") } set { object.set("partial", newValue) } }
+    /// Only in the merged log of several processes
+    public var process: String? { get { object.value("process") } set { object.set("process", newValue) } }
   }
   public struct Version: Fields {
     public var object: JSONObject

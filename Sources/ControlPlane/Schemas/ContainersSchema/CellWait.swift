@@ -1,17 +1,16 @@
-import CommonSchema
-import Model
-
 /// The status of a process or cell that waits for the cell around it.
-public enum CellWait {
-  public static let reason = "CellNotReady"
+public struct CellWait {
+  /// The reason while nothing is wrong with that cell.
+  public static let starting = "CellStarting"
+  /// The reason while that cell cannot be created.
+  public static let blocked = "CellNotReady"
+
+  public let reason: String
+  public let message: String
 
   /// - Parameter problem: of that cell; empty while it is only starting.
-  public static func message(_ cell: String, problem: String) -> String {
-    "\(cell) is not ready yet" + (problem.isEmpty ? "" : ": \(problem)")
-  }
-
-  /// Whether it waits, and nothing is wrong with that cell.
-  public static func isHopeful(_ status: V1.ResourceStatus) -> Bool {
-    status.reason == reason && status.message?.contains(":") == false
+  public init(for cell: String, problem: String) {
+    reason = problem.isEmpty ? Self.starting : Self.blocked
+    message = "\(cell) is not ready yet" + (problem.isEmpty ? "" : ": \(problem)")
   }
 }

@@ -558,14 +558,18 @@ extension V1 {
       public struct Processes: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(total: Int64, running: Int64) {
+        public init(total: Int64, running: Int64, summary: String? = nil) {
           object = [:]
           object.add("total", total)
           object.add("running", running)
+          object.add("summary", summary)
         }
-        public enum Field: String, CaseIterable, Sendable { case total, running }
+        public enum Field: String, CaseIterable, Sendable { case total, running, summary }
+        /// Declared processes
         public var total: Int64 { get { object.value("total", or: nil) } set { object.set("total", newValue) } }
         public var running: Int64 { get { object.value("running", or: nil) } set { object.set("running", newValue) } }
+        /// Running and declared processes, such as 0/1
+        public var summary: String? { get { object.value("summary") } set { object.set("summary", newValue) } }
       }
     }
   }

@@ -5,6 +5,7 @@ import Glibc
 import HTTPClient
 import JSON
 import Model
+import NodeClient
 import System
 
 /// Commands that look into an agent.
@@ -33,11 +34,14 @@ enum Inspection {
       .flag("follow", "f", "Keep printing new lines"),
       .value("tail", "n", "LINES", "Only the last LINES lines", default: "1000"),
       .value("since", nil, "TIME", "Only lines newer than a duration such as 10m, or since a time"),
+      .flag("timestamps", "t", "Print a timestamp before each line, which is the default here"),
+      LogOutput.previousOption,
       .value(
         "source", nil, "SOURCE", "Only lines from this component", choices: ["node", "runtime", "egress", "tools"]),
       AgentCommands.output,
     ], operands: [operand]
   ) { arguments in
+    guard !arguments.flag("previous") else { throw APIError.noPreviousLog }
     guard var tail = Int(arguments.value("tail") ?? ""), (0...10_000).contains(tail) else {
       throw UsageError("--tail accepts 0 to 10000", path: arguments.path)
     }

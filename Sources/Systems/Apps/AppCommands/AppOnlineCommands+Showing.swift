@@ -3,6 +3,7 @@ import Arguments
 import Client
 import JSON
 import Model
+import NodeClient
 import WebSocket
 
 extension AppOnlineCommands {
@@ -51,26 +52,14 @@ extension AppOnlineCommands {
         aether app logs counter -n 20
         aether app logs -f counter
       """,
-    options: [
-      .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
-      .value("from", nil, "NUMBER", "Start at this line number; -o json shows the numbers"),
-      .flag("timestamps", "t", "Print a timestamp before each line"), outputOption,
+    options: LogOutput.workloadOptions + [
+      .value("from", nil, "NUMBER", "Start at this line number; -o json shows the numbers")
     ],
     operands: [nameOperand]
   ) { arguments in
-    var query: [String] = []
-    if arguments.flag("follow") { Output.endWithReader() }
-    for name in ["follow", "timestamps"] where arguments.flag(name) { query.append("\(name)=true") }
-    for name in ["tail", "from"] {
-      if let value = arguments.value(name) { query.append("\(name)=" + APIClient.segment(value)) }
-    }
-    let form = arguments.value("output") == "json" ? "application/x-ndjson" : "text/plain"
-    let response = try await APIClient(arguments).open(
-      "GET", path(arguments, "logs" + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))),
-      headers: ["accept": form])
+    let start = arguments.value("from").map { ["from=" + APIClient.segment($0)] } ?? []
     // Log lines are text; -o json preserves their exact bytes.
-    try await Output.write(response.body, PlainStream())
-    return 0
+    return try await LogOutput.run(arguments, start: start, isPlain: true) { _ in path(arguments, "logs?") }
   }
 
   static let stats = Command(

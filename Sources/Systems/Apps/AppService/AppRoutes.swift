@@ -93,7 +93,7 @@ struct AppRoutes: Sendable {
   }
 
   @Sendable private func appLogs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["follow", "tail", "from", "since", "timestamps"])
+    try request.checkSingleLogQuery(further: ["from"])
     try request.requireAccept("text/plain", "application/x-ndjson")
     let isJSON = !request.accepts("text/plain")
     let hasTimes = try request.queryFlag("timestamps")

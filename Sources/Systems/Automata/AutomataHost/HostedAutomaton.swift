@@ -595,7 +595,7 @@ final class HostedAutomaton {
     feeds.removeAll { $0.isFinished }
     let feed = TraceFeed(filter)
     if !keepsFiles {
-      if filter.kinds == nil, tail == nil {
+      if filter.hasHeader, tail == nil {
         feed.offer(run.header(line: missingBeginning, from: buffer.lostLines == 0 ? memoryOrigin : nil)[...])
       }
       feed.offer(buffer.tail(tail))

@@ -6,7 +6,12 @@ public struct TraceFilter: Sendable, Equatable {
   /// Accepted values of `"kind"`; `nil` for all lines including the header.
   public var kinds: Set<String>?
 
+  /// Stands for the header among ``kinds``.
+  public static let header = ""
+
   public init(kinds: Set<String>? = nil) { self.kinds = kinds }
+
+  var hasHeader: Bool { kinds?.contains(Self.header) != false }
 
   func filter(_ lines: ArraySlice<UInt8>) -> [UInt8] {
     guard let kinds else { return Array(lines) }

@@ -77,7 +77,7 @@ final class TracePast: Sendable {
       }
     } else {
       for (index, file) in files.enumerated() {
-        state.files.append((file, index == 0 && filter.kinds == nil ? 0 : file.headerEnd))
+        state.files.append((file, index == 0 && filter.hasHeader ? 0 : file.headerEnd))
       }
     }
     self.state = Mutex(state)

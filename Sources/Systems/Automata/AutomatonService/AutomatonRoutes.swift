@@ -27,7 +27,7 @@ struct AutomatonRoutes: Sendable {
     ]
   }
 
-  var workload: Workload { Workload(V1.Automaton.kind, control: .own(controlAutomaton)) }
+  var workload: Workload { Workload(V1.Automaton.kind, logs: .own(logs), control: .own(controlAutomaton)) }
 
   /// Maximum number of ticks in a `step`.
   static let stepMax: Int64 = 10_000
@@ -35,7 +35,7 @@ struct AutomatonRoutes: Sendable {
   static let valuesMax = 1024
 
   /// One that runs on the node.
-  private func automaton(_ context: HTTPContext) async throws -> Resource {
+  func automaton(_ context: HTTPContext) async throws -> Resource {
     let automaton = try await gateway.find(try gateway.key(kind: V1.Automaton.kind, context))
     try automaton.requireOnNode()
     return automaton
@@ -272,7 +272,7 @@ struct AutomatonRoutes: Sendable {
 }
 
 extension APIError {
-  fileprivate init(host error: HostError, _ automaton: Resource) {
+  init(host error: HostError, _ automaton: Resource) {
     switch error {
     case .noSuchAutomaton:
       self.init(.failedPrecondition, "automaton \(automaton.metadata.name) has not been started yet")

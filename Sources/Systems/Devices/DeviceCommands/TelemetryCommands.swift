@@ -3,6 +3,7 @@ import Client
 import DevicesSchema
 import JSON
 import Model
+import NodeClient
 
 enum TelemetryCommands {
   static let all = [logs, metrics]
@@ -14,20 +15,9 @@ enum TelemetryCommands {
 
   private static let logs = Command(
     "logs", "Print the logs of a device, including its automata and apps",
-    options: [
-      .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
-      since, .flag("timestamps", "t", "Print a timestamp before each line"), output,
-    ], operands: [name]
+    options: LogOutput.workloadOptions, operands: [name]
   ) { arguments in
-    if arguments.flag("follow") { Output.endWithReader() }
-    let query =
-      ["follow", "timestamps"].filter(arguments.flag).map { "\($0)=true" }
-      + [arguments.value("tail")].compactMap { $0.map { "tail=" + APIClient.segment($0) } }
-    let form = arguments.value("output") == nil ? "text/plain" : "application/x-ndjson"
-    let response = try await APIClient(arguments).open(
-      "GET", try path(arguments, "logs", query), headers: ["accept": form])
-    try await Output.write(response.body, PlainStream())
-    return 0
+    try await LogOutput.run(arguments, isPlain: true) { _ in path(arguments, "logs") + "?" }
   }
 
   private static let metrics = Command(
@@ -35,7 +25,7 @@ enum TelemetryCommands {
     discussion: "MIN and MAX cover the last 1000 reports; -o json prints every data point.",
     options: [since, output], operands: [name]
   ) { arguments in
-    let answer = try await APIClient(arguments).call("GET", try path(arguments, "metrics", []))
+    let answer = try await APIClient(arguments).call("GET", path(arguments, "metrics") + sinceQuery(arguments))
     if arguments.value("output") != nil {
       try Output.write(answer.text(.pretty) + "\n")
     } else if V1.DeviceSeriesList(answer).items.isEmpty {
@@ -60,16 +50,16 @@ enum TelemetryCommands {
     ]
   }
 
-  private static func path(_ arguments: ParsedArguments, _ route: String, _ query: [String]) throws -> String {
-    var query = query
-    if let text = arguments.value("since") {
-      guard let time = Moment.parse(text) else {
-        throw UsageError("--since is \"\(text)\"; accepted: \(Moment.accepted)")
-      }
-      query.append("since=" + APIClient.segment(time.description))
+  private static func path(_ arguments: ParsedArguments, _ route: String) -> String {
+    "/v1/devices/\(APIClient.segment(arguments.operand("NAME") ?? ""))/\(route)"
+  }
+
+  private static func sinceQuery(_ arguments: ParsedArguments) throws -> String {
+    guard let text = arguments.value("since") else { return "" }
+    guard let time = Moment.parse(text) else {
+      throw UsageError("--since is \"\(text)\"; accepted: \(Moment.accepted)")
     }
-    return "/v1/devices/\(APIClient.segment(arguments.operand("NAME") ?? ""))/\(route)"
-      + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))
+    return "?since=" + APIClient.segment(time.description)
   }
 
   private static func text(_ value: Double) -> String { Int64(exactly: value).map(String.init) ?? "\(Float(value))" }

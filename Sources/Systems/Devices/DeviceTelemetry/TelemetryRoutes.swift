@@ -28,7 +28,7 @@ struct TelemetryRoutes: Sendable {
   }
 
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery(["follow", "tail", "from", "since", "timestamps"])
+    try request.checkSingleLogQuery(further: ["from"])
     try request.requireAccept("text/plain", "application/x-ndjson")
     let isJSON = !request.accepts("text/plain")
     let (follows, hasTimes) = (try request.queryFlag("follow"), try request.queryFlag("timestamps"))

@@ -161,7 +161,7 @@ public enum MachineCommands {
 
   private static let logs = Command(
     "logs", "Print the logs of a machine's process, or of its console if it has no process",
-    options: LogOutput.options + [.flag("console", nil, "Print the output of the kernel and the hypervisor")],
+    options: LogOutput.workloadOptions + [.flag("console", nil, "Print the output of the kernel and the hypervisor")],
     operands: [operand]
   ) { arguments in
     try await LogOutput.run(arguments) { _ in "\(path(arguments))/logs?console=\(arguments.flag("console"))&" }

@@ -230,6 +230,11 @@ extension Machine {
     return try ConsoleSession(node, jail: id)
   }
 
+  /// What the console showed when the machine last went down; `nil` if it never has.
+  public func readPreviousConsole(_ query: LogQuery) -> (any LogSource)? {
+    Files.exists(folder.console) ? LastLines(folder.console, query) : nil
+  }
+
   public func readConsole(_ query: LogQuery) throws(NodeError) -> any LogSource {
     up == nil ? LastLines(folder.console, query) : try node.readLog(cell: id, process: Jail.hypervisor, query)
   }

@@ -102,8 +102,16 @@ struct MachineRoutes: Sendable {
   }
 
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (log, wantsConsole) = (try LogRequest(request, further: ["console"]), try request.queryFlag("console"))
+    let log = try LogRequest(request, further: ["console"], hasPrevious: true)
+    let wantsConsole = try request.queryFlag("console")
     let resource = try await find(context)
+    if log.isPrevious {
+      guard let lines = try await use(resource, { await $0.readPreviousConsole(log.query) }) else {
+        throw APIError(
+          .failedPrecondition, "machine \(resource.metadata.name) has no previous log: it has not shut down yet")
+      }
+      return log.response(lines) {}
+    }
     let isConsole = wantsConsole || resource.machineSpec.process == nil
     let lines = try await use(resource) {
       isConsole ? try await $0.readConsole(log.query) : try await $0.readLog(process: MachineSpec.processID, log.query)

@@ -3,6 +3,8 @@
 import json
 import os
 import subprocess
+import time
+from datetime import datetime
 
 from node import Collected, main, read, same, scenario, until, write
 
@@ -146,6 +148,24 @@ def edits_keep_the_state_and_outputs_end_safe(node):
     assert "same behaviour" in node.sh(
         "aether automaton trace lamp --run 2 | aether automaton replay - --against lamp.yaml"
     )
+
+    same(node.sh("aether logs lamp").splitlines()[:2], ["started in dark", "dark -> lit (press)"])
+    assert "press" not in node.sh("aether logs --previous lamp")
+    put(node, "loud.yaml", LAMP.replace("lamp", "loud").replace("light = true", "print('hello') error('broken')"))
+    node.sh("aether apply --wait -f loud.yaml")
+    follower = node.spawn("aether logs -f -o json automaton/loud", stdout=subprocess.PIPE)
+    logged = Collected(follower.stdout)
+    logged.until(lambda line: "started in dark" in line)
+    before = time.time()
+    node.result("aether automaton set loud button=true")
+    entry = json.loads(logged.until(lambda line: "broken" in line))
+    same(entry["stream"], "stderr")
+    assert before - 5 < datetime.fromisoformat(entry["time"]).timestamp() < time.time() + 5, entry
+    assert "hello" in node.sh("aether logs loud --stream stdout")
+    same(node.sh("aether logs loud --stream stderr --tail 1"), entry["line"])
+    same(node.sh("aether logs loud --since 2099-01-01T00:00:00Z"), "")
+    node.sh("aether delete automaton loud")
+    same(follower.wait(60), 0)
 
     events = listen(node, "lamp")
     node.sh("aether delete automaton lamp")

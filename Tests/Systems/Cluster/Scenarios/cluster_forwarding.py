@@ -1,6 +1,7 @@
 """Through one gateway, every command works for the work of another node."""
 
 import concurrent.futures
+import glob
 import hashlib
 import json
 import os
@@ -99,6 +100,19 @@ def runs(cluster):
     leader.sh("aether node uncordon c1")
 
 
+def previous_logs(cluster):
+    leader = cluster.leader
+    kept = cluster["w1"].root + "/**/previous/*"
+    for word in ["old", "new"]:
+        containers = [{"name": "app", "command": ["sh", "-c", f"echo {word}; exec sleep 999"]}]
+        leader.apply("Pod", "far", None, ON_W1, containers=containers)
+        leader.sh("aether wait pod far")
+    same(leader.sh("aether logs --previous far"), "far/v1-1/app/main | old")
+    assert glob.glob(kept, recursive=True)
+    leader.sh("aether delete pod far")
+    until(lambda: not glob.glob(kept, recursive=True))
+
+
 def automata_and_wires(cluster):
     leader = cluster.leader
     leader.sh("aether node cordon c1")
@@ -118,6 +132,7 @@ def automata_and_wires(cluster):
 
 @clustered(workers=1, rate=FAST)
 def commands_reach_a_worker(cluster):
+    previous_logs(cluster)
     cells(cluster.leader)
     runs(cluster)
     automata_and_wires(cluster)

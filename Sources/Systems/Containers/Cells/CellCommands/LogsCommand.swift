@@ -2,121 +2,134 @@ import Arguments
 import Client
 import CommonSchema
 import ContainersSchema
-import Glibc
 import JSON
 import Model
 import NodeClient
 
 /// `aether logs`
 enum LogsCommand {
+  private typealias Log = MergedOutput.Log
+
   static let command = Command(
-    "logs", "Print the output of a process, with its history",
+    "logs", "Print the logs of a workload",
     discussion: """
+      The logs of several processes are merged by time, and each line names its process. --tail applies to each.
+      --previous shows what ended last: a run that crashed, a revision that was rolled back or replaced, or a cell
+      before it was recreated. For a job or automaton it shows the run before, for a machine its last console output.
+      --follow reconnects after a lost connection and picks up new replicas. It ends when the workload is deleted, or
+      when its only process has ended permanently.
       examples:
-        aether logs hello/web --tail 20
-        aether logs -f hello/web
-        aether logs -f web                  all processes of a cell, deployment or pod, each line with the name
-        aether logs shop/api                a container in all replicas of a pod
-        aether logs agent/scout             also a job, machine, app or device
-        aether logs -f --all -o json        all of yours, for a log shipper
-      With -f it reconnects when the connection is lost. For one process it ends when that has ended for good or is
-      deleted; for several it takes up new ones.
+        aether logs web --tail 20
+        aether logs -f shop -c api          one container, in all replicas of a pod
+        aether logs --previous shop         why it crashed or was rolled back
+        aether logs machine/dev             also a job, agent, app, automaton or device
+        aether logs -f --all -o json        all your processes, for a log shipper
       """,
-    options: LogOutput.options + [.flag("all", nil, "All processes"), ResourceCommands.selectorOption],
+    options: LogOutput.workloadOptions + [
+      .value("container", "c", "NAME", "Only this container of a pod"), .flag("all", nil, "All processes"),
+      ResourceCommands.selectorOption,
+    ],
     operands: [
-      Operand(
-        "PROCESS", "such as hello/web; or a cell, deployment, pod or POD/CONTAINER", .optional,
-        completion: .dynamic("processes"))
+      Operand("NAME", "NAME, KIND/NAME or POD/CONTAINER", .optional, completion: .dynamic("workloads:logs"))
     ]
   ) { arguments in
-    let (name, selector) = (arguments.operand("PROCESS"), arguments.value("selector"))
+    let (name, selector) = (arguments.operand("NAME"), arguments.value("selector"))
     guard (name != nil) != arguments.flag("all") || (name == nil && selector != nil) else {
-      throw UsageError("either PROCESS or --all is needed", path: arguments.path)
+      throw UsageError("either NAME or --all is needed", path: arguments.path)
+    }
+    guard name != nil || !arguments.isGiven("container") else {
+      throw UsageError("--container needs the NAME of a pod", path: arguments.path)
     }
     try LogOutput.check(arguments)
     let client = try APIClient(arguments)
+    let output = try MergedOutput(arguments, client)
     guard let name else {
-      return try await print(all: logs(selector, client), arguments) { try await logs(selector, client) }
+      try await output.print(logs(arguments, client)) { try await logs(arguments, client) }
+      return 0
     }
     let match: V1.WorkloadMatch
     do { match = try await client.workload(name, for: .logs) } catch let error as APIError
       where error.code == .notFound || error.code == .forbidden
     {
       // Rights on processes are enough to name what they are inside of.
-      func inside() async throws -> [Log] { try await logs(selector, client).filter { $0.name.hasPrefix(name + "/") } }
+      func inside() async throws -> [Log] {
+        try await logs(arguments, client).filter { $0.name.hasPrefix(name + "/") }
+      }
       guard let first = try? await inside(), !first.isEmpty else { throw error }
-      return try await print(all: first, arguments, list: inside)
+      try await output.print(first, list: inside)
+      return 0
     }
-    if !match.several, selector == nil, let log = match.parts.first {
+    return try await print(match, container: container(of: match, name, arguments, client), output, arguments, client)
+  }
+
+  private static func print(
+    _ match: V1.WorkloadMatch, container: String?, _ output: MergedOutput, _ arguments: ParsedArguments,
+    _ client: APIClient
+  ) async throws -> Int32 {
+    let hasSelector = arguments.isGiven("selector")
+    if !match.several, !hasSelector, let log = match.parts.first {
       return try await LogOutput.run(arguments) { _ in log.route + "?" }
     }
-    guard !match.parts.isEmpty || arguments.flag("follow") else {
-      throw APIError(.notFound, "\(match.kind.lowercased()) \(match.name) has no processes")
+    if arguments.flag("previous"), !hasSelector {
+      // Only the daemon knows the processes that are gone.
+      let query = container.map { "container=\(APIClient.segment($0))&" } ?? ""
+      return try await LogOutput.run(arguments) { try await $0.kind(match.kind).path(match.name) + "/logs?" + query }
     }
-    func chosen(_ match: V1.WorkloadMatch) async throws -> [Log] {
-      let own = match.parts.map { Log(name: $0.name, route: $0.route) }
-      return selector == nil ? own : try await logs(selector, client).filter(Set(own).contains)
+    func parts() async throws -> [V1.WorkloadPart] {
+      try await client.workload(match.name + (container.map { "/" + $0 } ?? ""), kind: match.kind, for: .logs).parts
     }
-    return try await print(all: chosen(match), arguments) { try await chosen(client.workload(name, for: .logs)) }
-  }
-
-  private struct Log: Hashable {
-    let name: String
-    let route: String
-  }
-
-  /// Those of all processes that fit.
-  private static func logs(_ selector: String?, _ client: APIClient) async throws -> [Log] {
-    let kind = try await client.kind(V1.Process.kind)
-    return try await client.list(kind, selector: selector).items.map {
-      Log(name: $0.metadata.name, route: kind.path($0.metadata.name) + "/logs")
+    func chosen(_ parts: [V1.WorkloadPart]) async throws -> [Log] {
+      let own = parts.map { Log(name: $0.name, route: $0.route) }
+      return hasSelector ? try await logs(arguments, client).filter(Set(own).contains) : own
     }
-  }
-
-  private static func print(all logs: [Log], _ arguments: ParsedArguments, list: () async throws -> [Log]) async throws
-    -> Int32
-  {
-    if arguments.flag("follow") { try await follow(logs, arguments, list: list) }
-    var unreachable: APIError?
-    for log in logs {
-      if let error = try await print(log, arguments, isNew: false), error.code == .unavailable { unreachable = error }
+    let first = arguments.isGiven("container") ? try await parts() : match.parts
+    guard !first.isEmpty || arguments.flag("follow") else {
+      throw APIError(
+        .notFound, "\(match.kind.lowercased()) \(match.name) has no processes; --previous shows those that it had")
     }
-    if let unreachable { throw unreachable }
+    try await output.print(chosen(first)) {
+      do { return try await chosen(parts()) } catch let error as APIError where error.code == .notFound {
+        // A pod that has lost the container may get it back.
+        guard container != nil else { return nil }
+        do { _ = try await client.workload(match.name, kind: match.kind, for: .logs) } catch let error as APIError
+          where error.code == .notFound
+        {
+          return nil
+        }
+        return []
+      }
+    }
     return 0
   }
 
-  /// - Returns: why it has no log now.
-  private static func print(_ log: Log, _ arguments: ParsedArguments, isNew: Bool) async throws -> APIError? {
-    do {
-      _ = try await LogOutput.run(arguments, of: log.name, isWhole: isNew) { _ in log.route + "?" }
+  /// The one that `--container` or `POD/CONTAINER` names.
+  private static func container(
+    of match: V1.WorkloadMatch, _ word: String, _ arguments: ParsedArguments, _ client: APIClient
+  ) async throws -> String? {
+    let given = arguments.value("container")
+    guard match.kind == V1.Pod.kind else {
+      guard given == nil else {
+        throw UsageError(
+          "--container is only for pods, not for \(match.kind.lowercased()) \(match.name)", path: arguments.path)
+      }
       return nil
-    } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
-      return error
     }
+    if word == match.name { return given }
+    let words = word.split(separator: "/", maxSplits: 1).map(String.init)
+    if words.last == match.name, (try? await client.kind(words[0]))?.kind == match.kind { return given }
+    guard given == nil else { throw UsageError("use either POD/CONTAINER or --container", path: arguments.path) }
+    return ResourceName.leaf(word)
   }
 
-  /// Follows these processes, and those that appear later, until it is interrupted.
-  private static func follow(_ first: [Log], _ arguments: ParsedArguments, list: () async throws -> [Log])
-    async throws
-  {
-    var (names, followed) = (first, Set<Log>())
-    try await withThrowingDiscardingTaskGroup { group in
-      // The failure of one log cancels the group.
-      while !group.isCancelled {
-        followed.formIntersection(names)
-        for name in names where followed.insert(name).inserted {
-          group.addTask {
-            // One that is declared may not have started yet.
-            for _ in 0..<3600 {
-              if try await print(name, arguments, isNew: !first.contains(name)) == nil { return }
-              try await Task.sleep(for: .seconds(1))
-            }
-          }
-        }
-        try await Task.sleep(for: .seconds(1))
-        // The daemon may be away.
-        names = (try? await list()) ?? names
-      }
-    }
+  /// Those of all processes that fit the options.
+  private static func logs(_ arguments: ParsedArguments, _ client: APIClient) async throws -> [Log] {
+    let kind = try await client.kind(V1.Process.kind)
+    let container = arguments.value("container")
+    return try await client.list(kind, selector: arguments.value("selector")).items.filter { process in
+      let labels = process.metadata.labels
+      // The previous log of a job's run is that of another process.
+      if arguments.flag("previous"), labels["aether/job"] != nil { return false }
+      return container == nil || labels["aether/container"] == container
+    }.map { Log(name: $0.metadata.name, route: kind.path($0.metadata.name) + "/logs") }
   }
 }

@@ -153,10 +153,8 @@ struct CellCore: WorkloadCore {
     if let parent = view.parent, parent.hosting != .ready {
       plan.isTransient = true
       let name = ResourceName.parent(declared.key.name) ?? ""
-      return Progress(
-        phase: "Pending", reason: CellWait.reason,
-        message: CellWait.message("cell \(name)", problem: parent.problem),
-        isUpdated: false)
+      let wait = CellWait(for: "cell \(name)", problem: parent.problem)
+      return Progress(phase: "Pending", reason: wait.reason, message: wait.message, isUpdated: false)
     }
     if view.inFlight == nil, let waiting = spec.waitForVolumes(view) {
       plan.isTransient = true
@@ -302,9 +300,11 @@ struct CellCore: WorkloadCore {
 
   private mutating func status(_ progress: Progress, _ cell: CellObservation?, _ view: WorkloadView) -> JSONObject {
     let processes = view.children.filter { !$0.isHost }
+    let running = processes.count { $0.isRunning }
     let members = V1.Cell.Status(
       readyAt: cell?.createdAt, addresses: cell?.addresses.nonEmpty,
-      processes: .init(total: Int64(processes.count), running: Int64(processes.count { $0.isRunning })),
+      processes: .init(
+        total: Int64(processes.count), running: Int64(running), summary: "\(running)/\(processes.count)"),
       backups: cell?.isPaused == true && view.inFlight == nil ? declared.spec?.backups(view).nonEmpty : nil,
       layer: layer, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
     ).object

@@ -87,6 +87,7 @@ public struct CellDriver: Driver {
         return .success(observation(try await node.status(cell: id)))
       case .removeCell(let id):
         prober.forget { _, cell in cell == id }
+        await supplies.logs?.keepAll(in: id, of: node)
         try await node.removeCell(id)
         supplies.release(id)
         await supplies.layers?.review(id)
@@ -126,6 +127,7 @@ public struct CellDriver: Driver {
       case .removeProcess(let id, let cell):
         prober.forget { process, _ in process == id }
         await supplies.layers?.note(process: id, nil, in: cell)
+        await supplies.logs?.keep(process: id, in: cell, of: node)
         try await node.removeProcess(cell: cell, process: id)
         return .success(nil)
       }

@@ -33,11 +33,11 @@ enum CellKind {
     columns: [
       PrinterColumn("NAME", "metadata.name"),
       PrinterColumn("PHASE", "status.phase"),
+      PrinterColumn("PROCESSES", "status.processes.summary"),
       PrinterColumn("CPU", "status.usage.cpu", .cpu),
       PrinterColumn("MEMORY", "status.usage.memory", .bytes),
       PrinterColumn("RESTARTS", "status.restarts", .integer),
       PrinterColumn("AGE", "metadata.createdAt", .age),
-      PrinterColumn("PROCESSES", "status.processes.running", .integer, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
     validate: validate, rights: rights, consequence: consequence)

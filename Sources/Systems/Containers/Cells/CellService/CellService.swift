@@ -55,6 +55,7 @@ public struct CellService: Service, NodeProvider {
     }
     supplies.volumes = context.service((any VolumeProvider).self)
     supplies.layers = context.service((any ImageLibrary).self).map { [node] in WritableLayers($0.store, node, context) }
+    supplies.logs = KeptLogs(context)
     let running = await node.list().map(\.configuration)
     let declared = try await store.all(kind: V1.Cell.kind).filter {
       !$0.isDeleting && $0.cellSpec.autoRemove != true && ($0.metadata.node == nil || context.membership.hosts($0))
@@ -86,17 +87,22 @@ public struct CellService: Service, NodeProvider {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    CellRoutes(gateway: gateway, driver: cells).all
+    CellRoutes(gateway: gateway, driver: cells).all + (cells.supplies.logs?.calls.routes ?? [])
   }
 
-  public func workloads(_ gateway: Gateway) -> [Workload] { CellRoutes(gateway: gateway, driver: cells).workloads }
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    let routes = CellRoutes(gateway: gateway, driver: cells)
+    return routes.workloads.map(routes.withPreviousLogs)
+  }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     try await CellRoutes(gateway: gateway, driver: cells).finishInterruptedRuns()
     let renewal = Task { await cells.supplies.tenants?.keepValid() }
     let figures = Task { await metrics.follow(gateway.controller) }
     let cleaning = Task { await cells.supplies.layers?.follow() }
+    let logs = Task { await cells.supplies.logs?.follow(gateway) }
     return {
+      logs.cancel()
       cleaning.cancel()
       renewal.cancel()
       figures.cancel()

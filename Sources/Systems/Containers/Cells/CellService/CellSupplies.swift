@@ -16,6 +16,7 @@ public struct CellSupplies: Sendable {
   var tenants: TenantDaemons?
   var changes: ValueChanges?
   var layers: WritableLayers?
+  var logs: KeptLogs?
   /// Images that cells wait for.
   private let awaited = Awaited()
 

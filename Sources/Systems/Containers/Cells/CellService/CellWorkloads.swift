@@ -17,7 +17,8 @@ extension CellRoutes {
       return workload
     }
     var process = Workload(
-      V1.Process.kind, logs: .own(logs), exec: .parts, copy: .parts, ports: .parts, control: control(V1.Process.kind),
+      V1.Process.kind, logs: .fromStore(logs), exec: .parts, copy: .parts, ports: .parts,
+      control: control(V1.Process.kind),
       usage: .parts)
     process.parts = { process, verb, _ in
       guard verb.action == .exec, let cell = ResourceName.parent(process.metadata.name) else { return .one(process) }

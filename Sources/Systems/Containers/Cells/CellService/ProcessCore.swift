@@ -210,9 +210,8 @@ struct ProcessCore: WorkloadCore {
       return Obstacle(
         reason: "CellLeaving", message: "the cell is being removed or recreated", endsRuns: true)
     case .notYet:
-      let problem = view.parent.map(\.problem) ?? ""
-      return Obstacle(
-        reason: CellWait.reason, message: CellWait.message("the cell", problem: problem))
+      let wait = CellWait(for: "the cell", problem: view.parent?.problem ?? "")
+      return Obstacle(reason: wait.reason, message: wait.message)
     case .paused: return Obstacle(reason: "CellPaused", message: "the cell is paused")
     case .ready: return nil
     }

@@ -79,7 +79,7 @@ public enum JobCommands {
 
   private static let logs = Command(
     "logs", "Print the logs of the latest run, or of an earlier one",
-    options: [.value("run", nil, "NUMBER", "Run number from `aether job history`")] + LogOutput.options,
+    options: [.value("run", nil, "NUMBER", "Run number from `aether job history`")] + LogOutput.workloadOptions,
     operands: [name]
   ) { arguments in
     try await LogOutput.run(arguments) { client in

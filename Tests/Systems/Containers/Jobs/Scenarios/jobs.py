@@ -40,6 +40,7 @@ def once(node):
     node.sh(APPLY, json.dumps([flaky, slow, job("reports/lost", command=["/none"])]))
     same([run["phase"] for run in ended(node, "reports/flaky")["runs"]], ["Failed", "Failed", "Completed"])
     same(node.sh("aether job logs reports/flaky --run 1; aether job logs reports/flaky"), "hunter2 1\nhunter2 3")
+    same(node.sh("aether job logs reports/flaky -p; aether logs -p job/reports/flaky"), "hunter2 2\nhunter2 2")
     assert "exited with code 1" in node.sh("aether job history reports/flaky")
     until(lambda: node.sh("aether job logs reports/slow"))
     node.sh(APPLY, json.dumps(slow | {"spec": slow["spec"] | {"deadline": "1ms"}}))

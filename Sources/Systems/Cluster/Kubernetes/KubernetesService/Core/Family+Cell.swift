@@ -40,7 +40,7 @@ extension Family {
   private mutating func run(_ cell: Resource, _ reports: inout Reports) throws(Refusal) {
     guard cell.metadata.labels["aether/container"] == nil else {
       // Its pod arrives with a later change.
-      return reports.obstacle = Progress(pending: CellWait.reason, "waiting for its parent cell")
+      return reports.obstacle = Progress(pending: CellWait.starting, "waiting for its parent cell")
     }
     try cell.checkCell()
     var networks: [String: JSON] = [:]

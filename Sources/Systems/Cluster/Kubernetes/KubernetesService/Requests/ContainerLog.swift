@@ -22,6 +22,7 @@ actor ContainerLog: LogSource {
   private var body: HTTPClient.ResponseBody?
   /// The beginning of a line.
   private var rest: [UInt8] = []
+  private let onlyPrevious: Bool
   private var wantsPrevious: Bool
   private var isFirst = true
   /// The process has ended, so one more request gets everything.
@@ -30,8 +31,12 @@ actor ContainerLog: LogSource {
   /// Of the last line, and of the last one before the present request, up to which that repeats lines.
   private var time: (last: UInt64, known: UInt64) = (0, 0)
 
-  init(of process: Resource, _ query: LogQuery, _ client: KubernetesClient, _ store: ResourceStore) {
+  init(
+    of process: Resource, _ query: LogQuery, onlyPrevious: Bool = false, _ client: KubernetesClient,
+    _ store: ResourceStore
+  ) {
     (self.process, self.query, self.client, self.store) = (process, query, client, store)
+    self.onlyPrevious = onlyPrevious
     wantsPrevious = query.tail == nil && process.processStatus.restarts > 0
     isFinishing = !query.follow
   }
@@ -84,10 +89,10 @@ actor ContainerLog: LogSource {
   }
 
   private func open() async throws {
-    let isPrevious = exchange(&wantsPrevious, with: false)
+    let isPrevious = exchange(&wantsPrevious, with: false) || onlyPrevious
     let isFirst = !isPrevious && exchange(&self.isFirst, with: false)
     if !isPrevious, !isFirst, !isFinishing { try await Task.sleep(for: .milliseconds(300)) }
-    isLastRequest = isFinishing && !isPrevious
+    isLastRequest = onlyPrevious || isFinishing && !isPrevious
     time.known = time.last
     let record = try await store.find(process.key).flatMap { $0.metadata.uid == process.metadata.uid ? $0.record : nil }
     guard let pod = record?.pod else { return }

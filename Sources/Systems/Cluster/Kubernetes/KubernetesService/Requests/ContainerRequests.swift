@@ -83,9 +83,12 @@ struct ContainerRequests: Sendable {
   }
 
   private func logs() throws -> HTTPResponse {
-    let log = try LogRequest(request)
+    let log = try LogRequest(request, hasPrevious: true)
     guard log.query.stream == nil else { throw APIError.notOnKubernetes("stream", "its logs mix both") }
-    return log.response(ContainerLog(of: resource, log.query, client, store)) { [self] in
+    guard !log.isPrevious || resource.processStatus.restarts > 0 else {
+      throw APIError(.failedPrecondition, "process \(resource.metadata.name) has no previous log: it has not restarted")
+    }
+    return log.response(ContainerLog(of: resource, log.query, onlyPrevious: log.isPrevious, client, store)) { [self] in
       try await store.wait(for: resource) {
         $0.observedGeneration == $0.metadata.generation && ["Completed", "Failed"].contains($0.phase)
       }

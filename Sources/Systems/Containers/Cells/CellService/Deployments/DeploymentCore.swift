@@ -237,6 +237,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     metadata.labels[Template.label] = declared.key.name
     metadata.labels[Replica.versionLabel] = target.version
     metadata.annotations[Gateway.madeBy] = "\(Template.definition.singular)/\(declared.key.name)"
+    metadata.annotations[Replica.wholeAnnotation] = declared.workload
     metadata.approval = view.resource.metadata.approval
     return target.template.parts(metadata).map(\.resource)
   }

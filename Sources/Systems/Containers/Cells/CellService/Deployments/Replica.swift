@@ -7,6 +7,8 @@ import Model
 /// A cell of a deployment or a pod with all that is in it, as they are stored.
 struct Replica: Sendable {
   static let versionLabel = "aether/version"
+  /// The uid of the deployment or pod, which a worker's store does not have.
+  static let wholeAnnotation = "aether/made-by-uid"
   /// The last part of the name of each process.
   static let processName = "main"
 

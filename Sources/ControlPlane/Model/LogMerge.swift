@@ -1,0 +1,76 @@
+import Async
+
+/// Merges logs by time. A log waits while it is ahead of the others, so at most two batches of each are in memory.
+public enum LogMerge {
+  /// How many logs may be open at a time.
+  public static let logsMax = 256
+  private static let writeBytes = 64 << 10
+
+  public typealias Give = @Sendable ([TimedLine]) async throws -> Void
+  /// Gives its lines in order, and returns at their end.
+  public typealias Log = @Sendable (_ give: @escaping Give) async throws -> Void
+
+  private struct Slot {
+    var lines: [TimedLine] = []
+    var end: Result<Void, any Error>?
+  }
+
+  /// The next line of a log. Of lines with the same time, those of the earlier log come first.
+  private struct Head: Comparable {
+    let time: [UInt8]
+    let log: Int
+
+    static func < (left: Head, right: Head) -> Bool {
+      left.time == right.time ? left.log < right.log : left.time.lexicographicallyPrecedes(right.time)
+    }
+  }
+
+  public static func run(_ logs: [Log], write: ([UInt8]) async throws -> Void) async throws {
+    let slots = logs.map { _ in Monitor(Slot()) }
+    try await withThrowingTaskGroup(of: Void.self) { group in
+      for (log, slot) in zip(logs, slots) { group.addTask { await fill(slot, from: log) } }
+      defer { group.cancelAll() }
+      try await drain(slots, write)
+    }
+  }
+
+  private static func fill(_ slot: Monitor<Slot>, from log: Log) async {
+    do {
+      try await log { lines in
+        guard !lines.isEmpty else { return }
+        try await slot.wait { $0.lines.isEmpty }
+        slot.update { $0.lines = lines }
+      }
+      slot.update { $0.end = .success(()) }
+    } catch {
+      slot.update { $0.end = .failure(error) }
+    }
+  }
+
+  private static func drain(_ slots: [Monitor<Slot>], _ write: ([UInt8]) async throws -> Void) async throws {
+    var batches: [ArraySlice<TimedLine>] = []
+    var heads = Heap<Head>()
+    for (log, slot) in slots.enumerated() {
+      batches.append(try await nextBatch(slot)[...])
+      if let line = batches[log].first { heads.insert(Head(time: line.time, log: log)) }
+    }
+    var output: [UInt8] = []
+    while let log = heads.popFirst()?.log {
+      output += batches[log].removeFirst().bytes
+      if output.count >= writeBytes { try await write(exchange(&output, with: [])) }
+      if batches[log].isEmpty { batches[log] = try await nextBatch(slots[log])[...] }
+      if let line = batches[log].first { heads.insert(Head(time: line.time, log: log)) }
+    }
+    if !output.isEmpty { try await write(output) }
+  }
+
+  /// Empty at the end of the log.
+  private static func nextBatch(_ slot: Monitor<Slot>) async throws -> [TimedLine] {
+    try await slot.when { slot -> [TimedLine]? in
+      if !slot.lines.isEmpty { return exchange(&slot.lines, with: []) }
+      guard let end = slot.end else { return nil }
+      try end.get()
+      return []
+    }
+  }
+}

@@ -1,0 +1,109 @@
+import Async
+import Bytes
+import Crypto
+import JSON
+import Model
+import Synchronization
+import System
+
+/// The workload with which kept logs are deleted: a deployment or pod for its replicas, otherwise the process itself.
+struct LogHolder: Sendable, Hashable {
+  let key: ResourceKey
+  let uid: String
+
+  var json: JSON {
+    ["owner": .string(key.owner), "kind": .string(key.kind), "name": .string(key.name), "uid": .string(uid)]
+  }
+}
+
+extension LogHolder {
+  init(_ resource: Resource) { self.init(key: resource.key, uid: resource.metadata.uid) }
+
+  init(_ json: JSON) {
+    self.init(
+      key: ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text),
+      uid: json["uid"].text)
+  }
+}
+
+/// The end of the log that a process had when it was removed from the node.
+struct KeptLog: Sendable {
+  let process: String
+  let keptAt: Timestamp
+
+  var json: JSON { ["process": .string(process), "keptAt": .integer(keptAt.milliseconds)] }
+}
+
+extension KeptLog {
+  init(_ json: JSON) { self.init(process: json["process"].text, keptAt: Timestamp(milliseconds: json["keptAt"].whole)) }
+}
+
+/// The kept logs of this node: a folder for each holder, with `index.json` and a file for each name of a process.
+final class KeptLogFiles: Sendable {
+  /// For each holder; the oldest goes first.
+  static let countMax = 32
+  /// For each log.
+  static let bytesMax = 512 << 10
+
+  private let directory: String
+  /// Oldest first.
+  private let index: Mutex<[LogHolder: [KeptLog]]>
+  private let changing = Turns(1)
+
+  init(directory: String) {
+    self.directory = directory
+    var found: [LogHolder: [KeptLog]] = [:]
+    for name in (try? Files.names(in: directory)) ?? [] {
+      let bytes: [UInt8]?
+      do { bytes = try Files.readIfPresent("\(directory)/\(name)/index.json") } catch { continue }
+      // Nothing here is synced, so a power cut may leave it incomplete.
+      guard let json = bytes.flatMap({ try? JSON.parse($0) }), let holder = json["holder"] else {
+        try? Files.removeTree("\(directory)/\(name)")
+        continue
+      }
+      found[LogHolder(holder)] = json["logs"].items.map { KeptLog($0) }
+    }
+    index = Mutex(found)
+  }
+
+  var holders: [LogHolder] { index.withLock { Array($0.keys) } }
+
+  func logs(of holder: LogHolder) -> [KeptLog] { index.withLock { $0[holder] ?? [] } }
+
+  /// Named after all of the holder: a uid alone comes from an annotation, which any owner can write.
+  private func folder(_ holder: LogHolder) -> String { directory + "/" + Self.digest(holder.json.text()) }
+  private func path(_ process: String, _ holder: LogHolder) -> String {
+    "\(folder(holder))/\(Self.digest(process)).log"
+  }
+  private static func digest(_ text: String) -> String { Hex.encode(Digest.sha256(text.utf8).prefix(16)) }
+
+  /// Replaces the log that was kept under that name.
+  func write(_ bytes: [UInt8], of process: String, _ holder: LogHolder) async throws {
+    await changing.enter()
+    defer { changing.leave() }
+    let all = logs(of: holder).filter { $0.process != process } + [KeptLog(process: process, keptAt: .now())]
+    let kept = Array(all.suffix(Self.countMax))
+    // Known before it is written, so that what a full disk leaves is removed with its holder.
+    index.withLock { $0[holder] = $0[holder] ?? [] }
+    try await Thread.attempt(name: "kept-log") { [self] in
+      try Files.makeDirectories(folder(holder))
+      try Files.replace(path(process, holder), with: bytes, durable: false)
+      let record: JSON = ["holder": holder.json, "logs": .array(kept.map(\.json))]
+      try Files.replace(folder(holder) + "/index.json", with: record.bytes(), durable: false)
+      for old in all.dropLast(Self.countMax) { try Files.removeTree(path(old.process, holder)) }
+    }
+    index.withLock { $0[holder] = kept }
+  }
+
+  func read(_ process: String, _ holder: LogHolder) async throws -> [UInt8] {
+    try await Thread.attempt(name: "kept-log") { [self] in try Files.readIfPresent(path(process, holder)) ?? [] }
+  }
+
+  func remove(_ holder: LogHolder) async throws {
+    guard index.withLock({ $0[holder] != nil }) else { return }
+    await changing.enter()
+    defer { changing.leave() }
+    try await Thread.attempt(name: "kept-log") { [self] in try Files.removeTree(folder(holder)) }
+    index.withLock { $0[holder] = nil }
+  }
+}

@@ -1,0 +1,162 @@
+import Async
+import ClusterAPI
+import ContainersSchema
+import Control
+import Gateway
+import Logging
+import Model
+import Node
+import NodeAPI
+import Store
+
+/// Keeps the end of a log when its process is removed from the node while its workload goes on, and removes it with that
+/// workload.
+final class KeptLogs: Sendable {
+  private static let linesMax = 10_000
+  private static let lineBytesMax = 16 << 10
+  /// A machine that does not answer must not hold up its own removal.
+  private static let patience = Duration.seconds(5)
+
+  let calls: KeptLogCalls
+  private let files: KeptLogFiles
+  private let store: ResourceStore
+  private let logger = Logger("cells")
+
+  init(_ context: ServiceContext) {
+    files = KeptLogFiles(directory: context.folders.state + "/node/previous")
+    calls = KeptLogCalls(files)
+    store = context.store
+  }
+
+  /// `nil` for a replica that an earlier version has made, if this node does not know its deployment or pod.
+  func holder(of process: Resource) async throws -> LogHolder? {
+    guard let whole = process.replicated, process.metadata.name.hasPrefix(whole.name + "/") else {
+      return LogHolder(process)
+    }
+    if let uid = process.metadata.annotations[Replica.wholeAnnotation] { return LogHolder(key: whole, uid: uid) }
+    return try await store.find(whole).map { LogHolder($0) }
+  }
+
+  // MARK: Keeping
+
+  /// Before a cell is removed with its processes.
+  func keepAll(in id: WorkloadID, of host: any CellHost) async {
+    guard let cell = try? await host.status(cell: id) else { return }
+    for process in cell.processes { await keep(process.configuration, in: cell.configuration, host) }
+  }
+
+  /// Before a process is removed. Only the workload of a replica goes on without it.
+  func keep(process id: WorkloadID, in cell: WorkloadID, of host: any CellHost) async {
+    guard let process = try? await host.status(cell: cell, process: id).configuration,
+      ResourceName.leaf(process.name) == Replica.processName, let cell = try? await host.status(cell: cell)
+    else { return }
+    await keep(process, in: cell.configuration, host)
+  }
+
+  private func keep(_ process: ProcessConfiguration, in cell: CellConfiguration, _ host: any CellHost) async {
+    do {
+      let key = ResourceKey(owner: cell.owner, kind: V1.Process.kind, name: process.name)
+      guard let resource = try await store.find(key), resource.metadata.uid == process.id,
+        let holder = try await holder(of: resource), try await store.find(holder.key)?.isDeleting != true
+      else { return }
+      let bytes = try await atMost(Self.patience) {
+        try await Self.end(of: host.readLog(cell: cell.id, process: process.id, LogQuery(tail: Self.linesMax)))
+      }
+      guard let bytes else { throw APIError(.unavailable, "reading it takes too long") }
+      try await files.write(bytes, of: process.name, holder)
+      // It may have been deleted meanwhile.
+      if !holder.isReplicated, try await isGone(holder) { try await files.remove(holder) }
+    } catch {
+      logger.warning("the log of a process is not kept", ["process": .string(process.name), "error": .init(error)])
+    }
+  }
+
+  /// The last lines that fit, in the format of log files.
+  private static func end(of log: any LogSource) async throws -> [UInt8] {
+    var bytes: [UInt8] = []
+    func trim() {
+      guard bytes.count > KeptLogFiles.bytesMax else { return }
+      bytes = Array(bytes.suffix(KeptLogFiles.bytesMax).drop { $0 != 0x0A }.dropFirst())
+    }
+    while let lines = try await log.next() {
+      for line in lines {
+        let seconds = Timestamp(wall: line.time).description.prefix(19)
+        let fraction = String(1_000_000_000 + line.time % 1_000_000_000).dropFirst()
+        bytes += "\(seconds).\(fraction)Z \(line.stream.rawValue) F ".utf8
+        bytes += line.bytes.prefix(lineBytesMax)
+        bytes.append(0x0A)
+      }
+      if bytes.count > 2 * KeptLogFiles.bytesMax { trim() }
+    }
+    try Task.checkCancellation()
+    trim()
+    return bytes
+  }
+
+  // MARK: Removing
+
+  private func isGone(_ holder: LogHolder) async throws -> Bool {
+    try await store.find(holder.key)?.metadata.uid != holder.uid
+  }
+
+  /// Until the task is cancelled.
+  func follow(_ gateway: Gateway) async {
+    async let processes: Void = followProcesses()
+    // Workers know nothing of deployments and pods, so the leader tells all nodes.
+    if await gateway.membership.leadership() { await followReplicated(gateway) }
+    await processes
+  }
+
+  private func followProcesses() async {
+    await store.follow(ChangeFilter(kind: V1.Process.kind), logger: logger) {
+      for holder in files.holders where !holder.isReplicated {
+        if try await isGone(holder) { try await files.remove(holder) }
+      }
+    } take: { changes in
+      for change in changes where change.type == .deleted { try await files.remove(LogHolder(change.resource)) }
+    }
+  }
+
+  private func followReplicated(_ gateway: Gateway) async {
+    let sweeps = WorkQueue<Never>()
+    await withDiscardingTaskGroup { group in
+      for kind in [V1.Deployment.kind, V1.Pod.kind] {
+        group.addTask { [self] in
+          await store.follow(ChangeFilter(kind: kind), logger: logger, list: sweeps.wake) { changes in
+            if changes.contains(where: { $0.type == .deleted }) { sweeps.wake() }
+          }
+        }
+      }
+      group.addTask { [self] in await followConnections(sweeps.wake) }
+      await sweeps.run(pause: .seconds(1)) { _ in await sweep(gateway) ? nil : .seconds(60) }
+    }
+  }
+
+  /// A node that was down has missed deletions.
+  private func followConnections(_ connected: () -> Void) async {
+    var since: [String: Timestamp] = [:]
+    await store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger, list: connected) { changes in
+      for node in changes.map({ NodeRecord($0.resource) }) where node.isConnected {
+        if since.updateValue(node.since, forKey: node.name) != node.since { connected() }
+      }
+    }
+  }
+
+  /// - Returns: false if a node has not done its part.
+  private func sweep(_ gateway: Gateway) async -> Bool {
+    guard let nodes = try? await gateway.daemons() else { return false }
+    var isDone = true
+    for node in nodes.map(\.name) {
+      do {
+        for holder in try await calls.holders(on: node, gateway) where holder.isReplicated {
+          if try await isGone(holder) { try await calls.remove(holder, on: node, gateway) }
+        }
+      } catch { isDone = false }
+    }
+    return isDone
+  }
+}
+
+extension LogHolder {
+  var isReplicated: Bool { key.kind != V1.Process.kind }
+}

@@ -1,0 +1,154 @@
+import Async
+import ContainersSchema
+import Gateway
+import HTTP
+import HTTPServer
+import Model
+import Node
+import NodeAPI
+import Store
+
+/// `previous=true`: the output of the last run that has ended. That is a span of the log that the process still has, or
+/// a ``KeptLog``.
+extension CellRoutes {
+  /// Replicas that were rolled back are usually gone within this time, and their logs kept.
+  private static let removalTime = Duration.seconds(2)
+
+  // MARK: Of a process
+
+  func previousLog(of key: ResourceKey, _ log: LogRequest, _ request: HTTPRequest, _ context: HTTPContext)
+    async throws -> HTTPResponse
+  {
+    let whole = try await replicated(around: key)
+    guard let named = try await gateway.present(key) else {
+      if let whole, let kept = try await keptLog(of: key.name, LogHolder(whole), since: nil, log) { return kept }
+      throw StoreError.notFound(key).apiError
+    }
+    if whole?.hasRolledBack(key.name) == true {
+      let request = request.forCurrentLog
+      return try await currentLog(of: named, LogRequest(request), request, context)
+    }
+    let process = try await named.job == nil ? named : run(before: named, context)
+    let exit = process.processStatus.lastExit
+    if let holder = try await driver.supplies.logs?.holder(of: process),
+      let kept = try await keptLog(of: process.metadata.name, holder, since: exit?.startedAt, log)
+    {
+      return kept
+    }
+    if let response = try await relayLog(of: named, request, context) { return response }
+    guard let exit, let start = exit.startedAt else {
+      let reason = exit == nil ? "no run of it has ended" : "its last run failed to start"
+      throw APIError(.failedPrecondition, "process \(process.metadata.name) has no previous log: \(reason)")
+    }
+    let query = LogQuery(since: max(start.wall, log.query.since))
+    // Statuses have whole milliseconds.
+    let lines = try await SelectedLog.open(log.query, before: (exit.finishedAt + .milliseconds(1)).wall) { _ in
+      try await readLog(of: process, query)
+    }
+    return log.response(lines) {}
+  }
+
+  /// - Parameter start: of the last run that has ended; a log that was kept before that is outdated.
+  private func keptLog(of process: String, _ holder: LogHolder, since start: Timestamp?, _ log: LogRequest)
+    async throws -> HTTPResponse?
+  {
+    guard let calls = driver.supplies.logs?.calls else { return nil }
+    let all = try await calls.find(holder, gateway).logs.filter { $0.log.process == process }
+    guard let latest = all.max(by: { $0.log.keptAt < $1.log.keptAt }), latest.log.keptAt >= start ?? latest.log.keptAt
+    else { return nil }
+    let entries = try await calls.lines(of: process, holder, on: latest.node, gateway)
+    return log.response(try await SelectedLog.open(log.query) { _ in KeptLines(entries) }) {}
+  }
+
+  /// The deployment or pod whose replicas have a process of that name.
+  private func replicated(around process: ResourceKey) async throws -> Resource? {
+    for (kind, depth) in [(V1.Deployment.kind, 2), (V1.Pod.kind, 3)] {
+      let name = process.name.split(separator: "/").dropLast(depth).joined(separator: "/")
+      guard !name.isEmpty else { continue }
+      if let whole = try await gateway.present(ResourceKey(owner: process.owner, kind: kind, name: name)) {
+        return whole
+      }
+    }
+    return nil
+  }
+
+  /// Each run of a job is a process of its own.
+  private func run(before run: Resource, _ context: HTTPContext) async throws -> Resource {
+    let cell = ResourceKey(owner: run.key.owner, kind: V1.Cell.kind, name: ResourceName.parent(run.key.name) ?? "")
+    func number(_ run: Resource) -> Int { run.key.name.split(separator: "-").last.flatMap { Int($0) } ?? 0 }
+    let earlier = try await gateway.store.all(kind: V1.Process.kind, inside: cell).filter {
+      $0.job == run.job && number($0) < number(run)
+    }
+    guard let previous = earlier.max(by: { number($0) < number($1) }) else {
+      throw APIError(
+        .failedPrecondition, "run \(run.key.name) has no previous log: no earlier run of its job is retained")
+    }
+    try gateway.authorize(.logs, kind: previous.kind, name: previous.key.name, by: context.caller())
+    return previous
+  }
+
+  // MARK: Of several
+
+  /// Has the parts of a cell, deployment or pod heed ``PreviousLog/isWanted``.
+  func withPreviousLogs(_ workload: Workload) -> Workload {
+    var extended = workload
+    extended.parts = { resource, verb, container in
+      let parts = try await workload.parts(resource, verb, container)
+      guard PreviousLog.isWanted, case .all(let processes)? = parts else { return parts }
+      if resource.kind == V1.Cell.kind { return .all(processes.filter { $0.job == nil }) }
+      return .all(try await previousProcesses(of: resource, present: processes, container))
+    }
+    return extended
+  }
+
+  /// Those with a previous log in the revision in which one has ended last. They may be gone.
+  private func previousProcesses(of whole: Resource, present: [Resource], _ container: String?) async throws
+    -> [Resource]
+  {
+    let leaving = present.filter { whole.hasRolledBack($0.metadata.name) }
+    try await atMost(Self.removalTime) { for process in leaving { try await gateway.store.wait(for: process) } }
+    let found = try await driver.supplies.logs?.calls.find(LogHolder(whole), gateway)
+    var ends = (found?.logs ?? []).map { (name: $0.log.process, at: $0.log.keptAt) }
+    if let container { ends.removeAll { !$0.name.hasSuffix("/\(container)/\(Replica.processName)") } }
+    ends += leaving.map { (name: $0.metadata.name, at: .now()) }
+    // The run of a container that has done its work, such as an init container, is its current log.
+    for process in present where process.phase != "Completed" {
+      guard let exit = process.processStatus.lastExit, exit.startedAt != nil else { continue }
+      ends.append((process.metadata.name, exit.finishedAt))
+    }
+    // Nodes are not trusted to name only processes of this workload.
+    ends.removeAll { whole.revision(of: $0.name) == nil }
+    guard let last = ends.max(by: { $0.at < $1.at }) else {
+      if let failure = found?.failure { throw failure }
+      return []
+    }
+    return Set(ends.map(\.name)).filter { whole.revision(of: $0) == whole.revision(of: last.name) }.sorted().map {
+      Resource(kind: V1.Process.kind, metadata: Metadata(name: $0, owner: whole.metadata.owner))
+    }
+  }
+}
+
+extension Resource {
+  /// The uid of the job whose run this process is.
+  fileprivate var job: String? { metadata.annotations["aether/job-uid"] }
+
+  /// Of a deployment or pod: the revision in the name of a process, such as `web/v2-1/main`.
+  fileprivate func revision(of process: String) -> Int64? {
+    let prefix = metadata.name + "/v"
+    return process.hasPrefix(prefix) ? Int64(process.dropFirst(prefix.count).prefix { $0 != "-" }) : nil
+  }
+
+  fileprivate func hasRolledBack(_ process: String) -> Bool {
+    guard let latest = deploymentStatus.history.last else { return false }
+    return latest.outcome == .rolledBack && latest.revision == revision(of: process)
+  }
+}
+
+private actor KeptLines: LogSource {
+  private var lines: [LogEntry]?
+
+  init(_ lines: [LogEntry]) { self.lines = lines }
+
+  func next() -> [LogEntry]? { lines.take() }
+  func finish() {}
+}
