@@ -22,6 +22,7 @@ MODULES = {
     "DevicesSchema": ["device", "firmware", "rollout", "devices", "device-telemetry", "placements", "rollouts"],
     "SwarmSchema": ["swarm", "initiative", "swarms"],
     "ClusterSchema": ["node", "cluster"],
+    "ComposeSchema": ["compose"],
     "OperationsSchema": ["alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "host", "trash"],
 }  # fmt: skip
 SCALARS = {"string": "String", "integer": "Int64", "number": "Double", "boolean": "Bool"}

@@ -1677,6 +1677,11 @@ export interface Schemas {
   ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced"; rivals: Array<string>; kept: boolean }> };
   NodeAmounts: { cpu: number; memory: number; workloads: number };
   NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
+  ComposeRequest: { action: "up" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string }>; variables?: Record<string, string>; profiles?: Array<string>; removeOrphans?: boolean; services?: Array<string>; volumes?: boolean };
+  ComposePlan: { name: string; set: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; orphans: Array<string>; pulls: Array<string>; results: Array<Record<string, unknown>>; steps: Array<Schemas["ComposeStep"]> };
+  ComposeFinding: { severity: "error" | "warning"; message: string; file?: string; line?: number; field?: string };
+  ComposeStep: { action: "apply" | "delete" | "start" | "stop" | "restart" | "wait"; resources?: Array<Manifest>; targets?: Array<Schemas["Reference"]>; seconds?: number; service?: string; condition?: string; dependent?: string; optional?: boolean };
+  ComposeProgress: { state: "reached" | "waiting" | "failed"; message: string; stage: string };
   ConsoleTicket: { url: string; expiresAt: string; notice?: string };
   ConsoleSignIn: { ticket?: string; token?: string; code?: string; state?: string; attempt?: string };
   ConsoleSession: { id: string; user: string; method: "ticket" | "token" | "provider"; origin: string; remote: string; browser: string; createdAt: string; usedAt: string; expiresAt: string; current: boolean };
@@ -1861,6 +1866,8 @@ export interface Operations {
   "POST /v1/cluster/join": { json: Schemas["ClusterJoin"]; answer: Schemas["ClusterChange"] };
   "POST /v1/cluster/leave": { json: { force?: boolean | null }; answer: Schemas["ClusterChange"] };
   "POST /v1/cluster/recover": { json: { discard?: boolean | null; prefer?: Array<string> | null; dryRun?: boolean | null }; answer: Schemas["ClusterRecovery"] };
+  "POST /v1/compose/plans": { json: Schemas["ComposeRequest"]; answer: Schemas["ComposePlan"] };
+  "GET /v1/compose/projects/{project}/services/{service}": { params: { project: string; service: string }; query?: { condition?: "service_started" | "service_healthy" | "service_completed_successfully"; stage?: string; waited?: number }; answer: Schemas["ComposeProgress"] };
   "POST /v1/console/tickets": { json: { loopback?: boolean | null }; answer: Schemas["ConsoleTicket"] };
   "GET /v1/console/sign-in": { answer: { provider?: string } };
   "POST /v1/console/sign-in": { json: Schemas["ConsoleSignIn"]; answer: { proof: string; session: Schemas["ConsoleSession"] } };

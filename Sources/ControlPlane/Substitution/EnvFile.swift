@@ -2,6 +2,9 @@ import Model
 
 /// A file with `NAME=value` lines, as Compose and shells read them. Errors quote no value, since it may be a secret.
 public struct EnvFile {
+  /// Of all values that the lines of a file refer to.
+  private static let insertedBytesMax = 16 << 20
+
   private let file: String
   /// Also `NAME: value`, `NAME` alone, and names with dots and dashes.
   private let isCompose: Bool
@@ -12,6 +15,14 @@ public struct EnvFile {
   ///   Compose it comes before earlier lines.
   public static func values(
     _ bytes: [UInt8], file: String, syntax: Interpolation.Syntax = .envFile, outer: (String) -> String?
+  ) throws(APIError) -> [String: String] {
+    var insertedBytes = 0
+    return try values(bytes, file: file, syntax: syntax, insertedBytes: &insertedBytes, outer: outer)
+  }
+
+  /// - Parameter insertedBytes: counts the bytes of the values that lines refer to, also if the file has an error.
+  public static func values(
+    _ bytes: [UInt8], file: String, syntax: Interpolation.Syntax, insertedBytes: inout Int, outer: (String) -> String?
   ) throws(APIError) -> [String: String] {
     guard let text = text(bytes), !text.utf8.contains(0) else {
       throw APIError(.invalid, "\(file): is not text in UTF-8, or in UTF-16 with a byte order mark")
@@ -25,6 +36,12 @@ public struct EnvFile {
     let interpolation = Interpolation(syntax)
     let isCompose = interpolation.isCompose
     var (reader, values) = (EnvFile(file: file, isCompose: isCompose, rest: scalars[...]), [String: String]())
+    func lookUp(_ name: String) -> String? {
+      guard insertedBytes <= insertedBytesMax else { return "" }
+      let value = isCompose ? outer(name) ?? values[name] : values[name] ?? outer(name)
+      insertedBytes += value?.utf8.count ?? 0
+      return value
+    }
     while !reader.rest.isEmpty {
       let line = reader.line
       guard let (name, value, isLiteral) = try reader.entry() else { continue }
@@ -33,12 +50,13 @@ public struct EnvFile {
         continue
       }
       do {
-        let expanded =
-          isLiteral
-          ? value : try interpolation.expand(value) { isCompose ? outer($0) ?? values[$0] : values[$0] ?? outer($0) }
+        let expanded = isLiteral ? value : try interpolation.expand(value, lookUp)
         values[name] = expanded
       } catch {
         throw APIError(.invalid, "\(file):\(line): \(error.message); a value in single quotes is taken as it is")
+      }
+      guard insertedBytes <= insertedBytesMax else {
+        throw APIError(.invalid, "\(file):\(line): the values grow beyond \(insertedBytesMax) bytes")
       }
     }
     return values

@@ -2,6 +2,8 @@
 public struct Interpolation {
   public struct Fault: Error, Equatable {
     public var message: String
+    /// The variable that needs a value, if that is the fault.
+    public var variable: String?
   }
 
   public enum Syntax {
@@ -101,6 +103,6 @@ public struct Interpolation {
     let source = isCompose ? "set it in .env" : "give it with --var or --env-file"
     let advice =
       other.isEmpty ? "\(source), or write $${\(name)} to leave it to a shell" : String(decoding: other, as: UTF8.self)
-    throw Fault(message: "the variable \(name) is not set: \(advice)")
+    throw Fault(message: "the variable \(name) is not set: \(advice)", variable: name)
   }
 }

@@ -11,6 +11,7 @@ import BuildService
 import CRIService
 import CellService
 import ClusterService
+import ComposeService
 import Confinement
 import ConsoleService
 import DeviceService
@@ -51,7 +52,7 @@ let systems: [any ServicePlan] = [
   Planned<E2BService>(), Planned<AgentService>(), Planned<OpenAIService>(),
   Planned<SwarmService>(), Planned<AetherSwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
-  Planned<AetheriumService>(), Planned<MCPService>(),
+  Planned<AetheriumService>(), Planned<MCPService>(), Planned<ComposeService>(),
   // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
   // After all that have data.

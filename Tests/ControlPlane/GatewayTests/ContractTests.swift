@@ -15,6 +15,7 @@ import YAML
   @Test(arguments: [
     ("Compatibility/AetherSwarm/AetherSwarmAPI", "aether-swarm"),
     ("Compatibility/Aetherium/AetheriumAPI", "aetherium"),
+    ("Compatibility/Compose/ComposeService", "compose"),
     ("ControlPlane/Gateway", "openapi"),
     ("Systems/Agents/AgentService", "agents"),
     ("Systems/Apps/AppService", "apps"),

@@ -4,6 +4,8 @@ import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
 import { can, session } from "@/data/session";
+import { type Progress, pullImage } from "@/parts/images";
+import { RunContainer } from "@/systems/cells/RunContainer";
 import {
   Age,
   Button,
@@ -63,11 +65,17 @@ export default function Images() {
     { title: "Layers", width: 70, align: "right", from: 700, cell: ({ layers }) => layers },
     { title: "Age", width: 100, from: 700, cell: ({ createdAt }) => <Age of={createdAt} /> },
   ];
-  if (can("delete", "Cell")) {
+  const [mayRun, mayRemove] = [can("apply", "Pod"), can("delete", "Cell")];
+  if (mayRun || mayRemove) {
     columns.push({
-      title: "Action",
-      width: 110,
-      cell: ({ name }) => <Button onClick={() => remove(name)}>Remove</Button>,
+      title: "Actions",
+      width: 160,
+      cell: ({ name }) => (
+        <div className="row">
+          {mayRun && <Button onClick={() => open(<RunContainer image={name} onClose={close} />)}>Run</Button>}
+          {mayRemove && <Button onClick={() => remove(name)}>Remove</Button>}
+        </div>
+      ),
     });
   }
   const rows = data?.items.flatMap((image) =>
@@ -99,7 +107,7 @@ export default function Images() {
 /** Closing the dialog ends its transfer. */
 function useTransfer() {
   const [stop] = useState(() => new AbortController());
-  const [progress, show] = useState<{ text: string; share?: number }>();
+  const [progress, show] = useState<Progress>();
   useEffect(() => () => stop.abort(), []);
   const notice = progress && (
     <Notice tone="busy">
@@ -135,45 +143,16 @@ function Upload({ file, onClose }: { file: File; onClose: () => void }) {
   );
 }
 
-interface PullLine {
-  bytes?: number;
-  bytesTotal?: number;
-  layers?: number;
-  layersDone?: number;
-  digest?: string;
-  error?: { message: string };
-}
-
 function Pull({ onClose }: { onClose: () => void }) {
   const [form, bind] = useForm({ name: "" });
   const { signal, show, notice } = useTransfer();
   const name = form.name.trim();
-  const pull = async () => {
-    show({ text: "Asking the registry" });
-    const { body } = await client.fetch("POST", "/v1/image-pulls", { json: { name }, signal });
-    const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-    let text = "";
-    for (let piece = await reader?.read(); piece?.value !== undefined; piece = await reader?.read()) {
-      // Only the newest whole line matters.
-      const [line, rest] = ("{}\n" + text + piece.value).split("\n").slice(-2);
-      text = rest;
-      const { bytes: done, bytesTotal, layers, layersDone, digest, error } = JSON.parse(line) as PullLine;
-      if (error) throw new Error(error.message);
-      if (digest) return;
-      if (done === undefined) continue;
-      show({
-        text: `${bytes(done)}, ${layersDone} of ${layers} layers`,
-        share: bytesTotal ? done / bytesTotal : undefined,
-      });
-    }
-    throw new Error("The connection ended before the image was complete; try again.");
-  };
   return (
     <FormDialog
       title="Pull an image"
       submit="Pull"
       command={["image", "pull", name]}
-      onSubmit={() => pull().finally(() => show(undefined))}
+      onSubmit={() => pullImage(name, show, signal).finally(() => show(undefined))}
       onClose={onClose}
     >
       <Field label="Name" hint="Such as debian:12. For a registry with a login, declare a secret first.">

@@ -97,6 +97,7 @@ export const cells: System = {
       section: "Run",
       isWorkload: true,
       summary: lazy(() => import("./PodSummary")),
+      create: lazy(() => import("./RunContainer")),
       tabs: [logsOfMembers, shellInCell],
       actions: replicaActions,
     },

@@ -1,12 +1,28 @@
-import { useState } from "react";
+import { lazy, Suspense, useDeferredValue, useMemo, useState } from "react";
 import plus from "bootstrap-icons/svg/plus-lg.svg";
 import type { Resource } from "aether";
 import { hrefOf } from "@/data/route";
 import { can, kindOf } from "@/data/session";
-import { Button, counted, DropZone, Empty, FileButton, PageFrame, readText, report, toast, useCommand } from "@/ui";
+import { hasComposeFile, isComposeRoot } from "@/systems/compose/files";
+import {
+  Button,
+  counted,
+  DropZone,
+  Empty,
+  FileButton,
+  Notice,
+  PageFrame,
+  readText,
+  report,
+  toast,
+  useCommand,
+} from "@/ui";
+import { parse } from "./checks";
 import { useDraft } from "./drafts";
 import { kinds, ManifestEditor } from "./ManifestEditor";
 import { skeletonOf } from "./skeletons";
+
+const DeployCompose = lazy(() => import("@/systems/compose/DeployCompose"));
 
 /** The daemon's limit for a request. */
 const bytesMax = 4 << 20;
@@ -34,10 +50,17 @@ function Editor({ plural }: { plural: string }) {
   const { draft, setDraft, note } = useDraft(`apply/${plural}`);
   const text = draft?.text ?? (first ? skeletonOf(first, false) : "");
   useCommand(["apply", "-f", fileName]);
+  const [compose, setCompose] = useState<{ text?: string; dropped?: File[] }>();
+  const checked = useDeferredValue(text);
+  const isCompose = useMemo(() => checked.includes("services") && isComposeRoot(parse(checked).resources[0]), [
+    checked,
+  ]);
+  const deploy = () => setCompose({ text });
 
   async function open(files: File[]) {
     const size = files.reduce((sum, file) => sum + file.size, 0);
     if (size > bytesMax) throw new Error(`The files have ${size} bytes; accepted: up to ${bytesMax}`);
+    if (await hasComposeFile(files)) return setCompose({ dropped: files });
     // They replace a skeleton that nobody has touched.
     setDraft({ text: joined([draft?.text ?? "", ...await Promise.all(files.map((file) => readText(file)))]) });
   }
@@ -60,16 +83,29 @@ function Editor({ plural }: { plural: string }) {
     </>
   );
   return (
-    <DropZone className="fill" onFiles={onFiles}>
-      <ManifestEditor
-        label="YAML of the resources"
-        text={text}
-        onChange={(text) => setDraft({ text })}
-        fileName={fileName}
-        canApply={text.trim() !== ""}
-        tools={tools}
-        onApplied={finish}
-      />
-    </DropZone>
+    <>
+      <DropZone className="fill" onFiles={onFiles}>
+        <ManifestEditor
+          label="YAML of the resources"
+          text={text}
+          onChange={(text) => setDraft({ text })}
+          fileName={fileName}
+          canApply={text.trim() !== ""}
+          tools={tools}
+          onApplied={finish}
+          onReview={isCompose ? deploy : undefined}
+        >
+          {isCompose && (
+            <Notice>
+              This is a Compose file. Its services are deployed and operated together, as a project.
+              <div className="row">
+                <Button onClick={deploy}>Deploy as a project</Button>
+              </div>
+            </Notice>
+          )}
+        </ManifestEditor>
+      </DropZone>
+      <Suspense>{compose && <DeployCompose {...compose} onClose={() => setCompose(undefined)} />}</Suspense>
+    </>
   );
 }

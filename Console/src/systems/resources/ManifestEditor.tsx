@@ -19,6 +19,8 @@ interface Props {
   canApply: boolean;
   base?: Resource;
   onApplied: (resources: Resource[]) => void;
+  /** Takes the place of the review, for a text that is not applied as it is. */
+  onReview?: () => void;
   /** At the start of the toolbar. */
   tools: ReactNode;
   /** Between the toolbar and the text. */
@@ -29,7 +31,8 @@ export const kinds = () => session.kinds as KindSchema[];
 const complete: Complete = (cursor, text) => proposalsAt(kinds(), cursor, text);
 
 /** YAML of resources, with completion, checks, and the way to apply it. */
-export function ManifestEditor({ text, onChange, label, fileName, canApply, base, onApplied, tools, children }: Props) {
+export function ManifestEditor(props: Props) {
+  const { text, onChange, label, fileName, canApply, base, onApplied, onReview, tools, children } = props;
   const [isReviewing, setReviewing] = useState(false);
   const [refusal, setRefusal] = useState<{ text: string; error: ApiError }>();
   const checked = useDeferredValue(text);
@@ -40,7 +43,7 @@ export function ManifestEditor({ text, onChange, label, fileName, canApply, base
     const others = problemsOf(parsed, kinds()).filter(({ line }) => line !== refused?.line);
     return { refused, problems: refused ? [refused, ...others] : others };
   }, [checked, refusal, isEditable]);
-  const review = () => setReviewing(canApply);
+  const review = onReview ?? (() => setReviewing(canApply));
   return (
     <div className="fill manifest">
       <div className="toolbar">

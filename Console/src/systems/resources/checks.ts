@@ -1,5 +1,6 @@
 import { Document, isMap, isNode, isScalar, isSeq, LineCounter, parseAllDocuments } from "yaml";
 import type { Problem } from "@/parts/CodeEditor";
+import { isComposeRoot } from "@/systems/compose/files";
 import { alternatives, childOf, documentSchema, KindSchema, Path, pathText, Schema, typesOf } from "./schema";
 
 /** A text with its documents. */
@@ -107,6 +108,7 @@ function problemOf(parsed: Parsed, { node, message }: Finding): Problem {
 /** Documents that `aether apply` reads itself, and the daemon does not. */
 function otherFormat(node: unknown): Finding[] | undefined {
   if (!isMap(node) || node.has("kind")) return undefined;
+  if (isComposeRoot(node)) return [{ node, message: "This is a Compose file; deploy it as a project" }];
   if (node.has("automata")) return [{ node, message: "This is an automaton's own file; open it in the studio" }];
   const isHeader = node.has("variables") || node.has("include");
   return isHeader ? [{ node, message: "variables and include work only with aether apply" }] : undefined;

@@ -1,13 +1,16 @@
 import type { KindSchema } from "./schema";
 
 const cell = "kind: Cell\nmetadata:\n  name: example\nspec:\n  limits: {memory: 256Mi}\n";
+const port = "ports: [{port: 80, hostPort: 8080}]";
+/** A cell runs nothing by itself. */
+const imageProcess = "---\n# Runs the image's command.\nkind: Process\nmetadata:\n  name: example/main\nspec: {}\n";
 
 /** The lines of `spec` to begin with, where the required fields alone would not show how a kind is used. */
 const specs: Record<string, string[]> = {
-  Cell: ["limits: {memory: 256Mi}"],
+  Cell: ["root: {image: nginx:alpine}", port, "limits: {memory: 256Mi}"],
   Process: ['command: [sh, -c, "while date; do sleep 1; done"]'],
   Deployment: ["replicas: 2", "process:", "  command: [sleep, infinity]"],
-  Pod: ["containers:", "  - name: main", "    command: [sleep, infinity]"],
+  Pod: ["containers:", "  - name: main", "    image: nginx:alpine", port],
   Volume: ["size: 1Gi"],
   Network: ["internal: false"],
   Route: ["host: shop.example.com", "paths:", "  - {pod: shop, port: 8080}"],
@@ -35,5 +38,5 @@ export function skeletonOf({ kind, parentKind, schema }: KindSchema, hasCell: bo
   const name = parentKind ? `example/${kind.toLowerCase()}` : kind === "Deployment" ? "web" : "example";
   return `${
     parentKind === "Cell" && !hasCell ? `${cell}---\n` : ""
-  }kind: ${kind}\nmetadata:\n  name: ${name}\nspec:\n${spec}`;
+  }kind: ${kind}\nmetadata:\n  name: ${name}\nspec:\n${spec}${kind === "Cell" ? imageProcess : ""}`;
 }

@@ -2,11 +2,11 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON
 import Model
-import OperationsSchema
 
 /// `aether compose down`
 enum DownCommand {
@@ -33,14 +33,10 @@ enum DownCommand {
       pods.removeAll { !file.declares($0) }
     }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
-    var declared: [V1.Resource] = []
-    for kind in [V1.Secret.kind, V1.Config.kind, V1.Network.kind] + (arguments.flag("volumes") ? [V1.Volume.kind] : [])
-    {
-      declared += try await application.list(kind)
-    }
+    var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
     // With names, only what those services had.
     if !named.isEmpty {
-      let own = Set(pods.flatMap { uses(of: $0.resource) })
+      let own = Set(pods.flatMap(\.resource.uses))
       declared.removeAll { !own.contains($0.identity) }
     }
     if let file {
@@ -48,12 +44,7 @@ enum DownCommand {
       for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
-    var users: [String: String] = [:]
-    for kind in [V1.Cell.kind, V1.Pod.kind] {
-      for other in try await application.listAll(kind) {
-        for identity in uses(of: other) { users[identity] = other.identity }
-      }
-    }
+    let users = try await application.users(besides: pods)
     for resource in declared where named.isEmpty {
       if let user = users[resource.identity] { Progress.print("\(resource.identity) is kept: \(user) uses it") }
     }
@@ -74,20 +65,6 @@ enum DownCommand {
     }
     return project
   }
-
-  /// What a cell or pod refers to, such as `volume shop-data`.
-  private static func uses(of resource: V1.Resource) -> [String] {
-    let spec = resource.podSpec
-    let containers = spec.containers + spec.initContainers.map { V1.Pod.Spec.Container($0.json) }
-    let mounts = containers.flatMap(\.mounts) + resource.cellSpec.mounts
-    let variables = containers.flatMap { $0.environment.compactMap(\.value.value) }
-    let names = [
-      "volume": mounts.map(\.volume), "secret": mounts.map(\.secret) + variables.map(\.secret),
-      "config": mounts.map(\.config) + variables.map(\.config),
-      "network": [spec.network?.name] + (spec.network?.others ?? []).map(\.name),
-    ]
-    return names.flatMap { kind, names in names.compactMap(\.self).map { "\(kind) \($0)" } }
-  }
 }
 
 extension Project {
@@ -100,19 +77,5 @@ extension Project {
       return declaration["external"]?.flag != true
     }
     return services.contains { Names.isAnonymous(volume, of: pod(of: $0.name)) }
-  }
-}
-
-extension [Pod] {
-  /// In the order in which they end: none before one that depends on it.
-  var waves: [[Pod]] {
-    var (open, waves) = (self, [[Pod]]())
-    while !open.isEmpty {
-      let needed = Set(open.flatMap(\.dependencies).map(\.pod))
-      let free = open.filter { !needed.contains($0.name) }
-      waves.append(free.isEmpty ? open : free)
-      open = free.isEmpty ? [] : open.filter { needed.contains($0.name) }
-    }
-    return waves
   }
 }

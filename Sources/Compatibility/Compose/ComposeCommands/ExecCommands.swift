@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import Glibc

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -47,11 +48,12 @@ enum FileCommands {
     if project.findings.errors.isEmpty {
       // It also works without a daemon, and then says what is missing.
       if let application = try? await Application(project.name, arguments) {
-        surroundings.images = try await Images(project: project, client: application.client).present()
+        surroundings.images = try await application.images(of: project)
         try await surroundings.learn(from: application)
       }
     }
     var translation = Translation(project, surroundings)
+    if translation.findings.errors.isEmpty { translation.checkFields() }
     let missing = Set(project.services.map(project.image)).subtracting(surroundings.images.keys).sorted()
     if !missing.isEmpty, translation.findings.errors.isEmpty {
       translation.findings.warn(

@@ -1,6 +1,7 @@
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -12,52 +13,26 @@ struct Images {
   let project: Project
   let client: APIClient
 
-  /// Those that the node has, by name.
-  func present() async throws -> [String: V1.Image] {
-    var images: [String: V1.Image] = [:]
-    for name in Set(project.services.map(project.image)) {
-      do { images[name] = V1.Image(try await client.call("GET", "/v1/images/" + APIClient.segment(name))) } catch let
-        error
-        as APIError
-        where error.code == .notFound || error.code == .invalid
-      {
-        continue
-      }
-    }
-    return images
-  }
-
   /// - Parameters:
+  ///   - present: those that the node has.
   ///   - builds: also what the node has already.
   ///   - pull: instead of each service's `pull_policy`.
   /// - Throws: for all images that are missing in the end.
-  func provide(builds: Bool, pull policy: String?) async throws -> [String: V1.Image] {
-    let before = try await present()
-    var (done, findings) = (Set<String>(), Findings())
-    // An image that one service builds is not fetched for another.
-    for service in project.services.filter({ $0.value["build"] != nil }) + project.services {
-      let (name, policy) = (project.image(of: service), policy ?? service.value["pull_policy"]?.text ?? "missing")
-      let canBuild = service.value["build"] != nil
-      guard done.insert(name).inserted else { continue }
-      if canBuild, builds || policy == "build" {
-        try await build(service)
-        continue
-      }
-      let isStale = !["missing", "if_not_present", "never", "build", ""].contains(policy)
-      guard before[name] == nil || isStale else { continue }
-      var problem = "image \(name) is not on the node, and is not to be fetched"
-      if policy != "never", service.value["image"] != nil {
-        guard let failure = await pull(name) else { continue }
+  func provide(besides present: [String: V1.Image], builds: Bool, pull policy: String?) async throws {
+    var findings = Findings()
+    for need in project.neededImages(besides: present, builds: builds, pull: policy) {
+      var problem = need.refusal
+      if need.pulls {
+        guard let failure = await pull(need.name) else { continue }
         problem = failure
       }
-      if canBuild {
-        try await build(service)
+      if need.canBuild {
+        try await build(need.service)
       } else {
-        findings.error(service.value["image"]?.place, problem)
+        findings.error(need.service.value["image"]?.place, problem)
       }
     }
     try findings.check()
-    return try await present()
   }
 
   /// - Returns: why it has failed.

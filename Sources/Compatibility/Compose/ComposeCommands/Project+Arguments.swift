@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import Glibc
 import Model
@@ -67,7 +68,7 @@ extension Surroundings {
   /// With the files of this machine.
   static var local: Surroundings {
     var surroundings = Surroundings()
-    surroundings.hasIPv6 = (try? Files.text("/proc/net/if_inet6"))?.isEmpty == false
+    surroundings.hasIPv6 = hostHasIPv6
     surroundings.read = { path throws(APIError) in try File.read(path, mustExist: false) }
     surroundings.entry = { path in
       var status = stat()

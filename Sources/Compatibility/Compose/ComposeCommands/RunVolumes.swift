@@ -1,4 +1,5 @@
 import CommonSchema
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON

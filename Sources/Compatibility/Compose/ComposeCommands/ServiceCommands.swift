@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -91,9 +92,7 @@ enum ServiceCommands {
         for pod in wave {
           group.addTask {
             for service in pod.services.reversed() where services.isEmpty || services.contains(service) {
-              let active = pod.processes(of: [service]).filter {
-                !["Stopped", "Completed", "Failed"].contains($0.phase)
-              }
+              let active = pod.active(of: service)
               try await application.control("stop", active, of: pod)
               if !active.isEmpty { Progress.print("service \(service) stopped") }
             }
@@ -110,18 +109,12 @@ enum ServiceCommands {
     Command(action, summary, operands: [ComposeCommands.services]) { arguments in
       let application = try await Application(try Project.name(arguments), arguments)
       let named = arguments.allOperands("SERVICE")
-      var chosen = Set(try await application.pods(of: named).map(\.name))
-      let (given, all) = (chosen, try await application.pods())
+      let given = Set(try await application.pods(of: named).map(\.name))
+      let all = try await application.pods()
       guard !all.isEmpty else {
         throw APIError(.notFound, "the project \(application.name) has no services; start it with aether compose up")
       }
-      if action == "start" {
-        for pod in all.reversed() where chosen.contains(pod.name) { chosen.formUnion(pod.dependencies.map(\.pod)) }
-      } else {
-        for pod in all where pod.dependencies.contains(where: { $0.restarts && chosen.contains($0.pod) }) {
-          chosen.insert(pod.name)
-        }
-      }
+      let chosen = all.reached(from: given, byRestart: action == "restart")
       let steps = all.map { pod in
         let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
         return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
@@ -130,9 +123,7 @@ enum ServiceCommands {
               "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
             return true
           }
-          let processes = pod.processes(of: services).filter {
-            action == "restart" || ["Stopped", "Completed", "Failed"].contains($0.phase)
-          }
+          let processes = pod.processes(of: services, toRestart: action == "restart")
           try await application.control(action, processes, of: pod)
           return !processes.isEmpty
         }

@@ -2,6 +2,7 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ContainersSchema
 import JSON
 import Model

@@ -1,5 +1,6 @@
 import Client
 import CommonSchema
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import JSON
@@ -15,9 +16,6 @@ struct Startup: Sendable {
     /// - Returns: whether it has changed.
     var start: @Sendable (_ restarts: Bool) async throws -> Bool
   }
-
-  /// How long a pod may take to begin running, after its old replicas have had their time to end.
-  private static let startTime = Duration.seconds(120)
 
   let application: Application
   /// `--wait-timeout`
@@ -65,30 +63,20 @@ struct Startup: Sendable {
   {
     let key = "\(goal.service) \(goal.condition)"
     if reached.contains(key) { return true }
-    let pod = pods[goal.pod]
-    var verdict =
-      pod?.verdict(goal.service, goal.condition, mayEnd: dependent == nil) ?? .failed("is not there", process: nil)
-    if let pod, case .waiting(let state, let isChecked, let process) = verdict {
-      let kind = isChecked ? "checked" : process == nil ? "starting \(pod.processes.map(\.name))" : "running"
-      if waits[key]?.state != kind {
-        if process != nil {
-          Progress.print(
-            "waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "become healthy")")
-        }
-        waits[key] = (kind, .now)
+    var wait = Wait(for: goal.service, in: pods[goal.pod], toBe: goal.condition, mayEnd: dependent == nil)
+    if case .waiting(_, _, let process) = wait.verdict, waits[key]?.state != wait.stage {
+      if process != nil {
+        Progress.print("waiting for \(goal.service) to \(goal.condition == .completed ? "complete" : "become healthy")")
       }
-      let waited = ContinuousClock.now - (waits[key]?.since ?? .now)
-      let isOverdue = isChecked ? waited > pod.patience : process == nil && waited > Self.startTime + pod.gracePeriod
-      if isOverdue {
-        verdict = .failed(state, process: process)
-      } else if let deadline, deadline < .now {
-        throw APIError(.requestTimeout, "timed out: service \(goal.service) \(state)")
-      } else if process == nil, waited > .milliseconds(500), let problem = try await problem(of: pod) {
-        verdict = .failed("cannot be started: \(problem)", process: nil)
-      }
+      waits[key] = (wait.stage, .now)
     }
-    switch verdict {
-    case .waiting: return false
+    try await wait.judge(after: ContinuousClock.now - (waits[key]?.since ?? .now), application)
+    switch wait.verdict {
+    case .waiting(let state, _, _):
+      if let deadline, deadline < .now {
+        throw APIError(.requestTimeout, "timed out: service \(goal.service) \(state)")
+      }
+      return false
     case .reached:
       let word = goal.condition == .started ? "started" : goal.condition == .healthy ? "is ready" : "completed"
       if changed.contains(goal.pod) { Progress.print("service \(goal.service) \(word)") }
@@ -103,12 +91,5 @@ struct Startup: Sendable {
       if reached.insert("\(key) \(dependent ?? "")").inserted { Progress.print("warning: " + text) }
     }
     return true
-  }
-
-  /// Why a cell of the latest revision cannot be created.
-  private func problem(of pod: Pod) async throws -> String? {
-    try await application.list(V1.Cell.kind).first {
-      $0.name.hasPrefix("\(pod.name)/v\(pod.revision)-") && $0.phase == "Failed"
-    }?.message
   }
 }

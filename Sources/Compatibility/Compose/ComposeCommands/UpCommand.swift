@@ -2,13 +2,13 @@ import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
+import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
 import Dispatch
 import Glibc
 import JSON
 import Model
-import OperationsSchema
 
 /// `aether compose up`
 enum UpCommand {
@@ -64,37 +64,23 @@ enum UpCommand {
   static func step(_ workload: Translation.Workload, _ application: Application, recreates: Bool = false)
     -> Startup.Step
   {
-    let (name, resources, services) = (workload.name, workload.values + [workload.pod], workload.services.map(\.name))
-    let images = workload.pod.metadata.annotations[Names.imagesAnnotation] ?? ""
-    return Startup.Step(pod: name, services: services, dependencies: workload.dependencies) { restarts in
+    let name = workload.name
+    return Startup.Step(pod: name, services: workload.services.map(\.name), dependencies: workload.dependencies) {
+      restarts in
       let before = try await application.pods().first { $0.name == name }
-      let results = try await application.apply(resources)
-      guard let before,
-        results.last?.resource.metadata.generation == before.resource.metadata.generation
-      else {
-        Progress.print("pod \(name) \(before == nil ? "created" : "updated")")
-        // Replicas and rollout are no part of a revision.
-        guard let before, before.resource.annotation(Names.imagesAnnotation) != images || recreates else { return true }
-        try await Waiting.poll(.now + .seconds(120)) {
-          (try await application.get(V1.Pod.kind, name)?.isObserved != false, name)
-        }
-        if try await application.get(V1.Pod.kind, name)?.podStatus.revision == before.revision {
-          try await replace(before, application)
-        }
-        return true
-      }
-      let hasNewValues = results.dropLast().contains { $0.action == "updated" }
-      if recreates || hasNewValues || before.resource.annotation(Names.imagesAnnotation) != images
-        || before.resource.podStatus.reason == "RolledBack"
-      {
-        try await replace(before, application)
+      let results = try await application.apply(workload.resources)
+      let change = PodChange(before, results: results, recreates: recreates, restarts: restarts)
+      switch change {
+      case .created: Progress.print("pod \(name) created")
+      case .updated: Progress.print("pod \(name) updated")
+      case .replaced(let pod):
+        try await replace(pod, application)
         Progress.print("pod \(name) updated")
-        return true
+      case .kept(let pod, let processes):
+        try await application.control(restarts ? "restart" : "start", processes, of: pod)
+        if processes.isEmpty { Progress.print("pod \(name) unchanged") }
       }
-      let idle = before.processes(of: []).filter { restarts || ["Stopped", "Completed", "Failed"].contains($0.phase) }
-      try await application.control(restarts ? "restart" : "start", idle, of: before)
-      if idle.isEmpty { Progress.print("pod \(name) unchanged") }
-      return !idle.isEmpty
+      return change.isChange
     }
   }
 
@@ -109,22 +95,10 @@ enum UpCommand {
   }
 
   private static func treatOrphans(_ preparation: Preparation, removes: Bool) async throws {
-    let (project, application) = (preparation.project, preparation.application)
-    // A service that has moved into another's pod must not run twice.
-    let moved = Set(preparation.translation.workloads.flatMap { $0.services.dropFirst().map(\.name) })
-    func isOrphan(_ resource: V1.Resource) -> Bool {
-      let service = resource.label(Names.serviceLabel)
-      return !service.isEmpty && project.service(service) == nil
-    }
-    let pods = try await application.list(V1.Pod.kind)
-    try await application.delete(
-      pods.filter { moved.contains($0.label(Names.serviceLabel)) || removes && isOrphan($0) })
-    if removes {
-      for kind in [V1.Secret.kind, V1.Config.kind] {
-        try await application.delete(application.list(kind).filter(isOrphan))
-      }
-    } else if pods.contains(where: isOrphan) {
-      let names = pods.filter(isOrphan).map { $0.label(Names.serviceLabel) }.joined(separator: ", ")
+    let orphans = try await Orphans(of: preparation.translation, preparation.application, removes: removes)
+    for resources in orphans.deleted { try await preparation.application.delete(resources) }
+    if !removes, !orphans.services.isEmpty {
+      let names = orphans.services.joined(separator: ", ")
       Progress.print("warning: the file no longer has \(names); --remove-orphans deletes them")
     }
   }

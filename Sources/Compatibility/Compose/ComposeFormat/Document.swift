@@ -29,6 +29,7 @@ struct Document {
 
   private mutating func value(_ node: YAMLNode, _ place: Place) -> Value {
     var result = Value(content: .scalar(.null), place: place)
+    guard findings.spend(Findings.valueCost + place.field.utf8.count, at: place) else { return result }
     var isPlain = node.tag == "?"
     switch node.tag {
     case "!reset":
@@ -80,17 +81,22 @@ struct Document {
   }
 
   private mutating func expanded(_ text: String, _ place: Place) -> String {
-    guard textBytes <= Self.textBytesMax else { return "" }
+    guard textBytes <= Self.textBytesMax, findings.spend(text.utf8.count, at: place) else { return "" }
     var unset: [String] = []
     do {
-      let result = try Interpolation(.compose { unset.append($0) }).expand(text) { [variables] in variables[$0] }
+      let result = try Interpolation(.compose { unset.append($0) }).expand(text) { name in
+        let value = variables[name]
+        return findings.spend(Findings.valueCost + (value?.utf8.count ?? 0), at: place) ? value : ""
+      }
       for name in unset {
+        findings.noteUnset(name, at: place)
         findings.warn(Place(file: file, line: place.line), "the variable \(name) is not set, and counts as empty")
       }
       textBytes += result.utf8.count
       if textBytes > Self.textBytesMax { findings.error(place, "the file grows beyond \(Self.textBytesMax) bytes") }
       return result
     } catch {
+      if let name = error.variable { findings.noteUnset(name, at: place) }
       findings.error(place, error.message)
       return text
     }

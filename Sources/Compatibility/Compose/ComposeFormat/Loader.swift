@@ -8,11 +8,36 @@ public struct Workspace {
   public var environment: [String: String]
   /// The bytes of a file by its absolute path; `nil` if there is none.
   public var read: (String) throws(APIError) -> [UInt8]?
+  /// The files were sent to the daemon: no others exist, nothing can mount them, and the work is limited.
+  public private(set) var isUpload = false
 
   public init(
     directory: String, environment: [String: String], read: @escaping (String) throws(APIError) -> [UInt8]?
   ) {
     (self.directory, self.environment, self.read) = (directory, environment, read)
+  }
+
+  /// Where uploaded files appear to be. Its name gives no name of a project.
+  public static let uploadDirectory = "/_"
+  /// Several times what the largest known projects take.
+  static let uploadCostMax = 16 << 20
+
+  /// - Parameter files: by their relative paths.
+  public init(uploaded files: [String: [UInt8]], environment: [String: String]) {
+    let prefix = Self.uploadDirectory + "/"
+    self.init(directory: Self.uploadDirectory, environment: environment) { path in
+      path.hasPrefix(prefix) ? files[String(path.trimmingPrefix(prefix))] : nil
+    }
+    isUpload = true
+  }
+
+  /// Whether a path of an upload's project is among its files, and not one of the node.
+  public static func isUploaded(_ path: String) -> Bool { (path + "/").hasPrefix(uploadDirectory + "/") }
+
+  /// A relative path in an upload. One that leads out of it keeps its spelling, under which there is no file.
+  public static func uploaded(_ path: String, in directory: String) -> String {
+    let resolved = Paths.resolved(path, in: directory)
+    return isUploaded(resolved) ? resolved : uploadDirectory + "/" + path
   }
 
   /// A path as messages show it.
@@ -26,21 +51,27 @@ struct Loader {
   private static let depthMax = 32
 
   let workspace: Workspace
-  var findings = Findings()
+  var findings: Findings
   private var fileCount = 0
   /// The files that include, and the services that extend, what is being read.
   private var open: [String] = []
   /// Services of files that `extends` names.
   private var bases: [String: Value] = [:]
 
-  init(_ workspace: Workspace) { self.workspace = workspace }
+  init(_ workspace: Workspace) {
+    self.workspace = workspace
+    findings = Findings(costMax: workspace.isUpload ? Workspace.uploadCostMax : .max)
+  }
 
   /// - Parameter place: what names the file.
   mutating func read(_ path: String, at place: Place?, isRequired: Bool = true, advice: String = "") -> [UInt8]? {
     do {
       let bytes = try workspace.read(path)
-      if bytes == nil, isRequired { findings.error(place, "\(workspace.shown(path)) does not exist" + advice) }
-      return bytes
+      if bytes == nil, isRequired {
+        let problem = workspace.isUpload ? "is not among the files; add it" : "does not exist" + advice
+        findings.error(place, "\(workspace.shown(path)) \(problem)")
+      }
+      return findings.spend(Findings.valueCost + (bytes?.count ?? 0), at: place) ? bytes : nil
     } catch {
       findings.error(place, error.message)
       return nil
@@ -55,22 +86,27 @@ struct Loader {
     guard let bytes = read(path, at: place, isRequired: isRequired, advice: advice) else { return [:] }
     let file = workspace.shown(path)
     var unset: [String] = []
+    var insertedBytes = 0
     do {
-      let values = try EnvFile.values(bytes, file: file, syntax: .compose { unset.append($0) }, outer: outer)
+      let syntax = Interpolation.Syntax.compose { unset.append($0) }
+      let values = try EnvFile.values(bytes, file: file, syntax: syntax, insertedBytes: &insertedBytes, outer: outer)
       // The name is not told: it may be the rest of a password.
       if !unset.isEmpty {
         findings.warn(
           Place(file: file), "a $ begins a variable that is not set, and counts as empty; single quotes keep a $")
       }
-      return values
+      let cost = values.reduce(insertedBytes) { $0 + Findings.valueCost + $1.value.utf8.count }
+      return findings.spend(cost, at: place ?? Place(file: file)) ? values : [:]
     } catch {
       findings.error(nil, error.message)
+      findings.spend(insertedBytes, at: place ?? Place(file: file))
       return [:]
     }
   }
 
   /// `outer`, completed by the files; without any, by `.env` in the directory.
   mutating func environment(_ files: [String], in directory: String, outer: [String: String]) -> [String: String] {
+    guard findings.spend(outer.count * Findings.valueCost, at: nil) else { return outer }
     var all = outer
     for path in files.isEmpty ? [Paths.resolved(".env", in: directory)] : files {
       let values = variables(in: path, at: nil, isRequired: !files.isEmpty) { outer[$0] }
@@ -93,6 +129,7 @@ struct Loader {
         if let services = document["services"] {
           document["services"] = services.mapMembers { name, _ in extended(name, among: services, in: path, variables) }
         }
+        guard findings.spend(model.cost / 16, at: document.place) else { break }
         model = model.merged(with: included, path: []).merged(with: document, path: [])
       }
     }
@@ -119,7 +156,8 @@ struct Loader {
     guard let bytes = read(path, at: place) else { return [] }
     var document = Document(file: workspace.shown(path), variables: variables, findings: findings)
     let values = document.values(of: bytes)
-    var normalizer = Normalizer(directory: directory, variables: variables, findings: document.findings)
+    var normalizer = Normalizer(
+      directory: directory, variables: variables, isUpload: workspace.isUpload, findings: document.findings)
     defer { findings = normalizer.findings }
     return values.compactMap { value in
       if value["services"] == nil, let first = value.members.first, first.value["image"] ?? first.value["build"] != nil,
@@ -137,12 +175,14 @@ struct Loader {
   private mutating func includes(of document: Value, _ outer: [String: String]) -> Value {
     var all = document.with(.map([]))
     for entry in document["include"]?.items ?? [] {
+      guard findings.spend(all.cost / 16, at: entry.place) else { break }
       let files = entry["path"]?.words ?? []
       let directory = entry["project_directory"]?.text ?? Paths.parent(files.first ?? "")
       let variables = environment(entry["env_file"]?.words ?? [], in: directory, outer: outer)
       var included = model(of: files, at: entry.place, in: directory, variables)
       included["name"] = nil
       for (name, value) in included["services"]?.members ?? [] {
+        guard findings.spend(all["services"]?.members.count ?? 0, at: value.place) else { break }
         guard let other = all["services"]?[name], other.json != value.json else { continue }
         findings.error(value.place, "is also declared at \(other.place); rename one of them")
       }
@@ -155,7 +195,7 @@ struct Loader {
   private mutating func extended(
     _ name: String, among services: Value, in path: String, _ variables: [String: String]
   ) -> Value? {
-    guard var service = services[name] else { return nil }
+    guard findings.spend(services.members.count, at: services.place), var service = services[name] else { return nil }
     guard let extends = service["extends"], extends.merging != .reset else { return service }
     service["extends"] = nil
     guard enter("\(path) \(name)", at: extends.place) else { return service }
@@ -170,6 +210,7 @@ struct Loader {
       findings.error(extends.place, "\(workspace.shown(file)) has no service \"\(baseName.prefix(80))\"")
       return service
     }
+    guard findings.spend(base.cost, at: extends.place) else { return service }
     var result = base.merged(with: service, path: ["services", name])
     result.place = service.place
     return result

@@ -1,5 +1,4 @@
 import JSON
-import Spelling
 
 /// Defaults of services, which of them run and in which order, and what they refer to.
 extension Project {
@@ -57,7 +56,8 @@ extension Project {
         ? (variables["COMPOSE_PROFILES"] ?? "").split { $0 == "," || $0 == " " }.map(String.init) : selection.profiles)
     for name in selection.services {
       if all[name] == nil, !all.isEmpty {
-        findings.error(nil, "there is no service \(name)" + Self.hint(name, all.keys))
+        let hint = hint(name, all.keys)
+        findings.error(nil, "there is no service \(name)" + hint)
       }
       profiles.formUnion(all[name]?["profiles"]?.words ?? [])
     }
@@ -81,10 +81,11 @@ extension Project {
           return dependency
         } else {
           let profile = all[other]?["profiles"]?.words.first
-          findings.error(
-            dependency.place,
-            profile.map { "\(other) is in a profile that is not active; add --profile \($0), or write required: false" }
-              ?? "there is no service \(other.prefix(80))" + Self.hint(other, all.keys))
+          let activate = isUpload ? "activate" : "add --profile"
+          let message =
+            profile.map { "\(other) is in a profile that is not active; \(activate) \($0), or write required: false" }
+            ?? "there is no service \(other.prefix(80))" + hint(other, all.keys)
+          findings.error(dependency.place, message)
         }
         return nil
       }
@@ -100,8 +101,8 @@ extension Project {
     }
   }
 
-  private static func hint(_ name: String, _ names: some Sequence<String>) -> String {
-    Spelling.nearest(to: name, among: names.sorted()).map { "; did you mean \($0)?" } ?? ""
+  private mutating func hint(_ name: String, _ names: some Collection<String>) -> String {
+    findings.nearest(to: name, among: names, at: nil).map { "; did you mean \($0)?" } ?? ""
   }
 
   /// Checks the selected services, and takes from the files what they use.
@@ -171,17 +172,20 @@ extension Loader {
     for (source, target) in [("env_file", "environment"), ("label_file", "labels")] {
       guard let files = service[source] else { continue }
       let own = service[target] ?? files.made([:])
+      let texts = Dictionary(own.members.compactMap { name, value in value.text.map { (name, $0) } }) { $1 }
       var values: [String: String] = [:]
       for file in files.items {
         let (path, isRequired) = ((file["path"] ?? file).text ?? "", file["required"]?.flag != false)
+        guard findings.spend(values.count, at: file.place) else { break }
         let earlier = values
         let found =
           file["format"] == nil
-          ? variables(in: path, at: file.place, isRequired: isRequired) { project[$0] ?? own[$0]?.text ?? earlier[$0] }
+          ? variables(in: path, at: file.place, isRequired: isRequired) { project[$0] ?? texts[$0] ?? earlier[$0] }
           : Self.raw(read(path, at: file.place, isRequired: isRequired) ?? [], project)
         values.merge(found) { $1 }
       }
       let all = files.with(.map(values.sorted(by: <).map { ($0, files.made(.string($1))) }))
+      guard findings.spend(all.cost, at: files.place) else { break }
       (service[source], service[target]) = (nil, all.merged(with: own, path: []))
     }
     return service

@@ -15,6 +15,7 @@ public struct Project: Sendable {
     public init() {}
   }
 
+  private static let uploadServicesMax = 128
   private static let defaultFiles = ["compose.yaml", "compose.yml", "docker-compose.yml", "docker-compose.yaml"]
 
   /// Empty if there is neither a file nor a given name.
@@ -30,10 +31,13 @@ public struct Project: Sendable {
   public var allServices: [Value.Member] = []
   /// `networks`, `volumes`, `secrets` and `configs`, as far as the selected services use them.
   public var declarations = Value(content: .map([]), place: Place(file: ""))
+  /// See ``Workspace/isUpload``.
+  public let isUpload: Bool
   /// With errors the project is incomplete.
   public var findings = Findings()
 
   public init(_ selection: Selection, in workspace: Workspace) {
+    isUpload = workspace.isUpload
     var loader = Loader(workspace)
     func absolute(_ path: String) -> String { path == "-" ? path : Paths.resolved(path, in: workspace.directory) }
     let envFiles = selection.envFiles.map(absolute)
@@ -50,7 +54,8 @@ public struct Project: Sendable {
     let given = selection.name ?? variables["COMPOSE_PROJECT_NAME"].flatMap { $0.isEmpty ? nil : $0 }
     guard !files.isEmpty else {
       name = given ?? ""
-      findings.error(nil, "there is no compose.yaml in \(start) or above it; name a file with -f")
+      let advice = isUpload ? "among the files" : "in \(start) or above it; name a file with -f"
+      findings.error(nil, "there is no compose.yaml \(advice)")
       return
     }
     self.files = files
@@ -63,20 +68,43 @@ public struct Project: Sendable {
       (name, variables["COMPOSE_PROJECT_NAME"], loader) = (own, own, before)
       model = loader.model(of: files, at: nil, in: directory, variables)
     }
-    if name.isEmpty || name != Self.normalized(name) {
-      loader.findings.error(nil, "the project's name is \"\(name.prefix(80))\"; give one of a-z, 0-9, - and _ with -p")
+    if name.isEmpty, isUpload {
+      loader.findings.error(nil, "the project has no name; give it one, or write name: in the file")
+    } else if name.isEmpty || name != Self.normalized(name) {
+      loader.findings.error(
+        nil, "the project's name is \"\(name.prefix(80))\"; give one of a-z, 0-9, - and _" + nameOption)
     }
     if let models = model["models"] {
       loader.findings.error(models.place, "Docker's model runner is not available; remove it")
     }
     findings = loader.findings
+    guard findings.spend(model.cost, at: model.place), !isUpload || checkUpload(model) else { return }
     allServices = (model["services"]?.members ?? []).map { ($0.name, completed($0.value)) }
     if allServices.isEmpty, findings.errors.isEmpty { findings.error(model.place, "has no services") }
     select(selection)
     loader.findings = findings
     services = services.map { ($0.name, loader.withFiles($0.value, variables)) }
     findings = loader.findings
+    guard !findings.isExhausted else {
+      services = []
+      return
+    }
     declare(model)
+  }
+
+  /// The end of a message that asks for another name of the project.
+  public var nameOption: String { isUpload ? "" : " with -p" }
+
+  /// - Returns: whether it can be read further.
+  private mutating func checkUpload(_ model: Value) -> Bool {
+    // Every shell has these. As empty texts they would turn ${PWD}/data into the node's /data.
+    for name in ["HOME", "PWD"] {
+      guard let place = findings.unsetVariables[name] else { continue }
+      findings.error(place, "the variable \(name) comes from a shell; give it a value, or use aether compose up")
+    }
+    guard let all = model["services"], all.members.count > Self.uploadServicesMax else { return true }
+    findings.error(all.place, "has more than \(Self.uploadServicesMax) services; use aether compose up")
+    return false
   }
 
   /// The default file in the directory or the nearest above it, and its override file.
@@ -95,7 +123,8 @@ public struct Project: Sendable {
     return []
   }
 
-  private static func normalized(_ name: String) -> String {
+  /// As the name of a project.
+  public static func normalized(_ name: String) -> String {
     String(
       name.lowercased().filter { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-" || $0 == "_") }
         .drop { $0 == "-" || $0 == "_" })

@@ -1,5 +1,4 @@
 import JSON
-import Spelling
 
 /// What a field accepts.
 indirect enum Shape: Sendable {
@@ -27,11 +26,14 @@ struct Normalizer {
   /// What relative paths begin at.
   let directory: String
   let variables: [String: String]
+  /// See ``Workspace/isUpload``.
+  let isUpload: Bool
   var findings: Findings
 
   /// - Returns: `nil` for what is wrong, which is reported.
   mutating func normalized(_ value: Value, _ shape: Shape) -> Value? {
     if value.merging == .reset { return value }
+    guard findings.spend(Findings.valueCost, at: value.place) else { return nil }
     do { return try convert(value, shape) } catch {
       findings.error(value.place, error.message)
       return nil
@@ -39,6 +41,8 @@ struct Normalizer {
   }
 
   func absolute(_ path: String) -> String {
+    // Uploaded files have no home and nothing above them, and a relative path must not become one of the node.
+    if isUpload, !path.hasPrefix("/") { return Workspace.uploaded(path, in: directory) }
     let isInHome = path == "~" || path.hasPrefix("~/")
     return Paths.resolved(isInHome ? (variables["HOME"] ?? "") + path.dropFirst() : path, in: directory)
   }
@@ -74,7 +78,7 @@ struct Normalizer {
   private mutating func field(_ name: String, _ value: Value, among fields: [String: Shape]) -> Value? {
     if name.hasPrefix("x-"), fields[name] == nil { return nil }
     guard let shape = fields[name] else {
-      let nearest = Spelling.nearest(to: name, among: fields.keys.sorted()).map { "did you mean \($0)?" }
+      let nearest = findings.nearest(to: name, among: fields.keys, at: value.place).map { "did you mean \($0)?" }
       findings.error(
         value.place, "is not a field of Compose files; \(nearest ?? "remove it, or write x-\(name.prefix(80))")")
       return nil

@@ -90,41 +90,23 @@ public struct Value: Sendable {
     isMap ? with(.map(members.compactMap { name, value in change(name, value).map { (name, $0) } })) : self
   }
 
+  /// An estimate of the memory and time that it takes to handle, for ``Findings/spend(_:at:)``. Members and items are
+  /// searched one by one, so the square of their number counts.
+  public var cost: Int {
+    switch content {
+    case .scalar(let json): Findings.valueCost + (json.stringValue?.utf8.count ?? 0)
+    case .list(let items): items.reduce(Findings.valueCost + items.count * items.count / 8) { $0 + $1.cost }
+    case .map(let members):
+      members.reduce(Findings.valueCost + members.count * members.count / 8) { $0 + $1.name.utf8.count + $1.value.cost }
+    }
+  }
+
   public var json: JSON {
     switch content {
     case .scalar(let json): json
     case .list(let items): .array(items.map(\.json))
     case .map(let members): .object(JSONObject(uniqueMembers: members.map { .init($0.name, $0.value.json) }))
     }
-  }
-}
-
-/// Everything that is wrong with a project, or differs from Docker, so that its author learns it at once.
-public struct Findings: Sendable {
-  public struct Finding: Sendable, CustomStringConvertible {
-    public var place: Place
-    public var message: String
-
-    public var description: String { place.file.isEmpty ? message : "\(place): \(message)" }
-  }
-
-  private static let countMax = 200
-
-  public private(set) var errors: [Finding] = []
-  public private(set) var warnings: [Finding] = []
-
-  public init() {}
-
-  public mutating func error(_ place: Place?, _ message: String) { Self.add(place, message, to: &errors) }
-  public mutating func warn(_ place: Place?, _ message: String) { Self.add(place, message, to: &warnings) }
-
-  /// A line that several services share through an anchor or `extends` is reported once.
-  private static func add(_ place: Place?, _ message: String, to all: inout [Finding]) {
-    let place = place ?? Place(file: "")
-    guard all.count < countMax,
-      !all.contains(where: { $0.place.line == place.line && $0.place.file == place.file && $0.message == message })
-    else { return }
-    all.append(Finding(place: place, message: message))
   }
 }
 

@@ -33,7 +33,9 @@ public enum Names {
   }
 
   /// FNV-1a, which is the same in every run.
-  static func hash(_ text: String) -> UInt32 { text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 } }
+  package static func hash(_ text: String) -> UInt32 {
+    text.utf8.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
+  }
 
   static func isLabel(_ text: String) -> Bool {
     text.utf8.count <= Labels.lengthMax
@@ -52,7 +54,7 @@ extension Project {
 /// What must have become of a service before another starts. A pod has them as an annotation, so that `start` and
 /// `down` need no file.
 public struct Dependency: Sendable, Equatable {
-  public enum Condition: String, Sendable {
+  public enum Condition: String, Sendable, CaseIterable {
     case started = "service_started"
     case healthy = "service_healthy"
     case completed = "service_completed_successfully"

@@ -37,7 +37,10 @@ extension Translation {
   /// The folder that a volume stands for with `o: bind`.
   private func folder(of volume: Value?) -> String? {
     guard let options = volume?["driver_opts"], options["o"]?.text?.contains("bind") == true else { return nil }
-    return options["device"]?.text.map { Paths.resolved($0, in: project.directory) }
+    return options["device"]?.text.map { path in
+      project.isUpload && !path.hasPrefix("/")
+        ? Workspace.uploaded(path, in: project.directory) : Paths.resolved(path, in: project.directory)
+    }
   }
 
   mutating func mounts(_ name: String, _ service: Value, _ image: V1.Image.Configuration?) -> [Mount] {
@@ -48,7 +51,7 @@ extension Translation {
       if parts.first == "container" {
         findings.error(from.place, "names a container; write a service, or share a volume")
       }
-      for mount in mountsByService[parts.first ?? ""] ?? [] {
+      for mount in mountsByService[parts.first ?? ""] ?? [] where findings.spend(Findings.valueCost, at: from.place) {
         add(parts.last == "ro" ? mount.with([.mode: "readOnly"]) : mount)
       }
     }
@@ -84,6 +87,8 @@ extension Translation {
         findings.error(
           item.place,
           "there is no Docker daemon here; remove this mount. A proxy needs a static configuration, or use a Route")
+      } else if project.isUpload {
+        checkUpload(mounts: source, at: item.place)
       } else if surroundings.entry(source) == .missing {
         if item.at("bind.create_host_path")?.flag == true {
           folders.append((source, item.place))
@@ -94,6 +99,7 @@ extension Translation {
       return bind(source, target, isReadOnly: isReadOnly)
     case "volume":
       if let folder = folder(of: project.declarations["volumes"]?[source]) {
+        if project.isUpload { checkUpload(mounts: folder, at: item.place) }
         return bind(Paths.resolved(item.at("volume.subpath")?.text ?? "", in: folder), target, isReadOnly: isReadOnly)
       }
       if source.isEmpty, service.replicas > 1 { findings.warn(item.place, "the replicas share this volume") }
@@ -111,6 +117,18 @@ extension Translation {
     case nil: break
     }
     return .none
+  }
+
+  /// The daemon looks at no path for an upload, so a missing one shows only when the service starts.
+  private mutating func checkUpload(mounts source: String, at place: Place) {
+    if Workspace.isUploaded(source) {
+      findings.error(
+        place,
+        "mounts a relative path, which works only with aether compose up in the project's directory; "
+          + "here, write a named volume, configs, or an absolute path on the node")
+    } else {
+      findings.warn(place, "\(source) must exist on the node; only aether compose up creates it")
+    }
   }
 
   private func bind(_ source: String, _ target: String, isReadOnly: Bool) -> Mount {
@@ -141,7 +159,9 @@ extension Translation {
   /// - Parameter kind: `secret` or `config`.
   private mutating func file(_ item: Value, _ kind: Mount.Field, in directory: String) -> Mount? {
     let key = item["source"]?.text ?? ""
-    guard let declaration = project.declarations[kind.rawValue + "s"]?[key] else { return .none }
+    guard let declaration = project.declarations[kind.rawValue + "s"]?[key],
+      findings.spend(declaration.cost, at: item.place)
+    else { return .none }
     Unsupported.report(declaration, Unsupported.ofValues, &findings)
     let (target, path) = (Paths.resolved(item["target"]?.text ?? key, in: directory), declaration["file"]?.text)
     let (name, title) = (name(of: key, in: kind.rawValue + "s"), kind == .secret ? V1.Secret.kind : V1.Config.kind)
@@ -150,7 +170,13 @@ extension Translation {
     } else {
       if let path, surroundings.entry(path) == .directory { return bind(path, target, isReadOnly: true) }
       guard let bytes = project.content(of: declaration, surroundings, &findings) else { return .none }
-      if let path, bytes.count > Self.valueBytesMax { return bind(path, target, isReadOnly: true) }
+      guard findings.spend(bytes.count + Findings.valueCost, at: item.place) else { return .none }
+      if let path, bytes.count > Self.valueBytesMax {
+        guard project.isUpload else { return bind(path, target, isReadOnly: true) }
+        findings.error(
+          declaration["file"]?.place, "has more than \(Self.valueBytesMax) bytes; only aether compose up can mount it")
+        return .none
+      }
       values.append(resource(title, name, Self.spec(bytes), for: declaration["name"]?.text ?? "", of: declaration))
     }
     func number(_ field: String) -> JSON? {
@@ -218,7 +244,9 @@ extension Project {
     } else if let file = declaration["file"], let path = file.text {
       do {
         if let bytes = try surroundings.read(path) { return bytes }
-        findings.error(file.place, "\(path) does not exist; create it")
+        let shown = path.trimmingPrefix(Workspace.uploadDirectory + "/")
+        findings.error(
+          file.place, isUpload ? "\(shown) is not among the files; add it" : "\(path) does not exist; create it")
       } catch { findings.error(file.place, error.message) }
     } else {
       findings.error(declaration.place, "has no value; write file, environment or content")

@@ -122,7 +122,8 @@ extension Translation {
         ]))
     }
     // `::` takes the port for IPv4 as well.
-    return all.filter { $0.hostAddress == "::" || !all.contains($0.with([.hostAddress: "::"])) }
+    let everywhere = Set(all.filter { $0.hostAddress == "::" }.map { $0.without(.hostAddress).json.text() })
+    return all.filter { $0.hostAddress == "::" || !everywhere.contains($0.without(.hostAddress).json.text()) }
   }
 
   /// Where the file leaves a choice, the same port at each `up`, as long as nothing else has it.
@@ -133,6 +134,7 @@ extension Translation {
       return nil
     }
     if range.count == 1, range.lowerBound > 0 { return Int64(range.lowerBound) }
+    guard findings.spend(chosenPorts.count * 8 + surroundings.ports.count * 8, at: port.place) else { return nil }
     let pod = project.pod(of: name)
     let choices = range.lowerBound == 0 ? Self.freePorts : Int64(range.lowerBound)...Int64(range.upperBound)
     let start = range.lowerBound == 0 ? Int(Names.hash("\(pod) \(port["target"]?.integer ?? 0)")) : 0

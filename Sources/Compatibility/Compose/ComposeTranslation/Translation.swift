@@ -5,7 +5,7 @@ import JSON
 import Model
 
 /// What a translation knows of the node and of the files beside the project.
-public struct Surroundings {
+public struct Surroundings: Sendable {
   public enum Entry: Sendable { case missing, directory, file, program }
 
   /// By name, as the API describes them. A missing one counts as one without volumes, health check and user.
@@ -15,16 +15,16 @@ public struct Surroundings {
   /// Known to be one, who may mount private files for reading, too.
   public var isAdministrator = false
   public var hasIPv6 = false
-  public var entry: (String) -> Entry = { _ in .missing }
-  public var read: (String) throws(APIError) -> [UInt8]? = { _ in nil }
+  public var entry: @Sendable (String) -> Entry = { _ in .missing }
+  public var read: @Sendable (String) throws(APIError) -> [UInt8]? = { _ in nil }
 
   public init() {}
 }
 
 /// The resources of a project.
-public struct Translation {
+public struct Translation: Sendable {
   /// A network or volume; also a secret or config that is `external`.
-  public struct Shared {
+  public struct Shared: Sendable {
     public var resource: V1.Manifest
     /// It must exist already.
     public var isExternal: Bool
@@ -32,7 +32,7 @@ public struct Translation {
   }
 
   /// A service, with those that use its network.
-  public struct Workload {
+  public struct Workload: Sendable {
     public var services: [Value.Member]
     /// The secrets and configs that the pod reads.
     public var values: [V1.Manifest]
@@ -50,7 +50,7 @@ public struct Translation {
   public internal(set) var folders: [(path: String, place: Place)] = []
   public var findings: Findings
 
-  let project: Project
+  public let project: Project
   let surroundings: Surroundings
   /// What each name of a resource, after its kind, was made for.
   private var origins: [String: String] = [:]
@@ -103,7 +103,8 @@ public struct Translation {
       findings.error(declaration.place, "gives the \(kind.lowercased()) \(name), as \(other) does; rename one of them")
     }
     var (labels, annotations) = (JSONObject(), JSONObject())
-    for field in ["labels", "deploy.labels", "annotations"] {
+    for field in ["labels", "deploy.labels", "annotations"]
+    where findings.spend(declaration.at(field)?.cost ?? 0, at: declaration.place) {
       for (key, value) in declaration.at(field)?.members ?? [] {
         let text = value.text ?? ""
         if key.hasPrefix("aether/") || key.hasPrefix("compose/") {
@@ -129,6 +130,7 @@ public struct Translation {
   }
 
   mutating func share(_ kind: String, _ spec: JSON, _ declaration: Value, name: String? = nil) {
+    guard findings.spend(shared.count * 64, at: declaration.place) else { return }
     let given = name ?? declaration["name"]?.text ?? ""
     let resource = resource(kind, Names.resource(given), spec, for: given, of: declaration)
     guard !shared.contains(where: { $0.resource.identity == resource.identity }) else { return }

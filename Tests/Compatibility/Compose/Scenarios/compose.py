@@ -185,6 +185,9 @@ def failures_are_explained(node):
         ([], False),
     )
 
+    compose(node, "services:\n  a:\n    image: box\n    x-aether: {isolaton: machine}\n")
+    node.refuses("aether compose convert", "compose.yaml:5: services.a.x-aether.isolaton")
+
     waiting = (
         "  b: {image: box, command: 'true', depends_on: {a: {condition: service_%s}}}\n"
     )

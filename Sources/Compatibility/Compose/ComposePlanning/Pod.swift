@@ -5,36 +5,52 @@ import JSON
 import Model
 
 /// A pod of a project with its processes, as they were read.
-struct Pod: Sendable {
-  enum Verdict: Equatable {
+package struct Pod: Sendable {
+  package enum Verdict: Equatable {
     case reached
     /// - Parameter isChecked: it runs, and only its health is in question.
     case waiting(String, isChecked: Bool, process: String?)
     case failed(String, process: String?)
   }
 
-  let resource: V1.Resource
-  let processes: [V1.Resource]
+  package let resource: V1.Resource
+  package let processes: [V1.Resource]
 
-  var name: String { resource.name }
-  var services: [String] { resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init) }
-  var dependencies: [Dependency] { Dependency.list(in: resource.metadata.annotations) }
+  package init(resource: V1.Resource, processes: [V1.Resource]) {
+    self.resource = resource
+    self.processes = processes
+  }
+
+  package var name: String { resource.name }
+  package var services: [String] {
+    resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init)
+  }
+  package var dependencies: [Dependency] { Dependency.list(in: resource.metadata.annotations) }
   var revision: Int64 { resource.podStatus.revision ?? 0 }
-  var containers: [V1.Pod.Spec.Container] { resource.podSpec.containers }
+  package var containers: [V1.Pod.Spec.Container] { resource.podSpec.containers }
 
   /// How long its containers may take to end.
   var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
-  /// For stopping or starting it now.
-  var deadline: ContinuousClock.Instant { ContinuousClock.now + gracePeriod + Duration.seconds(120) }
+  /// How long it may take to stop or start it.
+  package var controlTime: Duration { gracePeriod + Duration.seconds(120) }
+  package var deadline: ContinuousClock.Instant { ContinuousClock.now + controlTime }
   /// How long it may take to get healthy.
   var patience: Duration { resource.podSpec.rollout.timeout }
 
   /// - Parameter services: empty: all.
-  func processes(of services: [String]) -> [V1.Resource] {
+  package func processes(of services: [String]) -> [V1.Resource] {
     let names = services.map(Names.resource)
     return processes.filter {
       $0.metadata.deletedAt == nil && (names.isEmpty || names.contains($0.label("aether/container")))
     }
+  }
+
+  /// What `stop` acts on.
+  package func active(of service: String) -> [V1.Resource] { processes(of: [service]).filter { !$0.isAtRest } }
+
+  /// What `start` acts on, or `restart`.
+  package func processes(of services: [String], toRestart restarts: Bool) -> [V1.Resource] {
+    processes(of: services).filter { restarts || $0.isAtRest }
   }
 
   func service(of process: V1.Resource) -> String {
@@ -42,7 +58,7 @@ struct Pod: Sendable {
   }
 
   /// `web`, or `web-2` for one of several replicas.
-  func title(of process: V1.Resource) -> String {
+  package func title(of process: V1.Resource) -> String {
     let number = process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last ?? ""
     return service(of: process) + (resource.podSpec.replicas > 1 ? "-\(number)" : "")
   }
@@ -85,5 +101,33 @@ struct Pod: Sendable {
     case ("Running", _), ("Unready", _): return .waiting("has not ended", isChecked: false, process: process.name)
     default: return .waiting("is starting: \(message)", isChecked: false, process: nil)
     }
+  }
+}
+
+extension [Pod] {
+  /// In the order in which they end: none before one that depends on it.
+  package var waves: [[Pod]] {
+    var (open, waves) = (self, [[Pod]]())
+    while !open.isEmpty {
+      let needed = Set(open.flatMap(\.dependencies).map(\.pod))
+      let free = open.filter { !needed.contains($0.name) }
+      waves.append(free.isEmpty ? open : free)
+      open = free.isEmpty ? [] : open.filter { needed.contains($0.name) }
+    }
+    return waves
+  }
+
+  /// The names of the pods that `start` or `restart` reaches from those given: their dependencies, or the dependents that
+  /// restart with them. The pods are in the order of their start.
+  package func reached(from given: Set<String>, byRestart restarts: Bool) -> Set<String> {
+    var chosen = given
+    if restarts {
+      for pod in self where pod.dependencies.contains(where: { $0.restarts && chosen.contains($0.pod) }) {
+        chosen.insert(pod.name)
+      }
+    } else {
+      for pod in reversed() where chosen.contains(pod.name) { chosen.formUnion(pod.dependencies.map(\.pod)) }
+    }
+    return chosen
   }
 }

@@ -1,0 +1,89 @@
+import plus from "bootstrap-icons/svg/plus-lg.svg";
+import trash from "bootstrap-icons/svg/trash3.svg";
+import { CodeEditor } from "@/parts/CodeEditor";
+import { Button, Empty, Field, FileButton } from "@/ui";
+import type { ProjectFile } from "./files";
+import type { Finding } from "./steps";
+
+/** The file that is shown, and a line to scroll to. */
+export interface Spot {
+  index: number;
+  line?: number;
+}
+
+interface Props {
+  files: ProjectFile[];
+  spot: Spot;
+  findings: Finding[];
+  onChange: (files: ProjectFile[]) => void;
+  onSpot: (spot: Spot) => void;
+  onFiles: (files: File[]) => void;
+  onSubmit: () => void;
+}
+
+export function FilesEditor({ files, spot: { index, line }, findings, onChange, onSpot, onFiles, onSubmit }: Props) {
+  const file = files[index];
+  const change = (fields: Partial<ProjectFile>) =>
+    onChange(files.map((each) => each === file ? { ...each, ...fields } : each));
+  function add() {
+    onChange([...files, { path: files.some(({ path }) => path === ".env") ? "" : ".env", text: "" }]);
+    onSpot({ index: files.length });
+  }
+  function remove() {
+    onChange(files.filter((each) => each !== file));
+    onSpot({ index: index - 1 });
+  }
+  const problems = findings.flatMap(({ file: path, line, severity, message }) =>
+    path === file.path && line ? [{ line, column: 1, severity, message }] : []
+  );
+  return (
+    <div className="section">
+      <div className="row" role="group" aria-label="Files">
+        {files.map(({ path }, at) => (
+          <Button
+            key={at}
+            className="compose-file"
+            aria-pressed={at === index}
+            onClick={() => onSpot({ index: at })}
+          >
+            {path || "Unnamed"}
+          </Button>
+        ))}
+        <div className="row actions">
+          <Button icon={plus} onClick={add}>New file</Button>
+          <FileButton multiple onFiles={onFiles}>Open files</FileButton>
+        </div>
+      </div>
+      {index > 0 && (
+        <div className="compose-path">
+          <Field label="Path, as the Compose file refers to it">
+            <input
+              className="mono"
+              required
+              placeholder="secrets/password.txt"
+              value={file.path}
+              onChange={({ target }) => change({ path: target.value })}
+            />
+          </Field>
+          <Button icon={trash} title="Remove this file" onClick={remove} />
+        </div>
+      )}
+      {/* Escape lets Tab leave the editor, and must not close the dialog with the text in it. */}
+      <div className="compose-editor" onKeyDown={(event) => event.key === "Escape" && event.preventDefault()}>
+        {file.text === undefined ? <Empty title="A binary file">It is sent as it is.</Empty> : (
+          <CodeEditor
+            key={index}
+            label={`Text of ${file.path || "the file"}`}
+            language={/\.ya?ml$/.test(file.path) ? "yaml" : "text"}
+            value={file.text}
+            onChange={(text) => change({ text })}
+            problems={problems}
+            reveal={line ? { from: { line, column: 1 }, to: { line: line + 1, column: 1 } } : undefined}
+            onSubmit={onSubmit}
+          />
+        )}
+      </div>
+      <small>Paste the Compose file, or drop it here with the files that it refers to, such as .env.</small>
+    </div>
+  );
+}

@@ -1,0 +1,200 @@
+import { lazy, Suspense, useState } from "react";
+import restart from "bootstrap-icons/svg/arrow-repeat.svg";
+import play from "bootstrap-icons/svg/play.svg";
+import stop from "bootstrap-icons/svg/stop.svg";
+import trash from "bootstrap-icons/svg/trash3.svg";
+import upload from "bootstrap-icons/svg/upload.svg";
+import type { Resource } from "aether";
+import { go, href, hrefOf } from "@/data/route";
+import { can } from "@/data/session";
+import { statusOf } from "@/data/status";
+import {
+  Badge,
+  Button,
+  type Column,
+  Empty,
+  FormDialog,
+  label,
+  Loading,
+  PageFrame,
+  perform,
+  Phase,
+  ResourceTable,
+  Section,
+  showProgress,
+  Table,
+  toast,
+  useCommand,
+} from "@/ui";
+import { canStart, canStop, type Project, type Service, State, text } from "./project";
+import { operate } from "./steps";
+
+const ProjectLogs = lazy(() => import("./ProjectLogs"));
+
+const controls = [
+  { action: "start", icon: play, fits: canStart },
+  { action: "stop", icon: stop, fits: canStop },
+  { action: "restart", icon: restart, fits: canStop },
+] as const;
+type Control = typeof controls[number]["action"];
+
+const isRunning = (process: Resource) => statusOf(process).phase === "Running";
+const serviceColumns: Column<Service>[] = [
+  { title: "Service", cell: ({ name, pod }) => <a href={hrefOf(pod)} title={name}>{name}</a> },
+  { title: "Phase", width: 110, cell: ({ phase, tone }) => <Badge tone={tone}>{phase}</Badge> },
+  {
+    title: "Ready",
+    width: 70,
+    from: 560,
+    cell: ({ pod, processes }) => `${processes.filter(isRunning).length}/${pod.spec.replicas ?? 1}`,
+  },
+  {
+    title: "Restarts",
+    width: 84,
+    align: "right",
+    from: 640,
+    cell: ({ processes }) => processes.reduce((sum, each) => sum + (statusOf(each).restarts ?? 0), 0),
+  },
+  { title: "Image", from: 900, cell: ({ image }) => text(image) },
+  { title: "Ports", from: 480, cell: ({ ports }) => text(ports.join(", ")) },
+  { title: "Message", from: 1000, cell: ({ message }) => text(message) },
+];
+
+const otherColumns: Column<Resource>[] = [
+  { title: "Name", cell: (row) => <a href={hrefOf(row)}>{row.metadata.name}</a> },
+  { title: "Kind", width: 100, cell: ({ kind }) => kind },
+  { title: "Phase", width: 120, from: 480, cell: (row) => <Phase resource={row} /> },
+];
+
+export function ProjectPage({ project, rest, onUpdate }: { project: Project; rest: string[]; onUpdate?: () => void }) {
+  const { name, services } = project;
+  const [isBusy, setBusy] = useState(false);
+  const [isRemoving, setRemoving] = useState(false);
+  const mayControl = can("control", "Process");
+  const tabs = ["status", ...can("logs", "Process") ? ["logs"] : []];
+  const tab = tabs.find((each) => each === rest[0]) ?? "status";
+
+  /** Without names, for all services. */
+  async function send(action: Control, ...named: string[]) {
+    if (isBusy) return;
+    setBusy(true);
+    const work = () => operate({ action, name, services: named }, showProgress).finally(() => showProgress(undefined));
+    await perform(["compose", "-p", name, action, ...named], work);
+    setBusy(false);
+  }
+  // One that has run to its end is no reason to offer a start while the others run.
+  const lasting = services.some(canStop) ? services.filter(({ phase }) => phase !== "Completed") : services;
+  const actions = (
+    <>
+      {mayControl &&
+        controls.filter(({ fits }) => lasting.some(fits)).map(({ action, icon }) => (
+          <Button
+            key={action}
+            icon={icon}
+            aria-busy={isBusy}
+            onClick={() => send(action)}
+          >
+            {label(action)}
+          </Button>
+        ))}
+      {onUpdate && <Button icon={upload} onClick={() => onUpdate()}>Update</Button>}
+      {can("delete", "Pod") && <Button icon={trash} onClick={() => setRemoving(true)}>Remove</Button>}
+    </>
+  );
+  const buttons: Column<Service> = {
+    title: "Actions",
+    width: 112,
+    cell: (service) => (
+      <div className="row">
+        {controls.filter(({ fits }) => fits(service)).map(({ action, icon }) => (
+          <Button
+            key={action}
+            look="quiet"
+            icon={icon}
+            title={`${label(action)} ${service.name}`}
+            aria-busy={isBusy}
+            onClick={() => send(action, service.name)}
+          />
+        ))}
+      </div>
+    ),
+  };
+  const title = (
+    <>
+      <a className="crumb" href={href("compose")}>Compose /</a> {name}
+    </>
+  );
+  return (
+    <PageFrame title={title} beside={<State project={project} />} actions={actions} fills>
+      <nav className="tabs" aria-label="Views">
+        {tabs.map((each) => (
+          <a key={each} href={href("compose", name, each)} aria-current={each === tab ? "page" : undefined}>
+            {label(each)}
+          </a>
+        ))}
+      </nav>
+      <Suspense fallback={<Loading />}>
+        {tab === "logs"
+          ? <ProjectLogs project={project} wanted={rest[1]} />
+          : <Status project={project} columns={mayControl ? [...serviceColumns, buttons] : serviceColumns} />}
+      </Suspense>
+      {isRemoving && <Remove project={project} onClose={() => setRemoving(false)} />}
+    </PageFrame>
+  );
+}
+
+function Status({ project: { name, services, others }, columns }: { project: Project; columns: Column<Service>[] }) {
+  useCommand(["compose", "-p", name, "ps"]);
+  const empty = <Empty title="No services">Its volumes stay until they are deleted.</Empty>;
+  return (
+    <div className="sections">
+      <Section title="Services">
+        <Table
+          label="Services"
+          columns={columns}
+          rows={services}
+          rowKey={({ name }) => name}
+          rowsMax={16}
+          empty={empty}
+        />
+      </Section>
+      {others.length > 0 && (
+        <Section title="Other resources">
+          <ResourceTable label="Other resources" columns={otherColumns} rows={others} rowsMax={12} />
+        </Section>
+      )}
+    </div>
+  );
+}
+
+function Remove({ project: { name, others }, onClose }: { project: Project; onClose: () => void }) {
+  const [volumes, setVolumes] = useState(false);
+  const own = others.filter(({ kind }) => kind === "Volume").map(({ metadata }) => metadata.name);
+  async function remove() {
+    const page = location.hash;
+    const plan = await operate({ action: "down", name, volumes }, showProgress).finally(() => showProgress(undefined));
+    toast(`Removed ${name}`);
+    if (plan.findings.length > 0) toast(plan.findings.map(({ message }) => message).join("; "), "warn");
+    if (location.hash === page) go("compose");
+  }
+  return (
+    <FormDialog
+      title={`Remove ${name}?`}
+      submit="Remove"
+      danger
+      command={["compose", "-p", name, "down", ...volumes ? ["-v"] : []]}
+      onSubmit={remove}
+      onClose={onClose}
+    >
+      <p>
+        This deletes its services, networks, secrets and configs.{own.length > 0 && !volumes && " Its volumes stay."}
+      </p>
+      {own.length > 0 && can("delete", "Volume") && (
+        <label className="check">
+          <input type="checkbox" checked={volumes} onChange={({ target }) => setVolumes(target.checked)} />
+          Also delete the volumes, with their data: {own.join(", ")}
+        </label>
+      )}
+    </FormDialog>
+  );
+}

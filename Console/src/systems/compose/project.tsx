@@ -1,0 +1,90 @@
+// A project is what `aether compose` or the console has labelled with its name.
+import type { Resource } from "aether";
+import { messageOf, phaseOf, specOf, statusOf, type Tone, toneOf, toneOfPhase } from "@/data/status";
+import { resourcesOf } from "@/data/store";
+import { type CellSpec, hostPortText } from "@/systems/cells/sections";
+import { Badge } from "@/ui";
+
+export interface Service {
+  name: string;
+  pod: Resource;
+  image: string;
+  ports: string[];
+  /** One for each replica. */
+  processes: Resource[];
+  phase: string;
+  tone: Tone;
+  message: string;
+}
+
+export interface Project {
+  name: string;
+  services: Service[];
+  /** Volumes, networks, secrets and configs. */
+  others: Resource[];
+}
+
+const labelOf = ({ metadata }: Resource, name: string) => metadata.labels?.[name];
+const worstFirst: Tone[] = ["bad", "warn", "busy", "good", "idle"];
+
+/** Services that share a network are containers of one pod, in the order of its annotation. */
+function servicesOf(pod: Resource, all: Resource[]): Service[] {
+  const { containers = [], ports = [] } = specOf<CellSpec & { containers: { name: string; image?: string }[] }>(pod);
+  const names = pod.metadata.annotations?.["compose/services"]?.split(" ") ??
+    [labelOf(pod, "compose/service") ?? pod.metadata.name];
+  return names.map((name, index) => {
+    const processes = all.filter((each) => labelOf(each, "aether/container") === containers[index]?.name);
+    // Services are stopped process by process, which leaves their pod merely not ready.
+    const rank = (process: Resource) => worstFirst.indexOf(toneOfPhase(phaseOf(process) ?? ""));
+    const worst = pod.metadata.deletedAt ? undefined : [...processes].sort((a, b) => rank(a) - rank(b)).at(0);
+    return {
+      name,
+      pod,
+      image: containers[index]?.image ?? "",
+      ports: (index === 0 ? ports : []).map((each) =>
+        `${hostPortText(each)} → ${each.port}${each.protocol === "udp" ? "/udp" : ""}`
+      ),
+      processes,
+      phase: phaseOf(worst ?? pod) ?? "Pending",
+      tone: worst ? worstFirst[rank(worst)] : toneOf(pod),
+      message: messageOf(worst ?? pod),
+    };
+  });
+}
+
+export function projects(): Project[] {
+  const processes = new Map<string | undefined, Resource[]>();
+  for (const process of resourcesOf("Process")) {
+    if (!labelOf(process, "compose/project") || process.metadata.deletedAt) continue;
+    const pod = labelOf(process, "aether/pod");
+    processes.set(pod, [...processes.get(pod) ?? [], process]);
+  }
+  const found = new Map<string, Project>();
+  for (const resource of ["Pod", "Volume", "Network", "Secret", "Config"].flatMap(resourcesOf)) {
+    const name = labelOf(resource, "compose/project");
+    if (!name) continue;
+    const project = found.get(name) ?? { name, services: [], others: [] };
+    if (resource.kind !== "Pod") project.others.push(resource);
+    else project.services.push(...servicesOf(resource, processes.get(resource.metadata.name) ?? []));
+    found.set(name, project);
+  }
+  return [...found.values()].sort((left, right) => left.name.localeCompare(right.name));
+}
+
+const isAtRest = (resource: Resource) => ["Stopped", "Completed", "Failed"].includes(statusOf(resource).phase ?? "");
+export const canStart = ({ pod, processes }: Service) => pod.spec.stopped === true || processes.some(isAtRest);
+export const canStop = ({ processes }: Service) => !processes.every(isAtRest);
+
+/** Services that have run to their end do not count. */
+export function State({ project: { services } }: { project: Project }) {
+  if (services.length === 0) return <Badge>Down</Badge>;
+  const tones = services.filter(({ phase }) => phase !== "Completed").map(({ tone }) => tone);
+  if (tones.length === 0) return <Badge>Completed</Badge>;
+  const running = tones.filter((tone) => tone === "good").length;
+  const worst = worstFirst.find((tone) => tones.includes(tone));
+  if (worst === "idle") return <Badge>Stopped</Badge>;
+  const tone = worst === "good" && running < tones.length ? "warn" : worst;
+  return <Badge tone={tone}>{running} of {tones.length} running</Badge>;
+}
+
+export const text = (value: string) => <span title={value}>{value}</span>;

@@ -1,0 +1,118 @@
+import CommonSchema
+import ComposeFormat
+import ComposeTranslation
+import ContainersSchema
+import Model
+import OperationsSchema
+import System
+
+/// What a dry run of a translation has shown.
+package struct DryRun: Sendable {
+  /// The networks and volumes that are the project's own.
+  package var declared: [V1.Manifest] = []
+  /// For those.
+  package var shared: [V1.ApplyResults.Result] = []
+  /// For the values of each pod and then the pod, by its name.
+  package var workloads: [String: [V1.ApplyResults.Result]] = [:]
+}
+
+extension Translation {
+  /// Has the daemon validate each resource by itself, so that all faults are among the findings.
+  package mutating func check(with api: some ProjectAPI) async throws -> DryRun {
+    var run = DryRun()
+    let rename = "give the project another name" + project.nameOption
+    for shared in shared {
+      let present = try await api.get(shared.resource.kind, shared.resource.metadata.name)
+      if shared.isExternal {
+        guard present == nil else { continue }
+        findings.error(
+          shared.place, "is external, but there is no \(shared.resource.identity); \(Self.advice(shared.resource))")
+      } else if let present, present.label(Names.projectLabel) != project.name {
+        let owner = present.label(Names.projectLabel)
+        // Only a name that the file gives is meant to be shared: a-b_c and a_b-c are not.
+        if owner.isEmpty || !shared.resource.metadata.name.hasPrefix(Names.resource(project.name) + "-") {
+          findings.warn(shared.place, "\(present.identity) already exists, and is used as it is; write external: true")
+        } else {
+          findings.error(shared.place, "\(present.identity) belongs to the project \(owner); \(rename)")
+        }
+      } else {
+        run.declared.append(shared.resource)
+        run.shared += try await validate([shared.resource], api) { _ in shared.place }
+      }
+    }
+    for workload in workloads {
+      for resource in workload.resources {
+        guard let present = try await api.get(resource.kind, resource.metadata.name),
+          present.label(Names.projectLabel) != project.name
+        else { continue }
+        findings.error(
+          workload.services[0].value.place, "\(present.identity) does not belong to this project; \(rename)")
+      }
+      run.workloads[workload.name] = try await validate(workload.resources, api, place: workload.place)
+    }
+    return run
+  }
+
+  /// Checks the pods against their schema, which needs no daemon.
+  package mutating func checkFields() {
+    for workload in workloads {
+      do { _ = try V1.Pod.schema.validated(workload.pod.spec ?? [:], as: V1.Pod.Spec.self) } catch {
+        findings.error(workload.place(of: error.field ?? ""), error.message)
+      }
+    }
+  }
+
+  private static func advice(_ resource: V1.Manifest) -> String {
+    switch resource.kind {
+    case V1.Secret.kind: "create it: aether secret create \(resource.metadata.name) value=@FILE"
+    case V1.Config.kind: "declare a Config with that name, and the content in data.value"
+    case let kind:
+      "create it: echo '{kind: \(kind), metadata: {name: \(resource.metadata.name)}, spec: {}}' | aether apply -f -"
+    }
+  }
+
+  private mutating func validate(
+    _ resources: [V1.Manifest], _ api: some ProjectAPI, place: (_ field: String) -> Place
+  ) async throws -> [V1.ApplyResults.Result] {
+    do { return try await api.apply(resources, isDryRun: true) } catch let error as APIError
+      where [.invalid, .forbidden, .conflict, .failedPrecondition, .tooLarge].contains(error.code)
+    {
+      // The position in the request means nothing to the author of the file.
+      findings.error(place(error.field ?? ""), (error.document?.error ?? error).message)
+      return []
+    }
+  }
+}
+
+extension Surroundings {
+  package static var hostHasIPv6: Bool { (try? Files.text("/proc/net/if_inet6"))?.isEmpty == false }
+
+  package mutating func learn(from api: some ProjectAPI) async throws {
+    isAdministrator = V1.Caller(try await api.call("GET", "/v1/caller", body: .none)).roles.contains("admin")
+    for pod in try await api.listAll(V1.Pod.kind) { ports[pod.name] = Set(pod.podSpec.ports.map(\.hostPort)) }
+  }
+}
+
+extension Translation.Workload {
+  /// In the order in which they are applied.
+  package var resources: [V1.Manifest] { values + [pod] }
+
+  /// The line of the Compose file that a field of the pod comes from, or else that of the service.
+  fileprivate func place(of field: String) -> Place {
+    let index =
+      field.firstRange(of: "containers[").flatMap { Int(field[$0.upperBound...].prefix(while: \.isNumber)) } ?? 0
+    let service = services[min(index, services.count - 1)].value
+    let sources = [
+      ("mounts", "volumes"), ("ports", "ports"), ("sysctls", "sysctls"), ("devices", "devices"), ("ulimits", "ulimits"),
+      ("capabilities", "cap_add"), ("seccomp", "security_opt"), ("probes", "healthcheck"),
+      ("environment", "environment"),
+      ("signal", "stop_signal"), ("namespaces.network", "network_mode"), ("namespaces.pid", "pid"),
+      ("hosts", "extra_hosts"),
+      ("network", "networks"), ("image", "image"), ("memory", "mem_limit"), ("hostname", "hostname"),
+    ]
+    let own = service["x-aether"].flatMap { own in
+      own.members.first { field.contains("spec." + $0.name) }?.value
+    }
+    return (own ?? sources.first { field.contains("." + $0.0) }.flatMap { service[$0.1] } ?? service).place
+  }
+}

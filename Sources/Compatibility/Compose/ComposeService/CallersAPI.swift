@@ -1,0 +1,68 @@
+import ComposePlanning
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import Synchronization
+
+/// The daemon's API, called within the process with the credentials of one request, so that access rules, quotas and
+/// the audit log apply as they do to the command line.
+struct CallersAPI: ProjectAPI {
+  private static let answerBytesMax = 64 << 20
+  private static let attemptsMax = 5
+
+  var name: String
+  let router: Router
+  let origin: HTTPRequestHead
+  let context: HTTPContext
+
+  func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON {
+    let answer = try await send(method == "GET" ? .get : .post, path, body, accept: "application/json")
+    return try await Gateway.compute {
+      try JSON.parse(answer, limits: JSONLimits(depthMax: 128, sizeMax: Self.answerBytesMax))
+    }
+  }
+
+  func text(at path: String) async throws -> String {
+    String(decoding: try await send(.get, path, .none, accept: "text/plain"), as: UTF8.self)
+  }
+
+  private func send(_ method: HTTPMethod, _ path: String, _ body: JSON?, accept: String) async throws -> [UInt8] {
+    let content = body == .none ? [] : try await Gateway.compute { body?.bytes() ?? [] }
+    var headers: HTTPHeaders = [
+      "content-type": "application/json", "content-length": String(content.count), "accept": accept,
+    ]
+    for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
+    let parts = path.split(separator: "?", maxSplits: 1).map(String.init)
+    let head = HTTPRequestHead(
+      method: method, path: parts[0], query: parts.dropFirst().first, authority: origin.authority, headers: headers)
+    var attempt = 1
+    while true {
+      let response = try await router.respond(
+        to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,
+        admission: context[Admission.self])
+      let answer = try await Self.content(of: response)
+      if response.status.isSuccess { return answer }
+      let error =
+        APIError(envelope: try JSON.parse(answer)) ?? APIError(.internal, "the API answers \(response.status)")
+      // A large project takes more requests than the caller's rate limit allows at once.
+      guard error.code == .rateLimited, attempt < Self.attemptsMax else { throw error }
+      try await Task.sleep(for: .seconds(min(error.retryAfterSeconds ?? 1, 5)))
+      attempt += 1
+    }
+  }
+
+  private static func content(of response: HTTPResponse) async throws -> [UInt8] {
+    let content = Mutex<[UInt8]>([])
+    try await response.read { piece in
+      try content.withLock {
+        guard $0.count + piece.count <= answerBytesMax else {
+          throw APIError(.tooLarge, "an answer of the API exceeds \(answerBytesMax) bytes")
+        }
+        $0 += piece
+      }
+    }
+    return content.withLock { $0 }
+  }
+}
