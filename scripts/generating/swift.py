@@ -22,7 +22,9 @@ MODULES = {
     "DevicesSchema": ["device", "firmware", "rollout", "devices", "device-telemetry", "placements", "rollouts"],
     "SwarmSchema": ["swarm", "initiative", "swarms"],
     "ClusterSchema": ["node", "cluster"],
-    "OperationsSchema": ["alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "host", "trash"],
+    "OperationsSchema": [
+        "alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "history", "host", "trash",
+    ],
 }  # fmt: skip
 SCALARS = {"string": "String", "integer": "Int64", "number": "Double", "boolean": "Bool"}
 QUANTITIES = {"bytes": "Int64", "cpu": "Int64", "duration": "Duration"}

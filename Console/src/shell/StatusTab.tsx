@@ -7,7 +7,6 @@ import {
   Age,
   Badge,
   bytes,
-  Chart,
   type Column,
   counted,
   cpu,
@@ -21,7 +20,6 @@ import {
   Table,
   time,
   useCommand,
-  useSeries,
 } from "@/ui";
 import { registry, type ResourceProps } from "./registry";
 
@@ -54,12 +52,13 @@ export function StatusTab({ resource }: ResourceProps) {
   return (
     <div className="sections" tabIndex={0} role="group" aria-label="Status">
       <Sentence resource={resource} />
-      {usage && <Usage resource={resource} />}
       <Suspense>{Summary && <Summary resource={resource} />}</Suspense>
       <div className="columns">
         <Section title="Details">
           <Facts
             items={[
+              ["CPU", usage?.cpu !== undefined && cpu(usage.cpu)],
+              ["Memory in use", usage?.memory !== undefined && bytes(usage.memory)],
               ["Owner", metadata.owner],
               ["Node", metadata.labels?.[nodeLabel] && <NodeOf key="node" resource={resource} />],
               ["Created", metadata.createdAt && time(metadata.createdAt)],
@@ -119,16 +118,6 @@ function Sentence({ resource }: ResourceProps) {
       {(status.observedGeneration ?? Infinity) < (resource.metadata.generation ?? 0) &&
         " Its last change is not in effect yet."}
     </Notice>
-  );
-}
-
-function Usage({ resource }: { resource: Resource }) {
-  const { usage } = statusOf(resource);
-  return (
-    <div className="charts">
-      <Chart label="CPU" points={useSeries(usage?.cpu)} format={cpu} fromZero height={44} />
-      <Chart label="Memory" points={useSeries(usage?.memory)} format={bytes} fromZero height={44} />
-    </div>
   );
 }
 

@@ -6,6 +6,7 @@ import { automata } from "./automata";
 import { cells } from "./cells";
 import { compose } from "./compose";
 import { devices } from "./devices";
+import { history } from "./history";
 import { jobs } from "./jobs";
 import { machines } from "./machines";
 import { nodes } from "./nodes";
@@ -21,6 +22,7 @@ import { wires } from "./wires";
 /** Every system's pages, in the order of the navigation. */
 export const systems = [
   overview,
+  history,
   resources,
   cells,
   compose,

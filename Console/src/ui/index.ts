@@ -5,5 +5,6 @@ export * from "./Dialog";
 export * from "./files";
 export * from "./format";
 export * from "./keys";
+export * from "./Period";
 export * from "./ResourceTable";
 export * from "./Table";

@@ -1693,6 +1693,9 @@ export interface Schemas {
   DeviceCommandRequest: { action: "shell" | "reboot" | "rotateKey" | "setTime"; line?: string | null; key?: string | null; for?: string | null | number; disruptive?: boolean | null; force?: boolean | null };
   DeviceCommand: { id: number; action: string; line?: string; key?: string; waitsForWindow?: boolean; state: "Queued" | "Sent" | "Done" | "Failed" | "Expired"; createdAt: string; expiresAt: string; finishedAt?: string; output?: string; status?: number; message?: string };
   DeviceCommandList: { items: Array<Schemas["DeviceCommand"]> };
+  HistoryMeasure: "cpu" | "memory" | "diskSpace" | "diskRead" | "diskWritten" | "networkReceived" | "networkSent" | "networkLoopback";
+  HistorySeries: { name: Schemas["HistoryMeasure"]; capacity?: number; points: Array<Array<number>> };
+  History: { since: string; until: string; stepMilliseconds: number; complete: boolean; items: Array<Schemas["HistorySeries"]> };
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
@@ -1879,6 +1882,8 @@ export interface Operations {
   "POST /v1/devices/{name}/commands": { params: { name: string }; json: Schemas["DeviceCommandRequest"]; answer: Schemas["DeviceCommand"] };
   "GET /v1/devices/{name}/commands": { params: { name: string }; answer: Schemas["DeviceCommandList"] };
   "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
+  "GET /v1/{kinds}/{name}/history": { params: { kinds: string; name: string }; query?: { since?: string; until?: string; period?: string; points?: number }; answer: Schemas["History"] };
+  "GET /v1/host/history": { query?: { since?: string; until?: string; period?: string; points?: number }; answer: Schemas["History"] };
   "GET /v1/host/update": { answer: Schemas["HostUpdate"] };
   "POST /v1/host/update": { json: Schemas["HostUpdateRequest"]; answer: Schemas["HostUpdate"] };
   "POST /v1/host/update/confirm": { answer: Schemas["HostUpdate"] };

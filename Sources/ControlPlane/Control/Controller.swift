@@ -38,6 +38,7 @@ public actor Controller {
   private var records: [ResourceKey: [EventRecord]] = [:]
   /// Usage of running workloads by owner, so that reading one owner's usage does not depend on the work of others.
   private var usage: [ExactString: [WorkloadID: UsageSample]] = [:]
+  private var usageFollowers: [AsyncStream<UsageRound>.Continuation] = []
 
   private struct UsageSample {
     var key: ResourceKey
@@ -371,7 +372,27 @@ public actor Controller {
         samples[owner, default: [:]][workload] = UsageSample(key: key, usage: now, at: at, cpuMillicores: millicores)
       }
       usage = samples
+      announceUsage()
     }
+  }
+
+  /// The usage of all workloads on this node, each time it has been read. A slow reader gets only the newest.
+  public func usageRounds() -> AsyncStream<UsageRound> {
+    let (stream, follower) = AsyncStream.makeStream(of: UsageRound.self, bufferingPolicy: .bufferingNewest(1))
+    usageFollowers.append(follower)
+    return stream
+  }
+
+  private func announceUsage() {
+    guard !usageFollowers.isEmpty else { return }
+    var round = UsageRound(at: .now())
+    for (uid, sample) in usage.values.joined() {
+      guard let entry = core.entries[uid], let resource = entry.resource else { continue }
+      round.readings[uid] = UsageRound.Reading(
+        key: sample.key, annotations: resource.metadata.annotations, host: entry.observation?.host,
+        usage: sample.usage, at: sample.at)
+    }
+    for follower in usageFollowers { follower.yield(round) }
   }
 
   public typealias Usage = (key: ResourceKey, usage: WorkloadUsage, cpuMillicores: Int64?)

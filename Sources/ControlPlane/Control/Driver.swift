@@ -51,6 +51,12 @@ public struct WorkloadUsage: Sendable, Equatable {
   public var taskCount: Int
   /// Percent of the last ten seconds in which some process waited, by resource: `cpu`, `memory`, `io`.
   public var pressure: JSONObject = [:]
+  /// These only grow while it runs. `nil`: the host does not count that for this workload.
+  public var diskReadBytes: UInt64?
+  public var diskWrittenBytes: UInt64?
+  public var receivedBytes: UInt64?
+  public var sentBytes: UInt64?
+  public var loopbackBytes: UInt64?
 
   public init(cpuNanoseconds: UInt64, memoryBytes: UInt64, memoryLimitBytes: UInt64? = nil, taskCount: Int) {
     self.cpuNanoseconds = cpuNanoseconds

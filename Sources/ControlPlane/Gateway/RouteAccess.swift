@@ -66,6 +66,7 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/{kinds}/{name}/metrics": .resource(.get), "GET /v1/{kinds}/{name}/commands": .resource(.get),
     "GET /v1/{kinds}/{name}/devices": .resource(.get), "GET /v1/{kinds}/{name}/timeline": .resource(.logs),
     "GET /v1/{kinds}/{name}/placements": .resource(.get),
+    "GET /v1/{kinds}/{name}/history": .resource(.get), "GET /v1/host/history": .free,
     "POST /v1/{kinds}/{name}/shell": .resource(.exec), "POST /v1/{kinds}/{name}/rewind": .resource(.control),
 
     "POST /v1/{kind}-tokens": .every(.apply), "GET /v1/{kind}-tokens": .every(.apply),

@@ -286,31 +286,6 @@ actor Cell {
     return status(of: found)
   }
 
-  func stats(process: String?) throws(NodeError) -> NodeStats {
-    guard let process else {
-      guard let group else { throw .unavailable(feature: "stats", reason: context.groupsReason) }
-      do throws(SystemError) { return try group.stats() } catch { throw NodeError(error, step: "stats") }
-    }
-    guard let found = processes[process] else { throw .noSuchProcess(process) }
-    guard found.state.isRunning else { throw .notRunning(process) }
-    guard let group = found.group else { throw .unavailable(feature: "stats", reason: context.groupsReason) }
-    do throws(SystemError) {
-      var stats = try group.stats()
-      if stats.memoryBytes == nil { stats.memoryBytes = residentBytes(group.processes()) }
-      return stats
-    } catch {
-      throw NodeError(error, step: "stats")
-    }
-  }
-
-  /// Resident memory of processes that share the cell's control group, from /proc.
-  private func residentBytes(_ pids: [Int32]) -> UInt64 {
-    pids.reduce(0) { sum, pid in
-      let fields = (try? Files.text("/proc/\(pid)/statm"))?.split(separator: " ") ?? []
-      return sum + (fields.count > 1 ? (UInt64(fields[1]) ?? 0) : 0) * UInt64(getpagesize())
-    }
-  }
-
   // MARK: Pause
 
   /// Freezes or thaws the processes; the supervisor keeps running.

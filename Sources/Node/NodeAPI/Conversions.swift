@@ -49,6 +49,11 @@ extension WorkloadUsage {
     self.init(
       cpuNanoseconds: stats.cpuNanoseconds, memoryBytes: stats.memoryBytes ?? 0,
       taskCount: Int(clamping: stats.tasks ?? 0))
+    diskReadBytes = stats.readBytes
+    diskWrittenBytes = stats.writtenBytes
+    receivedBytes = stats.traffic?.receivedBytes
+    sentBytes = stats.traffic?.sentBytes
+    loopbackBytes = stats.traffic?.loopbackBytes
     for (name, pressure) in [("cpu", stats.cpuPressure), ("memory", stats.memoryPressure), ("io", stats.ioPressure)] {
       self.pressure[name] = pressure.map { .number($0.someAverage10) }
     }

@@ -33,6 +33,8 @@ public struct CgroupStats: Sendable, Equatable {
   public var tasks: UInt64?
   public var readBytes: UInt64?
   public var writtenBytes: UInt64?
+  /// Control groups do not count this; it is set for a cell with a network namespace of its own.
+  public var traffic: NetworkTraffic?
   public var cpuPressure: Pressure?
   public var memoryPressure: Pressure?
   public var ioPressure: Pressure?

@@ -21,6 +21,7 @@ import E2BService
 import Egress
 import Gateway
 import Guest
+import HistoryService
 import HostService
 import ImageService
 import Images
@@ -54,6 +55,7 @@ let systems: [any ServicePlan] = [
   Planned<AetheriumService>(), Planned<MCPService>(),
   // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
+  Planned<HistoryService>(),
   // After all that have data.
   Planned<TrashService>(), Planned<BackupService>(), Planned<DiskService>(),
   // Last: a node offers and mirrors the kinds of the systems before it.

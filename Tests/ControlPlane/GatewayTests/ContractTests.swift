@@ -34,6 +34,7 @@ import YAML
     ("Systems/Machines/MachineService", "machines"),
     ("Systems/Operations/Alerts/AlertService", "alerts"),
     ("Systems/Operations/Console/ConsoleService", "console"),
+    ("Systems/Operations/History/HistoryService", "history"),
     ("Systems/Operations/Host/HostService", "host"),
     ("Systems/Operations/Recovery/BackupService", "backups"),
     ("Systems/Operations/Recovery/TrashService", "trash"),

@@ -1,7 +1,8 @@
 import { useEffect, useState } from "react";
 import { useFetch } from "@/data/fetch";
 import type { ResourceProps } from "@/shell/registry";
-import { bytes, Chart, cpu, duration, Empty, Figure, Loading, number, Problem, Section, useCommand } from "@/ui";
+import { Metrics } from "@/systems/history/Metrics";
+import { bytes, Chart, duration, Figure, Loading, number, Problem, Section, useCommand } from "@/ui";
 import { routeOf } from "./app";
 
 type Statistics = Partial<Record<string, number>>;
@@ -21,40 +22,34 @@ const rates = (samples: Sample[], name: string) =>
   });
 
 export default function Figures({ resource }: ResourceProps) {
-  const isRunning = resource.status.phase === "Running";
-  const { data, error } = useFetch<Statistics>(isRunning ? routeOf(resource, "stats") : undefined, { every: 2000 });
+  useCommand(["app", "stats", resource.metadata.name]);
+  return (
+    <Metrics path={routeOf(resource, "history")}>
+      {resource.status.phase === "Running" && <Counters resource={resource} />}
+    </Metrics>
+  );
+}
+
+/** What only a running app has. */
+function Counters({ resource }: ResourceProps) {
+  const { data, error } = useFetch<Statistics>(routeOf(resource, "stats"), { every: 2000 });
   const [samples, setSamples] = useState<Sample[]>([]);
   useEffect(() => data && setSamples((last) => [...last.slice(1 - samplesMax), { time: Date.now(), values: data }]), [
     data,
   ]);
-  useCommand(["app", "stats", resource.metadata.name]);
-  if (!isRunning) {
-    return (
-      <Empty title="It is not running">
-        <p>An app has metrics only while it runs.</p>
-      </Empty>
-    );
-  }
   if (!data) return error ? <Problem error={error} /> : <Loading />;
   const count = (label: string, name: string, isBad = false) => (
     <Figure label={label} value={number(data[name] ?? 0)} tone={isBad && data[name] ? "warn" : undefined} />
   );
   return (
-    <div className="sections" tabIndex={0} role="group" aria-label="Metrics">
+    <>
       <Problem error={error} />
-      <Section title="Now">
+      <Section title="While this page is open">
         <div className="charts">
-          <Chart
-            label="CPU"
-            points={rates(samples, "executionMicroseconds")}
-            format={(value) => cpu(value / 1000)}
-            fromZero
-          />
-          <Chart label="Host calls" points={rates(samples, "calls")} format={perSecond} fromZero />
-          <Chart label="Log lines" points={rates(samples, "logLines")} format={perSecond} fromZero />
-          <Chart label="Memory" points={levels(samples, "memoryBytes")} format={bytes} fromZero />
-          <Chart label="Storage" points={levels(samples, "storageBytes")} format={bytes} fromZero />
-          <Chart label="Handles" points={levels(samples, "handles")} stepped fromZero />
+          <Chart label="Host calls" points={rates(samples, "calls")} format={perSecond} fromZero axes />
+          <Chart label="Log lines" points={rates(samples, "logLines")} format={perSecond} fromZero axes />
+          <Chart label="Storage" points={levels(samples, "storageBytes")} format={bytes} base={1024} fromZero axes />
+          <Chart label="Handles" points={levels(samples, "handles")} stepped fromZero axes />
         </div>
       </Section>
       <Section title="Since its start">
@@ -69,6 +64,6 @@ export default function Figures({ resource }: ResourceProps) {
           {data.fuelUsed !== undefined && count("Fuel used", "fuelUsed")}
         </div>
       </Section>
-    </div>
+    </>
   );
 }

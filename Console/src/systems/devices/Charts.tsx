@@ -3,8 +3,7 @@ import type { Schemas } from "aether";
 import { useFetch } from "@/data/fetch";
 import { resourcePath } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
-import { bytes, Chart, duration, Empty, Loading, Problem, Section, useCommand } from "@/ui";
-import { Period, periodStart } from "./Period";
+import { bytes, Chart, duration, Empty, Loading, Period, periodStart, Problem, Section, useCommand } from "@/ui";
 
 const formats: Partial<Record<string, (value: number) => string>> = {
   heapFree: bytes,
@@ -24,7 +23,7 @@ export default function Charts({ resource }: ResourceProps) {
   return (
     <>
       <div className="toolbar">
-        <Period initial="1h" onChange={setSince} />
+        <Period initial="1h" onChange={(name) => setSince(periodStart(name))} />
       </div>
       <div className="sections" tabIndex={0} role="group" aria-label="Charts">
         <Problem error={error} />
@@ -42,7 +41,9 @@ export default function Charts({ resource }: ResourceProps) {
                   points={points as [number, number][]}
                   range={[start, Date.now()]}
                   format={source ? undefined : formats[name]}
+                  base={!source && name.startsWith("heap") ? 1024 : 10}
                   stepped
+                  axes
                 />
               ))}
             </div>

@@ -4,9 +4,8 @@ import rewind from "bootstrap-icons/svg/skip-backward.svg";
 import { useFetch } from "@/data/fetch";
 import { can } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
-import { Button, type Column, Empty, Loading, Problem, Table, useCommand } from "@/ui";
+import { Button, type Column, Empty, Loading, Period, periodStart, Problem, Table, useCommand } from "@/ui";
 import { Arrowhead } from "./ConnectionMap";
-import { Period, periodStart } from "./Period";
 import { Rewind } from "./Rewind";
 import "./devices.css";
 
@@ -55,7 +54,7 @@ export function Timeline({ device }: { device?: string }) {
   return (
     <>
       <div className="toolbar">
-        <Period initial="1h" onChange={setFrom} />
+        <Period initial="1h" onChange={(name) => setFrom(periodStart(name))} />
         <span className="muted">
           {picked ? `${laneOf(picked)}: ${summaryOf(picked)}` : "Pick an event to go back to it"}
         </span>

@@ -253,6 +253,9 @@ DeviceShellResult = TypedDict("DeviceShellResult", {"output": Required[str], "st
 DeviceCommandRequest = TypedDict("DeviceCommandRequest", {"action": Required[Literal["shell", "reboot", "rotateKey", "setTime"]], "line": str | None, "key": str | None, "for": str | None | float, "disruptive": bool | None, "force": bool | None}, total=False)
 DeviceCommand = TypedDict("DeviceCommand", {"id": Required[int], "action": Required[str], "line": str, "key": str, "waitsForWindow": bool, "state": Required[Literal["Queued", "Sent", "Done", "Failed", "Expired"]], "createdAt": Required[str], "expiresAt": Required[str], "finishedAt": str, "output": str, "status": int, "message": str}, total=False)
 DeviceCommandList = TypedDict("DeviceCommandList", {"items": Required[list[DeviceCommand]]}, total=False)
+HistoryMeasure: TypeAlias = Literal["cpu", "memory", "diskSpace", "diskRead", "diskWritten", "networkReceived", "networkSent", "networkLoopback"]
+HistorySeries = TypedDict("HistorySeries", {"name": Required[HistoryMeasure], "capacity": int, "points": Required[list[list[int]]]}, total=False)
+History = TypedDict("History", {"since": Required[str], "until": Required[str], "stepMilliseconds": Required[int], "complete": Required[bool], "items": Required[list[HistorySeries]]}, total=False)
 FirmwareStatus = TypedDict("FirmwareStatus", {"state": Required[Literal["idle"]], "percent": Required[int], "running_version": Required[str]}, total=False)
 HostUpdateRequest = TypedDict("HostUpdateRequest", {"url": Required[str]}, total=False)
 HostUpdate = TypedDict("HostUpdate", {"state": Required[Literal["idle", "receiving", "validating", "installing", "ready", "onTrial", "confirmed", "rolledBack", "failed"]], "running": Required[str], "release": str, "previous": str, "percent": int, "reason": str, "enabled": Required[bool]}, total=False)
@@ -473,6 +476,7 @@ ControlDeviceAnswer = TypedDict("ControlDeviceAnswer", {"action": Required[str]}
 ServicesQuery = TypedDict("ServicesQuery", {"name": str}, total=False)
 ServicesAnswerItemsItem = TypedDict("ServicesAnswerItemsItem", {"name": Required[str], "cell": Required[str], "network": str, "port": Required[int], "protocol": Required[Literal["tcp", "udp"]], "addresses": Required[list[str]], "published": Required[list[str]], "healthy": Required[bool], "since": Required[str], "message": str}, total=False)
 ServicesAnswer = TypedDict("ServicesAnswer", {"items": Required[list[ServicesAnswerItemsItem]]}, total=False)
+GetHistoryQuery = TypedDict("GetHistoryQuery", {"since": str, "until": str, "period": str, "points": int}, total=False)
 ListImagesAnswer = TypedDict("ListImagesAnswer", {"items": Required[list[Image]]}, total=False)
 LoadImageQuery = TypedDict("LoadImageQuery", {"name": str, "file": str, "path": str}, total=False)
 DeleteImageQuery = TypedDict("DeleteImageQuery", {"purge": bool}, total=False)

@@ -7,6 +7,7 @@ import JSON
 import Logging
 import Model
 import Store
+import TimeSeries
 
 /// Keeps what devices report as time series, and exports it.
 public struct DeviceTelemetryService: Service, DeviceHistory {
@@ -21,7 +22,9 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
     let dropped = context.metrics.counters(
       "aether_device_records_dropped_total", help: "Records of devices that did not reach a destination.",
       labels: ["destination"])
-    let series = SeriesStore(path: context.folders.state + "/device-telemetry", retention: settings.retention)
+    let series = SeriesStore(
+      path: context.folders.state + "/device-telemetry", bytesMax: settings.retention.bytes,
+      seriesBytesMax: settings.retention.seriesBytes)
     let recorder = try await Recorder(series, metrics: context.metrics, dropped: dropped["disk"])
     let latest = Latest()
     let collector = try settings.otlp.map { try OTLPExporter($0, dropped: dropped["otlp"]) }
@@ -49,7 +52,7 @@ public struct DeviceTelemetryService: Service, DeviceHistory {
         group.addTask { await collector?.run() }
         group.addTask {
           await Self.repeatedly("removing old records") {
-            try await series.sweep(now: .now())
+            try await series.sweep(now: .now()) { _ in settings.retention.age }
             try await Task.sleep(for: min(settings.retention.age, .seconds(3600)))
           }
         }

@@ -6,6 +6,7 @@ import Model
 import Synchronization
 import System
 import Telemetry
+import TimeSeries
 
 /// Numbers the records, tells observers, and writes them in batches.
 final class Recorder: DeviceHistory {
@@ -110,7 +111,7 @@ final class Recorder: DeviceHistory {
     func write() {
       defer { entries = [] }
       do {
-        try store.write(entries)
+        try store.write(ofDevices: entries)
         recorded.increment(by: UInt64(entries.count))
       } catch {
         dropped.increment(by: UInt64(entries.count))
@@ -131,7 +132,7 @@ final class Recorder: DeviceHistory {
       case .append(let device, let record): entries.append((device, record))
       case .remove(let device):
         write()
-        do { try store.remove(device) } catch {
+        do { try store.remove(device: device) } catch {
           Logger("devices").warning("records of a deleted device remain", ["error": .string("\(error)")])
         }
       }

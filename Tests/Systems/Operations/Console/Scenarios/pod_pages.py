@@ -65,6 +65,22 @@ def pods(node, user):
     expect(page.locator(".xterm-accessibility-tree")).to_contain_text("answer-42")
 
 
+def metrics(node, user):
+    page = user.go("cells/shop%2Fv3-1/metrics")
+    user.press("Go to the metrics of shop", "link")
+    memory = page.get_by_role("figure").filter(has_text="Memory")
+    expect(memory.locator("figcaption")).to_contain_text("iB")
+    expect(memory.locator(".chart-times")).to_contain_text(re.compile(r"\d\d:\d\d"))
+    memory.locator(".chart-plot").hover()
+    expect(memory.locator(".chart-tip")).to_contain_text("no data")
+    check(user, "metrics")
+    page.get_by_role("combobox", name="Period").select_option("7d")
+    expect(memory.locator(".chart-times")).to_contain_text(re.compile(r"^[A-Z][a-z]{2} \d+"))
+    user.go("host")
+    expect(page.get_by_role("figure").filter(has_text="Disk space")).to_contain_text(re.compile(r"of \d"))
+    check(user, "host")
+
+
 def volumes(node, user):
     page = user.go("volumes/data")
     expect(page.get_by_role("table", name="Used by")).to_contain_text("shop/v3-1/api/tmp/dataWritable")
@@ -142,7 +158,7 @@ def applications(node):
         rule = {"from": {"labels": {"tier": "web"}}, "to": {"names": ["shop"]}, "ports": [8080], "protocol": "tcp"}
         node.apply("Network", "back", wait="Ready", policy={"default": "deny", "rules": [rule]})
         node.apply("Volume", "data", wait="Ready", size="32Mi")
-        for task in [pods, volumes, networks, routes, projects, controls]:
+        for task in [pods, metrics, volumes, networks, routes, projects, controls]:
             task(node, user)
         expect(user.page.get_by_role("link", name="Nodes")).to_have_count(0)
 
@@ -171,6 +187,8 @@ def nodes(node):
         until(lambda: node.get("node c1")["spec"].get("cordoned"))
         user.press("Uncordon")
         until(lambda: not node.get("node c1")["spec"].get("cordoned"))
+        user.press("Metrics", "link")
+        expect(page.get_by_role("figure").filter(has_text="CPU")).to_contain_text("core")
 
 
 main()

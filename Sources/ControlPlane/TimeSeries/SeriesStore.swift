@@ -1,40 +1,15 @@
 import Bytes
-import DeviceModel
-import DevicesSchema
 import JSON
 import Model
 import RocksDB
 import System
 
-/// How much of the past is kept.
-struct Retention: Sendable {
-  var age: Duration = .seconds(7 * 86_400)
-  /// For all devices together, before compression.
-  var bytes = 1 << 30
-  /// For one device.
-  var deviceBytes = 16 << 20
-
-  /// Each series has its own share, so that a flood of log lines costs nobody their events.
-  func seriesBytes(among count: Int) -> Int {
-    min(deviceBytes / DeviceRecord.Series.allCases.count, bytes / max(1, count))
-  }
-}
-
-struct RecordQuery: Sendable {
-  var series: Set<DeviceRecord.Series>
-  /// Only records with this cursor or a later one.
-  var cursor: Int64 = 0
-  var from: Timestamp?
-  var through: Timestamp?
-  var limit = Int.max
-}
-
-/// The records of all devices, in a database of their own that is created with the first of them.
+/// Time series within bounds of size and age, in a database of their own that is created with the first record.
 ///
-/// A key is owner, 0, name, 0, the first letter of the series, and the cursor; a value the time, the source, and the
+/// A key is owner, 0, name, 0, the letter of the series, and the cursor; a value the time, the source, and the
 /// fields as JSON. The family `sizes` has the bytes of each series under the key without the cursor. Writes are not
 /// synced: they survive the daemon, but the last ones not a loss of power.
-actor SeriesStore {
+public actor SeriesStore {
   private struct Opened {
     let database: Database
     let records: ColumnFamily
@@ -43,22 +18,28 @@ actor SeriesStore {
 
   private static let cursorKey = Array("cursor".utf8)
 
-  private nonisolated let executor = QueueExecutor("device-telemetry")
-  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+  private nonisolated let executor = QueueExecutor("time-series")
+  public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
   private let path: String
-  private let retention: Retention
+  private let bytesMax: Int
+  private let seriesBytesMax: Int
   private var opened: Opened?
   private var isClosed = false
   private var cursorAtOpening: Int64 = 0
   private var sizes: [[UInt8]: Int] = [:]
 
-  init(path: String, retention: Retention) {
+  /// Sizes are counted before compression.
+  public init(path: String, bytesMax: Int, seriesBytesMax: Int = .max) {
     self.path = path
-    self.retention = retention
+    self.bytesMax = bytesMax
+    self.seriesBytesMax = seriesBytesMax
   }
 
-  /// - Returns: the highest cursor that was stored.
-  func load() throws -> Int64 {
+  /// Each series has its own share, so that a flood in one costs the others nothing.
+  private var share: Int { min(seriesBytesMax, bytesMax / max(1, sizes.count)) }
+
+  /// - Returns: the cursor of the record that was stored last.
+  @discardableResult public func load() throws -> Int64 {
     // On a full disk the daemon starts without it, and it is opened when it is first used.
     guard Files.exists(path), DiskSpace(at: path)?.isFull != true else { return 0 }
     _ = try open()
@@ -77,79 +58,86 @@ actor SeriesStore {
     return last
   }
 
-  func close() {
+  public func close() {
     isClosed = true
     opened.take()?.database.close()
   }
 
-  /// The devices that have records.
-  var devices: Set<ResourceKey> {
-    Set(
-      sizes.keys.compactMap { key in
-        let parts = key.split(separator: 0).map { String(decoding: $0, as: UTF8.self) }
-        return parts.count == 3 ? ResourceKey(owner: parts[0], kind: V1.Device.kind, name: parts[1]) : nil
-      })
+  /// Deletes the database, even a damaged one. The next write creates a new one.
+  public func erase() throws {
+    opened.take()?.database.close()
+    sizes = [:]
+    try Files.removeTree(path)
   }
 
-  func write(_ entries: [(device: ResourceKey, record: DeviceRecord)]) throws {
+  /// Those that have records.
+  public var series: [SeriesKey] { sizes.keys.map(SeriesKey.init(bytes:)) }
+
+  public func write(_ entries: [(series: SeriesKey, record: SeriesRecord)]) throws {
     guard let last = entries.last else { return }
     let store = try open()
     var batch = WriteBatch(store.database)
     var changed: [[UInt8]: Int] = [:]
-    for (device, record) in entries {
+    for (series, record) in entries {
       var value = ByteWriter()
       value.put(record.at.milliseconds)
       value.put32(Array(record.source.utf8))
       value.put(raw: JSON.object(record.fields).bytes())
-      let series = Self.key(device, record.series)
-      let key = series + Self.bytes(record.cursor)
+      let key = series.bytes + Self.bytes(record.cursor)
       batch.put(store.records, key, value.bytes)
-      changed[series, default: sizes[series] ?? 0] += key.count + value.bytes.count
+      changed[series.bytes, default: sizes[series.bytes] ?? 0] += key.count + value.bytes.count
     }
     for (series, size) in changed { batch.put(store.sizes, series, Self.bytes(Int64(size))) }
     batch.put(store.sizes, Self.cursorKey, Self.bytes(last.record.cursor))
     try store.database.write(batch, synced: false)
     sizes.merge(changed) { $1 }
-    let share = retention.seriesBytes(among: sizes.count)
+    let share = share
     // A quarter at a time, so that trimming is rare.
     for (series, size) in changed where size > share { try trim(series, to: share / 4 * 3, before: nil) }
   }
 
-  /// The newest records that fit, in the order of their arrival.
-  func records(of device: ResourceKey, _ query: RecordQuery) throws -> [DeviceRecord] {
-    guard !isClosed, opened != nil || Files.exists(path), query.limit > 0 else { return [] }
+  /// The newest `limit` records of a period, in the order of their cursors.
+  ///
+  /// - Parameter first: records with a lower cursor are not read.
+  public func records(
+    of series: SeriesKey, cursor first: Int64 = 0, from: Timestamp? = nil, through: Timestamp? = nil, limit: Int = .max
+  ) throws -> [SeriesRecord] {
+    guard !isClosed, opened != nil || Files.exists(path), limit > 0 else { return [] }
     let store = try open()
-    var all: [DeviceRecord] = []
-    for series in query.series {
-      let key = Self.key(device, series)
-      var cursor = try Cursor(
-        store.database, store.records, from: key + Self.bytes(query.cursor), to: key + [0xFF], isBackward: true)
-      var count = 0
-      while count < query.limit, cursor.next() {
-        var value = ByteReader(cursor.value)
-        let at = Timestamp(milliseconds: try value.i64())
-        guard at >= query.from ?? at, at <= query.through ?? at else { continue }
-        let source = String(decoding: try value.bytes32(), as: UTF8.self)
-        let fields = try JSON.parse(try value.take(value.remaining)).objectValue ?? [:]
-        var record = DeviceRecord(series, at: at, source: source, fields)
-        var number = ByteReader(cursor.key, at: key.count)
-        record.cursor = try number.i64()
-        all.append(record)
-        count += 1
-      }
-      try cursor.check()
+    let key = series.bytes
+    var found: [SeriesRecord] = []
+    var cursor = try Cursor(
+      store.database, store.records, from: key + Self.bytes(first), to: key + [0xFF], isBackward: true)
+    while found.count < limit, cursor.next() {
+      var value = ByteReader(cursor.value)
+      let at = Timestamp(milliseconds: try value.i64())
+      guard at >= from ?? at, at <= through ?? at else { continue }
+      let source = String(decoding: try value.bytes32(), as: UTF8.self)
+      let fields = try JSON.parse(try value.take(value.remaining)).objectValue ?? [:]
+      var number = ByteReader(cursor.key, at: key.count)
+      found.append(SeriesRecord(cursor: try number.i64(), at: at, source: source, fields: fields))
     }
-    return all.sorted { $0.cursor < $1.cursor }.suffix(query.limit)
+    try cursor.check()
+    return found.reversed()
   }
 
-  func remove(_ device: ResourceKey) throws {
-    for series in DeviceRecord.Series.allCases { try trim(Self.key(device, series), to: 0, before: nil) }
+  /// That of the oldest record.
+  public func firstCursor(of series: SeriesKey) throws -> Int64? {
+    guard let store = opened else { return nil }
+    var cursor = try Cursor(store.database, store.records, from: series.bytes, to: series.bytes + [0xFF])
+    let exists = cursor.next()
+    try cursor.check()
+    guard exists else { return nil }
+    var number = ByteReader(cursor.key, at: series.bytes.count)
+    return try number.i64()
   }
+
+  public func remove(_ series: SeriesKey) throws { try trim(series.bytes, to: 0, before: nil) }
 
   /// Removes what is too old, and what exceeds a share that has shrunk.
-  func sweep(now: Timestamp) async throws {
-    for series in Array(sizes.keys) {
-      try trim(series, to: retention.seriesBytes(among: sizes.count), before: now + (.zero - retention.age))
+  public func sweep(now: Timestamp, ageMax: @Sendable (SeriesKey) -> Duration) async throws {
+    for series in series {
+      try trim(series.bytes, to: share, before: now + (.zero - ageMax(series)))
       await Task.yield()
     }
   }
@@ -158,22 +146,28 @@ actor SeriesStore {
     guard let store = opened, var size = sizes[series] else { return }
     var batch = WriteBatch(store.database)
     var cursor = try Cursor(store.database, store.records, from: series, to: series + [0xFF], fillsCache: false)
+    var keepsAny = false
     while cursor.next() {
       let (key, value) = (cursor.key, cursor.value)
       var reader = ByteReader(value)
       let at = Timestamp(milliseconds: try reader.i64())
-      guard size > limit || at < before ?? at else { break }
+      keepsAny = size <= limit && at >= before ?? at
+      if keepsAny { break }
       batch.delete(store.records, key)
       size -= key.count + value.count
     }
     try cursor.check()
     guard !batch.isEmpty else { return }
+    // A record that has replaced one with the same cursor was counted twice.
+    if !keepsAny { size = 0 }
     if size > 0 { batch.put(store.sizes, series, Self.bytes(Int64(size))) } else { batch.delete(store.sizes, series) }
     try store.database.write(batch, synced: false)
     sizes[series] = size > 0 ? size : nil
   }
 
-  func checkpoint(to folder: String) throws { if Files.exists(path) { try open().database.checkpoint(to: folder) } }
+  public func checkpoint(to folder: String) throws {
+    if Files.exists(path) { try open().database.checkpoint(to: folder) }
+  }
 
   private func open() throws -> Opened {
     if let opened { return opened }
@@ -188,10 +182,6 @@ actor SeriesStore {
     cursorAtOpening = try readSizes(store)
     opened = store
     return store
-  }
-
-  private static func key(_ device: ResourceKey, _ series: DeviceRecord.Series) -> [UInt8] {
-    Array("\(device.owner)\0\(device.name)\0".utf8) + series.rawValue.utf8.prefix(1)
   }
 
   private static func bytes(_ number: Int64) -> [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }

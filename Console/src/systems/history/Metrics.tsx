@@ -1,0 +1,43 @@
+import { type ReactNode, useState } from "react";
+import { prefer, preference } from "@/data/preferences";
+import { duration, Empty, isPeriod, Loading, Notice, Period, type PeriodName, Problem } from "@/ui";
+import { UsageCharts } from "./UsageCharts";
+import { useHistory } from "./useHistory";
+import "./history.css";
+
+/** The history at a path of the API, with a choice of period. It fills the page; `children` follow the charts. */
+export function Metrics({ path, children }: { path: string; children?: ReactNode }) {
+  const [period, setPeriod] = useState<PeriodName>(() => {
+    const chosen = preference("period");
+    return isPeriod(chosen) ? chosen : "1h";
+  });
+  const { history, error } = useHistory(path, period);
+  const choose = (name: PeriodName) => {
+    prefer("period", name);
+    setPeriod(name);
+  };
+  return (
+    <>
+      <div className="toolbar">
+        <Period initial={period} onChange={choose} />
+        {!!history?.items.length && (
+          <small>
+            Lines are means over {duration(history.stepMilliseconds)}, and shading reaches the peaks. 100 % is one core.
+          </small>
+        )}
+      </div>
+      <div className="sections" tabIndex={0} role="group" aria-label="Metrics">
+        <Problem error={error} />
+        {!history && !error && <Loading />}
+        {history?.complete === false && <Notice tone="warn">A node does not answer. What ran there is missing.</Notice>}
+        {history?.items.length === 0 && (
+          <Empty title="Nothing was measured in this period">
+            <p>Usage is recorded while a workload runs, from a few seconds after its start.</p>
+          </Empty>
+        )}
+        {!!history?.items.length && <UsageCharts history={history} />}
+        {children}
+      </div>
+    </>
+  );
+}

@@ -1,0 +1,23 @@
+import { lazy } from "react";
+import graph from "bootstrap-icons/svg/graph-up.svg";
+import type { System } from "@/shell/registry";
+
+/** Apps have a tab of their own, with further counters. */
+const kinds = ["Cell", "Process", "Deployment", "Pod", "Job", "Machine", "Agent", "Node"];
+
+export const history: System = {
+  pages: [{
+    path: "host",
+    title: "Host metrics",
+    icon: graph,
+    section: "Operate",
+    forAdministrators: true,
+    component: lazy(() => import("./HostPage")),
+  }],
+  tabs: [{
+    path: "metrics",
+    title: "Metrics",
+    when: ({ kind }) => kinds.includes(kind),
+    component: lazy(() => import("./MetricsTab")),
+  }],
+};

@@ -1,0 +1,94 @@
+import Async
+import ClusterAPI
+import CommonSchema
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+import OperationsSchema
+
+struct HistoryRoutes: Sendable {
+  /// For the answer of another node.
+  private static let timeout = Duration.seconds(3)
+
+  let gateway: Gateway
+  let settings: HistorySettings
+  /// `nil`: this daemon records nothing.
+  let recorder: Recorder?
+
+  var all: [Route] {
+    [Route(.get, "/v1/{kinds}/{name}/history", ofResource), Route(.get, "/v1/host/history", ofHost), call.route]
+  }
+
+  private var call: NodeCall { NodeCall("history") { request, _ in try await answer(Query(request)).json } }
+
+  @Sendable private func ofHost(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try context.caller().requireAdministrator()
+    try request.requireAccept("application/json")
+    let query = try Query(request, about: Recorder.host, settings)
+    return try response(query, [try await answer(query)])
+  }
+
+  @Sendable private func ofResource(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.requireAccept("application/json")
+    let key = try gateway.key(kind: kind(plural: context.parameter("kinds")), context)
+    guard key.kind != NodeRecord.kind else { return try await ofNode(key, request, context) }
+    var query = try Query(request, about: key, settings)
+    let metadata = try await gateway.find(key).metadata
+    if let maker = WorkloadMeter.maker(of: key, metadata.annotations, gateway.kinds) {
+      throw APIError(
+        .failedPrecondition,
+        "\(key.kind.lowercased()) \(key.name) is included in the history of \(maker.kind.lowercased()) \(maker.name)")
+    }
+    query.createdAt = metadata.createdAt.milliseconds
+    // It may have run on any node before.
+    let nodes = try await gateway.daemons().compactMap(\.name).filter { $0 != gateway.membership.node }
+    let own = try await answer(query)
+    let others = await withTaskGroup(of: Answer?.self) { [query] group in
+      for node in nodes { group.addTask { try? await answer(query, on: node) } }
+      return await group.reduce(into: [Answer]()) { if let answer = $1 { $0.append(answer) } }
+    }
+    return try response(query, [own] + others, isComplete: others.count == nodes.count)
+  }
+
+  private func ofNode(_ key: ResourceKey, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try context.caller().requireAdministrator()
+    let query = try Query(request, about: Recorder.host, settings)
+    _ = try await gateway.find(key)
+    guard try await gateway.daemons().contains(where: { $0.name == key.name }) else {
+      throw APIError(.failedPrecondition, "node \(key.name) has no daemon that records a history")
+    }
+    return try response(query, [try await answer(query, on: key.name)])
+  }
+
+  private func kind(plural: String) throws(APIError) -> String {
+    let measured = gateway.workloads.filter { $0.verbs.contains(.usage) }.map(\.kind) + [NodeRecord.kind]
+    let kinds = measured.compactMap { gateway.kinds[$0] }
+    guard let kind = kinds.first(where: { $0.plural == plural }) else {
+      let plurals = kinds.map(\.plural).joined(separator: ", ")
+      throw APIError(.notFound, "there is no history of \"\(plural.prefix(80))\", only of \(plurals)")
+    }
+    return kind.kind
+  }
+
+  private func answer(_ query: Query) async throws(APIError) -> Answer {
+    guard let recorder else {
+      throw APIError(.failedPrecondition, "this daemon records no history; see history.enabled in its configuration")
+    }
+    do { return try await recorder.answer(query, at: Timestamp.now().milliseconds) } catch {
+      throw APIError(.unavailable, "the history cannot be read: \((error as? APIError)?.message ?? "\(error)")")
+    }
+  }
+
+  private func answer(_ query: Query, on node: String) async throws -> Answer {
+    guard let json = try await atMost(Self.timeout, { try await call(query.json, on: node, gateway) }) else {
+      throw APIError(.unavailable, "node \(node) does not answer", retryAfterSeconds: 1)
+    }
+    return Answer(json)
+  }
+
+  private func response(_ query: Query, _ answers: [Answer], isComplete: Bool = true) throws(APIError) -> HTTPResponse {
+    try .json(text: query.history(from: answers, isComplete: isComplete).json.bytes())
+  }
+}

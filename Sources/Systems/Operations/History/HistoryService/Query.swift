@@ -1,0 +1,99 @@
+import CommonSchema
+import Gateway
+import HTTPServer
+import JSON
+import Model
+import OperationsSchema
+
+/// What one node is asked for. Times are in milliseconds since 1970.
+struct Query: Sendable {
+  var subject: ResourceKey
+  /// Samples that began earlier are those of another workload with the same name.
+  var createdAt: Int64 = 0
+  var since: Int64
+  var until: Int64
+  var stepMilliseconds: Int64
+}
+
+extension Query {
+  /// Reads the parameters of a request, and chooses the shortest step that gives no more points than it allows.
+  init(_ request: HTTPRequest, about subject: ResourceKey, _ settings: HistorySettings) throws(APIError) {
+    try request.checkQuery(["since", "until", "period", "points"])
+    let until = try request.queryTime("until")?.milliseconds ?? Timestamp.now().milliseconds
+    let start = try request.queryTime("since")?.milliseconds
+    var period: Int64 = 3_600_000
+    if let text = request.query("period").first {
+      guard start == nil else { throw .invalid("period", "is given with since", accepted: "one of the two") }
+      guard let length = Quantity.parse(.string(text), .duration),
+        (1000...HistorySettings.ageMillisecondsMax).contains(length)
+      else { throw .invalid("period", "is \"\(text.prefix(80))\"", accepted: "1s to 365d, such as 6h") }
+      period = length
+    }
+    guard until > 0 else { throw .invalid("until", "is too early", accepted: "a time after 1970-01-01T00:00:00Z") }
+    let since = max(0, start ?? until - period)
+    guard since < until else {
+      throw .invalid("since", "is not before the end of the period", accepted: "a time before until, or in the past")
+    }
+    // The period may begin within a step, and so touch one more.
+    let steps = (try request.queryInteger("points", 2...2000) ?? 500) - 1
+    let shortest = (until - since).rounded(upTo: steps) / steps
+    let unit = settings.tiers.map(\.stepMilliseconds).last { $0 <= shortest } ?? settings.intervalMilliseconds
+    self.init(subject: subject, since: since, until: until, stepMilliseconds: shortest.rounded(upTo: unit))
+  }
+
+  init(_ json: JSON) {
+    self.init(
+      subject: ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text),
+      createdAt: json["createdAt"].whole, since: json["since"].whole, until: json["until"].whole,
+      stepMilliseconds: max(1, json["step"].whole))
+  }
+
+  var json: JSON {
+    [
+      "owner": .string(subject.owner), "kind": .string(subject.kind), "name": .string(subject.name),
+      "createdAt": .integer(createdAt), "since": .integer(since), "until": .integer(until),
+      "step": .integer(stepMilliseconds),
+    ]
+  }
+
+  /// The sum of what the nodes have answered.
+  func history(from answers: [Answer], isComplete: Bool) -> V1.History {
+    let samples = answers.flatMap(\.samples).filter { (since..<until).contains($0.start) }
+    let steps = Dictionary(grouping: samples) { $0.start.rounded(downTo: stepMilliseconds) }
+      .compactMapValues(Sample.init(together:)).sorted { $0.key < $1.key }
+    let items = Measure.allCases.compactMap { measure -> V1.HistorySeries? in
+      let points = steps.compactMap { time, sample in
+        sample.levels[measure].map { [time, Sample.rounded($0.mean), Sample.rounded($0.peak)] }
+      }
+      guard !points.isEmpty else { return nil }
+      return V1.HistorySeries(name: measure.rawValue, capacity: answers.first?.capacity[measure], points: points)
+    }
+    return V1.History(
+      since: Timestamp(milliseconds: since), until: Timestamp(milliseconds: until), stepMilliseconds: stepMilliseconds,
+      complete: isComplete, items: items)
+  }
+}
+
+/// What one node has recorded.
+struct Answer: Sendable {
+  /// At most one for each step.
+  var samples: [Sample]
+  /// Only for a host.
+  var capacity: [Measure: Int64] = [:]
+}
+
+extension Answer {
+  init(_ json: JSON) {
+    samples = json["samples"].items.compactMap { Sample(start: $0["start"].whole, fields: $0.objectValue ?? [:]) }
+    for measure in Measure.allCases { capacity[measure] = json["capacity"]?[measure.code]?.integerValue }
+  }
+
+  var json: JSON {
+    var amounts: JSONObject = [:]
+    for (measure, amount) in capacity { amounts[measure.code] = .integer(amount) }
+    return [
+      "samples": .array(samples.map { JSON.object($0.fields).with(["start": .integer($0.start)]) }),
+      "capacity": .object(amounts),
+    ]
+  }
+}
