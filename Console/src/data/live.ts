@@ -9,6 +9,14 @@ const resourcesMax = 256;
 const shown = new Set<string[]>();
 let socket: WebSocket | undefined;
 let isWaiting = false;
+let offset = 0;
+
+/** More than one request can hold take turns. */
+function nextNames(): string[] {
+  const names = [...new Set([...shown].flat())];
+  offset = offset + resourcesMax < names.length ? offset + resourcesMax : 0;
+  return names.slice(offset, offset + resourcesMax);
+}
 
 async function ask(): Promise<void> {
   if (isWaiting || shown.size === 0 || document.hidden || connection.get() !== "live") return;
@@ -23,7 +31,7 @@ async function ask(): Promise<void> {
     (JSON.parse(message.data).items as LiveStatus[]).forEach(takeLive);
   };
   socket.onclose = () => [socket, isWaiting] = [undefined, false];
-  socket.send(JSON.stringify([...new Set([...shown].flat())].slice(0, resourcesMax)));
+  socket.send(JSON.stringify(nextNames()));
 }
 
 setInterval(ask, 1000);

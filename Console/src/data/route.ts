@@ -1,3 +1,4 @@
+import { useSyncExternalStore } from "react";
 import type { Resource } from "aether";
 import { kindOf } from "./session";
 import { Signal, useSignal } from "./signal";
@@ -10,13 +11,32 @@ function decode(part: string): string {
   }
 }
 
-const read = () => location.hash.startsWith("#/") ? location.hash.slice(2).split("/").filter(Boolean).map(decode) : [];
-const route = new Signal(read());
-addEventListener("hashchange", () => route.set(read()));
+const pathText = () => location.hash.split("?")[0];
+const readRoute = () => pathText().startsWith("#/") ? pathText().slice(2).split("/").filter(Boolean).map(decode) : [];
+const readParameters = () => new URLSearchParams(location.hash.slice(pathText().length));
+const route = new Signal(readRoute());
+const parameters = new Signal(readParameters());
+addEventListener("hashchange", () => {
+  route.set(readRoute());
+  parameters.set(readParameters());
+});
 
 /** The parts of the address after `#/`. */
 export function useRoute(): string[] {
   return useSignal(route);
+}
+
+/** Like `useState`, but kept in the address (`#/cells?filter=web`), so that Back, reloads and links restore it. */
+export function useParameter(name: string, initial = ""): [string, (value: string) => void] {
+  const value = useSyncExternalStore(parameters.subscribe, () => parameters.get().get(name));
+  const set = (next: string) => {
+    const all = new URLSearchParams(parameters.get());
+    if (next === initial) all.delete(name);
+    else all.set(name, next);
+    parameters.set(all);
+    history.replaceState(null, "", (pathText() || "#/") + `?${all}`.replace(/\?$/, ""));
+  };
+  return [value ?? initial, set];
 }
 
 export function href(...parts: string[]): string {

@@ -20,6 +20,8 @@ export interface Kind {
   parentKind: string | null;
   columns: KindColumn[];
   runsOnNodes: boolean;
+  /** Such as `logs`, `exec` and `restart`. */
+  verbs: string[];
   /** Of its resources in the API. */
   path: string;
   schema: unknown;
@@ -59,6 +61,15 @@ export const nodeLabel = "aether/node";
 /** By name or plural. */
 export function kindOf(name: string): Kind | undefined {
   return session.kinds.find((kind) => kind.kind === name || kind.plural === name);
+}
+
+export function hasVerb(kind: string, verb: string): boolean {
+  return kindOf(kind)?.verbs.includes(verb) ?? false;
+}
+
+/** Whether resources of the kind run, and so are in the list of workloads. */
+export function isWorkload(kind: string): boolean {
+  return hasVerb(kind, "start") || hasVerb(kind, "usage");
 }
 
 /** The path of a resource in the API. */

@@ -1,4 +1,5 @@
 import type { Kinds, Resource } from "aether";
+import { resourcesInside, useResources } from "./store";
 
 /** One colour per meaning: works, is on its way, needs a look, is broken, rests. */
 export type Tone = "good" | "busy" | "warn" | "bad" | "idle";
@@ -56,9 +57,46 @@ export function toneOfPhase(phase: string): Tone {
   return tones.get(phase) ?? "idle";
 }
 
+/** The worst first. */
+export const toneOrder: Tone[] = ["bad", "warn", "busy", "good", "idle"];
+
+/**
+ * The resource whose status says how this one is doing. A cell is `Running` as long as it exists on its node, so if
+ * none of its processes runs, the one in the worst state speaks for it.
+ */
+export function representativeOf(resource: Resource): Resource {
+  const isRunning = (each: Resource) => each.status?.phase === "Running";
+  if (resource.kind !== "Cell" || !isRunning(resource)) return resource;
+  const processes = resourcesInside("Process", resource.metadata.name)
+    .filter(({ metadata }) => !metadata.labels?.["aether/job"]);
+  if (processes.some(isRunning)) return resource;
+  const rank = (process: Resource) => toneOrder.indexOf(toneOfPhase(process.status?.phase ?? "Pending"));
+  return processes.sort((left, right) => rank(left) - rank(right)).at(0) ?? resource;
+}
+
+/** Renders the caller again when the representatives of this kind may have changed. */
+export function useRepresentatives(kind: string): readonly Resource[] {
+  return useResources(kind === "Cell" ? "Process" : kind);
+}
+
+/** A cell is not ready without a process that runs. */
+export function conditionsOf(resource: Resource): Condition[] {
+  const { conditions = [] } = statusOf(resource);
+  const representative = representativeOf(resource);
+  if (representative === resource) return conditions;
+  const { phase = "Pending", conditions: own } = statusOf(representative);
+  const ready = {
+    type: "Ready",
+    status: "False",
+    message: `process ${representative.metadata.name} is ${phase}`,
+    since: own?.find(({ type }) => type === "Ready")?.since,
+  };
+  return conditions.map((each) => each.type === "Ready" ? ready : each);
+}
+
 export function toneOf(resource: Resource): Tone {
   if (resource.metadata.deletedAt) return "busy";
-  const { phase, conditions } = statusOf(resource);
+  const { phase, conditions } = statusOf(representativeOf(resource));
   const tone = toneOfPhase(phase ?? "");
   return tone === "good" && conditions?.some((each) => each.type === "Ready" && each.status === "False")
     ? "warn"
@@ -66,12 +104,12 @@ export function toneOf(resource: Resource): Tone {
 }
 
 export function phaseOf(resource: Resource): string | undefined {
-  return resource.metadata.deletedAt ? "Deleting" : statusOf(resource).phase;
+  return resource.metadata.deletedAt ? "Deleting" : statusOf(representativeOf(resource)).phase;
 }
 
 /** Why it is as it is, if the daemon says. */
 export function messageOf(resource: Resource): string {
-  const { message, conditions } = statusOf(resource);
+  const { message, conditions } = statusOf(representativeOf(resource));
   return message || conditions?.find((each) => each.status === "False")?.message || "";
 }
 

@@ -1,7 +1,7 @@
 // Every resource that the caller may read, kept current by one watch.
 import { ApiError, type Resource } from "aether";
 import { client } from "./client";
-import { can, kindOf, session } from "./session";
+import { can, hasVerb, kindOf, session } from "./session";
 import { Signal, useSignal } from "./signal";
 
 /** Pages are drawn at most this often, however many changes arrive. */
@@ -30,6 +30,11 @@ class Shelf {
     return found?.metadata.name === name ? found : undefined;
   }
 
+  inside(name: string): Resource[] {
+    // "0" is the character after "/".
+    return this.items.slice(this.position(`${name}/`), this.position(`${name}0`));
+  }
+
   set(name: string, resource: Resource | undefined): void {
     const at = this.position(name);
     this.items.splice(at, this.items[at]?.metadata.name === name ? 1 : 0, ...resource ? [resource] : []);
@@ -49,6 +54,12 @@ export const connection = new Signal<"loading" | "live" | "lost" | "signedOut">(
 const isListed = new Signal(false);
 /** Counts the publications. */
 export const changes = new Signal(0);
+/** Changes when a workload is written to the store, but not with its usage. */
+export const workloadsVersion = new Signal("");
+
+function noteVersion(version: string): void {
+  if (version !== workloadsVersion.get()) workloadsVersion.set(version);
+}
 
 let timer: number | undefined;
 let publishedAt = -Infinity;
@@ -74,6 +85,8 @@ function replaceAll(resources: Resource[]): void {
   publish();
   isListed.set(true);
   connection.set("live");
+  const workloads = resources.filter(({ kind }) => hasVerb(kind, "events"));
+  noteVersion(`${workloads.length} ${workloads.reduce((sum, { metadata }) => sum + metadata.revision, 0)}`);
 }
 
 /** An item of `/v1/live`. */
@@ -106,8 +119,10 @@ async function watch(): Promise<void> {
     if ("resource" in event) {
       const { kind, metadata: { name } } = event.resource;
       const resource = event.type === "deleted" ? undefined : withUsage(event.resource);
-      if (!listing) change(kind, name, resource);
-      else if (resource) listing.set(`${kind}/${name}`, resource);
+      if (!listing) {
+        change(kind, name, resource);
+        if (hasVerb(kind, "events")) noteVersion(`${event.type} ${kind}/${name} ${event.resource.metadata.revision}`);
+      } else if (resource) listing.set(`${kind}/${name}`, resource);
       else listing.delete(`${kind}/${name}`);
     } else if (event.type === "reset") {
       listing = new Map();
@@ -166,6 +181,15 @@ export function resourcesOf(kind: string): readonly Resource[] {
   return shelf(kind).published.get();
 }
 
+export function resourceOf(kind: string, name: string): Resource | undefined {
+  return shelf(kind).find(name);
+}
+
+/** Those whose names begin with `NAME/`. */
+export function resourcesInside(kind: string, name: string): Resource[] {
+  return shelf(kind).inside(name);
+}
+
 /** The resources of a kind, such as `Cell`, sorted by name. */
 export function useResources(kind: string): readonly Resource[] {
   return useSignal(shelf(kind).published);
@@ -173,7 +197,7 @@ export function useResources(kind: string): readonly Resource[] {
 
 export function useResource(kind: string, name: string): Resource | undefined {
   useResources(kind);
-  return shelf(kind).find(name);
+  return resourceOf(kind, name);
 }
 
 /** Until the first complete listing. */

@@ -118,8 +118,8 @@ function TheirChanges({ stale: { base, current, message } }: { stale: Stale }) {
 }
 
 const plans = {
-  created: ["good", "is created"],
-  updated: ["busy", "changes"],
+  created: ["busy", "will be created"],
+  updated: ["busy", "will be changed"],
   unchanged: ["idle", "stays as it is"],
 } as const;
 const named = (references: Reference[]) =>

@@ -1,18 +1,24 @@
-import { Suspense, useState } from "react";
+import { Suspense, useMemo, useState } from "react";
 import plus from "bootstrap-icons/svg/plus-lg.svg";
+import type { Resource } from "aether";
 import { filtered } from "@/data/filter";
-import { go } from "@/data/route";
+import { go, useParameter } from "@/data/route";
 import { can, type Kind } from "@/data/session";
+import { useRepresentatives } from "@/data/status";
 import { useLoading, useResources } from "@/data/store";
-import { Button, Command, DropZone, Empty, Loading, PageFrame, ResourceTable, useCommand } from "@/ui";
+import { Button, Command, DropZone, Empty, Loading, PageFrame, ResourceTable, useCommand, useSelection } from "@/ui";
+import { BulkActions, hasBulkActions, targetName } from "./BulkActions";
 import { viewOf } from "./places";
 
-export function Filter({ text, onChange }: { text: string; onChange: (text: string) => void }) {
+const targetOf = ({ kind, metadata: { name } }: Resource) => ({ kind, name });
+
+export function Filter(props: { text: string; placeholder?: string; onChange: (text: string) => void }) {
+  const { text, placeholder = "Name, state or label=value", onChange } = props;
   return (
     <input
       type="search"
       aria-label="Filter"
-      placeholder="Name, phase or label=value"
+      placeholder={placeholder}
       size={26}
       value={text}
       onChange={(event) => onChange(event.target.value)}
@@ -25,7 +31,10 @@ export function KindList({ kind }: { kind: Kind }) {
   const view = viewOf(kind);
   const all = useResources(kind.kind);
   const isLoading = useLoading();
-  const [text, setText] = useState("");
+  const [text, setText] = useParameter("filter");
+  const representatives = useRepresentatives(kind.kind);
+  const rows = useMemo(() => [...filtered(all, text)], [all, text, representatives]);
+  const selection = useSelection(rows, (row) => targetName(targetOf(row)));
   const [creating, setCreating] = useState<{ files?: File[] }>();
   useCommand(["get", kind.plural]);
   const mayCreate = can("apply", kind.kind);
@@ -47,9 +56,18 @@ export function KindList({ kind }: { kind: Kind }) {
       {mayCreate && <Button look="primary" icon={plus} onClick={create}>New</Button>}
     </>
   );
-  const table = <ResourceTable label={view.title} columns={kind.kind} rows={filtered(all, text)} empty={empty} />;
+  const table = (
+    <ResourceTable
+      label={view.title}
+      columns={kind.kind}
+      rows={rows}
+      selection={hasBulkActions(kind.kind) ? selection : undefined}
+      empty={empty}
+    />
+  );
   return (
     <PageFrame title={view.title} actions={actions} fills>
+      <BulkActions selection={selection} targetOf={targetOf} />
       {view.takesFiles && mayCreate
         ? <DropZone className="fill" onFiles={(files) => setCreating({ files })}>{table}</DropZone>
         : table}

@@ -9,8 +9,8 @@ const matchesMax = 50;
 function matches(text: string) {
   const words = text.toLowerCase().split(/\s+/);
   const fits = (name: string) => words.every((word) => name.toLowerCase().includes(word));
-  const found = places().filter((place) => fits(place.title))
-    .map(({ title, icon, path }) => ({ title, icon, note: "", href: href(path) }));
+  const found = places().filter((place) => fits(`${place.section ?? ""} ${place.title}`))
+    .map(({ title, icon, path, section }) => ({ title, icon, note: `${section ?? ""}`, href: href(path) }));
   for (const kind of text ? readableKinds() : []) {
     const fitting = resourcesOf(kind.kind).filter((each) => fits(`${kind.singular} ${each.metadata.name}`));
     for (const resource of fitting.slice(0, matchesMax)) {

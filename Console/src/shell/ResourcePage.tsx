@@ -5,11 +5,14 @@ import { client } from "@/data/client";
 import { useLive } from "@/data/live";
 import { go, href, hrefOf } from "@/data/route";
 import { type Kind, useCan } from "@/data/session";
+import { useRepresentatives } from "@/data/status";
 import { useLoading, useResource } from "@/data/store";
 import { Button, Empty, FormDialog, Loading, PageFrame, perform, Phase } from "@/ui";
+import { deletionEffect, trashNote, usesTrash } from "./deletion";
 import { viewOf } from "./places";
 import { type Action, registry, type Tab } from "./registry";
 import { StatusTab } from "./StatusTab";
+import { actionsOf, tabsOf } from "./verbs";
 
 export function ResourcePage({ kind, name, rest }: { kind: Kind; name: string; rest: string[] }) {
   const resource = useResource(kind.kind, name);
@@ -29,13 +32,14 @@ export function ResourcePage({ kind, name, rest }: { kind: Kind; name: string; r
   );
 }
 
-function deletion(kind: Kind): Action {
+function deletion(kind: Kind, doomed: Resource): Action {
+  const effect = deletionEffect(kind.kind, doomed);
   return {
     title: "Delete",
     icon: trash,
     needs: "delete",
     when: (resource) => !resource.metadata.deletedAt,
-    confirm: "This stops and removes it, with everything inside it. That cannot be undone.",
+    confirm: usesTrash(kind.kind, doomed) ? `${effect} ${trashNote}` : effect,
     command: (resource) => ["delete", kind.singular, resource.metadata.name],
     run: (resource) => client.delete(kind.plural, resource.metadata.name).then(() => go(kind.plural)),
   };
@@ -48,8 +52,9 @@ function Found({ kind, resource, rest }: { kind: Kind; resource: Resource; rest:
   const can = useCan(resource);
   const [open, setOpen] = useState<Action>();
   useLive([resource]);
+  useRepresentatives(kind.kind);
   const applies = (part: Tab | Action) => (!part.needs || can(part.needs)) && (part.when?.(resource) ?? true);
-  const tabs = [statusTab, ...view.tabs ?? [], ...registry.tabs].filter(applies);
+  const tabs = [statusTab, ...tabsOf(kind, view), ...registry.tabs].filter(applies);
   const tab = tabs.find((each) => each.path === rest[0]) ?? statusTab;
   const start = (action: Action) =>
     "run" in action && !action.confirm
@@ -60,7 +65,7 @@ function Found({ kind, resource, rest }: { kind: Kind; resource: Resource; rest:
       <a className="crumb" href={href(kind.plural)}>{view.title} /</a> {resource.metadata.name}
     </>
   );
-  const buttons = [...view.actions ?? [], deletion(kind)].filter(applies).map((action) => (
+  const buttons = [...actionsOf(kind, view), deletion(kind, resource)].filter(applies).map((action) => (
     <Button
       key={action.title}
       icon={action.icon}

@@ -2,7 +2,7 @@ import { type ReactNode, Suspense } from "react";
 import type { Resource } from "aether";
 import { useFetch } from "@/data/fetch";
 import { kindOf, nodeLabel, resourcePath } from "@/data/session";
-import { messageOf, phaseOf, statusOf, toneOf } from "@/data/status";
+import { conditionsOf, messageOf, phaseOf, representativeOf, statusOf, toneOf } from "@/data/status";
 import {
   Age,
   Badge,
@@ -46,7 +46,8 @@ const eventColumns: Column<Happening>[] = [
 /** What `aether describe` prints. */
 export function StatusTab({ resource }: ResourceProps) {
   const { metadata } = resource;
-  const { conditions = [], usage } = statusOf(resource);
+  const { usage } = statusOf(resource);
+  const conditions = conditionsOf(resource);
   const Summary = registry.kinds[resource.kind]?.summary;
   const events = useFetch<{ items: Happening[] }>(`${resourcePath(resource)}/events`, { version: metadata.revision });
   useCommand(["describe", kindOf(resource.kind)?.singular ?? "", metadata.name]);
@@ -104,11 +105,12 @@ export function StatusTab({ resource }: ResourceProps) {
 /** The status in words. */
 function Sentence({ resource }: ResourceProps) {
   const status = statusOf<"processes">(resource);
+  const { nextRestartAt, nextRetryAt } = statusOf<"processes">(representativeOf(resource));
   const phase = phaseOf(resource);
   if (!phase) return null;
   const tone = toneOf(resource);
   const message = messageOf(resource);
-  const next = status.nextRestartAt ?? status.nextRetryAt;
+  const next = nextRestartAt ?? nextRetryAt;
   const words = phase === "BackOff" ? "Waiting to restart" : label(phase);
   return (
     <Notice tone={tone === "good" ? "idle" : tone}>

@@ -2,8 +2,20 @@ import type { ComponentType } from "react";
 import type { Resource } from "aether";
 import type { Verb } from "@/data/session";
 
-export const sections = ["Home", "Run", "Automate", "Devices", "Operate", "Administer"] as const;
-export type Section = typeof sections[number];
+/** An entry of the menu. Its pages and lists are its tabs. */
+export type Section =
+  | "Overview"
+  | "Workloads"
+  | "Projects"
+  | "Agents"
+  | "Automata"
+  | "Devices"
+  | "Swarms"
+  | "Networking"
+  | "Storage"
+  | "Secrets"
+  | "Alerts"
+  | "Administration";
 
 /** What one system adds to the console. Components may be `lazy`, so that they load when they are first shown. */
 export interface System {
@@ -19,7 +31,7 @@ export interface Page {
   path: string;
   title: string;
   icon: string;
-  /** Without one it is not in the navigation. */
+  /** Without one it is only in the palette. */
   section?: Section;
   forAdministrators?: boolean;
   component: ComponentType<{ rest: string[] }>;
@@ -30,16 +42,19 @@ export interface KindView {
   section: Section;
   /** In the plural; default: from the kind's name. */
   title?: string;
-  /** Whether it runs, and so belongs in the overview. */
-  isWorkload?: boolean;
+  /** What deleting one does to its data, such as `trashed: "its files"`. */
+  deletion?: { trashed?: string; erased?: string; note?: string };
   /** The command that an empty list suggests. */
   example?: string[];
   /** Sections at the top of the tab "Status". */
   summary?: ComponentType<ResourceProps>;
   /** Members of the status that the summary shows, and "Details" therefore leaves out. */
   summarized?: string[];
+  /** Logs, Terminal, Start, Stop and Restart are added for the kind's verbs, unless they are among these. */
   tabs?: Tab[];
   actions?: Action[];
+  /** One of its tabs starts and stops it, so the head of the page gets no buttons for that. */
+  hasOwnControls?: boolean;
   /** The dialog behind "New"; default: the page `#/apply/PLURAL`. */
   create?: ComponentType<{ files?: File[]; onClose: () => void }>;
   /** Whether files that are dropped on the list open that dialog. */
@@ -72,12 +87,14 @@ export type Action =
     | { dialog: ComponentType<ResourceProps & { onClose: () => void }> }
   );
 
-export const registry: Required<System> = { pages: [], kinds: {}, tabs: [] };
+/** `order` has the kinds and the paths of pages. */
+export const registry: Required<System> & { order: string[] } = { pages: [], kinds: {}, tabs: [], order: [] };
 
 export function register(systems: System[]): void {
   for (const system of systems) {
     registry.pages.push(...system.pages ?? []);
     registry.tabs.push(...system.tabs ?? []);
     Object.assign(registry.kinds, system.kinds);
+    registry.order.push(...Object.keys(system.kinds ?? {}), ...system.pages?.map(({ path }) => path) ?? []);
   }
 }

@@ -10,6 +10,7 @@ import { jobs } from "./jobs";
 import { machines } from "./machines";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
+import { recovery } from "./recovery";
 import { resources } from "./resources";
 import { routes } from "./routes";
 import { secrets } from "./secrets";
@@ -18,7 +19,7 @@ import { swarms } from "./swarms";
 import { volumes } from "./volumes";
 import { wires } from "./wires";
 
-/** Every system's pages, in the order of the navigation. */
+/** Every system's pages, in the order of the tabs. */
 export const systems = [
   overview,
   resources,
@@ -38,5 +39,6 @@ export const systems = [
   secrets,
   nodes,
   admin,
+  recovery,
   signin,
 ];

@@ -3,9 +3,11 @@ import type { Resource } from "aether";
 import { useLive } from "@/data/live";
 import { href, hrefOf } from "@/data/route";
 import { type KindColumn, kindOf, nodeLabel, session } from "@/data/session";
-import { valueAt } from "@/data/status";
+import { phaseOf, representativeOf, toneOf, toneOrder, useRepresentatives, valueAt } from "@/data/status";
 import { Age, Phase } from "./basics";
 import { bytes, cpu, label, number } from "./format";
+import type { Selection } from "./selection";
+import { ageOrder, type SortValue } from "./sorting";
 import { type Column, Table } from "./Table";
 
 function Value({ value, format }: { value: unknown; format: string }) {
@@ -18,19 +20,51 @@ function Value({ value, format }: { value: unknown; format: string }) {
   return <span title={text}>{text}</span>;
 }
 
+function sortValueOf(value: unknown, format: string): SortValue {
+  if (value == null) return undefined;
+  return format === "age" ? ageOrder(String(value)) : typeof value === "number" ? value : String(value);
+}
+
+export const nameColumn: Column<Resource> = {
+  title: "Name",
+  cell: (row) => <a href={hrefOf(row)} title={row.metadata.name}>{row.metadata.name}</a>,
+  sortBy: (row) => row.metadata.name,
+};
+
+export const phaseColumn: Column<Resource> = {
+  title: "Phase",
+  width: 120,
+  cell: (row) => <Phase resource={row} />,
+  sortBy: (row) => `${toneOrder.indexOf(toneOf(row))} ${phaseOf(row)}`,
+};
+
+function Message({ resource }: { resource: Resource }) {
+  useRepresentatives(resource.kind);
+  const text = representativeOf(resource).status?.message;
+  return <span title={text}>{text}</span>;
+}
+
 /** A column of `aether get`. */
-export function columnOf({ title, path, format, wide }: KindColumn): Column<Resource> {
-  if (path === "metadata.name") {
-    return { title: "Name", cell: (row) => <a href={hrefOf(row)} title={row.metadata.name}>{row.metadata.name}</a> };
-  }
-  if (path === "status.phase") return { title: "Phase", width: 120, cell: (row) => <Phase resource={row} /> };
+export function columnOf(column: KindColumn, textWidth = 120): Column<Resource> {
+  const { title, path, format, wide } = column;
+  if (path === "metadata.name") return nameColumn;
+  if (path === "status.phase") return phaseColumn;
   const isFigure = ["age", "bytes", "cpu", "integer"].includes(format);
   return {
     title: label(title),
-    width: isFigure ? Math.max(84, title.length * 8 + 16) : format === "list" || title === "MESSAGE" ? undefined : 120,
+    width: isFigure
+      ? Math.max(84, title.length * 8 + 16)
+      : format === "list" || title === "MESSAGE"
+      ? undefined
+      : textWidth,
     align: isFigure ? "right" : undefined,
     from: wide ? 1000 : 640,
-    cell: (row) => <Value value={valueAt(row, path)} format={title === "PID" ? "text" : format} />,
+    cell: (row) =>
+      path === "status.message"
+        ? <Message resource={row} />
+        : <Value value={valueAt(row, path)} format={title === "PID" ? "text" : format} />,
+    sortBy: (row) => sortValueOf(valueAt(row, path), format),
+    isLive: isFigure && format !== "age" && path.startsWith("status."),
   };
 }
 
@@ -40,11 +74,26 @@ export function NodeOf({ resource }: { resource: Resource }) {
   return node && kindOf("Node") ? <a href={href("nodes", node)}>{node}</a> : <>{node}</>;
 }
 
-function columnsOf(name: string): Column<Resource>[] {
+const measuredRowsMax = 200;
+
+/** Wide enough for its texts, such as URLs; in steps, so that it seldom changes. */
+function textWidthOf({ path, format }: KindColumn, rows: readonly Resource[]): number {
+  if (format !== "text" || ["metadata.name", "status.message"].includes(path)) return 0;
+  const lengths = rows.slice(0, measuredRowsMax).map((row) => String(valueAt(row, path) ?? "").length);
+  return Math.min(420, Math.ceil((Math.max(12, ...lengths) * 7.5 + 28) / 60) * 60);
+}
+
+function columnsOf(name: string, textWidths: number[]): Column<Resource>[] {
   const kind = kindOf(name);
-  const columns = kind?.columns.map(columnOf) ?? [];
+  const columns = kind?.columns.map((column, index) => columnOf(column, textWidths[index] || undefined)) ?? [];
   if (!session.isCluster || !kind?.runsOnNodes) return columns;
-  const node = { title: "Node", width: 120, from: 640, cell: (row: Resource) => <NodeOf resource={row} /> };
+  const node: Column<Resource> = {
+    title: "Node",
+    width: 120,
+    from: 640,
+    cell: (row) => <NodeOf resource={row} />,
+    sortBy: (row) => row.metadata.labels?.[nodeLabel],
+  };
   return [...columns.slice(0, 2), node, ...columns.slice(2)];
 }
 
@@ -66,17 +115,22 @@ interface ResourceTableProps {
   columns: string | readonly Column<Resource>[];
   empty?: ReactNode;
   rowsMax?: number;
+  selection?: Selection<Resource>;
 }
 
 /** Resources with links to their pages, and with current figures in the rows in view. */
 export function ResourceTable({ columns, ...table }: ResourceTableProps) {
+  const kind = typeof columns === "string" ? kindOf(columns) : undefined;
+  const textWidths = kind?.columns.map((column) => textWidthOf(column, table.rows)) ?? [];
   const resolved = useMemo(
-    () => typeof columns === "string" ? fitted(columnsOf(columns)) : columns,
-    [columns],
+    () => typeof columns === "string" ? fitted(columnsOf(columns, textWidths)) : columns,
+    [columns, textWidths.join()],
   );
   const [shown, setShown] = useState<readonly Resource[]>([]);
   useLive(shown);
-  const onShown = (rows: readonly Resource[]) => {
+  const onShown = (drawn: readonly Resource[], sortedBy?: Column<Resource>) => {
+    // Sorting by usage needs that of all rows.
+    const rows = sortedBy?.isLive ? table.rows : drawn;
     if (rows.map(keyOf).join() !== shown.map(keyOf).join()) setShown(rows);
   };
   return <Table {...table} columns={resolved} rowKey={keyOf} onShown={onShown} />;

@@ -1,4 +1,18 @@
-import { type KeyboardEvent, memo, type ReactNode, useEffect, useLayoutEffect, useRef, useState } from "react";
+import {
+  type KeyboardEvent,
+  memo,
+  type ReactNode,
+  useCallback,
+  useEffect,
+  useLayoutEffect,
+  useRef,
+  useState,
+} from "react";
+import down from "bootstrap-icons/svg/arrow-down.svg";
+import up from "bootstrap-icons/svg/arrow-up.svg";
+import { Icon } from "./basics";
+import type { Selection } from "./selection";
+import { type Order, type SortValue, useSorting } from "./sorting";
 
 export interface Column<Row> {
   title: string;
@@ -8,6 +22,10 @@ export interface Column<Row> {
   align?: "right";
   /** Left out when the table is narrower than this many pixels. */
   from?: number;
+  /** Makes the table sortable by this column. */
+  sortBy?: (row: Row) => SortValue;
+  /** Its values are current only for rows that `useLive` is given. */
+  isLive?: boolean;
 }
 
 interface TableProps<Row> {
@@ -19,8 +37,10 @@ interface TableProps<Row> {
   empty?: ReactNode;
   /** Scrolls beyond so many rows; without it the table fills its parent, a `.fill`. */
   rowsMax?: number;
-  /** Called with the rows that are drawn. */
-  onShown?: (rows: readonly Row[]) => void;
+  /** Adds a column of checkboxes. */
+  selection?: Selection<Row>;
+  /** Called with the rows that are drawn, and the column that they are sorted by. */
+  onShown?: (rows: readonly Row[], sortedBy?: Column<Row>) => void;
 }
 
 /** As in ui.css. */
@@ -29,17 +49,73 @@ const spareRows = 4;
 /** Rows are added in groups, so that most frames of scrolling render nothing. */
 const groupRows = 12;
 
-function PlainLine<Row>({ row, columns, index }: { row: Row; columns: readonly Column<Row>[]; index: number }) {
+interface LineProps<Row> {
+  row: Row;
+  columns: readonly Column<Row>[];
+  index: number;
+  /** Without a name the row cannot be selected. */
+  name?: string;
+  isSelected?: boolean;
+  onSelect: (row: Row, isSelected: boolean) => void;
+}
+
+function PlainLine<Row>({ row, columns, index, name, isSelected, onSelect }: LineProps<Row>) {
   return (
-    <tr aria-rowindex={index + 2}>
+    <tr aria-rowindex={index + 2} className={isSelected ? "selected" : undefined}>
+      {name !== undefined && (
+        <td className="select">
+          <input
+            type="checkbox"
+            aria-label={`Select ${name}`}
+            checked={isSelected}
+            onChange={({ target }) => onSelect(row, target.checked)}
+          />
+        </td>
+      )}
       {columns.map((column) => <td key={column.title} className={column.align}>{column.cell(row)}</td>)}
     </tr>
   );
 }
 const Line = memo(PlainLine) as typeof PlainLine;
 
+function Heading<Row>({ column, order, onSort }: { column: Column<Row>; order?: Order; onSort: () => void }) {
+  const { title, width, align, sortBy } = column;
+  const direction = order?.title === title ? order.direction : undefined;
+  return (
+    <th scope="col" className={align} style={{ width }} aria-sort={direction}>
+      {!sortBy ? title : (
+        <button type="button" className="sort" onClick={onSort}>
+          {title}
+          {direction && <Icon icon={direction === "ascending" ? up : down} />}
+        </button>
+      )}
+    </th>
+  );
+}
+
+function SelectAll<Row>({ rows, selection }: { rows: readonly Row[]; selection: Selection<Row> }) {
+  const count = selection.rows.length;
+  return (
+    <th scope="col" className="select">
+      <input
+        ref={(input) => input && (input.indeterminate = count > 0 && count < rows.length)}
+        type="checkbox"
+        aria-label="Select all"
+        checked={count > 0 && count === rows.length}
+        onChange={({ target }) => selection.set(rows, target.checked)}
+      />
+    </th>
+  );
+}
+
 /** Draws only the rows in view. Up and down move between the rows' first links or buttons. */
-export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onShown }: TableProps<Row>) {
+export function Table<Row>(props: TableProps<Row>) {
+  const { label, columns, rowKey, empty, rowsMax, selection, onShown } = props;
+  const { rows, column: sortedBy, order, cycle } = useSorting(props.rows, columns, rowsMax ? label : undefined);
+  // The same function in every render, so that unchanged rows are not drawn again.
+  const latest = useRef(selection);
+  latest.current = selection;
+  const onSelect = useCallback((row: Row, isSelected: boolean) => latest.current?.set([row], isSelected), []);
   const box = useRef<HTMLDivElement>(null);
   const [view, setView] = useState({ top: 0, count: 40, width: innerWidth });
   const measure = () => {
@@ -61,7 +137,7 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
   }, [isEmpty]);
   const first = Math.max(0, Math.min(view.top, rows.length - view.count) - spareRows);
   const shown = rows.slice(first, first + view.count + 2 * spareRows);
-  useEffect(() => onShown?.(shown));
+  useEffect(() => onShown?.(shown, sortedBy));
 
   // The same array as long as the same columns fit, so that unchanged rows are not drawn again.
   const fitting = columns.filter((column) => (column.from ?? 0) <= view.width);
@@ -92,15 +168,29 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
       <table aria-label={label} aria-rowcount={rows.length + 1}>
         <thead>
           <tr aria-rowindex={1}>
-            {fitting.map(({ title, width, align }) => (
-              <th key={title} scope="col" className={align} style={{ width }}>{title}</th>
+            {selection && <SelectAll rows={rows} selection={selection} />}
+            {fitting.map((column) => (
+              <Heading
+                key={column.title}
+                column={column}
+                order={order}
+                onSort={() => cycle(column)}
+              />
             ))}
           </tr>
         </thead>
         <tbody>
           {first > 0 && <tr aria-hidden style={{ height: first * rowHeight }} />}
           {shown.map((row, at) => (
-            <Line key={rowKey(row, first + at)} row={row} columns={kept.current} index={first + at} />
+            <Line
+              key={rowKey(row, first + at)}
+              row={row}
+              columns={kept.current}
+              index={first + at}
+              name={selection?.nameOf(row)}
+              isSelected={selection?.has(row)}
+              onSelect={onSelect}
+            />
           ))}
           {below > 0 && <tr aria-hidden style={{ height: below * rowHeight }} />}
         </tbody>
@@ -111,14 +201,15 @@ export function Table<Row>({ label, columns, rows, rowKey, empty, rowsMax, onSho
 
 function moveFocus(event: KeyboardEvent<HTMLElement>): void {
   const target = event.target as HTMLElement;
-  if (!["ArrowDown", "ArrowUp"].includes(event.key) || target.matches("input, select")) return;
-  const row = target.closest("tr");
+  const isCheckbox = target.matches(".select > input");
+  if (!["ArrowDown", "ArrowUp"].includes(event.key) || (target.matches("input, select") && !isCheckbox)) return;
+  const row = target.closest("tbody > tr");
   const next = !row
     ? event.currentTarget.querySelector("tbody")
     : event.key === "ArrowDown"
     ? row.nextElementSibling
     : row.previousElementSibling;
-  const stop = next?.querySelector<HTMLElement>("a, button");
+  const stop = next?.querySelector<HTMLElement>(isCheckbox ? ".select > input" : "a, button");
   if (!stop) return;
   event.preventDefault();
   stop.focus({ preventScroll: true });

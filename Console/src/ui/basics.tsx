@@ -1,7 +1,7 @@
 import { type ButtonHTMLAttributes, Fragment, type KeyboardEvent, type ReactNode } from "react";
 import type { Resource } from "aether";
 import { Signal, useSignal } from "@/data/signal";
-import { phaseOf, type Tone, toneOf } from "@/data/status";
+import { phaseOf, type Tone, toneOf, useRepresentatives } from "@/data/status";
 import { duration, errorText, time } from "./format";
 
 /** `icon` is an import of `bootstrap-icons/svg/NAME.svg`. */
@@ -30,6 +30,7 @@ export function Badge({ tone = "idle", children }: { tone?: Tone; children: Reac
 }
 
 export function Phase({ resource }: { resource: Resource }) {
+  useRepresentatives(resource.kind);
   const phase = phaseOf(resource);
   return phase ? <Badge tone={toneOf(resource)}>{phase}</Badge> : null;
 }

@@ -35,7 +35,7 @@ export function time(moment: string | number): string {
 /** `nextRetryAt` and `LAST-RUN` as "Next retry at" and "Last run". */
 export function label(name: string): string {
   const words = name.replace(/([a-z])([A-Z])/g, "$1 $2").replaceAll("-", " ").toLowerCase();
-  return words.replace(/\b(cpu|pid)(?=s?\b)|^./g, (part) => part.toUpperCase());
+  return words.replace(/\b(cpu|pid|url)(?=s?\b)|^./g, (part) => part.toUpperCase());
 }
 
 export function errorText(error: unknown): string {

@@ -6,4 +6,6 @@ export * from "./files";
 export * from "./format";
 export * from "./keys";
 export * from "./ResourceTable";
+export * from "./selection";
+export * from "./sorting";
 export * from "./Table";

@@ -116,9 +116,9 @@ export class Connection {
     }
   }
 
-  /** The lines of the answer to a GET as they arrive. */
-  async *lines(path: string, options: RequestOptions = {}): AsyncGenerator<string, void> {
-    yield* linesOf(await this.fetch("GET", path, options), options.signal);
+  /** The lines of the answer as they arrive. The default method is GET. */
+  async *lines(path: string, options: RequestOptions & { method?: string } = {}): AsyncGenerator<string, void> {
+    yield* linesOf(await this.fetch(options.method ?? "GET", path, options), options.signal);
   }
 
   /** An open WebSocket whose binary messages are `ArrayBuffer`s. Set its handlers right after the `await`. */

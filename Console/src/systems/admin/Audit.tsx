@@ -1,6 +1,7 @@
 import { useEffect, useRef, useState } from "react";
 import refresh from "bootstrap-icons/svg/arrow-clockwise.svg";
 import { client } from "@/data/client";
+import { useParameter } from "@/data/route";
 import {
   Badge,
   Button,
@@ -71,7 +72,10 @@ function whatOf({ method, path, event, detail, lost }: Entry): string {
 }
 
 export default function Audit({ rest }: { rest: string[] }) {
-  const [filter, setFilter] = useState({ user: rest[0] ?? "", contains: "", strangers: false });
+  const [user, setUser] = useParameter("user", rest[0]);
+  const [contains, setContains] = useParameter("contains");
+  const [strangers, setStrangers] = useParameter("strangers");
+  const filter = { user, contains, strangers: strangers === "true" };
   const [round, setRound] = useState(0);
   const [opened, open] = useState<Entry>();
   const { entries, next, error, more } = useEntries(filter, round);
@@ -112,20 +116,20 @@ export default function Audit({ rest }: { rest: string[] }) {
         placeholder="Path, method or request id"
         size={26}
         value={filter.contains}
-        onChange={({ target }) => setFilter({ ...filter, contains: target.value })}
+        onChange={({ target }) => setContains(target.value)}
       />
       <input
         aria-label="User"
         placeholder="User"
         size={10}
         value={filter.user}
-        onChange={({ target }) => setFilter({ ...filter, user: target.value })}
+        onChange={({ target }) => setUser(target.value)}
       />
       <label className="check">
         <input
           type="checkbox"
           checked={filter.strangers}
-          onChange={({ target }) => setFilter({ ...filter, strangers: target.checked })}
+          onChange={({ target }) => setStrangers(target.checked ? "true" : "")}
         />
         Without a valid token
       </label>

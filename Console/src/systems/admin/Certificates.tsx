@@ -38,7 +38,7 @@ export default function Certificates() {
     confirm(
       "Revoke",
       `this certificate of ${name}`,
-      "It is refused from the next request on, also on open connections.",
+      "It is rejected immediately, even on open connections.",
       ["pki", "revoke", serial],
       () => client.request("DELETE", path`/v1/identities/certificates/0x${serial}`),
     );
@@ -53,15 +53,21 @@ export default function Certificates() {
       () => client.request("POST", "/v1/identities/daemon", { json: { authority } }),
     );
   const columns: Column<Certificate>[] = [
-    { title: "Name", cell: ({ name }) => name },
+    { title: "Name", cell: ({ name }) => name, sortBy: ({ name }) => name },
     { title: "Serial", from: 560, cell: ({ serial }) => <code title={serial}>{serial}</code> },
-    { title: "Created", width: 160, from: 800, cell: ({ createdAt }) => time(createdAt) },
-    { title: "Expires", width: 160, cell: ({ expiresAt }) => time(expiresAt) },
+    {
+      title: "Created",
+      width: 160,
+      from: 800,
+      cell: ({ createdAt }) => time(createdAt),
+      sortBy: ({ createdAt }) => createdAt,
+    },
+    { title: "Expires", width: 160, cell: ({ expiresAt }) => time(expiresAt), sortBy: ({ expiresAt }) => expiresAt },
     { title: "Action", width: 90, cell: (one) => <Button onClick={() => revoke(one)}>Revoke</Button> },
   ];
   const empty = (
-    <Empty title="None is valid">
-      <p>A certificate identifies a program as a token does, and its key is never sent.</p>
+    <Empty title="No valid certificates">
+      <p>A client can authenticate with a certificate instead of a token. Its private key is never sent.</p>
     </Empty>
   );
   const own = daemon.data;
@@ -92,10 +98,10 @@ export default function Certificates() {
         </Section>
       )}
       {own && (
-        <Section title="The daemon’s own">
+        <Section title="Daemon certificates">
           <Facts items={[["Trust domain", own.trustDomain], ["Next renewal", time(own.renewalAt)]]} />
           <div className="row">
-            <Button onClick={() => download("authority.pem", own.authority)}>Save authority.pem</Button>
+            <Button onClick={() => download("authority.pem", own.authority)}>Download the CA certificate</Button>
             <Button onClick={() => rotate(false)}>Renew now</Button>
             <Button onClick={() => rotate(true)}>Replace the CA</Button>
           </div>
@@ -113,8 +119,10 @@ function Issue({ onClose }: { onClose: () => void }) {
   const [name, hosts] = [form.name.trim(), form.kind === "node" ? wordsOf(form.hosts) : []];
   if (files) {
     return (
-      <Dialog title={`Files of ${name}`} onClose={onClose}>
-        <p>The key was generated in this page and sent to nobody. It can be saved only now.</p>
+      <Dialog title={`Certificate for ${name}`} onClose={onClose}>
+        <p>
+          The private key was generated in your browser and has not left it. Download it now; you cannot get it later.
+        </p>
         <div className="row">
           {Object.entries(files).map(([file, text]) => (
             <Button key={file} onClick={() => download(file, text)}>{file}</Button>
@@ -139,17 +147,17 @@ function Issue({ onClose }: { onClose: () => void }) {
       onSubmit={issue}
       onClose={() => made.current ? show(made.current) : onClose()}
     >
-      <Field label="Name" hint="Its holder is the user of this name.">
+      <Field label="Name" hint="The user that the certificate authenticates.">
         <input required {...bind("name")} />
       </Field>
       <Field label="Kind">
         <select {...bind("kind")}>
           <option value="client">client</option>
-          <option value="node">node: a server</option>
+          <option value="node">node (server)</option>
         </select>
       </Field>
       {form.kind === "node" && (
-        <Field label="Hosts" hint="Names and addresses of the server.">
+        <Field label="Hosts" hint="Host names and IP addresses of the server.">
           <input {...bind("hosts")} />
         </Field>
       )}

@@ -5,6 +5,7 @@ import { useFetch } from "@/data/fetch";
 import { go, href } from "@/data/route";
 import {
   Age,
+  ageOrder,
   Button,
   type Column,
   Empty,
@@ -33,12 +34,32 @@ import {
 } from "./userDialogs";
 
 const columns: Column<User>[] = [
-  { title: "Name", cell: ({ name }) => <a href={href("users", name)}>{name}</a> },
-  { title: "Roles", cell: ({ roles }) => roles.join(", ") },
-  { title: "Team", cell: ({ team }) => team },
-  { title: "Rules", width: 70, align: "right", from: 560, cell: ({ access }) => access?.length },
-  { title: "Tokens", width: 70, align: "right", from: 560, cell: ({ tokens }) => tokens.length },
-  { title: "Age", width: 110, from: 700, cell: ({ createdAt }) => <Age of={createdAt} /> },
+  { title: "Name", cell: ({ name }) => <a href={href("users", name)}>{name}</a>, sortBy: ({ name }) => name },
+  { title: "Roles", cell: ({ roles }) => roles.join(", "), sortBy: ({ roles }) => roles.join() },
+  { title: "Team", cell: ({ team }) => team, sortBy: ({ team }) => team },
+  {
+    title: "Rules",
+    width: 70,
+    align: "right",
+    from: 560,
+    cell: ({ access }) => access?.length,
+    sortBy: ({ access }) => access?.length,
+  },
+  {
+    title: "Tokens",
+    width: 70,
+    align: "right",
+    from: 560,
+    cell: ({ tokens }) => tokens.length,
+    sortBy: ({ tokens }) => tokens.length,
+  },
+  {
+    title: "Age",
+    width: 110,
+    from: 700,
+    cell: ({ createdAt }) => <Age of={createdAt} />,
+    sortBy: ({ createdAt }) => ageOrder(createdAt),
+  },
 ];
 
 export default function Users({ rest: [name] }: { rest: string[] }) {

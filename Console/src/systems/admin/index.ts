@@ -7,12 +7,12 @@ import people from "bootstrap-icons/svg/people.svg";
 import sliders from "bootstrap-icons/svg/sliders.svg";
 import type { System } from "@/shell/registry";
 
-const section = "Administer";
+const section = "Administration";
 const guarded = { section, forAdministrators: true } as const;
 
 export const admin: System = {
   pages: [
-    { path: "images", title: "Images", icon: layers, section: "Operate", component: lazy(() => import("./Images")) },
+    { path: "images", title: "Images", icon: layers, section: "Storage", component: lazy(() => import("./Images")) },
     { path: "users", title: "Users", icon: people, ...guarded, component: lazy(() => import("./Users")) },
     {
       path: "certificates",

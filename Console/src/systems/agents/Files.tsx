@@ -106,6 +106,7 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
   const columns: Column<Item>[] = [
     {
       title: "Name",
+      sortBy: ({ name }) => name,
       cell: ({ name, type }) =>
         type === "directory"
           ? (
@@ -123,12 +124,14 @@ export default function Files({ resource, rest }: ResourceProps & { rest: string
     },
     {
       title: "Size",
+      sortBy: (item) => item.type === "file" ? item.size : undefined,
       width: 84,
       align: "right",
       cell: (item) => item.type === "file" ? bytes(item.size) : item.type === "link" && "link",
     },
     {
       title: "Changed",
+      sortBy: (item) => -item.modified,
       width: 110,
       align: "right",
       from: 560,

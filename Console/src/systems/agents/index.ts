@@ -27,8 +27,8 @@ export const agents: System = {
   kinds: {
     Agent: {
       icon: robot,
-      section: "Run",
-      isWorkload: true,
+      section: "Agents",
+      deletion: { erased: "its files, conversation and checkpoints" },
       example: ["agent", "create", "scout"],
       create: lazy(() => import("./Create")),
       summary: lazy(() => import("./Summary")),

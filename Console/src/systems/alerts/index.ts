@@ -7,7 +7,7 @@ export const alerts: System = {
   kinds: {
     Alert: {
       icon: bell,
-      section: "Operate",
+      section: "Alerts",
       summary: lazy(() => import("./AlertSummary")),
       actions: [{ title: "Test", icon: send, needs: "control", dialog: lazy(() => import("./TestDialog")) }],
     },

@@ -28,8 +28,8 @@ export const apps: System = {
   kinds: {
     App: {
       icon: appIndicator,
-      section: "Automate",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: { trashed: "its stored data", erased: "its logs" },
       example: ["app", "install", "hello.wasm"],
       create: Install,
       takesFiles: true,

@@ -14,15 +14,16 @@ export const automata: System = {
       path: "studio",
       title: "Studio",
       icon: pencil,
-      section: "Automate",
+      section: "Automata",
       component: lazy(() => import("./studio/Page")),
     },
   ],
   kinds: {
     Automaton: {
       icon: diagram3,
-      section: "Automate",
-      isWorkload: true,
+      section: "Automata",
+      deletion: { trashed: "its saved state", erased: "its traces" },
+      hasOwnControls: true,
       tabs: [
         { path: "live", title: "Live", when: onNode, component: lazy(() => import("./live/Live")) },
         {

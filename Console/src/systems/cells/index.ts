@@ -66,46 +66,58 @@ const shell = { path: "terminal", title: "Terminal", component: lazy(() => impor
 const logsOfMembers: Tab = { ...logs, when: () => can("logs", "Process") };
 const shellInCell: Tab = { ...shell, when: () => can("exec", "Cell") };
 
+const container = {
+  trashed: "the files written on top of its image",
+  erased: "its logs",
+  note: "Everything inside it is stopped and deleted. Volumes are kept.",
+};
+
 export const cells: System = {
   kinds: {
     Cell: {
       icon: box,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: container,
+      summarized: ["readyAt"],
       summary: lazy(() => import("./CellSummary")),
       tabs: [logsOfMembers, { ...shell, needs: "exec" }],
       actions: [...controlActions(true), ...pausing],
     },
     Process: {
       icon: terminal,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: { erased: "its logs", note: "Its cell and files are kept." },
       summary: lazy(() => import("./ProcessSummary")),
       tabs: [{ ...logs, needs: "logs" }, shellInCell],
       actions: controlActions(false),
     },
     Deployment: {
       icon: layers,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: container,
       summary: lazy(() => import("./DeploymentSummary")),
       tabs: [logsOfMembers, shellInCell],
       actions: replicaActions,
     },
     Pod: {
       icon: boxes,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: container,
       summary: lazy(() => import("./PodSummary")),
       tabs: [logsOfMembers, shellInCell],
       actions: replicaActions,
     },
     Network: {
       icon: diagram,
-      section: "Operate",
+      section: "Networking",
       summary: lazy(() => import("./NetworkSummary")),
       summarized: ["range", "range6", "members", "memberCount"],
     },
-    Config: { icon: fileEarmarkText, section: "Operate", summary: lazy(() => import("./ConfigSummary")) },
+    Config: {
+      icon: fileEarmarkText,
+      section: "Secrets",
+      deletion: { erased: "its values" },
+      summary: lazy(() => import("./ConfigSummary")),
+    },
   },
 };

@@ -1,9 +1,9 @@
 // What cells, processes, deployments and pods show alike.
 import type { Resource } from "aether";
-import { href, hrefOf } from "@/data/route";
+import { href } from "@/data/route";
 import { statusOf } from "@/data/status";
 import { useResources } from "@/data/store";
-import { bytes, type Column, columnOf, Facts, label, Section, Table } from "@/ui";
+import { bytes, type Column, columnOf, Facts, label, nameColumn, Section, Table } from "@/ui";
 
 interface Port {
   port: number;
@@ -30,8 +30,8 @@ export interface CellSpec {
 const plain = (title: string, path: string, format: string, wide = false) => columnOf({ title, path, format, wide });
 
 export const memberColumns: Column<Resource>[] = [
-  { title: "Name", cell: (row) => <a href={hrefOf(row)}>{row.metadata.name}</a> },
-  { title: "Kind", width: 84, from: 480, cell: (row) => row.kind },
+  nameColumn,
+  { title: "Kind", width: 84, from: 480, cell: (row) => row.kind, sortBy: (row) => row.kind },
   plain("PHASE", "status.phase", "text"),
   plain("CPU", "status.usage.cpu", "cpu"),
   plain("MEMORY", "status.usage.memory", "bytes"),

@@ -8,7 +8,7 @@ export const compose: System = {
       path: "compose",
       title: "Compose",
       icon: collection,
-      section: "Run",
+      section: "Projects",
       component: lazy(() => import("./Projects")),
     },
   ],

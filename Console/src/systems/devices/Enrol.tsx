@@ -1,11 +1,13 @@
 import { useRef, useState } from "react";
 import { client } from "@/data/client";
-import { Command, Dialog, Field, FormDialog } from "@/ui";
+import { Command, Dialog, Field, FormDialog, Notice } from "@/ui";
 
 interface Token {
   token: string;
   servers: Partial<Record<string, string>>;
 }
+
+const isLoopback = (url: string) => /^\w+:\/\/(127\.|\[::1\]|localhost[:/])/.test(url);
 
 export default function Enrol({ onClose }: { onClose: () => void }) {
   const [name, setName] = useState("");
@@ -15,11 +17,19 @@ export default function Enrol({ onClose }: { onClose: () => void }) {
   const hasToken = useRef(false);
   const pairs = text.split(",").map((each) => each.trim()).filter(Boolean);
   if (issued) {
-    const server = issued.servers.udp ?? Object.values(issued.servers)[0];
+    const servers = [issued.servers.udp, ...Object.values(issued.servers)].flatMap((each) => each ?? []);
+    const server = servers.find((each) => /^(udp|ws):/.test(each) && !isLoopback(each)) ?? servers.at(0);
     return (
       <Dialog title="Enrol a device" onClose={onClose}>
         <p>Run this on the device. The token works once, and is not shown again.</p>
         <Command words={["device", "enrol", "--token", issued.token, ...server ? ["--server", server] : []]} />
+        {server && isLoopback(server) && (
+          <Notice tone="warn">
+            This is a loopback address, so it only works on the daemon’s own host. For a device elsewhere, set{" "}
+            <code>devices.udp</code> to <code>0.0.0.0:4000</code> in{" "}
+            <code>/etc/aether/aetherd.yaml</code>, restart the daemon, and create a new token.
+          </Notice>
+        )}
       </Dialog>
     );
   }

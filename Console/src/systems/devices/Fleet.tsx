@@ -1,7 +1,7 @@
 import { useMemo, useState } from "react";
 import plus from "bootstrap-icons/svg/plus-lg.svg";
 import type { Device, Resource } from "aether";
-import { go } from "@/data/route";
+import { go, useParameter } from "@/data/route";
 import { can } from "@/data/session";
 import { statusOf } from "@/data/status";
 import { useLoading, useResources } from "@/data/store";
@@ -58,9 +58,11 @@ function labelsOf(devices: readonly Resource[]): string[] {
 
 function Groups({ devices }: { devices: readonly Resource[] }) {
   const labels = useMemo(() => labelsOf(devices), [devices]);
-  const [picked, setPicked] = useState<string>();
-  const [opened, setOpened] = useState<string>();
-  const by = picked ?? labels[0] ?? "Firmware version";
+  const [picked, setPicked] = useParameter("by");
+  const [opened, setOpened] = useParameter("group");
+  const by = labels.includes(picked) || Object.keys(properties).includes(picked)
+    ? picked
+    : labels[0] ?? "Firmware version";
   const isLabel = !by.includes(" ");
   const groups = useMemo(() => {
     const groups = new Map<string, Resource[]>();
@@ -71,7 +73,7 @@ function Groups({ devices }: { devices: readonly Resource[] }) {
     }
     return new Map([...groups].sort(([a], [b]) => a.localeCompare(b, undefined, { numeric: true })));
   }, [devices, by]);
-  const members = groups.get(opened ?? "");
+  const members = groups.get(opened);
   useCommand([
     "get",
     "devices",
@@ -94,7 +96,7 @@ function Groups({ devices }: { devices: readonly Resource[] }) {
               type="button"
               className="card"
               aria-pressed={name === opened}
-              onClick={() => setOpened(name === opened ? undefined : name)}
+              onClick={() => setOpened(name === opened ? "" : name)}
             >
               <strong>{name}</strong>
               <Bar total={group.length} parts={shares(group)} />

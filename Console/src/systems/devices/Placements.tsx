@@ -10,12 +10,21 @@ import { useSlowly } from "./slowly";
 type Placement = Schemas["Placement"];
 
 const common: Column<Placement>[] = [
-  { title: "Phase", width: 120, cell: ({ phase }) => <Badge tone={toneOfPhase(phase)}>{phase}</Badge> },
-  { title: "State", from: 500, cell: ({ state }) => state },
+  {
+    title: "Phase",
+    width: 120,
+    cell: ({ phase }) => <Badge tone={toneOfPhase(phase)}>{phase}</Badge>,
+    sortBy: ({ phase }) => phase,
+  },
+  { title: "State", from: 500, cell: ({ state }) => state, sortBy: ({ state }) => state },
   { title: "Message", from: 640, cell: ({ message }) => <span title={message}>{message}</span> },
 ];
 const ofWork: Column<Placement>[] = [
-  { title: "Device", cell: ({ device }) => <a href={href("devices", device)}>{device}</a> },
+  {
+    title: "Device",
+    cell: ({ device }) => <a href={href("devices", device)}>{device}</a>,
+    sortBy: ({ device }) => device,
+  },
   ...common,
 ];
 const ofDevice: Column<Placement>[] = [

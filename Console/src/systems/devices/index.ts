@@ -37,7 +37,7 @@ export const devices: System = {
     Device: {
       icon: cpu,
       section: "Devices",
-      isWorkload: true,
+      deletion: { erased: "its key", note: "The device must enrol again to connect." },
       example: ["device", "emulate", "--count", "3"],
       create: lazy(() => import("./Enrol")),
       summary: lazy(() => import("./Summary")),

@@ -46,8 +46,8 @@ export const jobs: System = {
   kinds: {
     Job: {
       icon: calendarCheck,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: { erased: "its runs and their logs" },
       summary: lazy(() => import("./JobSummary")),
       tabs: [{
         path: "logs",

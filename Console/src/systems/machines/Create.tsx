@@ -56,7 +56,7 @@ export default function Create({ onClose }: { onClose: () => void }) {
         <Field label="Memory">
           <input placeholder="512Mi" {...bind("memory")} />
         </Field>
-        <Field label="Processors">
+        <Field label="CPUs">
           <input type="number" min={1} max={64} placeholder="1" {...bind("cpus")} />
         </Field>
         <Field label="Disk">

@@ -23,7 +23,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
     };
     const [{ notice }] = (await client.apply(machine, { dryRun: true })).results;
     if (notice && !mayReboot) {
-      throw new Error(`That is more than it booted with, so ${notice}. Allow a reboot to continue.`);
+      throw new Error(`This is more than the machine had at boot: ${notice}. Allow a reboot to continue.`);
     }
     await client.apply(machine);
   };
@@ -34,7 +34,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
         <Field label="Memory">
           <input required value={memory} onChange={({ target }) => setMemory(target.value.trim())} />
         </Field>
-        <Field label="Processors">
+        <Field label="CPUs">
           <input
             required
             type="number"
@@ -47,7 +47,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
       </div>
       <label className="check">
         <input type="checkbox" checked={mayReboot} onChange={({ target }) => setMayReboot(target.checked)} />
-        Allow a reboot, needed to grow beyond its size at boot
+        Allow a reboot, which is needed for more memory or CPUs than at boot
       </label>
     </FormDialog>
   );

@@ -27,7 +27,7 @@ export default function Summary({ resource }: ResourceProps) {
         <div className="figures">
           <Figure label="Processor time" value={used ? duration(used.cpuNanoseconds / 1e6) : "–"} />
           <Figure label="Since its boot" value={booted ? <Age of={booted.at} /> : "–"} />
-          <Figure label="Processors" value={spec.cpus ?? 1} />
+          <Figure label="CPUs" value={spec.cpus ?? 1} />
           <Figure label="Memory reserved" value={size(spec.memory ?? "512Mi")} />
           {!spec.from && !spec.kernel && <Figure label="Disk, at most" value={size(spec.disk ?? "16Gi")} />}
           {saved && <Figure label={saved.onDisk ? "Saved on disk" : "Being saved"} value={bytes(saved.bytes)} />}

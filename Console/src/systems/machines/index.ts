@@ -35,8 +35,8 @@ export const machines: System = {
   kinds: {
     Machine: {
       icon: pcDisplay,
-      section: "Run",
-      isWorkload: true,
+      section: "Workloads",
+      deletion: { trashed: "its disks", erased: "its logs" },
       example: ["machine", "run", "--name", "dev"],
       create: lazy(() => import("./Create")),
       summary: lazy(() => import("./Summary")),
@@ -71,7 +71,8 @@ export const machines: System = {
     },
     MachineSnapshot: {
       icon: camera,
-      section: "Operate",
+      section: "Storage",
+      deletion: { trashed: "its saved disks and memory" },
       example: ["machine", "snapshot", "dev", "base"],
       summary: lazy(() => import("./SnapshotSummary")),
       actions: [{

@@ -5,7 +5,19 @@ import { hrefOf } from "@/data/route";
 import { nodeLabel, session } from "@/data/session";
 import { specOf, statusOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
-import { bytes, type Column, Empty, Facts, Figure, number, Phase, Problem, Section, Table } from "@/ui";
+import {
+  bytes,
+  type Column,
+  Empty,
+  Facts,
+  Figure,
+  nameColumn,
+  number,
+  phaseColumn,
+  Problem,
+  Section,
+  Table,
+} from "@/ui";
 
 interface Taint {
   key: string;
@@ -19,13 +31,13 @@ const figures = [["cpu", "Cores", cores], ["memory", "Memory", bytes], ["workloa
 
 const columns: Column<Resource>[] = [
   {
-    title: "Name",
+    ...nameColumn,
     cell: (row) =>
       row.metadata.owner === session.owner ? <a href={hrefOf(row)}>{row.metadata.name}</a> : row.metadata.name,
   },
-  { title: "Kind", width: 140, cell: (row) => row.kind },
-  { title: "Owner", width: 140, from: 640, cell: (row) => row.metadata.owner },
-  { title: "Phase", width: 120, from: 480, cell: (row) => <Phase resource={row} /> },
+  { title: "Kind", width: 140, cell: (row) => row.kind, sortBy: (row) => row.kind },
+  { title: "Owner", width: 140, from: 640, cell: (row) => row.metadata.owner, sortBy: (row) => row.metadata.owner },
+  { ...phaseColumn, from: 480 },
 ];
 
 /** What all owners have on a node; the store has only the caller's. */

@@ -21,7 +21,7 @@ export const nodes: System = {
   kinds: {
     Node: {
       icon: rack,
-      section: "Administer",
+      section: "Administration",
       create: lazy(() => import("./JoinDialog")),
       summary: lazy(() => import("./NodeSummary")),
       actions: [

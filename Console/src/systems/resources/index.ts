@@ -7,7 +7,6 @@ export const resources: System = {
     path: "apply",
     title: "Create",
     icon: plus,
-    section: "Home",
     component: lazy(() => import("./CreatePage")),
   }],
   tabs: [{ path: "yaml", title: "YAML", component: lazy(() => import("./YamlTab")) }],

@@ -4,6 +4,11 @@ import type { System } from "@/shell/registry";
 
 export const routes: System = {
   kinds: {
-    Route: { icon: signpost, section: "Operate", summary: lazy(() => import("./RouteSummary")), summarized: ["url"] },
+    Route: {
+      icon: signpost,
+      section: "Networking",
+      summary: lazy(() => import("./RouteSummary")),
+      summarized: ["url"],
+    },
   },
 };

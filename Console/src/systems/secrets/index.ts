@@ -9,7 +9,8 @@ export const secrets: System = {
   kinds: {
     Secret: {
       icon: key,
-      section: "Operate",
+      section: "Secrets",
+      deletion: { erased: "its values" },
       example: ["secret", "create", "db", "password=-"],
       summary: lazy(() => import("./SecretSummary")),
       create: dialog,

@@ -4,7 +4,19 @@ import refresh from "bootstrap-icons/svg/arrow-clockwise.svg";
 import { path } from "aether";
 import { client } from "@/data/client";
 import { useFetch } from "@/data/fetch";
-import { Age, Button, type Column, FormDialog, Loading, PageFrame, Problem, report, Table, useCommand } from "@/ui";
+import {
+  Age,
+  ageOrder,
+  Button,
+  type Column,
+  FormDialog,
+  Loading,
+  PageFrame,
+  Problem,
+  report,
+  Table,
+  useCommand,
+} from "@/ui";
 import { type Session, signOut } from "./credentials";
 
 const methods = { ticket: "aether console", token: "Token", provider: "Provider" };
@@ -24,17 +36,30 @@ export default function Sessions() {
   const [ending, setEnding] = useState<Session>();
   useCommand(["console", "sessions"]);
   const columns: Column<Session>[] = [
-    { title: "User", cell: ({ user }) => user },
+    { title: "User", cell: ({ user }) => user, sortBy: ({ user }) => user },
     { title: "Browser", cell: ({ browser }) => <span title={browser}>{describe(browser)}</span>, from: 560 },
-    { title: "From", cell: ({ remote }) => remote, from: 700 },
+    { title: "From", cell: ({ remote }) => remote, sortBy: ({ remote }) => remote, from: 700 },
     { title: "Signed in with", cell: ({ method }) => methods[method], width: 130, from: 900 },
-    { title: "Began", cell: ({ createdAt }) => <Age of={createdAt} suffix=" ago" />, width: 100, from: 700 },
+    {
+      title: "Began",
+      cell: ({ createdAt }) => <Age of={createdAt} suffix=" ago" />,
+      sortBy: ({ createdAt }) => ageOrder(createdAt),
+      width: 100,
+      from: 700,
+    },
     {
       title: "Last used",
       cell: ({ usedAt, current }) => current ? "now" : <Age of={usedAt} suffix=" ago" />,
+      sortBy: ({ usedAt }) => ageOrder(usedAt),
       width: 100,
     },
-    { title: "Ends", cell: ({ expiresAt }) => <Age of={expiresAt} />, width: 100, from: 560 },
+    {
+      title: "Ends",
+      cell: ({ expiresAt }) => <Age of={expiresAt} />,
+      sortBy: ({ expiresAt }) => expiresAt,
+      width: 100,
+      from: 560,
+    },
     {
       title: "Action",
       align: "right",

@@ -8,7 +8,7 @@ export const signin: System = {
       path: "sessions",
       title: "Sessions",
       icon: laptop,
-      section: "Administer",
+      section: "Administration",
       component: lazy(() => import("./Sessions")),
     },
   ],

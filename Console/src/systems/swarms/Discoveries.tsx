@@ -1,9 +1,9 @@
-import { useState } from "react";
 import { client } from "@/data/client";
+import { useParameter } from "@/data/route";
 import { useCan } from "@/data/session";
 import { specOf } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
-import { Age, Button, type Column, Empty, perform, Problem, Table, toast, useCommand } from "@/ui";
+import { Age, ageOrder, Button, type Column, Empty, perform, Problem, Table, toast, useCommand } from "@/ui";
 import { InitiativeLink, Pending } from "./pieces";
 import type { Discovery, Items } from "./types";
 import { usePart, useSwarm } from "./useSwarm";
@@ -18,7 +18,7 @@ export default function Discoveries({ resource }: ResourceProps) {
   const swarm = useSwarm(resource);
   const { data, error = swarm.error, reload } = usePart<Items<Discovery>>(swarm, "discoveries");
   const can = useCan(resource);
-  const [category, setCategory] = useState("");
+  const [category, setCategory] = useParameter("category");
   useCommand(["swarm", "discoveries", swarm.name]);
   if (!data) return <Pending error={error} />;
 
@@ -32,11 +32,17 @@ export default function Discoveries({ resource }: ResourceProps) {
       reload();
     });
   const columns: Column<Discovery>[] = [
-    { title: "Title", cell: (one) => <Title {...one} /> },
-    { title: "Score", width: 60, align: "right", cell: (one) => one.score },
-    { title: "Category", width: 120, from: 500, cell: (one) => one.category },
-    { title: "Source", width: 120, from: 760, cell: (one) => one.source },
-    { title: "Age", width: 80, from: 620, cell: (one) => <Age of={one.createdAt} /> },
+    { title: "Title", cell: (one) => <Title {...one} />, sortBy: (one) => one.title },
+    { title: "Score", width: 60, align: "right", cell: (one) => one.score, sortBy: (one) => one.score },
+    { title: "Category", width: 120, from: 500, cell: (one) => one.category, sortBy: (one) => one.category },
+    { title: "Source", width: 120, from: 760, cell: (one) => one.source, sortBy: (one) => one.source },
+    {
+      title: "Age",
+      width: 80,
+      from: 620,
+      cell: (one) => <Age of={one.createdAt} />,
+      sortBy: (one) => ageOrder(one.createdAt),
+    },
     { title: "Initiative", width: 90, cell: (one) => <InitiativeLink swarm={swarm.name} id={one.initiative} /> },
   ];
   const empty = (

@@ -35,6 +35,7 @@ export default function Members({ resource }: ResourceProps) {
   const columns: Column<Member>[] = [
     {
       title: "Member",
+      sortBy: (one) => one.name,
       cell: (one) => <>{one.name} {one.name === state.primary && <span className="muted">primary</span>}</>,
     },
     {
@@ -45,7 +46,7 @@ export default function Members({ resource }: ResourceProps) {
         </span>
       ),
     },
-    { title: "Stake", width: 80, align: "right", cell: (one) => number(one.stake) },
+    { title: "Stake", width: 80, align: "right", cell: (one) => number(one.stake), sortBy: (one) => one.stake },
     { title: "Capacity", width: 80, align: "right", from: 900, cell: (one) => one.capacity },
     { title: "Height", width: 80, align: "right", from: 700, cell: (one) => one.height },
     {

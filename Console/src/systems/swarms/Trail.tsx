@@ -1,4 +1,4 @@
-import { useState } from "react";
+import { useParameter } from "@/data/route";
 import type { ResourceProps } from "@/shell/registry";
 import { Button, type Column, download, Empty, Notice, number, Problem, Table, time, useCommand } from "@/ui";
 import { Cut, InitiativeLink, Pending, Word } from "./pieces";
@@ -25,7 +25,7 @@ export default function Trail({ resource }: ResourceProps) {
   const swarm = useSwarm(resource);
   const { name, state } = swarm;
   const { data, error = swarm.error } = useEvents(swarm);
-  const [text, setText] = useState("");
+  const [text, setText] = useParameter("filter");
   useCommand(["swarm", "audit", name]);
   if (!data || !state) return <Pending error={error} />;
   const rows = data.items

@@ -18,14 +18,15 @@ export const swarms: System = {
       path: "receipts",
       title: "Receipts",
       icon: seal,
-      section: "Operate",
+      section: "Swarms",
       component: lazy(() => import("./Receipts")),
     },
   ],
   kinds: {
     Swarm: {
       icon: hexagon,
-      section: "Automate",
+      section: "Swarms",
+      deletion: { trashed: "its members’ keys and logs" },
       example: ["swarm", "create", "release", "--voter", "ada", "--voter", "bob", "--voter", "cy"],
       create: OpenTemplateEditor,
       summary: lazy(() => import("./Members")),

@@ -7,7 +7,8 @@ export const volumes: System = {
   kinds: {
     Volume: {
       icon: disk,
-      section: "Operate",
+      section: "Storage",
+      deletion: { trashed: "all its files" },
       summary: lazy(() => import("./VolumeSummary")),
       summarized: ["size", "used", "free", "users"],
       actions: [{ title: "Back up", icon: download, needs: "exec", dialog: lazy(() => import("./BackupDialog")) }],

@@ -8,8 +8,7 @@ export const wires: System = {
   kinds: {
     Wire: {
       icon: plug,
-      section: "Automate",
-      isWorkload: true,
+      section: "Automata",
       summary: lazy(() => import("./WireSummary")),
       actions: [{
         title: "Send a value",

@@ -174,10 +174,11 @@ function Effect({ result: { resource, planned, notice }, running }: { result: Ap
   const { kind, metadata: { name } } = resource;
   const current = kind === "Automaton" ? running.find(({ metadata }) => metadata.name === name) : undefined;
   const words = planned === "created"
-    ? "is created"
+    ? "will be created"
     : planned === "unchanged"
     ? "is deployed as it is here"
-    : notice ?? (current ? "keeps running unchanged: states, transitions and scripts mean the same" : "changes");
+    : notice ??
+      (current ? "keeps running unchanged: states, transitions and scripts mean the same" : "will be changed");
   return (
     <li className="row">
       <strong>{current ? <a href={hrefOf(current, "live")}>{name}</a> : `${kind} ${name}`}</strong>

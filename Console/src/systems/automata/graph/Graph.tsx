@@ -1,4 +1,13 @@
-import { type KeyboardEvent, useEffect, useId, useLayoutEffect, useMemo, useRef, useState } from "react";
+import {
+  type KeyboardEvent,
+  type MouseEvent,
+  useEffect,
+  useId,
+  useLayoutEffect,
+  useMemo,
+  useRef,
+  useState,
+} from "react";
 import fitIcon from "bootstrap-icons/svg/arrows-fullscreen.svg";
 import outIcon from "bootstrap-icons/svg/dash-lg.svg";
 import inIcon from "bootstrap-icons/svg/plus-lg.svg";
@@ -9,12 +18,13 @@ import { useAnswer } from "../useAnswer";
 import { inWorker } from "../workers";
 import { diagramOf, keyOf } from "./diagram";
 import { LineDrawing, ShapeDrawing } from "./Drawing";
-import { centre, curve, nearest, overlaps, plus, type Point, times } from "./geometry";
+import { centre, curve, minus, nearest, overlaps, plus, type Point, times } from "./geometry";
 import { type GraphEdits, partAt, useGestures } from "./gestures";
 import type { Highlights, Part } from "./highlights";
 import type { Layout, Placed } from "./layout";
 import { useMarks } from "./marks";
-import { positionAfter, withMove } from "./moving";
+import { onGrid, positionAfter, withMove } from "./moving";
+import { NameInput } from "./NameInput";
 import { useViewport } from "./viewport";
 import "./graph.css";
 
@@ -44,6 +54,8 @@ const directions: Partial<Record<string, Point>> = {
   ArrowUp: { x: 0, y: -1 },
   ArrowDown: { x: 0, y: 1 },
 };
+/** From the corner of a state with a short name. */
+const stateCentre = { x: 36, y: 15 };
 const titleAt = ({ box, hasChildren }: Placed) => hasChildren ? { x: centre(box).x, y: box.y } : centre(box);
 
 export function Graph(props: GraphProps) {
@@ -125,6 +137,14 @@ export function Graph(props: GraphProps) {
     action();
   };
 
+  const [naming, setNaming] = useState<{ at: Point; position: Point }>();
+  const onDoubleClick = ({ target, nativeEvent }: MouseEvent) => {
+    const part = partAt(layout, target);
+    if (part || !edits?.add) return onOpen?.(part);
+    viewport.hold();
+    setNaming({ at: viewport.inFrame(nativeEvent), position: onGrid(minus(viewport.at(nativeEvent), stateCentre)) });
+  };
+
   const look = (key: string) => ({
     id: key === current ? id : undefined,
     isSelected: key === current || selected.has(key),
@@ -146,7 +166,7 @@ export function Graph(props: GraphProps) {
         onKeyUp={({ key }) => key === " " && (isSpaceDown.current = false)}
         onBlur={() => isSpaceDown.current = false}
         onPointerDown={onPointerDown}
-        onDoubleClick={({ target }) => onOpen?.(partAt(layout, target))}
+        onDoubleClick={onDoubleClick}
       >
         <svg role="presentation">
           <g ref={world}>
@@ -166,6 +186,16 @@ export function Graph(props: GraphProps) {
           </g>
         </svg>
       </div>
+      {naming && (
+        <NameInput
+          at={naming.at}
+          onName={(name) => edits?.add?.(name, naming.position) ?? false}
+          onClose={(returnsFocus) => {
+            setNaming(undefined);
+            if (returnsFocus) frame.current?.focus();
+          }}
+        />
+      )}
       {!layout && <div className="graph-over">{error ? <Problem error={error} /> : <Loading />}</div>}
       <div className="graph-zoom">
         <Button look="quiet" icon={outIcon} title="Zoom out" onClick={() => viewport.zoom(0.8)} />

@@ -10,6 +10,8 @@ export interface GraphEdits {
   place(part: Part, position: Point): boolean;
   nest(part: Part, parent: Part): void;
   connect(from: Part, to: Part): void;
+  /** Adds a state at the top level; a system has none. */
+  add?(name: string, position: Point): boolean;
 }
 
 /** A drag that is under way, or whose result has not been laid out yet. It holds for `layout` only. */

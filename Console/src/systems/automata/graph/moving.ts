@@ -37,6 +37,9 @@ const grid = 10;
 
 /** The `position` of a shape after a move. */
 export function positionAfter({ box, origin }: Placed, by: Point): Point {
-  const { x, y } = minus(shift(box, by), origin);
+  return onGrid(minus(shift(box, by), origin));
+}
+
+export function onGrid({ x, y }: Point): Point {
   return { x: Math.round(x / grid) * grid || 0, y: Math.round(y / grid) * grid || 0 };
 }

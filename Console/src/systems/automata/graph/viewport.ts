@@ -54,7 +54,8 @@ export class Viewport {
     this.drawn.set({ area: grown(seen, spare), withText: scale >= readableScale });
   }
 
-  private inFrame({ clientX, clientY }: MouseEvent): Point {
+  /** Where the pointer is in the frame, in pixels. */
+  inFrame({ clientX, clientY }: MouseEvent): Point {
     return minus({ x: clientX, y: clientY }, this.frame.current?.getBoundingClientRect() ?? this.screen);
   }
 

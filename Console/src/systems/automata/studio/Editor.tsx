@@ -3,6 +3,7 @@ import redoIcon from "bootstrap-icons/svg/arrow-clockwise.svg";
 import undoIcon from "bootstrap-icons/svg/arrow-counterclockwise.svg";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
 import keyboardIcon from "bootstrap-icons/svg/keyboard.svg";
+import shareIcon from "bootstrap-icons/svg/link-45deg.svg";
 import { href } from "@/data/route";
 import { useSignal } from "@/data/signal";
 import { Badge, Button, counted, download, DropZone, FileButton, Notice, PageFrame, useCommand } from "@/ui";
@@ -21,6 +22,7 @@ import type { OpenDraft } from "./OpenDraft";
 import { PanelArea } from "./PanelArea";
 import { Properties } from "./properties/Properties";
 import type { Question } from "./questions";
+import { ShareDialog } from "./sharing";
 import { TextPane } from "./TextPane";
 import { type Check, useCheck } from "./useCheck";
 import { usePanes } from "./usePanes";
@@ -67,7 +69,7 @@ export function Editor({ open }: { open: OpenDraft }) {
   const panes = usePanes(root);
   const [highlights] = useState(createHighlights);
   const notes = useSignal(shownNotes);
-  const [dialog, setDialog] = useState<Question | "export" | "keys">();
+  const [dialog, setDialog] = useState<Question | "export" | "keys" | "share">();
   useCommand(["automaton", "validate", main]);
 
   const tree = useMemo(() => tryParse(files[path]), [files[path]]);
@@ -169,6 +171,7 @@ export function Editor({ open }: { open: OpenDraft }) {
               <Button look="quiet" icon={redoIcon} title="Redo" disabled={!open.canRedo} onClick={open.redo} />
               <Button look="quiet" icon={keyboardIcon} title="Keys" onClick={() => setDialog("keys")} />
             </span>
+            <Button icon={shareIcon} onClick={() => setDialog("share")}>Share</Button>
             <FileButton multiple onFiles={onFiles}>Import</FileButton>
             <Button icon={downloadIcon} onClick={() => setDialog("export")}>Export</Button>
           </>
@@ -203,6 +206,7 @@ export function Editor({ open }: { open: OpenDraft }) {
         </div>
       </PageFrame>
       {dialog === "export" && <ExportDialog place={editing.place} isSystem={isSystem} onClose={close} />}
+      {dialog === "share" && <ShareDialog draft={open.current.get()} onClose={close} />}
       {dialog === "keys" && <KeySheet onClose={close} />}
       {typeof dialog === "object" && <Ask question={dialog} onClose={close} />}
     </DropZone>

@@ -33,7 +33,8 @@ function useClipboard(pane: { current: HTMLElement | null }, { editing }: Bench)
   useEffect(() => {
     const handle = (event: ClipboardEvent) => {
       const { clipboardData, type } = event;
-      if (!clipboardData || !pane.current?.contains(document.activeElement)) return;
+      const focused = document.activeElement;
+      if (!clipboardData || !pane.current?.contains(focused) || focused?.matches("input")) return;
       event.preventDefault();
       attempt(() => {
         if (type === "paste") return editing.paste(clipboardData.getData("text/plain").replace(/\r\n?/g, "\n"));
@@ -70,6 +71,9 @@ export function GraphPane({ bench, check, member, positions, highlights, onOpen,
     place: (part, position) => attempt(() => editing.position(part, position)),
     nest: (part, parent) => attempt(() => editing.nest(part.name, parent.name)),
     connect: (from, to) => attempt(() => bench.ask((isSystem ? newWire : newTransition)(editing, from.name, to.name))),
+    add: isSystem
+      ? undefined
+      : (name, position) => attempt(() => editing.add({ kind: "state", name }, { position: { ...position } })),
   };
   const onSelect = (part: Part | undefined, adds: boolean) => {
     const others = adds ? editing.selected.filter((other) => !part || keyOf(other) !== keyOf(part)) : [];

@@ -7,6 +7,7 @@ import { sourceOf } from "../import/read";
 import { Editor } from "./Editor";
 import { ImportNotes } from "./importing";
 import { allDrafts, createDraft, openDraft } from "./OpenDraft";
+import { draftOfLink } from "./sharing";
 import { Start } from "./Start";
 import { fileStem } from "./templates";
 import "./studio.css";
@@ -26,11 +27,12 @@ async function draftOf(name: string): Promise<string> {
     });
 }
 
-function FromResource({ name }: { name: string }) {
+/** Goes on to the draft that `find` finds or makes. */
+function Redirect({ name, find }: { name: string; find: (name: string) => Promise<string> }) {
   const [error, setError] = useState<unknown>();
   useEffect(() => {
     const here = location.hash;
-    draftOf(name).then((id) => location.hash === here && location.replace(href("studio", id)), setError);
+    find(name).then((id) => location.hash === here && location.replace(href("studio", id)), setError);
   }, [name]);
   return <PageFrame title="Studio">{error ? <Problem error={error} /> : <Loading />}</PageFrame>;
 }
@@ -42,18 +44,20 @@ function FromDraft({ id }: { id: string }) {
     <PageFrame title="Studio">
       <Empty title="This browser has no such draft">
         <p>
-          Drafts stay in the browser in which they were written. <a href={href("studio")}>Go to the drafts</a>
+          Drafts stay in the browser in which they were written. To pass one on, use Share there.{" "}
+          <a href={href("studio")}>Go to the drafts</a>
         </p>
       </Empty>
     </PageFrame>
   );
 }
 
-/** `#/studio`, `#/studio/DRAFT` and `#/studio/resource/NAME`. */
+/** `#/studio`, `#/studio/DRAFT`, `#/studio/resource/NAME` and `#/studio/shared/CONTENT`. */
 export default function Page({ rest: [id, name] }: { rest: string[] }) {
+  const find = id === "resource" ? draftOf : id === "shared" ? draftOfLink : undefined;
   return (
     <>
-      {!id ? <Start /> : id === "resource" ? <FromResource name={name} /> : <FromDraft key={id} id={id} />}
+      {!id ? <Start /> : find ? <Redirect key={name} name={name} find={find} /> : <FromDraft key={id} id={id} />}
       <ImportNotes />
     </>
   );

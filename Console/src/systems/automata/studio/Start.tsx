@@ -60,10 +60,16 @@ export function Start() {
     return () => removeEventListener("storage", refresh);
   }, []);
   const columns: Column<Draft>[] = [
-    { title: "Draft", cell: ({ id, main }) => <a href={href("studio", id)}>{main}</a> },
+    { title: "Draft", cell: ({ id, main }) => <a href={href("studio", id)}>{main}</a>, sortBy: ({ main }) => main },
     { title: "Deployed as", from: 600, cell: ({ origin }) => origin?.name },
     { title: "Files", from: 600, width: 70, align: "right", cell: ({ files }) => Object.keys(files).length },
-    { title: "Changed", width: 100, align: "right", cell: ({ changed }) => <Age of={changed} suffix=" ago" /> },
+    {
+      title: "Changed",
+      width: 100,
+      align: "right",
+      cell: ({ changed }) => <Age of={changed} suffix=" ago" />,
+      sortBy: ({ changed }) => -changed,
+    },
     {
       title: "Delete",
       width: 70,

@@ -125,6 +125,7 @@ export const commands: Record<keyof typeof table, Command> = table;
 /** Keys that the graph and the text editor handle themselves. */
 export const otherKeys: Record<"graph" | "text", [title: string, keys: string][]> = {
   graph: [
+    ["New state at the pointer", "Double-click"],
     ["Select the nearest state", "Arrows"],
     ["Select its next, previous transition", ". ,"],
     ["Move the state", "Shift+Arrows"],

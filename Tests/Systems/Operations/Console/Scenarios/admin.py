@@ -70,7 +70,7 @@ def manage_certificates(user):
     same(caller(node, credentials)["name"], "ci")
     user.check()
     submit(user, "Revoke")
-    expect(page.get_by_text("None is valid")).to_be_visible()
+    expect(page.get_by_text("No valid certificates")).to_be_visible()
     same(caller(node, credentials)["error"]["code"], "UNAUTHENTICATED")
     before = node.sh("cat state/pki/server.pem")
     submit(user, "Renew now")
@@ -133,8 +133,10 @@ def only_view(user):
     for path, text in [("images", "box:1"), ("settings", "Request bytes"), ("users", "it is for administrators")]:
         user.go(path)
         expect(page.get_by_role("main")).to_contain_text(text)
-        expect(page.get_by_role("main").get_by_role("button")).to_have_count(0)
-    expect(page.get_by_role("link", name=re.compile("Users|Certificates|Audit log|Host update"))).to_have_count(0)
+        expect(page.get_by_role("main").get_by_role("button").and_(page.locator(":not(.sort)"))).to_have_count(0)
+    user.press("Administration", "link", page.get_by_role("navigation", name="Menu"))
+    tabs = page.get_by_role("navigation", name="Pages of Administration").get_by_role("link")
+    expect(tabs).to_have_text(["Settings", "Sessions"])
     page.close()
     user.page = administrator
 

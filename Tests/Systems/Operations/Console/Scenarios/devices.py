@@ -36,6 +36,8 @@ def a_fleet_is_watched_rewound_and_updated(node):
         page.get_by_label("Labels").fill("site=b")
         user.press("Create a token")
         line = page.get_by_role("dialog").get_by_text(re.compile("aether device enrol")).inner_text()
+        expect(page.get_by_role("dialog")).to_contain_text(re.compile("udp://127.0.0.1:.*loopback address.*devices.udp"))
+        look(user, "enrol")
         page.keyboard.press("Escape")
         node.spawn(line + " --state shed.device >shed.log 2>&1")
         fleet.wait("shed")

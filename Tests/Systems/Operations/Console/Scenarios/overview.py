@@ -1,6 +1,105 @@
 """The overview, and what every kind has."""
 
-from browser import PROJECT, console, expect, main, same, scenario
+import re
+
+from browser import PROJECT, console, expect, free_port, main, same, scenario
+
+
+def entry(page, name):
+    return page.get_by_role("navigation", name="Menu").get_by_role("link", name=name)
+
+
+def names(page, table="Workloads"):
+    return page.get_by_role("table", name=table).locator("tbody").get_by_role("link")
+
+
+def declared_rows(node, user):
+    """A pod and a container are one row each, and a dead container is nowhere shown as running."""
+    port = free_port()
+    containers = [{"name": "api", "command": ["sleep", "999"]}]
+    node.apply("Pod", "web", wait=None, containers=containers, ports=[{"port": 80, "hostPort": port}])
+    for name, command in [("dead", ["false"]), ("idle", ["sleep", "999"])]:
+        node.apply("Cell", name)
+        node.apply("Process", f"{name}/main", wait=None, command=command, restart={"policy": "never"})
+    page = user.go("workloads")
+    rows = page.get_by_role("table", name="Workloads").locator("tbody tr")
+    shown = ["deadCellFailed", "idleCellRunning.*iB", "thermostatAutomatonRunning", f"webPod.*:{port}->80/tcp.*iB"]
+    expect(rows).to_have_text([re.compile(f"^{row}") for row in shown])
+    expect(entry(page, "Workloads")).to_have_text("Workloads1 failing")
+    user.command("aether ps")
+    page.get_by_label("Inner cells and processes").check()
+    expect(names(page).last).to_have_text("web/v1-1/api/main")
+    expect(entry(page, "Workloads")).to_have_text("Workloads1 failing")
+    user.check()
+
+    expect(user.go("cells").get_by_role("row", name="dead")).to_contain_text("Failed")
+    user.press("dead", "link")
+    expect(page.locator(".page-head .badge")).to_have_text("Failed")
+    expect(page.get_by_role("region", name="Conditions")).to_contain_text("ReadyNo")
+    expect(page.get_by_role("main").locator(".badge.good").filter(has_text="Running")).to_have_count(0)
+
+    # An automaton has no log page of its own; the tab comes from the verbs of its kind.
+    user.go("automata/thermostat/logs")
+    user.command("aether logs -f automaton/thermostat")
+    expect(page.locator(".log-status")).to_contain_text("Following")
+
+
+def sorting(node, user):
+    page = user.go("workloads")
+    heading = page.get_by_role("columnheader", name="Name")
+    page.get_by_role("searchbox").fill("cell")
+    user.press("Name")
+    expect(heading).to_have_attribute("aria-sort", "ascending")
+    page.keyboard.press("Space")
+    for leave in [lambda: None, page.reload, lambda: (names(page).first.click(), page.go_back())]:
+        leave()
+        expect(heading).to_have_attribute("aria-sort", "descending")
+        expect(names(page)).to_have_text(["idle", "dead"])
+        expect(page.get_by_role("searchbox")).to_have_value("cell")
+    same(page.url.partition("#")[2], "/workloads?filter=cell&sort=-name")
+    # Numbers start with the largest.
+    for direction in ["descending", "ascending"]:
+        user.press("Memory")
+        expect(page.get_by_role("columnheader", name="Memory")).to_have_attribute("aria-sort", direction)
+    user.go("cells?sort=-name&filter=running")
+    expect(names(page, "Cells")).to_have_text(["web/v1-1/api", "web/v1-1", "idle"])
+
+
+def bulk_actions(node, user):
+    page = user.go("workloads?all=true")
+    dialog = page.get_by_role("dialog")
+    node.apply("Deployment", "pool", wait=None, process={"command": ["sleep", "999"]})
+    for name in ["process/pool/v1-1/main", "cell/idle", "pod/web"]:
+        page.get_by_role("checkbox", name=f"Select {name}", exact=True).press("Space")
+    user.check()
+    user.press("Stop")
+    user.press("Stop")
+    expect(dialog.get_by_role("heading")).to_have_text("Stopped 2 of 3 resources")
+    expect(dialog.get_by_role("listitem")).to_have_text([re.compile("^process/pool/v1-1/main .*is a replica")])
+    user.check()
+    user.press("Done")
+    expect(page.get_by_role("group", name="Selection")).to_contain_text("1 selected")
+
+    user.go("workloads?filter=stopped")
+    expect(names(page)).to_have_text(["idle", "web"])
+    page.get_by_label("Select all").check()
+    user.press("Start")
+    user.press("Start")
+    expect(page.get_by_text("Nothing matches the filter")).to_be_visible()
+    node.sh("aether wait process idle/main --for phase=Running --timeout 60s")
+
+    # A selected row that the filter hides is left alone.
+    page.get_by_role("searchbox").fill("")
+    page.get_by_label("Select all").check()
+    page.get_by_role("searchbox").fill("cell")
+    user.press("Delete")
+    expect(dialog).to_contain_text(re.compile("cell/dead, cell/idle.*Moved to the trash: .*Erased permanently: its logs"))
+    expect(dialog).to_contain_text("aether delete cell/dead cell/idle")
+    user.press("Delete")
+    expect(page.get_by_text("Nothing matches the filter")).to_be_visible()
+    page.get_by_role("searchbox").fill("")
+    expect(names(page)).to_have_text(["pool", "thermostat", "web"])
+    expect(entry(page, "Workloads")).to_have_text("Workloads")
 
 
 @scenario
@@ -20,6 +119,7 @@ def overview(node):
         node.sh("aether exec shop -- pkill -KILL -nx sleep")
         expect(rows.nth(1)).to_contain_text("shop/worker")
         expect(rows.nth(1)).to_contain_text("Failed")
+        expect(entry(page, "Workloads")).to_have_text("Workloads1 failing")
         user.check()
 
         page.keyboard.press("/")
@@ -48,6 +148,9 @@ def overview(node):
         same(node.get("processes")["items"], [])
         page.set_viewport_size({"width": 390, "height": 800})
         user.check()
+        page.set_viewport_size({"width": 1440, "height": 900})
+        for task in [declared_rows, sorting, bulk_actions]:
+            task(node, user)
 
 
 main()

@@ -101,6 +101,8 @@ def routes(node, user):
     user.go("routes/odd")
     expect(page.get_by_role("region", name="Certificate")).to_contain_text(re.compile("Problem.*missing"))
     check(user, "route-trouble")
+    url = user.go("routes").get_by_role("cell", name=re.compile("^https://shop.example.com"))
+    assert url.evaluate("(cell) => cell.scrollWidth <= cell.clientWidth")
 
 
 def projects(node, user):
@@ -144,7 +146,34 @@ def applications(node):
         node.apply("Volume", "data", wait="Ready", size="32Mi")
         for task in [pods, volumes, networks, routes, projects, controls]:
             task(node, user)
-        expect(user.page.get_by_role("link", name="Nodes")).to_have_count(0)
+        tabs = user.go("settings").get_by_role("navigation", name="Pages of Administration").get_by_role("link")
+        expect(tabs).to_have_text(["Settings", "Sessions"])
+
+
+# The addresses of released versions, and those added since.
+PAGES = [
+    "apply", "cells", "processes", "deployments", "pods", "compose", "jobs", "machines", "agents", "automata", "studio",
+    "apps", "wires", "swarms", "devices", "rollouts", "firmware", "fleet", "networks", "configs", "volumes", "routes",
+    "machinesnapshots", "alerts", "secrets", "backups", "images", "receipts", "nodes", "users", "certificates", "audit",
+    "update", "settings", "sessions", "new-swarm", "workloads", "trash",
+]
+
+
+def menu(user):
+    """An administrator of a cluster has the most pages."""
+    page = user.page
+    entries = page.get_by_role("navigation", name="Menu").get_by_role("link").all()
+    assert 0 < len(entries) <= 12, len(entries)
+    reached = set()
+    for entry in entries:
+        entry.press("Enter")
+        expect(entry).to_have_attribute("aria-current", "true")
+        reached |= set(page.get_by_role("banner").get_by_role("link").evaluate_all("(all) => all.map((a) => a.hash)"))
+    same(sorted(reached), sorted(["#/"] + [f"#/{path}" for path in PAGES if path != "new-swarm"]))
+    page.keyboard.press("Control+k")
+    expect(page.get_by_role("option")).to_have_count(len(PAGES) + 1)
+    page.keyboard.type("storage trash\n")
+    expect(page.get_by_role("heading", level=1)).to_have_text("Trash")
 
 
 @scenario
@@ -171,6 +200,7 @@ def nodes(node):
         until(lambda: node.get("node c1")["spec"].get("cordoned"))
         user.press("Uncordon")
         until(lambda: not node.get("node c1")["spec"].get("cordoned"))
+        menu(user)
 
 
 main()

@@ -82,7 +82,7 @@ def create(node, user):
     keys.press("Shift+Tab")
     expect(page.get_by_role("button", name="Review and apply")).to_be_focused()
     keys.press("Enter")
-    apply(user, "Cell shop", "Process shop/idle", "is created", "aether apply -f resources.yaml")
+    apply(user, "Cell shop", "Process shop/idle", "will be created", "aether apply -f resources.yaml")
     expect(page.get_by_role("table", name="Inside")).to_contain_text(re.compile("shop/idle.*Running"))
     user.check()
 

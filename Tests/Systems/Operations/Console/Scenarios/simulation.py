@@ -155,7 +155,7 @@ def deploy(user):
     node, page = user.node, user.page
     user.press("Deploy", role="tab")
     effect = page.get_by_role("list", name="Effect")
-    expect(effect).to_contain_text("is created")
+    expect(effect).to_contain_text("will be created")
     review_and_apply(user)
     expect(effect).to_contain_text("is deployed as it is here")
     node.sh("aether wait automaton thermostat --for phase=Running --timeout 60s")

@@ -230,6 +230,37 @@ def keep_drafts(studio):
     other.page.close()
 
 
+def draw_and_share(studio):
+    user, page = studio.user, studio.page
+    name = page.get_by_role("textbox", name="Name of the new state")
+    before = studio.text()
+    studio.graph.dblclick(position={"x": 90, "y": 30})
+    studio.keys(["unwanted"], "Escape")
+    expect(name).to_have_count(0)
+    same(studio.text(), before)
+    studio.graph.dblclick(position={"x": 90, "y": 30})
+    studio.keys(["heating"], "Enter")
+    expect(page.get_by_text("Another state is already named heating.")).to_be_visible()
+    pointer = name.bounding_box()
+    studio.keys("Control+a", ["purging"], "Enter")
+    expect(studio.graph).to_be_focused()
+    drawn = studio.part("State purging").bounding_box()
+    assert all(abs(drawn[axis] - pointer[axis]) < 40 for axis in "xy"), (drawn, pointer)
+
+    user.press("Share")
+    link = page.get_by_role("textbox", name="Link").input_value()
+    user.check()
+    studio.keys("Escape")
+    other = Studio(user, user.open())
+    other.page.goto(link[:-20])
+    expect(other.page.get_by_role("alert")).to_contain_text("This link is incomplete")
+    other.page.goto(link)
+    expect(other.part("State purging")).to_be_visible()
+    same(other.text(), studio.text())
+    other.page.close()
+    user.page = page
+
+
 @scenario
 def editing(node):
     with console(node) as user:
@@ -244,6 +275,7 @@ def editing(node):
         user.press("Open in studio")
         expect(studio.part("State heating")).to_be_visible()
         same(studio.text(), source)
+        draw_and_share(studio)
 
         write(node.folder + "/large.yaml", large_automaton(1000))
         studio.bring(node.folder + "/large.yaml")

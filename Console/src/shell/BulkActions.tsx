@@ -1,0 +1,94 @@
+import { useState } from "react";
+import trash from "bootstrap-icons/svg/trash3.svg";
+import { ApiError, path } from "aether";
+import { client } from "@/data/client";
+import { can, hasVerb, kindOf } from "@/data/session";
+import { resourceOf } from "@/data/store";
+import { BulkDialog, Button, counted, label, type Selection, SelectionBar } from "@/ui";
+import { deletionEffect, trashNote, usesTrash } from "./deletion";
+import { controls } from "./verbs";
+
+interface Target {
+  kind: string;
+  name: string;
+}
+
+/** As commands take it, such as `pod/shop`. */
+export const targetName = ({ kind, name }: Target) => `${kindOf(kind)?.singular ?? kind}/${name}`;
+
+/** A cell is started and stopped through its processes. */
+const mayControl = (kind: string) => can("control", kind === "Cell" ? "Process" : kind);
+
+/** Whether the caller may do anything with a selection of this kind. */
+export const hasBulkActions = (kind: string) => can("delete", kind) || (hasVerb(kind, "stop") && mayControl(kind));
+
+async function control({ kind, name }: Target, action: string): Promise<void> {
+  const plural = kindOf(kind)?.plural ?? "";
+  if (!hasVerb(kind, action)) throw new Error(`${action} is not possible for ${plural}`);
+  await client.request("POST", path`/v1/${plural}/${name}/control`, { json: { action } });
+}
+
+async function remove({ kind, name }: Target): Promise<void> {
+  try {
+    await client.delete(kindOf(kind)?.plural ?? "", name);
+  } catch (error) {
+    // It was inside something that was deleted just before.
+    if (!(error instanceof ApiError && error.status === 404)) throw error;
+  }
+}
+
+interface BulkActionsProps<Row> {
+  selection: Selection<Row>;
+  targetOf: (row: Row) => Target;
+}
+
+/** Starts, stops, restarts or deletes the selected resources. */
+export function BulkActions<Row>({ selection, targetOf }: BulkActionsProps<Row>) {
+  const [open, setOpen] = useState<string>();
+  const targets = selection.rows.map(targetOf);
+  const kinds = [...new Set(targets.map(({ kind }) => kind))];
+  const only = kinds.length === 1 ? kindOf(kinds[0]) : undefined;
+  const dialog = {
+    selection,
+    subject: counted(targets.length, only?.singular ?? "resource", only?.plural),
+    command: [open ?? "", ...targets.map(targetName)],
+    onClose: () => setOpen(undefined),
+  };
+  const chosen = controls.find(({ verb }) => verb === open);
+  const effectOf = (row: Row) => {
+    const { kind, name } = targetOf(row);
+    return deletionEffect(kind, resourceOf(kind, name));
+  };
+  return (
+    <>
+      <SelectionBar selection={selection}>
+        {controls.filter(({ verb }) => kinds.some((kind) => hasVerb(kind, verb) && mayControl(kind))).map((
+          { verb, icon },
+        ) => <Button key={verb} icon={icon} onClick={() => setOpen(verb)}>{label(verb)}</Button>)}
+        {kinds.some((kind) => can("delete", kind)) && (
+          <Button icon={trash} onClick={() => setOpen("delete")}>Delete</Button>
+        )}
+      </SelectionBar>
+      {chosen && (
+        <BulkDialog
+          {...dialog}
+          verb={label(chosen.verb)}
+          done={chosen.done}
+          run={(row) => control(targetOf(row), chosen.verb)}
+        />
+      )}
+      {open === "delete" && (
+        <BulkDialog
+          {...dialog}
+          verb="Delete"
+          done="Deleted"
+          danger
+          effectOf={effectOf}
+          run={(row) => remove(targetOf(row))}
+        >
+          {targets.some(({ kind, name }) => usesTrash(kind, resourceOf(kind, name))) && <small>{trashNote}</small>}
+        </BulkDialog>
+      )}
+    </>
+  );
+}

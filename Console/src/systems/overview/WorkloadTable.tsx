@@ -1,0 +1,175 @@
+import { useMemo } from "react";
+import { matching } from "@/data/filter";
+import { href, hrefOf } from "@/data/route";
+import { can } from "@/data/session";
+import { useSignal } from "@/data/signal";
+import { connection } from "@/data/store";
+import { healthTones, type Workload } from "@/data/workloads";
+import { BulkActions, hasBulkActions, targetName } from "@/shell/BulkActions";
+import { readableKinds } from "@/shell/places";
+import { registry } from "@/shell/registry";
+import {
+  Age,
+  ageOrder,
+  Badge,
+  bytes,
+  type Column,
+  Command,
+  cpu,
+  Empty,
+  Icon,
+  label,
+  Loading,
+  Problem,
+  Table,
+  useSelection,
+} from "@/ui";
+
+const healthRank = ({ health }: Workload) => Object.keys(healthTones).indexOf(health);
+const text = (value = "") => <span title={value}>{value}</span>;
+
+function Name({ kind, name, partOf }: Workload) {
+  return <a className={partOf && "inner"} href={hrefOf({ kind, metadata: { name } })} title={name}>{name}</a>;
+}
+
+function State({ state, health, ready = 0, desired = 0, message }: Workload) {
+  return (
+    <span title={message}>
+      <Badge tone={healthTones[health]}>{state}</Badge>
+      {desired > 1 && <span className="muted">{` ${ready}/${desired}`}</span>}
+    </span>
+  );
+}
+
+const columns: Column<Workload>[] = [
+  { title: "Name", cell: Name, sortBy: ({ name }) => name },
+  {
+    title: "Kind",
+    width: 116,
+    from: 560,
+    cell: ({ kind }) => (
+      <span className="row muted">
+        {registry.kinds[kind] && <Icon icon={registry.kinds[kind].icon} />}
+        {label(kind)}
+      </span>
+    ),
+    sortBy: ({ kind }) => kind,
+  },
+  { title: "State", width: 136, cell: State, sortBy: (row) => `${healthRank(row)} ${row.state}` },
+  { title: "Image", from: 800, cell: ({ images }) => text(images.join(", ")), sortBy: ({ images }) => images[0] },
+  {
+    title: "Ports",
+    width: 200,
+    from: 1000,
+    cell: ({ ports }) => text(ports.join(", ")),
+    sortBy: ({ ports }) => ports[0],
+  },
+  {
+    title: "CPU",
+    width: 68,
+    align: "right",
+    from: 640,
+    cell: ({ cpuMillicores }) => cpuMillicores !== undefined && cpu(cpuMillicores),
+    sortBy: ({ cpuMillicores }) => cpuMillicores,
+  },
+  {
+    title: "Memory",
+    width: 84,
+    align: "right",
+    from: 640,
+    cell: ({ memoryBytes, memoryLimitBytes }) =>
+      memoryBytes !== undefined && (
+        <span title={memoryLimitBytes ? `Limit: ${bytes(memoryLimitBytes)}` : undefined}>{bytes(memoryBytes)}</span>
+      ),
+    sortBy: ({ memoryBytes }) => memoryBytes,
+  },
+  {
+    title: "Restarts",
+    width: 84,
+    align: "right",
+    from: 1100,
+    cell: ({ restarts }) => restarts,
+    sortBy: ({ restarts }) => restarts,
+  },
+  {
+    title: "Age",
+    width: 76,
+    align: "right",
+    from: 1400,
+    cell: ({ createdAt }) => <Age of={createdAt} />,
+    sortBy: ({ createdAt }) => ageOrder(createdAt),
+  },
+  { title: "Message", from: 1100, cell: ({ message }) => text(message) },
+];
+
+/** Problems first, and inner rows below the workload that they belong to. */
+function arranged(rows: readonly Workload[]): Workload[] {
+  const keyOf = ({ kind, name }: Workload) => `${kind}/${name}`.toLowerCase();
+  const inner = new Map<string, Workload[]>();
+  const listed = new Set(rows.filter(({ partOf }) => !partOf).map(keyOf));
+  const outer: Workload[] = [];
+  for (const row of rows) {
+    const whole = row.partOf?.toLowerCase() ?? "";
+    if (!listed.has(whole)) outer.push(row);
+    else if (!inner.get(whole)?.push(row)) inner.set(whole, [row]);
+  }
+  const urgency = (row: Workload) => ["degraded", "failed"].indexOf(row.health);
+  outer.sort((left, right) => urgency(right) - urgency(left));
+  return outer.flatMap((row) => [row, ...inner.get(keyOf(row)) ?? []]);
+}
+
+const searchable = ({ name, kind, state, health, images, ports, labels }: Workload) => ({
+  text: [name, kind, state, health === "failed" ? health : "", ...images, ...ports].join(" "),
+  labels,
+});
+
+interface WorkloadTableProps {
+  /** Undefined until they are loaded. */
+  rows: readonly Workload[] | undefined;
+  error: unknown;
+  filter: string;
+  /** Only rows of this kind. */
+  kind?: string;
+}
+
+/** Fills a `.fill`. */
+export function WorkloadTable({ rows, error, filter, kind }: WorkloadTableProps) {
+  const state = useSignal(connection);
+  const shown = useMemo(
+    () => arranged(matching(rows?.filter((row) => !kind || row.kind === kind) ?? [], filter, searchable)),
+    [rows, filter, kind],
+  );
+  const selection = useSelection(shown, targetName);
+  const unmatched = <Empty title="Nothing matches the filter" />;
+  const empty = !rows ? !error && <Loading /> : rows.length > 0 ? unmatched : <Nothing />;
+  return (
+    <>
+      {state === "live" && <Problem error={error} />}
+      <BulkActions selection={selection} targetOf={(row) => row} />
+      <Table
+        label="Workloads"
+        columns={columns}
+        rows={shown}
+        rowKey={targetName}
+        selection={readableKinds().some((each) => hasBulkActions(each.kind)) ? selection : undefined}
+        empty={empty}
+      />
+    </>
+  );
+}
+
+function Nothing() {
+  return (
+    <Empty title="Nothing runs yet">
+      {can("apply", "Cell") && (
+        <>
+          <p>
+            Run a container, <a href={href("apply")}>apply a YAML file</a> or{" "}
+            <a href={href("studio")}>write an automaton</a>. In a terminal:
+          </p>
+          <Command words={["apply", "-f", "Examples/hello.yaml"]} />
+        </>
+      )}
+    </Empty>
+  );
+}

@@ -1,0 +1,30 @@
+import { useMemo } from "react";
+import { useParameter } from "@/data/route";
+import { useWorkloads } from "@/data/workloads";
+import { Filter } from "@/shell/KindList";
+import { PageFrame, useCommand } from "@/ui";
+import { WorkloadTable } from "./WorkloadTable";
+
+/** What `aether ps` prints. */
+export function Workloads() {
+  const [filter, setFilter] = useParameter("filter");
+  const [all, setAll] = useParameter("all");
+  const withInner = all === "true";
+  const { items, error } = useWorkloads(withInner);
+  const rows = useMemo(() => withInner ? items : items?.filter(({ partOf }) => !partOf), [items, withInner]);
+  useCommand(withInner ? ["ps", "--all"] : ["ps"]);
+  const actions = (
+    <>
+      <label className="check">
+        <input type="checkbox" checked={withInner} onChange={({ target }) => setAll(target.checked ? "true" : "")} />
+        Inner cells and processes
+      </label>
+      <Filter text={filter} onChange={setFilter} />
+    </>
+  );
+  return (
+    <PageFrame title="Workloads" actions={actions} fills>
+      <WorkloadTable rows={rows} error={error} filter={filter} />
+    </PageFrame>
+  );
+}

@@ -1,0 +1,107 @@
+import { useState } from "react";
+import type { BackupSpec, Schemas } from "aether";
+import { useFetch } from "@/data/fetch";
+import { href } from "@/data/route";
+import { routeOf, session } from "@/data/session";
+import { specOf, statusOf } from "@/data/status";
+import type { ResourceProps } from "@/shell/registry";
+import {
+  Age,
+  Badge,
+  Button,
+  bytes,
+  type Column,
+  duration,
+  Empty,
+  Facts,
+  Figure,
+  Loading,
+  Notice,
+  Problem,
+  Section,
+  Table,
+  time,
+} from "@/ui";
+import RestoreBackup, { type Snapshot } from "./RestoreBackup";
+
+/** An ID is the start time in UTC, such as 20270131-020000. */
+const startOf = ({ id }: Snapshot) => id.replace(/^(....)(..)(..)-(..)(..)(..).*/, "$1-$2-$3T$4:$5:$6Z");
+
+export default function BackupSummary({ resource }: ResourceProps) {
+  const { repository, secret = "", schedule, timeZone = "UTC", keep = {} } = specOf<BackupSpec>(resource);
+  const { lastRun, lastSuccessAt, nextRunAt } = statusOf<"backups">(resource);
+  return (
+    <>
+      <div className="figures">
+        <Figure label="Last success" value={lastSuccessAt ? <Age of={lastSuccessAt} suffix=" ago" /> : "Never"} />
+        <Figure label="Next backup" value={nextRunAt ? <Age of={nextRunAt} /> : "Manual"} />
+        {lastRun && (
+          <>
+            <Figure label="New data" value={bytes(lastRun.addedBytes)} />
+            <Figure label="Duration" value={duration(Date.parse(lastRun.finishedAt) - Date.parse(lastRun.startedAt))} />
+            <Figure label="Longest pause" value={duration(lastRun.pauseMilliseconds)} />
+          </>
+        )}
+      </div>
+      {!!lastRun?.problems.length && <Notice tone="bad">{lastRun.problems.join("\n")}</Notice>}
+      {!!lastRun?.warnings.length && <Notice tone="warn">{lastRun.warnings.join("\n")}</Notice>}
+      {session.isAdministrator && <Snapshots resource={resource} />}
+      <Section title="Settings">
+        <Facts
+          items={[
+            ["Repository", repository],
+            ["Secret", <a key="secret" href={href("secrets", secret)}>{secret}</a>],
+            ["Schedule", schedule ? `${schedule} (${timeZone})` : "None"],
+            ["Retention", Object.entries(keep).map(([period, count]) => `${period} ${count}`).join(", ")],
+          ]}
+        />
+      </Section>
+    </>
+  );
+}
+
+function Snapshots({ resource }: ResourceProps) {
+  const { lastRun } = statusOf<"backups">(resource);
+  const version = `${resource.metadata.generation} ${lastRun?.id}`;
+  const { data, error } = useFetch<Schemas["BackupRuns"]>(routeOf(resource, "runs"), { version });
+  const [chosen, choose] = useState<Snapshot>();
+  const columns: Column<Snapshot>[] = [
+    { title: "Time", cell: (row) => time(startOf(row)), sortBy: ({ id }) => id },
+    { title: "ID", from: 640, cell: ({ id }) => <code>{id}</code> },
+    ...session.isCluster ? [{ title: "Node", from: 480, cell: nodeOf, sortBy: nodeOf }] : [],
+    {
+      title: "State",
+      width: 110,
+      cell: ({ complete }) => <Badge tone={complete ? "good" : "warn"}>{complete ? "Complete" : "Incomplete"}</Badge>,
+      sortBy: ({ complete }) => Number(complete),
+    },
+    {
+      title: "Action",
+      width: 90,
+      align: "right",
+      cell: (row) => <Button onClick={() => choose(row)}>Restore</Button>,
+    },
+  ];
+  return (
+    <Section title="Snapshots">
+      <Problem error={error} />
+      {/* The first backup creates the repository, so until then it need not be readable. */}
+      {!!data?.problems.length && <Notice tone={lastRun ? "warn" : "idle"}>{data.problems.join("\n")}</Notice>}
+      {!data ? !error && <Loading /> : (
+        <Table
+          label="Snapshots"
+          columns={columns}
+          rows={[...data.items].reverse()}
+          rowKey={({ id, node }) => `${id} ${node}`}
+          rowsMax={12}
+          empty={<Empty title="No snapshots yet" />}
+        />
+      )}
+      {chosen && <RestoreBackup resource={resource} snapshot={chosen} onClose={() => choose(undefined)} />}
+    </Section>
+  );
+}
+
+function nodeOf({ node }: Snapshot) {
+  return node;
+}

@@ -1,0 +1,74 @@
+import { useRef } from "react";
+import type { Manifest } from "aether";
+import { utf8 } from "@/data/bytes";
+import { client } from "@/data/client";
+import { go } from "@/data/route";
+import { useResources } from "@/data/store";
+import { useForm } from "@/systems/admin/forms";
+import { valuesOf } from "@/systems/secrets/entries";
+import { Field, FormDialog } from "@/ui";
+
+export default function CreateBackup({ onClose }: { onClose: () => void }) {
+  const secrets = useResources("Secret");
+  const [form, bind] = useForm({ name: "nightly", repository: "", schedule: "0 2 * * *", secret: "" });
+  const name = form.name.trim();
+  const repository = form.repository.trim();
+  const schedule = form.schedule.trim() || undefined;
+  const timeZone = Intl.DateTimeFormat().resolvedOptions().timeZone;
+  const credentials: { key: string; label: string; hint?: string }[] = [
+    { key: "RESTIC_PASSWORD", label: "Password", hint: "Keep a copy elsewhere. You cannot restore without it." },
+    ...repository.startsWith("s3:")
+      ? [{ key: "AWS_ACCESS_KEY_ID", label: "Access key ID" }, { key: "AWS_SECRET_ACCESS_KEY", label: "Secret key" }]
+      : [],
+  ];
+  // Their inputs are uncontrolled, so that React does not copy the values into the document.
+  const typed = useRef<Record<string, string>>({});
+  const create = async () => {
+    const secret = form.secret || `${name}-restic`;
+    const documents: Manifest[] = [
+      { kind: "Backup", metadata: { name }, spec: { repository, secret, schedule, timeZone: schedule && timeZone } },
+    ];
+    if (!form.secret) {
+      const entries = credentials.map(({ key }, id) => ({ id, key, value: utf8(typed.current[key] ?? "") }));
+      documents.unshift({ kind: "Secret", metadata: { name: secret }, spec: valuesOf(entries) });
+    }
+    // Replacing the password of an existing repository would lock its snapshots away.
+    const { results } = await client.apply(documents, { dryRun: true });
+    const taken = results.filter(({ planned }) => planned !== "created").pop()?.resource;
+    if (taken) throw new Error(`${taken.kind} ${taken.metadata.name} already exists. Choose another name.`);
+    await client.apply(documents);
+    go("backups", name);
+  };
+  const command = ["apply", "-f", "backup.yaml"];
+  return (
+    <FormDialog title="New backup" submit="Create" command={command} onSubmit={create} onClose={onClose}>
+      <Field label="Name">
+        <input required {...bind("name")} />
+      </Field>
+      <Field label="Repository" hint="/DIRECTORY on the host, sftp:USER@HOST:/DIRECTORY or s3:https://HOST/BUCKET.">
+        <input required placeholder="/mnt/backup/aether" {...bind("repository")} />
+      </Field>
+      <Field label="Schedule" hint={`Cron format, in the time zone ${timeZone}. Empty: manual backups only.`}>
+        <input className="mono" {...bind("schedule")} />
+      </Field>
+      {secrets.length > 0 && (
+        <Field label="Credentials">
+          <select {...bind("secret")}>
+            <option value="">Create a secret</option>
+            {secrets.map(({ metadata }) => <option key={metadata.uid}>{metadata.name}</option>)}
+          </select>
+        </Field>
+      )}
+      {!form.secret && credentials.map(({ key, label, hint }) => (
+        <Field key={key} label={label} hint={hint}>
+          <input
+            required
+            type="password"
+            autoComplete="new-password"
+            onChange={({ target }) => typed.current[key] = target.value}
+          />
+        </Field>
+      ))}
+    </FormDialog>
+  );
+}

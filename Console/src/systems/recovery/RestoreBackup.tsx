@@ -1,0 +1,73 @@
+import { useId } from "react";
+import type { Resource, Schemas } from "aether";
+import { hrefOf } from "@/data/route";
+import { kindOf, session } from "@/data/session";
+import { resourcesOf } from "@/data/store";
+import type { ResourceProps } from "@/shell/registry";
+import { useForm } from "@/systems/admin/forms";
+import { Field, FormDialog, label, toast } from "@/ui";
+import { useProgress } from "./progress";
+
+export type Snapshot = Schemas["BackupRuns"]["items"][number];
+
+const kinds: Schemas["BackupRestore"]["kind"][] = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"];
+
+/** Without `snapshot`, from the latest. */
+export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapshot; onClose: () => void }) {
+  const { resource, snapshot, onClose } = props;
+  const [form, bind] = useForm({ kind: "Volume", name: "", as: "", owner: "" });
+  const { post, progress } = useProgress(resource);
+  const names = useId();
+  const name = form.name.trim();
+  const options = {
+    as: form.as.trim() || undefined,
+    from: snapshot?.id,
+    node: snapshot?.node,
+    owner: form.owner.trim() || undefined,
+  };
+  const isTaken = !options.owner && resourcesOf(form.kind).some(({ metadata }) => metadata.name === name);
+  const restore = async () => {
+    const restored = await post<Resource>("restores", { kind: form.kind, name, ...options });
+    toast(`Restored ${label(restored.kind).toLowerCase()} ${restored.metadata.name}`);
+    if (restored.metadata.owner === session.owner) location.hash = hrefOf(restored);
+  };
+  const flags = Object.entries(options).flatMap(([option, value]) =>
+    value ? [option === "owner" ? "--of" : `--${option}`, value] : []
+  );
+  return (
+    <FormDialog
+      title={`Restore from ${snapshot ? `snapshot ${snapshot.id}` : "the latest snapshot"}`}
+      submit="Restore"
+      command={["backup", "restore", resource.metadata.name, `${kindOf(form.kind)?.singular}/${name}`, ...flags]}
+      onSubmit={restore}
+      onClose={onClose}
+    >
+      <Field label="Kind">
+        <select {...bind("kind")}>
+          {kinds.filter(kindOf).map((kind) => <option key={kind} value={kind}>{label(kind)}</option>)}
+        </select>
+      </Field>
+      <Field label="Name" hint="The name that it had at the time of the backup.">
+        <input required list={names} autoComplete="off" {...bind("name")} />
+      </Field>
+      <datalist id={names}>
+        {resourcesOf(form.kind).slice(0, 200).map(({ metadata }) => (
+          <option
+            key={metadata.uid}
+            value={metadata.name}
+          />
+        ))}
+      </datalist>
+      <Field
+        label="Restore as"
+        hint={isTaken ? `${name} exists and is never overwritten, so enter another name.` : "Default: the same name."}
+      >
+        <input required={isTaken} {...bind("as")} />
+      </Field>
+      <Field label="Owner">
+        <input placeholder={session.owner} {...bind("owner")} />
+      </Field>
+      {progress}
+    </FormDialog>
+  );
+}

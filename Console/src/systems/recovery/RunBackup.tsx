@@ -1,0 +1,23 @@
+import type { Schemas } from "aether";
+import type { ResourceProps } from "@/shell/registry";
+import { bytes, FormDialog, toast } from "@/ui";
+import { useProgress } from "./progress";
+
+export default function RunBackup({ resource, onClose }: ResourceProps & { onClose: () => void }) {
+  const { post, progress } = useProgress(resource);
+  const run = async () => {
+    const { id, addedBytes, problems } = await post<Schemas["BackupRun"]>("runs");
+    if (problems.length > 0) throw new Error(problems.join("\n"));
+    toast(`Backup ${id} is complete, with ${bytes(addedBytes)} of new data`);
+  };
+  const command = ["backup", "run", resource.metadata.name];
+  return (
+    <FormDialog title="Back up now?" submit="Back up" command={command} onSubmit={run} onClose={onClose}>
+      <p>
+        This backs up all nodes. Workloads that write meanwhile are paused briefly. Once started, the backup continues
+        even if you close this dialog.
+      </p>
+      {progress}
+    </FormDialog>
+  );
+}
