@@ -185,9 +185,11 @@ export type AppSpec = {
   };
   /** What happens after the app traps or exits with a non-zero status. Default: the setting in its manifest. */ restart?: {
     /** never: it stays stopped. onFailure: it is restarted. */ policy?: "never" | "onFailure";
-    /** Consecutive failures after which it stays stopped. */ maxRetries?: number;
+    /** Maximum number of restarts in a row, after which the app stays failed. Default: 2. */ limit?: number;
+    /** Instead of limit: consecutive failures after which the app stays failed, which is limit plus 1. */ maxRetries?: number;
     /** Delay before the first restart, up to 24h; doubles with each further one. */ delay?: string | number;
   };
+  /** Stops the app and keeps it from starting. Its files and settings are kept. Removing the field starts it. */ stopped?: boolean;
   /** Start the app after its installation and when the node boots. Otherwise use aether app start. */ autostart?: boolean;
   /** Apps with a higher priority start first when the node boots. */ priority?: number;
   /** Arguments after the app's name. A change restarts the app. */ arguments?: Array<string>;
@@ -215,7 +217,8 @@ export type AutomatonSpec = {
     /** The name of a device. */ name?: string;
     /** A label selector, such as site=a. */ label?: string;
   };
-  /** Pauses the automaton and stops its clock. */ suspended?: boolean;
+  /** Stops the automaton and keeps it from starting. Its outputs take their safe values. Removing the field starts it in its initial state, with the current values of its variables. */ stopped?: boolean;
+  /** Pauses the automaton and stops its clock. Its outputs keep their values. */ suspended?: boolean;
   /** Limits of its scripts; exceeding one is a script error. */ budget?: {
     /** Instructions in one run of a script. */ instructions?: number;
     /** Memory of all its scripts. */ memory?: string | number;

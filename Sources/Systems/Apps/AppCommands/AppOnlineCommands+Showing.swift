@@ -28,7 +28,8 @@ extension AppOnlineCommands {
       return Readable.line(value.stringValue ?? value.text())
     }
     var restart = word(state.restart?[.policy])
-    if restart == "onFailure" { restart += ", up to \(word(state.restart?[.maxRetries])) times" }
+    // `maxRetries` counts failures, and no restart follows the last one.
+    if restart == "onFailure", let failures = state.restart?.maxRetries { restart += ", up to \(failures - 1) times" }
     var lines: [(String, String)] = [
       ("Name", word(state[.name])), ("Version", word(state[.version])), ("State", word(state[.state])),
       ("Signed", state.signed == true ? "yes" : "no"), ("SHA-256", word(state[.sha256])),

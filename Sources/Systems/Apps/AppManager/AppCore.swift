@@ -49,6 +49,7 @@ public struct AppCore: Sendable {
     } else {
       state = record.desired == .stopped ? .stopped(exitCode: nil) : .installed
     }
+    restIfDisabled()
   }
 
   /// When a `clock` event is due; `nil`: never.
@@ -75,7 +76,7 @@ public struct AppCore: Sendable {
   /// Why an event cannot be accepted now; `nil` if it can.
   public func refusal(of event: AppEvent) -> AppRefusal? {
     switch event {
-    case .start, .stop, .restart, .update, .rollback, .uninstall:
+    case .start, .stop, .disable, .restart, .update, .rollback, .uninstall:
       switch state {
       case .new, .removed: return .notInstalled
       case .replacing, .removing: return .busy
@@ -103,7 +104,10 @@ public struct AppCore: Sendable {
     case .install: install()
     case .start(let cause): start(cause)
     case .stop:
-      desire(.stopped)
+      if record.desired != .disabled { desire(.stopped) }
+      stop()
+    case .disable:
+      desire(.disabled)
       stop()
     case .suspend: stop()
     case .restart: restart()
@@ -123,7 +127,17 @@ public struct AppCore: Sendable {
     case .exited(let run, let exit): exited(run, exit, now)
     case .clock: clock(now)
     }
+    restIfDisabled()
     return effects
+  }
+
+  /// A disabled app is stopped, whether it has never run, has completed or has failed.
+  private mutating func restIfDisabled() {
+    guard record.desired == .disabled else { return }
+    switch state {
+    case .installed, .stopped, .error, .failed: state = .stopped(exitCode: nil)
+    default: break
+    }
   }
 
   // MARK: Requests

@@ -4,6 +4,8 @@ public enum AppEvent: Sendable, Equatable {
   case install
   case start(AppStartCause)
   case stop
+  /// As `stop`, and a failure or an exit no longer shows: see ``AppDesire/disabled``.
+  case disable
   /// As `stop`, but not remembered: the node shuts down.
   case suspend
   case restart

@@ -20,6 +20,8 @@ public enum AppError: Error, Sendable, Equatable {
   /// Part of the node: cannot be uninstalled.
   case preloaded(String)
   case noPreviousVersion(String)
+  /// Its specification keeps it stopped.
+  case disabled(String)
   case start(AppFailure)
   /// The new version failed and was rolled back.
   case rolledBack(AppFailure)
@@ -44,7 +46,7 @@ extension AppError {
     case .tooLarge: -27
     case .tooManyApps: -12
     case .tooManyRunning, .busy, .inUse: -16
-    case .preloaded: -1
+    case .preloaded, .disabled: -1
     case .start(let failure): failure.kind == .start && failure.code < 0 ? failure.code : -5
     case .damaged: -5
     case .rolledBack, .overtaken: -125
@@ -70,6 +72,7 @@ extension AppError: CustomStringConvertible {
     case .busy(let name): "app \"\(name)\" is being changed; try again later"
     case .preloaded(let name): "app \"\(name)\" is part of the node and cannot be uninstalled"
     case .noPreviousVersion(let name): "app \"\(name)\" has no previous version"
+    case .disabled(let name): "app \"\(name)\" has spec.stopped; remove the field to start it"
     case .start(let failure): "does not run: \(failure)"
     case .rolledBack(let failure): "the new version failed and was rolled back: \(failure)"
     case .overtaken(let name): "app \"\(name)\" received a conflicting request meanwhile"

@@ -32,9 +32,10 @@ extension AppManager {
   ///   - name: overrides the manifest's; without either it is `app_` and the CRC-32 of the first 256 bytes.
   ///   - sidecar: a manifest for a module without an embedded one.
   ///   - settings: for a new app; a replaced app keeps its settings if this is `nil`.
+  ///   - desired: for a new app.
   public func install(
     _ bytes: [UInt8], name: String? = nil, sidecar: [UInt8]? = nil, source: AppSource = .http,
-    settings: AppSettings? = nil
+    settings: AppSettings? = nil, desired: AppDesire = .unset
   ) async throws(AppError) -> AppInstallResult {
     if isClosed { throw .closed }
     if let field = settings?.invalidField { throw .invalid(field, wanted: "a value within the documented bounds") }
@@ -42,10 +43,11 @@ extension AppManager {
     if isClosed { throw .closed }
     if let entry = entries[image.name] { return try await update(entry, image, source, settings) }
     guard entries.count < options.appsMax else { throw .tooManyApps(max: options.appsMax) }
-    let record = AppRecord(
+    var record = AppRecord(
       name: image.name, number: AppRegistry.freeNumber(Set(entries.values.map(\.core.record.number))),
       isPreloaded: source == .firmware, current: image.version(source, installedAt: now.unixMilliseconds / 1000),
       settings: settings ?? AppSettings())
+    record.desired = desired
     entryCount += 1
     let entry = AppEntry(
       AppCore(installing: record, timing: options.timing), image.manifest, serial: entryCount)

@@ -8,6 +8,19 @@ extension AppManager {
 
   /// Starts an app and waits until it runs. A running app is left alone.
   public func start(_ name: String) async throws(AppError) {
+    guard try entry(name).core.record.desired != .disabled else { throw .disabled(name) }
+    try await enable(name)
+  }
+
+  /// Stops an app, and refuses to start it until ``enable(_:)``.
+  public func disable(_ name: String) async throws(AppError) {
+    let entry = try entry(name)
+    try check(.disable, entry)
+    _ = await settled(entry, behind: .disable)
+  }
+
+  /// As ``start(_:)``, also for a disabled app.
+  public func enable(_ name: String) async throws(AppError) {
     let entry = try entry(name)
     try check(.start(.user), entry)
     try checkRoom(for: entry)
@@ -24,6 +37,7 @@ extension AppManager {
   /// Stops an app if it is running, and starts it with its failure count reset.
   public func restart(_ name: String) async throws(AppError) {
     let entry = try entry(name)
+    guard entry.core.record.desired != .disabled else { throw .disabled(name) }
     try check(.restart, entry)
     try checkRoom(for: entry)
     try await waitUntilUp(entry, behind: .restart)

@@ -229,7 +229,7 @@ public actor AppManager {
   /// Throws if the app cannot accept an event now.
   func check(_ event: AppEvent, _ entry: AppEntry) throws(AppError) {
     let name = entry.core.record.name.text
-    if halted.contains(name), ![.stop, .uninstall].contains(event) { throw .busy(name) }
+    if halted.contains(name), ![.stop, .disable, .uninstall].contains(event) { throw .busy(name) }
     switch entry.core.refusal(of: event) {
     case nil: return
     case .busy: throw .busy(name)

@@ -48,6 +48,8 @@ public enum AppDesire: String, Sendable, CaseIterable {
   case running
   /// Stopped by a user: stays stopped when the node restarts.
   case stopped
+  /// Stopped by its specification: neither a user nor another app can start it.
+  case disabled
 }
 
 public struct AppRestartPolicy: Sendable, Equatable {
@@ -202,7 +204,7 @@ public struct AppRecord: Sendable, Equatable {
     switch desired {
     case .running: return true
     case .unset: return isAutostarted
-    case .stopped: return false
+    case .stopped, .disabled: return false
     }
   }
 

@@ -68,7 +68,7 @@ extension AppRoutes {
   ) async throws -> HTTPResponse {
     guard let key = try named(request, context) else { return missingName }
     try await gateway.requireApproval(toAccess: key, by: context.caller())
-    _ = try await apps.perform(action, on: try await gateway.find(key))
+    _ = try await perform(action, on: try await gateway.find(key))
     return .json(["status": "ok", "name": .string(key.name)])
   }
 

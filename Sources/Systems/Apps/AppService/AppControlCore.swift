@@ -5,7 +5,7 @@ import Model
 /// Decides what to do about one app. The node itself restarts apps and rolls them back; this core makes sure that the
 /// node has the specification, and derives the resource's status.
 ///
-/// Phases: `Pending`, `Installed` (never started), `Starting`, `Running`, `Stopping`, `Stopped` (by a user),
+/// Phases: `Pending`, `Installed` (never started), `Starting`, `Running`, `Stopping`, `Stopped` (by a user or `spec.stopped`),
 /// `Completed` (it ended with code 0), `BackOff` (it failed and will be restarted), `Failed`, `Terminating`.
 struct AppControlCore: WorkloadCore {
   private var declared: Declared<AppSpec>
@@ -42,7 +42,7 @@ struct AppControlCore: WorkloadCore {
       return Progress(phase: "Terminating", reason: "Deleted", message: view.failure?.failure.message ?? "")
     }
     guard let spec = declared.spec else { return declared.invalid }
-    guard let app, app.fingerprint == spec.fingerprint, !app.isSetAside else {
+    guard let app, app.fingerprint == spec.fingerprint, app.isDisabled == spec.isStopped, !app.isSetAside else {
       plan.command = AppCommand.applyApp(declared.workload, declared.key, spec)
       plan.isTransient = true
       return Progress(
@@ -62,6 +62,8 @@ struct AppControlCore: WorkloadCore {
     case .installed: return Progress(phase: app.phase, reason: "NotStarted", message: start)
     case .starting: return Progress(phase: app.phase, reason: "Starting", message: "the node is starting it")
     case .stopping: return Progress(phase: app.phase, reason: "Stopping", message: "the node is stopping it")
+    case .stopped where app.isDisabled:
+      return Progress(phase: app.phase, reason: "Stopped", message: "spec.stopped is set; \(start)")
     case .stopped: return Progress(phase: app.phase, reason: "Stopped", message: "it was stopped; \(start)")
     case .completed: return Progress(phase: app.phase, reason: "Completed", message: "it exited with code 0")
     case .backOff: return Progress(phase: app.phase, reason: "Crashed", message: app.failure)

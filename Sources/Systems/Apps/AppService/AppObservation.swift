@@ -34,6 +34,8 @@ public struct AppObservation: DataObservation, Equatable {
   public var details: JSONObject
   /// It was stopped because the store did not know it.
   public var isSetAside = false
+  /// Whether `spec.stopped` is in effect.
+  public var isDisabled = false
 
   public init(
     workload: WorkloadID, fingerprint: Fingerprint, number: UInt64, state: State, failure: String = "",

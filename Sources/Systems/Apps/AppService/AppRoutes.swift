@@ -144,7 +144,7 @@ struct AppRoutes: Sendable {
     }
     let app = try await gateway.find(key)
     let device = try app.device(named: request.query("device"))
-    guard let placements, app.isPlaced else { return .json(try await apps.perform(action, on: app)) }
+    guard let placements, app.isPlaced else { return .json(try await perform(action, on: app)) }
     let placed: PlacedAction =
       switch action {
       case .start: .start
@@ -154,6 +154,18 @@ struct AppRoutes: Sendable {
         throw APIError(.failedPrecondition, "devices keep one version of an app; apply the previous one again")
       }
     return .json(try await placements.perform(placed, on: app, device: device))
+  }
+
+  /// For an app on the node.
+  ///
+  /// - Returns: the state afterwards.
+  func perform(_ action: AppAction, on app: Resource) async throws -> JSON {
+    guard app.isDeclaredStopped, [.start, .restart].contains(action) else {
+      return try await apps.perform(action, on: app)
+    }
+    try app.requireOnNode()
+    try await gateway.startStopped(app)
+    return try await apps.state(of: app)
   }
 
   /// The app receives the command and, after a space, its arguments: a string as it is, any other value as JSON.

@@ -73,9 +73,13 @@ extension NodeApps {
     if Files.exists(folder + "/record/record") {
       let desired = (try? AppRecord(encoded: Files.read(folder + "/record/record", limit: 4 << 20)))?.desired
       _ = try await remove(id).get()
-      _ = try await apply(AppSpec(resource.spec), id, key, isHalted: true).get()
+      let spec = try AppSpec(resource.spec)
+      _ = try await apply(spec, id, key, isHalted: true).get()
       await tenant.manager.halt(key.name)
-      if let desired { try await tenant.manager.setDesire(of: key.name, desired) }
+      // `spec.stopped` may have been set or removed since the record was written.
+      if let desired, !spec.isStopped {
+        try await tenant.manager.setDesire(of: key.name, desired == .disabled ? .running : desired)
+      }
       try Files.removeTree(folder + "/record")
     }
     try Files.makeDirectories(tenant.folder + "/settings", mode: 0o700)

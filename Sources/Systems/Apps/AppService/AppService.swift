@@ -11,6 +11,7 @@ import HTTPServer
 import JSON
 import Logging
 import Model
+import Store
 import Wiring
 
 /// Runs WebAssembly apps.
@@ -47,7 +48,8 @@ public struct AppService: Service, ArtifactKeeper {
     if settings.allowsUnsigned {
       Logger("aetherd").warning("accepting unsigned apps: for development only")
     }
-    try await apps.open()
+    let stopped = try await context.store.all(kind: V1.App.kind).filter(\.isDeclaredStopped)
+    try await apps.open(stopped: Set(stopped.map(\.metadata.uid)))
     context.metrics.beforeSnapshot { runtimes.refresh() }
     context.metrics.addApps(apps, runtimes)
   }

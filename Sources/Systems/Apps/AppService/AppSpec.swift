@@ -41,6 +41,7 @@ public struct AppSpec: WorkloadSpec, Equatable {
   /// `nil`: as the manifest says.
   public var restart: Restart?
   public var isAutostarted: Bool
+  public var isStopped: Bool
   /// `nil`: as the manifest says.
   public var priority: Int?
   public var arguments: [String]
@@ -48,7 +49,7 @@ public struct AppSpec: WorkloadSpec, Equatable {
   /// Whether it may also connect to this machine and to link-local networks.
   public var allowsLocalAddresses: Bool
   public var allowsUnsigned: Bool
-  /// Identifies the whole specification.
+  /// Identifies the whole specification except ``isStopped``, which the node reports by itself.
   public var fingerprint: Fingerprint
 
   static let dataBytesMax = 256 << 10
@@ -61,7 +62,11 @@ public struct AppSpec: WorkloadSpec, Equatable {
   /// - Parameter json: `spec` of a resource, with or without defaults.
   /// - Throws: for the first invalid field.
   public init(_ json: JSON) throws(APIError) {
-    let spec = V1.App.schema.completed(try V1.App.schema.validated(json, as: V1.App.Spec.self))
+    let declared = try V1.App.schema.validated(json, as: V1.App.Spec.self)
+    if let restart = declared.restart, restart.has(.limit), restart.has(.maxRetries) {
+      throw .invalid("spec.restart", "has both limit and maxRetries", accepted: "only one of them")
+    }
+    let spec = V1.App.schema.completed(declared)
     source = try Self.source(spec.source)
     if let manifest = spec.manifest { self.manifest = try Self.manifest(manifest) }
     if spec.has(.capabilities) {
@@ -71,6 +76,7 @@ public struct AppSpec: WorkloadSpec, Equatable {
     quotas = try spec.quotas.map(Self.quotas)
     restart = try spec.restart.map(Self.restart)
     isAutostarted = spec.autostart
+    isStopped = spec.stopped == true
     priority = spec.priority.map { Int($0) }
     arguments = spec.arguments
     for (name, _) in spec.environment where name.isEmpty || name.contains("=") {
@@ -80,7 +86,7 @@ public struct AppSpec: WorkloadSpec, Equatable {
     allowsLocalAddresses = spec.network.allowLocal
     allowsUnsigned = spec.trust.unsigned == .allow
     // The bytes are identified by their digest.
-    var identity = spec
+    var identity = spec.without(.stopped)
     identity[.source] = .string(source.digest)
     fingerprint = Fingerprint(identity.json)
   }
@@ -164,8 +170,10 @@ public struct AppSpec: WorkloadSpec, Equatable {
     guard delayRange.contains(spec.delay.inMilliseconds) else {
       throw .invalid("spec.restart.delay", "is \(spec[.delay]?.text() ?? "")", accepted: "0s to 24h")
     }
+    // The failure that follows the last restart counts too.
+    let failures = spec.limit.map { $0 + 1 } ?? spec.maxRetries
     return Restart(
-      isEnabled: spec.policy != .never, retriesMax: Int(spec.maxRetries),
+      isEnabled: spec.policy != .never, retriesMax: Int(failures),
       delayMilliseconds: Int(spec.delay.inMilliseconds))
   }
 }

@@ -264,7 +264,7 @@ extension APIError {
       case .signing: .forbidden
       case .tooLarge: .tooLarge
       case .busy, .overtaken: .conflict
-      case .preloaded, .noPreviousVersion, .start, .rolledBack, .tooManyApps, .tooManyRunning:
+      case .preloaded, .noPreviousVersion, .disabled, .start, .rolledBack, .tooManyApps, .tooManyRunning:
         .failedPrecondition
       case .damaged, .storage, .inUse, .closed: .unavailable
       }

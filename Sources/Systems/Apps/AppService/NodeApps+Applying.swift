@@ -29,7 +29,7 @@ extension NodeApps {
       }
       if let record = records[id], record.isSetAside {
         records[id]?.isSetAside = false
-        if !record.isHalted { await tenant.manager.resume(record.name, starts: true) }
+        if !record.isHalted { await tenant.manager.resume(record.name, starts: !spec.isStopped) }
       }
       var record = records[id] ?? Record(workload: id, owner: key.owner, name: key.name, isHalted: isHalted)
       if records[id] == nil { try write(record, tenant) }
@@ -86,6 +86,8 @@ extension NodeApps {
     let (manager, name) = (tenant.manager, record.name)
     let source = spec.source.digest + (spec.manifest.map { "+" + Fingerprint.text(of: $0) } ?? "")
     let installed = try? await manager.info(name)
+    // First, so that no other change starts it, and so that it stops even if one of them fails.
+    if spec.isStopped, installed != nil { try await manager.disable(name) }
     let isOtherNetwork = record.allowsLocalAddresses != spec.allowsLocalAddresses
     record.allowsLocalAddresses = spec.allowsLocalAddresses
     tenant.rules.setLocalAddresses(spec.allowsLocalAddresses, for: name)
@@ -107,7 +109,8 @@ extension NodeApps {
       records[record.workload]?.rollback = ""
       do throws(AppError) {
         let result = try await manager.install(
-          bytes, name: name, sidecar: spec.manifest, source: .http, settings: spec.settings)
+          bytes, name: name, sidecar: spec.manifest, source: .http, settings: spec.settings,
+          desired: spec.isStopped ? .disabled : .unset)
         isNew = result.outcome == .installed
         isChanged = true
       } catch {
@@ -121,14 +124,23 @@ extension NodeApps {
     } else if let settings = try? await manager.settings(name), isOtherNetwork || settings != spec.settings {
       try await manager.configure(name, spec.settings)
       isChanged = isOtherNetwork || !settings.isSameLaunch(as: spec.settings)
-      if isChanged, case .running? = installed?.state {
+      if isChanged, !spec.isStopped, case .running? = installed?.state {
         try await setCapabilities(of: record, ceiling: spec.ceiling(registry), given: given, tenant)
         try await Self.tolerating { () async throws(AppError) in try await manager.restart(name) }
         return record
       }
     }
     try await setCapabilities(of: record, ceiling: spec.ceiling(registry), given: given, tenant)
+    guard !spec.isStopped else { return record }
     let info = try await manager.info(name)
+    if info.desired == .disabled {
+      if record.isHalted {
+        try await manager.setDesire(of: name, .running)
+      } else {
+        try await Self.tolerating { () async throws(AppError) in try await manager.enable(name) }
+      }
+      return record
+    }
     let isIdle = info.startCount == 0 && info.desired == .unset
     guard spec.isAutostarted, !record.isHalted, info.desired != .stopped, isNew || isChanged || isIdle,
       info.versionID.hex == record.version

@@ -105,7 +105,9 @@ public actor NodeApps {
   // MARK: Lifecycle
 
   /// Opens the stored apps, and starts in the background those that were running when the node shut down.
-  public func open() async throws {
+  ///
+  /// - Parameter stopped: apps with `spec.stopped`, which the last daemon may not have applied any more.
+  public func open(stopped: Set<WorkloadID> = []) async throws {
     let folder = "\(options.root)/owners"
     try Files.makeDirectories(folder, mode: 0o700)
     for name in try Files.names(in: folder).sorted() {
@@ -114,6 +116,9 @@ public actor NodeApps {
       do {
         let tenant = try await tenant(owner)
         try await adopt(tenant)
+        for record in stopped.compactMap({ records[$0] }) where record.owner.isExactly(owner) {
+          try await tenant.manager.disable(record.name)
+        }
         work.append(Task { await tenant.manager.startAtBoot() })
       } catch {
         // Apps of other owners still run; these report the error in their status.
@@ -324,6 +329,7 @@ public actor NodeApps {
         : nil,
       details: details.object)
     observation.isSetAside = record.isSetAside
+    observation.isDisabled = info.desired == .disabled
     return observation
   }
 }

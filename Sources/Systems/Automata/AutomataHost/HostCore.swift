@@ -91,20 +91,39 @@ final class HostCore {
     _ present: HostedAutomaton, _ spec: HostedSpec, at now: Int64
   ) throws(EngineError) -> HostedAutomaton {
     let keepsTrace = keepsFiles && spec.trace != nil
+    let wasStopped = present.spec.isStopped
+    // Before the edit, which may enter states.
+    if spec.isStopped { present.keepStopped() }
     if present.spec.revision == spec.revision || present.spec.behaves(like: spec) {
       // The lines so far belong to files, and to a header, of the earlier specification.
       if !keepsTrace || present.spec.automaton.hash != spec.automaton.hash { traceWrites += present.takeTraceWrites() }
       try present.takeOver(spec)
       present.keepsFiles = keepsTrace
+      if wasStopped, !spec.isStopped { try present.startAgain(at: now) }
       return present
     }
     present.endSteps()
     finishRun(of: present)
-    if spec.onChange == .keep, let next = present.migrated(to: spec, at: now, keepsFiles: keepsTrace) { return next }
-    let next = HostedAutomaton(
-      spec, origin: spec.origin(at: now), lastRun: present.lastRun, keepsFiles: keepsTrace, wallOffset: wallOffset)
-    try next.begin(carrying: present)
-    return next
+    if spec.onChange == .keep, let next = present.migrated(to: spec, at: now, keepsFiles: keepsTrace) {
+      // The edit may have added safe values.
+      if spec.isStopped { next.keepStopped() }
+      if wasStopped, !spec.isStopped { try next.startAgain(at: now) }
+      return next
+    }
+    return try begin(spec, carrying: present, lastRun: present.lastRun, at: now)
+  }
+
+  /// A new run.
+  private func begin(
+    _ spec: HostedSpec, carrying earlier: HostedAutomaton?, lastRun: UInt32, at now: Int64
+  ) throws(EngineError) -> HostedAutomaton {
+    let automaton = HostedAutomaton(
+      spec, origin: spec.origin(at: now), lastRun: lastRun, keepsFiles: keepsFiles && spec.trace != nil,
+      wallOffset: wallOffset)
+    try automaton.begin(carrying: earlier)
+    guard spec.isStopped else { return automaton }
+    // A replay starts the automaton at once, unless the trace begins with a snapshot.
+    return automaton.retimed(wallOffset: wallOffset, at: now) ?? automaton
   }
 
   /// Passes on what an automaton has produced, before another one replaces it.
@@ -129,6 +148,7 @@ final class HostCore {
           before, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
         let next = try edited(restored, spec, at: now)
         isRecorded = try !next.goOn(at: now) && record.revision == spec.revision && record.definition != nil
+        if before.isStopped != spec.isStopped { isRecorded = false }
         automaton = next
       } catch .foreignSnapshot {
         // Another version of this program wrote it: start from the beginning.
@@ -136,12 +156,7 @@ final class HostCore {
         // This can also be caused by another version.
       } catch .notASnapshot {}
     }
-    if automaton == nil {
-      let fresh = HostedAutomaton(
-        spec, origin: spec.origin(at: now), lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
-      try fresh.begin(carrying: nil)
-      automaton = fresh
-    }
+    if automaton == nil { automaton = try begin(spec, carrying: nil, lastRun: lastRun, at: now) }
     automaton?.turn = turns.join(spec.owner)
     let slot = free.popLast() ?? slots.count
     if slot == slots.count { slots.append(nil) }

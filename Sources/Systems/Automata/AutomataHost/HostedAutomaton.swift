@@ -166,15 +166,20 @@ final class HostedAutomaton {
   // MARK: Starting
 
   /// Starts in the initial state with the inputs of the specification, and with the values of an earlier run as far as
-  /// `onChange` allows.
+  /// `onChange` allows. One that is specified as stopped only gets the values.
   func begin(carrying earlier: HostedAutomaton?) throws(EngineError) {
+    // First, so that none of the values shows at an output.
+    if spec.isStopped { try run.apply(.safe) }
     if let earlier {
       inherit(from: earlier)
       let migration = Migration(from: earlier.engine.model, to: engine.model)
       for (index, variable) in engine.model.variables.enumerated() {
-        guard let place = migration.variables[index], spec.onChange != .reset || variable.direction != .internal,
-          let value = earlier.engine.value(place).converted(to: variable.type), !value.isSame(variable.initial)
+        guard let place = migration.variables[index], spec.onChange != .reset || variable.direction != .internal
         else { continue }
+        // Safe values only cover the outputs while it is stopped, and must not outlast that.
+        let isCovered = variable.safe != nil && (spec.isStopped || earlier.spec.isStopped)
+        let before = isCovered ? earlier.engine.ownValue(place) : earlier.engine.value(place)
+        guard let value = before.converted(to: variable.type), !value.isSame(variable.initial) else { continue }
         // `keep` does not count as a change, so a button does not seem to be pressed again.
         try run.apply(.keep(variable: index, value))
         // Listeners must hear of an output that goes back to its default.
@@ -184,10 +189,31 @@ final class HostedAutomaton {
       }
     }
     try setDeclaredInputs(after: earlier?.spec)
-    try run.start()
+    if !spec.isStopped { try run.start() }
     if spec.isSuspended, engine.execution == .running { try run.apply(.pause) }
     collect()
   }
+
+  /// Stops it for `spec.stopped`. The outputs of one that has already ended become safe too.
+  func keepStopped() {
+    endSteps()
+    if isOn { try? run.apply(.stop) }
+    if engine.safeReason == nil { try? run.apply(.safe) }
+    if run.trace.lineCount != lineCount { collect() }
+  }
+
+  /// Starts it after the removal of `spec.stopped`.
+  func startAgain(at now: Int64) throws(EngineError) {
+    guard !isOn else { return }
+    catchUp(to: now)
+    failedAt = nil
+    try run.apply(.start)
+    beganAt = now
+    if spec.isSuspended, engine.execution == .running { try run.apply(.pause) }
+    collect()
+  }
+
+  private var isOn: Bool { engine.execution == .running || engine.execution == .paused }
 
   /// Inputs that the earlier specification declared with the same value have already taken effect.
   private func setDeclaredInputs(after before: HostedSpec?) throws(EngineError) {
@@ -342,6 +368,7 @@ final class HostedAutomaton {
         else { throw .refused("an edit has just changed \(String(decoding: input.name, as: UTF8.self))") }
       }
     case .raise: break
+    case .start where spec.isStopped: throw .refused("the automaton has spec.stopped; remove the field to start it")
     default: endSteps()
     }
     catchUp(to: now)
@@ -365,7 +392,7 @@ final class HostedAutomaton {
         failedAt = nil
         // A reset also starts an automaton that has stopped.
         try run.apply(.reset)
-        if engine.execution == .loaded { try run.apply(.start) }
+        if engine.execution == .loaded, !spec.isStopped { try run.apply(.start) }
         beganAt = now
       case .force(let state): try run.apply(.force(state))
       }

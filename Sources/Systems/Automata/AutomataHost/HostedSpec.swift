@@ -14,13 +14,15 @@ public struct HostedSpec: Sendable {
   /// Identifies the part of the revision that affects behaviour, without descriptions and positions in diagrams. If
   /// empty, the whole revision counts.
   public var behaviour = ""
-  /// Identifies what can change while the automaton runs: inputs, connections, whether it is suspended.
+  /// Identifies what can change while the automaton runs: inputs, connections, whether it is suspended or stopped.
   public var liveRevision: String
   /// Seed, tick length and budgets; the host sets clock and epoch.
   public var options: RunOptions
   /// Inputs that are set before the start.
   public var inputs: [Input]
   public var isSuspended: Bool
+  /// It is stopped, and no command starts it.
+  public var isStopped = false
   public var links: [Link]
   /// Retention of its trace on disk; `nil` to keep only the latest lines, in memory.
   public var trace: TraceKeeping?

@@ -8,9 +8,14 @@ struct RunDefinition: Sendable, Equatable {
   private var behaviour: [UInt8]
   private var options = RunOptions()
   private var isSuspended: Bool
+  private var isStopped: Bool
   /// The declared inputs: their names, and their values as text.
   private var names: [Name] = []
   private var values: [[UInt8]] = []
+
+  /// Bits of one byte.
+  private static let suspendedFlag: UInt8 = 1
+  private static let stoppedFlag: UInt8 = 2
 
   init(_ spec: HostedSpec) {
     model = ModelCodec.encode(spec.automaton.model)
@@ -19,6 +24,7 @@ struct RunDefinition: Sendable, Equatable {
     (options.seed, options.tickLength) = (spec.options.seed, spec.options.tickLength)
     (options.instructions, options.memory) = (spec.options.instructions, spec.options.memory)
     isSuspended = spec.isSuspended
+    isStopped = spec.isStopped
     for input in spec.inputs {
       names.append(spec.automaton.variables[input.variable].name)
       // Scripts print doubles with too few digits to read them back.
@@ -36,7 +42,9 @@ struct RunDefinition: Sendable, Equatable {
     behaviour = try reader.bytes16()
     (options.seed, options.tickLength) = (try reader.u64(), try reader.i64())
     (options.instructions, options.memory) = (try reader.i64(), Int(clamping: try reader.i64()))
-    isSuspended = try reader.u8() != 0
+    let flags = try reader.u8()
+    isSuspended = flags & Self.suspendedFlag != 0
+    isStopped = flags & Self.stoppedFlag != 0
     for _ in 0..<(try reader.u16()) {
       names.append(try reader.bytes16())
       values.append(try reader.bytes32())
@@ -49,7 +57,8 @@ struct RunDefinition: Sendable, Equatable {
     writer.put16(behaviour)
     writer.put(options.seed)
     for number in [options.tickLength, options.instructions, Int64(options.memory)] { writer.put(number) }
-    writer.put(isSuspended)
+    let flags: UInt8 = (isSuspended ? Self.suspendedFlag : 0) | (isStopped ? Self.stoppedFlag : 0)
+    writer.put(flags)
     writer.put(UInt16(truncatingIfNeeded: names.count))
     for (name, value) in zip(names, values) {
       writer.put16(name)
@@ -71,6 +80,7 @@ struct RunDefinition: Sendable, Equatable {
       spec.options.tickInstructions = present.options.tickInstructions
     }
     spec.isSuspended = isSuspended
+    spec.isStopped = isStopped
     let automaton = spec.automaton
     spec.inputs = zip(names, values).compactMap { name, text in
       guard let index = automaton.variable(named: name) else { return nil }

@@ -6,7 +6,7 @@ import Model
 
 /// The reconciliation logic for one automaton.
 ///
-/// Phases: `Pending`, `Running`, `Paused`, `Stopped` (it ended by itself or was stopped by a user), `BackOff` (a script
+/// Phases: `Pending`, `Running`, `Paused`, `Stopped` (by itself, a user or `spec.stopped`), `BackOff` (a script
 /// error stopped it, and it waits for its restart), `Failed` (a script error stopped it for good, or the node cannot
 /// run it), `Terminating`.
 struct AutomatonCore: WorkloadCore {
@@ -71,6 +71,7 @@ struct AutomatonCore: WorkloadCore {
         phase: automaton?.phase ?? "Pending", reason: "Starting", message: "the node is applying the specification",
         isUpdated: false)
     }
+    if spec.isStopped { return Progress(phase: "Stopped", reason: "Stopped", message: "spec.stopped is set") }
     switch automaton.execution {
     case .running:
       if let problem = automaton.linkProblems.first {

@@ -167,7 +167,14 @@ struct AutomatonRoutes: Sendable {
     if let placements, automaton.isPlaced {
       return .json(try await placements.perform(try Self.action(document), on: automaton, device: device))
     }
-    return try await perform(try await command(document, for: automaton), on: automaton)
+    let command = try await command(document, for: automaton)
+    guard automaton.isDeclaredStopped, [.start, .reset].contains(command) else {
+      return try await perform(command, on: automaton)
+    }
+    // While it is still stopped, so that it starts only once.
+    if command == .reset { _ = try await perform(.reset, on: automaton) }
+    try await gateway.startStopped(automaton)
+    return .json(try await state(of: automaton))
   }
 
   private static func action(_ document: JSON) throws(APIError) -> PlacedAction {

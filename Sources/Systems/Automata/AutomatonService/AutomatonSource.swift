@@ -92,6 +92,7 @@ extension AutomatonSpec {
       links: links, trace: trace)
     hosted.behaviour = behaviour(of: automaton)
     hosted.onChange = onChange
+    hosted.isStopped = isStopped
     hosted.lockstepSince = createdAt?.milliseconds
     return hosted
   }

@@ -27,6 +27,7 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   public var tick: Int64
   public var seed: UInt64
   public var isSuspended: Bool
+  public var isStopped: Bool
   public var instructions: Int64
   public var memoryBytes: Int64
   /// `nil` for the policy of the document.
@@ -44,7 +45,7 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   var hasState = false
   /// Fingerprint of everything that requires a new run when it changes.
   public var fingerprint: Fingerprint
-  /// Fingerprint of what can change while the automaton runs: inputs, connections, trace and whether it is suspended.
+  /// Fingerprint of what can change while the automaton runs, such as inputs, connections and whether it is stopped.
   public var liveFingerprint: Fingerprint
 
   static let traceSizeRange: ClosedRange<Int64> = 16 << 10...1 << 30
@@ -65,6 +66,7 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     onChange = ChangeRule(rawValue: spec.onChange.rawValue) ?? .keep
     isInLockstep = spec.lockstep == true
     isSuspended = spec.suspended
+    isStopped = spec.stopped == true
     instructions = spec.budget.instructions
     memoryBytes = spec.budget.memory
     guard (16 << 10...64 << 20).contains(memoryBytes) else {
@@ -99,7 +101,7 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     identity.source = .string(
       AutomatonForm(of: source) == .yaml ? String(decoding: source, as: UTF8.self) : Base64.encode(source))
     fingerprint = Fingerprint(identity.json)
-    liveFingerprint = Fingerprint(spec.only(.inputs, .suspended, .connections, .trace, .lockstep).json)
+    liveFingerprint = Fingerprint(spec.only(.inputs, .suspended, .connections, .trace, .lockstep, .stopped).json)
   }
 
   /// The document and its file name.

@@ -83,6 +83,8 @@ extension Placer {
     let isDifferent = state != instance.state || instance.snapshotAt == nil
     if let before = instance.execution, before != execution {
       record(["type": "execution", "message": .string(execution.word)], instance, at: time)
+      // Somebody may have started it on the device's shell.
+      if instance.work.isStopped { schedule(instance.site) }
     }
     (instance.execution, instance.state, instance.isStale) = (execution, state, false)
     instance.ticks = Int64(clamping: status.ticks)
@@ -98,8 +100,10 @@ extension Placer {
 
   /// - Parameter isNews: it was written, and so counts even if it has not changed.
   private func read(_ value: AutomatonValue, of name: String, _ instance: Instance, at time: Timestamp, isNews: Bool) {
-    guard let variable = instance.variable(named: name)?.variable, let value = value.converted(to: variable.type)
+    guard let variable = instance.variable(named: name)?.variable, var value = value.converted(to: variable.type)
     else { return }
+    // A device shows safe values only for an automaton that has run since it was loaded.
+    if instance.work.isStopped, !instance.isOn, let safe = variable.safe { value = safe }
     let isOutput = variable.direction == .output
     if let before = instance.values[name] {
       guard !before.isSame(value) || (isNews && isOutput) else { return }

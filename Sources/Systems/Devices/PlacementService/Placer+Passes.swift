@@ -77,6 +77,10 @@ extension Placer {
     adoptInventory(of: site)
     // One that does not answer must not keep the others from their turn.
     var failure: APIError?
+    // Before any transfer, which may take long.
+    for instance in site.orderedInstances {
+      do { try await keepStopped(instance) } catch { failure = error }
+    }
     for instance in site.orderedInstances where instance.work.content != nil && !instance.isRewinding {
       do {
         if mayLoad(instance) { try await load(instance) }
@@ -132,6 +136,7 @@ extension Placer {
     }
     // An edit that waits after a restart of the daemon cannot be told from work that was deleted.
     if let holder {
+      try await keepStopped(holder)
       if mayLoad(holder) { try await load(holder) }
       try await settle(holder)
     } else if let slot = site.slot, Work.isOurs(run: slot) {
@@ -242,7 +247,8 @@ extension Placer {
     let (name, site, tag) = (instance.work.name, instance.site, instance.work.mark)
     if let other = site.apps[name]?.tag, !instance.work.isVersion(tag: other) { try await removeApp(name, from: site) }
     let arguments: DataItem = [
-      "purpose": "app", "name": DataItem(text: name), "tag": .integer(tag), "start": .bool(app.starts),
+      "purpose": "app", "name": DataItem(text: name), "tag": .integer(tag),
+      "start": .bool(app.starts && instance.startsWithLoad),
       "capabilities": .integer(Int64(bitPattern: app.capabilities)),
       "environment": .map(app.environment.map { .init(Array($0.key.utf8), DataItem(text: $0.value)) }),
       "memory": app.memory.map { .integer(Int64($0)) } ?? .null,
@@ -263,10 +269,11 @@ extension Placer {
     // In its first generation, what has its name there is left from a resource that was deleted.
     let keeps = instance.mark != nil && work.generation > 1 && automaton.keepsVariables
     if keeps, automaton.keepsState, instance.isStale { try? await refresh(instance) }
-    let (state, isActive) = (Array(instance.state.utf8), [.running, .paused].contains(instance.execution))
+    let state = Array(instance.state.utf8)
+    let isActive = instance.isOn && !work.isStopped
     let continues = keeps && automaton.keepsState && isActive && image.model.state(named: state) != nil
     // One that continues must not pass through its initial state, whose scripts would switch outputs.
-    let starts = !automaton.isSuspended && !continues
+    let starts = !automaton.isSuspended && !continues && instance.startsWithLoad
     let values = image.model.variables.filter { $0.direction != .input }.compactMap { variable in
       instance.values[variable.name.string].flatMap { $0.type == variable.type ? NamedValue(variable.name, $0) : nil }
     }
@@ -297,11 +304,13 @@ extension Placer {
     instance.isStale = true
   }
 
-  /// Learns the status of an automaton, starts or pauses it as declared, and gives it the values of its connections.
+  /// Starts, stops or pauses work as declared, and gives an automaton the values of its connections.
   private func settle(_ instance: Instance) async throws(APIError) {
+    try await keepStopped(instance)
+    try await startAgain(instance)
     guard let automaton = instance.work.automaton, instance.mark != nil, instance.isPlaced else { return }
     if instance.isStale { try await refresh(instance) }
-    let mayRun = !automaton.isSuspended && !instance.work.held.contains(instance.site.name)
+    let mayRun = !automaton.isSuspended && !instance.work.isStopped && !instance.work.held.contains(instance.site.name)
     let message: Message? =
       switch instance.execution {
       case .running where automaton.isSuspended: .pause(run: instance.run)

@@ -4,6 +4,7 @@ import DataItems
 import DeviceModel
 import DeviceProtocol
 import DevicesSchema
+import Gateway
 import JSON
 import Model
 import Wiring
@@ -36,18 +37,23 @@ extension Placer {
   }
 
   func perform(_ action: PlacedAction, on resource: Resource, device: String?) async throws(APIError) -> JSON {
+    // A command is for one device and the field for all, and changing it needs the right to them.
+    if resource.isDeclaredStopped, action.mayStart {
+      let title = "\(resource.kind.lowercased()) \(resource.metadata.name)"
+      throw APIError(.failedPrecondition, "\(title) has spec.stopped; remove the field to start it on its devices")
+    }
     let instance = try instance(of: resource, on: device)
     try requireLoaded(instance)
+    // A start that is still due must not undo it.
+    if action == .stop, instance.awaitsStart { instance.work.stoppedOn.remove(instance.site.name) }
     if let automaton = instance.work.automaton {
       try await perform(action, automaton, instance)
       try await refresh(instance)
       if instance.isUnfed { schedule(instance.site) }
     } else {
       for word: DataItem in action == .start ? ["start"] : action == .stop ? ["stop"] : ["stop", "start"] {
-        _ = try await call(
-          .controlApp, ["name": DataItem(text: instance.work.name), "action": word], on: instance.site)
+        try await controlApp(word, instance)
       }
-      instance.site.readApps(try await call(.describe, [:], on: instance.site))
       noteChange(of: instance.work)
     }
     return instance.fullState
@@ -161,5 +167,14 @@ extension Placer {
       return
     }
     throw APIError(.failedPrecondition, problem)
+  }
+}
+
+extension PlacedAction {
+  fileprivate var mayStart: Bool {
+    switch self {
+    case .start, .reset, .resume, .force: true
+    case .stop, .pause, .set: false
+    }
   }
 }

@@ -48,9 +48,11 @@ extension Placer {
     var found: [Instance] = []
     var seen: Set<ObjectIdentifier> = []
     func add(_ instances: [Instance]) {
-      // Those that a device has never run have no history, and take no part.
+      // Those that a device has never run have no history, and take no part. Neither do those with
+      // `spec.stopped`, which a rewind would start.
       found += instances.filter {
-        !$0.work.isApp && ($0.mark != nil || $0.obstacle == nil) && seen.insert(ObjectIdentifier($0)).inserted
+        !$0.work.isApp && !$0.work.isStopped && ($0.mark != nil || $0.obstacle == nil)
+          && seen.insert(ObjectIdentifier($0)).inserted
       }
     }
     for name in request.devices {

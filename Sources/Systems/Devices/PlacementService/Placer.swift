@@ -57,6 +57,7 @@ actor Placer {
   func end() {
     isActive = false
     for site in sites.values { site.timer?.cancel() }
+    for work in works.values { saveStops(of: work) }
     for task in wiring.nodeReaders.values { task.cancel() }
   }
 
@@ -64,9 +65,11 @@ actor Placer {
 
   func place(_ resource: Resource, on target: DeviceTarget, content: Work.Content?) async -> PlacementObservation {
     let work = works[resource.metadata.uid] ?? Work(resource, target)
-    if works.updateValue(work, forKey: work.id) == nil, let bytes = try? Files.read(path(work), limit: 16 << 20) {
-      work.held = Set((try? JSON.parse(bytes)).words)
+    if works.updateValue(work, forKey: work.id) == nil {
+      if let bytes = try? Files.read(path(work), limit: 16 << 20) { work.held = Set((try? JSON.parse(bytes)).words) }
+      readStops(of: work)
     }
+    followStop(of: resource)
     work.target = target
     work.generation = resource.metadata.generation
     work.approval = resource.metadata.approval
@@ -100,6 +103,8 @@ actor Placer {
     uncompiled.update { $0.remove(id) }
     for instance in work.instances.values { detach(instance) }
     hold(work, [])
+    work.stoppedOn = []
+    saveStops(of: work)
     guard automata[work.name] === work else { return }
     automata[work.name] = nil
     setConnections(to: work.name, [])
@@ -149,6 +154,7 @@ actor Placer {
       let instance = Instance(work, site)
       site.instances[work.id] = instance
       work.instances[site.name] = instance
+      if work.isStopped { work.stoppedOn.insert(site.name) }
       wiring.placementCount += 1
       noteChange(of: work)
     }
@@ -158,6 +164,7 @@ actor Placer {
     let (work, site) = (instance.work, instance.site)
     site.instances[work.id] = nil
     work.instances[site.name] = nil
+    work.stoppedOn.remove(site.name)
     wiring.placementCount += 1
     if work.held.contains(site.name) { hold(work, work.held.subtracting([site.name])) }
     noteChange(of: work)
@@ -171,11 +178,16 @@ actor Placer {
   func hold(_ work: Work, _ devices: Set<String>) {
     guard devices != work.held else { return }
     work.held = devices
+    store(devices, at: path(work))
+  }
+
+  func store(_ devices: Set<String>, at path: String) {
     do throws(SystemError) {
-      if devices.isEmpty { return try Files.removeTree(path(work)) }
-      try Files.replace(path(work), with: JSON.array(devices.map { .string($0) }).bytes(), mode: 0o600, durable: false)
+      if devices.isEmpty { return try Files.removeTree(path) }
+      try Files.replace(path, with: JSON.array(devices.map { .string($0) }).bytes(), mode: 0o600, durable: false)
     } catch {
-      Logger("placements").error("cannot store where workloads are paused", ["error": .string(error.description)])
+      Logger("placements").error(
+        "cannot store where workloads are paused or stopped", ["error": .string(error.description)])
     }
   }
 
@@ -251,6 +263,7 @@ actor Placer {
       try? await Task.sleep(for: .milliseconds(50 + sites.count / 10))
       surroundings.changes.update { $0 += 1 }
       for case let work? in Swift.exchange(&changed, with: []).map({ works[$0] }) {
+        saveStops(of: work)
         let observation = observation(of: work)
         _ = surroundings.listener.withLock { $0?.yield(.observed(observation)) }
       }

@@ -4,6 +4,7 @@ import AutomataSchema
 import Control
 import DeviceModel
 import DevicesSchema
+import Gateway
 import Logging
 import Model
 import Store
@@ -107,6 +108,7 @@ final class Placers: Driver {
   func perform(_ command: PlacementCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     switch command {
     case .place(let work):
+      if work.isDeclaredStopped { await existing(work.metadata.owner)?.followStop(of: work) }
       do {
         let (target, content) = (try DeviceTarget(work.spec), try await compile(work))
         owners.withLock { $0[work.metadata.uid] = work.metadata.owner }

@@ -27,6 +27,13 @@ extension Instance {
     case .waiting where mark == nil: return .waiting
     default: break
     }
+    if mark != nil, awaitsStart { return work.automaton?.isSuspended == true ? .paused : .pending }
+    let reported = reportedPhase
+    guard work.isStopped, reported != .running else { return reported }
+    return hasStopped && mark != nil && (work.isApp || isLive) ? .stopped : .pending
+  }
+
+  private var reportedPhase: Phase {
     if work.isApp {
       switch mark == nil ? nil : site.apps[work.name]?.phase {
       case "Running": return .running
@@ -112,7 +119,7 @@ extension Work {
       byPhase[phase, default: []].append(instance)
       if instance.isUpdated { updated += 1 }
       guard phase != .offline else { continue }
-      if !instance.isUpdated || phase == .pending { behind += 1 }
+      if !instance.isUpdated || phase == .pending || (isStopped && phase == .running) { behind += 1 }
       if !instance.state.isEmpty { states[instance.state, default: 0] += 1 }
     }
     var listed: [Instance] = []
@@ -122,7 +129,7 @@ extension Work {
       listed += Self.first(Self.listedMax - listed.count, of: byPhase[phase] ?? [])
     }
     var observation = PlacementObservation(workload: id, revision: revision, number: number)
-    observation.isUpdated = behind == 0 && instances.count > byPhase[.offline]?.count ?? 0
+    observation.isUpdated = behind == 0 && (isStopped || instances.count > byPhase[.offline]?.count ?? 0)
     (observation.phase, observation.reason, observation.message) = progress(byPhase, listed, isBehind: behind > 0)
     // Apps have the first two fields, too.
     var status = V1.Automaton.Status(object: app?.details ?? [:])
@@ -144,6 +151,11 @@ extension Work {
   private func progress(
     _ byPhase: [Instance.Phase: [Instance]], _ listed: [Instance], isBehind: Bool
   ) -> (phase: String, reason: String, message: String) {
+    let offline = byPhase[.offline]?.count ?? 0
+    if isStopped, !isBehind, offline + (byPhase[.stopped]?.count ?? 0) == instances.count {
+      let isComplete = byPhase[.offline]?.allSatisfy(\.hasStopped) ?? true
+      return ("Stopped", "Stopped", "spec.stopped is set" + (isComplete ? "" : "; offline devices may still run it"))
+    }
     guard let worst = listed.first else { return ("Pending", "NoDevices", "no device matches spec.device") }
     let best = [Instance.Phase.running, .paused, .stopped, .pending, .waiting].first { byPhase[$0] != nil }
     let isBroken = worst.phase == .failed || worst.phase == .refused

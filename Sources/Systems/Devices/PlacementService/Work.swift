@@ -31,6 +31,11 @@ final class Work {
   var instances: [String: Instance] = [:]
   /// Devices on which a user has paused or reset it, so that it is not started behind their back.
   var held: Set<String> = []
+  /// `spec.stopped`.
+  var isStopped = false
+  /// Devices on which it is to be started once `spec.stopped` is removed, and those that its file names.
+  var stoppedOn: Set<String> = []
+  var savedStops: Set<String> = []
 
   init(_ resource: Resource, _ target: DeviceTarget) {
     id = resource.metadata.uid
@@ -131,6 +136,8 @@ final class Instance {
   var losses = 0
   var isLoading = false
   var isRewinding = false
+  /// The device has been told about `spec.stopped`.
+  var hasStopped = false
 
   // An automaton, as its device has reported it.
   var execution: ExecutionState?

@@ -63,6 +63,16 @@ class Work:
         except TimeoutError:
             raise TimeoutError(f"{self.name} has {self.state(device)} instead of {members}") from None
 
+    def reach(self, phase, **changes):
+        """Applies changes with the command line, whose success must mean that they are in effect."""
+        self.spec = {name: value for name, value in (self.spec | changes).items() if value is not None}
+        resource = {"kind": self.kind, "metadata": {"name": self.name}, "spec": self.spec}
+        self.fleet.node.sh(f"aether apply --wait -f - <<'END'\n{json.dumps(resource)}\nEND")
+        resource = self.fleet.call("GET", self.path)
+        self.generation = resource["metadata"]["generation"]
+        same(resource["status"]["phase"], phase)
+        return self.state()
+
     def post(self, what, device=None, **body):
         return self.fleet.call("POST", f"{self.path}/{what}" + (f"?device={device}" if device else ""), body)
 
@@ -383,6 +393,118 @@ def apps_follow_the_rules_of_the_node(node):
             "spec": {"source": lamp()} | ({"device": device} if device else {}),
         }
         same(fleet.request("PUT", "/v1/automata/x", resource, {"authorization": "Bearer " + token})[0], expected)
+
+
+def heater(script=""):
+    """Counts its starts. Its output is on by default, so that only the safe value turns it off."""
+    automata = {
+        "states": {"on": {"on_enter": "starts = starts + 1 " + script}, "idle": {}},
+        "transitions": {"done": {"from": "on", "to": "idle", "condition": "warm"}},
+    }
+    variables = {
+        "warm": {"type": "bool", "direction": "input"},
+        "heat": {"type": "bool", "direction": "output", "default": True, "safe": False},
+        "starts": {"type": "int"},
+    }
+    return {"config": {"name": "heater"}, "automata": automata | {"initial_state": "on"}, "variables": variables}
+
+
+@scenario
+def a_stopped_automaton_never_starts(node):
+    fleet = Fleet(node)
+    device = fleet.linux("one", "websocket")
+    here = Work(fleet, "here", source=heater(), stopped=True)
+    there = Work(fleet, "there", source=heater(), stopped=True, device={"name": "one"})
+
+    def expect(work, phase, starts, **changes):
+        state = work.reach(phase, **changes)
+        same((state["outputs"], state["variables"]), ({"heat": phase != "Stopped"}, {"starts": starts}))
+
+    for work in [here, there]:
+        expect(work, "Stopped", 0)
+        expect(work, "Stopped", 0, source=heater("local a"))
+        expect(work, "Running", 1, stopped=False)
+        expect(work, "Stopped", 1, stopped=True, source=heater("local b"))
+        expect(work, "Stopped", 1, source=heater("local c"), onChange="restart")
+    fleet.restart()
+    for work in [here, there]:
+        work.wait(outputs={"heat": False})
+        expect(work, "Stopped", 1)
+    node.refuses("aether start automaton/there", "spec.stopped")
+    node.refuses("aether automaton control there force on", "spec.stopped")
+
+    # The removal of the field is remembered for a device that is offline.
+    device.kill()
+    there.wait(phase="Offline")
+    there.apply(stopped=None)
+    until(lambda: there.status()["phase"] == "Pending")
+    fleet.restart()
+    device = fleet.run("one")
+    there.wait(phase="Running", outputs={"heat": True})
+
+    node.sh("aether start automaton/here")
+    assert "stopped" not in fleet.call("GET", here.path)["spec"]
+    same(here.state()["variables"], {"starts": 2})
+    assert "identical" in node.sh("aether automaton trace here | aether automaton replay -")
+    expect(here, "Stopped", 2)
+    same(here.post("control", action="restart")["variables"], {"starts": 1})
+
+    # One that has ended by itself becomes safe too, and a reset of its device does not start it.
+    here.spec.pop("stopped")
+    for work in [here, there]:
+        work.post("inputs", warm=True)
+        work.wait(execution="stopped", outputs={"heat": True})
+        same(work.reach("Stopped", stopped=True)["outputs"], {"heat": False})
+    device.kill()
+    fleet.run("one")
+    there.wait(phase="Stopped", execution="loaded", outputs={"heat": False}, variables={"starts": 0})
+
+
+@scenario
+def a_stopped_app_never_starts(node):
+    fleet = Fleet(node, apps={"allowUnsigned": True})
+    device = fleet.linux("one", "websocket")
+    source = {"data": base64.b64encode(wasmtime.wat2wasm(ECHO)).decode()}
+    other = {"data": base64.b64encode(wasmtime.wat2wasm(ECHO.replace("256", "128"))).decode()}
+
+    here = Work(fleet, "here", "App", source=source, capabilities=["ipc"], stopped=True)
+    same(here.reach("Stopped")["starts"], 0)
+    same(here.reach("Running", stopped=None, autostart=False)["starts"], 1)
+    same(here.reach("Stopped", stopped=True, arguments=["a"])["starts"], 1)
+    same(here.reach("Stopped", source=other, autostart=None)["starts"], 1)
+    same(here.post("control", action="stop")["state"], "stopped")
+    fleet.restart()
+    same(here.reach("Stopped")["starts"], 1)
+    for path, body in [(here.path + "/control", {"action": "restart"}), ("/api/v1/apps/start?name=here", None)]:
+        here.reach("Stopped")
+        fleet.call("POST", path, body)
+        same(here.state()["state"], "running")
+        assert "stopped" not in fleet.call("GET", here.path)["spec"]
+
+    # Without the capability, each start ends with a failure.
+    for limit in [0, 2]:
+        failing = Work(fleet, f"limit{limit}", "App", source=source, restart={"limit": limit, "delay": "10ms"})
+        same(failing.wait(state="failed")["starts"], limit + 1)
+    failing.reach("Stopped", stopped=True)
+    both = {"kind": "App", "metadata": {"name": "x"}, "spec": {"source": source, "restart": {"limit": 1, "maxRetries": 3}}}
+    node.refuses("aether apply -f -", "both limit and maxRetries", json.dumps(both))
+
+    def failures():
+        return "exited with code 7" in node.sh("aether device timeline one")
+
+    there = Work(fleet, "echo", "App", source=source, device={"name": "one"}, stopped=True)
+    there.reach("Stopped")
+    there.reach("Stopped", source=other)
+    device.kill()
+    fleet.run("one")
+    there.wait(phase="Stopped")
+    node.refuses("aether app start echo", "spec.stopped")
+    assert not failures()
+    there.apply(stopped=None)
+    until(failures)
+    there.reach("Stopped", stopped=True)
+    there.reach("Running", stopped=None, capabilities=["ipc"], autostart=False)
+    there.reach("Stopped", stopped=True)
 
 
 if __name__ == "__main__":

@@ -37,7 +37,7 @@ extension CellRoutes {
     if action == .reload {
       try await reload(resource, context)
     } else if wasStopped != (action == .stop) {
-      return .resource(try await setStopped(action == .stop, resource))
+      return .resource(try await gateway.setStopped(action == .stop, resource))
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
       if kind == V1.Process.kind, try await gateway.relay(action: "restart", of: resource, context) {
         return .resource(resource)
@@ -45,20 +45,6 @@ extension CellRoutes {
       await gateway.controller.restart(resource.metadata.uid)
     }
     return .resource(resource)
-  }
-
-  /// Changes of the status in between are no conflict.
-  private func setStopped(_ isStopped: Bool, _ resource: Resource) async throws -> Resource {
-    var resource = resource
-    for attempt in 1... {
-      resource.processSpec.stopped = isStopped ? true : nil
-      do {
-        return try await gateway.declare(resource, expected: resource.metadata.revision, isControl: true)
-      } catch StoreError.conflict where attempt < 10 {
-        resource = try await gateway.find(resource.key)
-      }
-    }
-    return resource
   }
 
   private func reload(_ resource: Resource, _ context: HTTPContext) async throws {
