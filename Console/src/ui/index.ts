@@ -7,4 +7,6 @@ export * from "./format";
 export * from "./keys";
 export * from "./Period";
 export * from "./ResourceTable";
+export * from "./selection";
+export * from "./sorting";
 export * from "./Table";

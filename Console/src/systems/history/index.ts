@@ -10,7 +10,7 @@ export const history: System = {
     path: "host",
     title: "Host metrics",
     icon: graph,
-    section: "Operate",
+    section: "Administration",
     forAdministrators: true,
     component: lazy(() => import("./HostPage")),
   }],

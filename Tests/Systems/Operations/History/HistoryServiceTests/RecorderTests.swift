@@ -52,9 +52,11 @@ import Testing
       await record(100, minutes: 6..<14, with: recorder)
       await record(50, minutes: 42..<45, with: recorder)
       for days: Int64 in [1, 2, 7] {
-        #expect(try await levels(recorder, afterDays: days) == [[200, 1500], [50, 50]])
+        let seen = try await levels(recorder, afterDays: days)
+        #expect(seen == [[200, 1500], [50, 50]])
       }
-      #expect(try await levels(recorder, afterDays: 8).isEmpty)
+      let left = try await levels(recorder, afterDays: 8)
+      #expect(left.isEmpty)
       await recorder.close()
     }
   }
@@ -74,7 +76,8 @@ import Testing
     try await withFolder { folder in
       let recorder = await start(in: folder, isDeleted: true)
       await record(100, minutes: 0..<20, with: recorder)
-      #expect(try await levels(recorder, afterDays: 1).isEmpty)
+      let left = try await levels(recorder, afterDays: 1)
+      #expect(left.isEmpty)
       await recorder.close()
     }
   }

@@ -51,7 +51,7 @@ def refuses_bad_requests(ada, root):
 @scenario
 def of_workloads_and_the_host(node):
     node.start(agents={"spares": 0}, history=OFTEN)
-    ada, root, port = User(node, "ada", role="admin"), User(node, "boss", role="admin"), free_port()
+    ada, root, port = User(node, "ada"), User(node, "boss", role="admin"), free_port()
     pod = {"containers": [{"name": "a", "command": HOLD}, {"name": "b", "command": HOLD}], "rollout": {"minReady": 0}}
     declare(ada, "Pod", "shop", **pod)
     declare(root, "Cell", "web", ports=[{"port": 8000, "hostPort": port}])
@@ -71,7 +71,6 @@ def of_workloads_and_the_host(node):
     for name in ["cpu", "memory", "diskSpace"]:
         assert all(0 <= mean <= peak <= host[name]["capacity"] for _, mean, peak in host[name]["points"]), host[name]
     assert 1 <= len(series(root, "host", query="period=7d&points=2")) <= 2
-    node.sh("aether user role ada none")
     refuses_bad_requests(ada, root)
 
     # The cell stays, with its supervisor, but nothing runs in it.
