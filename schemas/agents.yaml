@@ -484,7 +484,7 @@ components:
         last_heartbeat_at: {type: string, format: date-time}
         error_message: {type: string}
     SessionView: {type: object, properties: {session_id: {type: string}, agent_id: {type: string}, status: {type: string, enum: [active, closed]}, created_at: {type: string}, closed_at: {type: string}}}
-    AgentProgress: {type: object, required: [phase, settled, message], properties: {phase: {type: string}, settled: {type: boolean}, message: {type: string}, isolation: {type: string}}}
+    AgentProgress: {type: object, required: [phase, settled, message], properties: {phase: {type: string}, settled: {type: boolean}, message: {type: string}, isolation: {type: string}, reason: {type: string, description: "Set while it waits for a volume, a secret or a config"}}}
     Checkpoints: {type: object, required: [items], properties: {items: {type: array, items: {type: object, properties: {name: {type: string}, takenAt: {type: string}}}}}}
     AgentResourceStatus:
       description: "Phases: Provisioning, Running, Idle, Hibernating, Stopping, Stopped, Error, Terminating"

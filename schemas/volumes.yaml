@@ -39,4 +39,4 @@ components:
             used: {type: integer, description: "Bytes"}
             free: {type: integer, description: "Bytes"}
             diskPressure: {type: string}
-            users: {type: array, items: {type: string}, description: "The cells that mount it"}
+            users: {type: array, items: {type: string}, description: "What mounts it: the name of a cell, `machine NAME` or `agent NAME`"}

@@ -81,7 +81,40 @@ export type AgentSpec = {
   /** How an ACP program's permission requests are handled. allow: grant them; ask: ask the user in the chat. Default: allow. */ permissions?: "allow" | "ask";
   /** With permissions: ask, the time after which an unanswered request is rejected, from 1s to 24h. Default: 10m. */ permissionTimeout?: string | number;
   /** The program that answers instead of a model. Default: the image's command. */ command?: Array<string>;
-  /** Environment variables of the agent's programs. Put API keys in egress instead. */ environment?: Record<string, string>;
+  /** Environment variables of the agent's programs. The agent can read the secrets among them, so put API keys in egress instead. */ environment?: Record<string, string | {
+    /** Name of a secret. */ secret: string;
+    /** Key within the secret. */ key: string;
+  } | {
+    /** Name of a config. */ config: string;
+    /** Key within the config. */ key: string;
+  }>;
+  /** Volumes, secrets and configs to mount. A change restarts the agent. With a volume, it has no checkpoints or forks, and hibernation ends its processes. */ mounts?: Array<{
+    /** Name of a volume. */ volume: string;
+    /** Mount point inside the sandbox. */ target: string;
+    mode?: "readOnly" | "readWrite";
+    /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+    /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
+  } | {
+    /** Name of a secret, whose values become files in memory. */ secret: string;
+    /** Directory inside the sandbox; with key, a file. */ target: string;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
+  } | {
+    /** Name of a config, whose values become files in memory. */ config: string;
+    /** Directory inside the sandbox; with key, a file. */ target: string;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
+  }>;
+  /** A private network to join while the agent is awake. It reaches only the members, never the outside. Forks do not inherit it. */ network?: {
+    /** Name of one of the owner's private networks. */ name: string;
+    /** Additional DNS names in the network. */ aliases?: Array<string>;
+    /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
+    /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
+  };
   /** Set by E2B's API on its sandboxes. If you remove it, the sandbox becomes an ordinary agent. */ e2b?: {
     /** The template that the sandbox was created from. */ template: string;
     /** Metadata from the client, for finding the sandbox. */ metadata?: Record<string, string>;
@@ -824,7 +857,13 @@ export type MachineSpec = {
   /** A program to start at each boot; {} runs the image's command. */ process?: {
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the machine's image. */ command?: Array<string>;
     /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
-    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string>;
+    /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
+      /** Name of a secret. */ secret: string;
+      /** Key within the secret. */ key: string;
+    } | {
+      /** Name of a config. */ config: string;
+      /** Key within the config. */ key: string;
+    }>;
     /** Working directory. Default: the image's, or /. */ directory?: string;
     /** User ID, or USER or USER:GROUP with names from the machine's /etc/passwd and /etc/group. Default: the image's user, or 0. */ user?: number | string;
     /** Allocate a terminal. */ tty?: boolean;
@@ -833,11 +872,31 @@ export type MachineSpec = {
     /** Time for the guest to power off before it is killed, up to 1h. Default: 30s, with a process 40s. */ gracePeriod?: string | number;
   };
   /** Delete the machine when its process exits. */ autoRemove?: boolean;
-  /** Directories and files of the node, shared by virtio-fs, and file systems in memory. */ mounts?: Array<{
+  /** Volumes and files of the node, shared by virtio-fs; secrets, configs and file systems in memory. */ mounts?: Array<{
     /** Directory or file on the node. */ source: string;
     /** Mount point inside the machine. */ target: string;
     mode?: "readOnly" | "readWrite";
     /** If true, user N in the machine owns the files of user N on the node. If false, the machine has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
+  } | {
+    /** Name of a volume. */ volume: string;
+    /** Mount point inside the machine. */ target: string;
+    mode?: "readOnly" | "readWrite";
+    /** Directory or file in the volume to mount instead of all of it. A missing one is created as a directory. */ subPath?: string;
+    /** Populate an empty volume with the image's content at the target, including owner and mode. Default: true without subPath. */ copy?: boolean;
+  } | {
+    /** Name of a secret, whose values become files in memory. */ secret: string;
+    /** Directory inside the machine; with key, a file. */ target: string;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
+  } | {
+    /** Name of a config, whose values become files in memory. */ config: string;
+    /** Directory inside the machine; with key, a file. */ target: string;
+    /** Mount only this key, as the file at target. */ key?: string;
+    /** With key: the file mode, in octal. Default: "444". */ permissions?: string;
+    /** With key: the owner of the file. Default: 0. */ user?: number;
+    /** With key: the group of the file. Default: 0. */ group?: number;
   } | {
     /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
     /** Mount point inside the machine. */ target: string;
@@ -856,7 +915,7 @@ export type MachineSpec = {
     /** Address on the node. */ hostAddress?: string;
   }>;
   /** Network access beyond the machine's loopback. Default: none. */ network?: {
-    /** Name of one of the owner's private networks. Its cells and machines reach each other by name; other owners' cells cannot join it. */ name?: string;
+    /** Name of one of the owner's private networks. Its cells, machines and agents reach each other by name; other owners' cells cannot join it. */ name?: string;
     /** Additional DNS names in the network. */ aliases?: Array<string>;
     /** Static IPv4 address in the range of a declared Network. Default: assigned by the node. */ address?: string;
     /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
@@ -874,7 +933,7 @@ export type MachineSpec = {
 };
 export type Machine = Resource<MachineSpec, Schemas["MachineResourceStatus"]>;
 
-/** A bridge network with its own addresses and policy. The owner's cells join it with spec.network. */
+/** A bridge network with its own addresses and policy. The owner's cells, machines and agents join it with spec.network. */
 export type NetworkSpec = {
   /** Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Default: assigned by the node. */ range?: string;
   /** Also give members an IPv6 address. Default: true if range6 is set. */ ipv6?: boolean;
@@ -891,12 +950,12 @@ export type NetworkSpec = {
       /** Source of the connection. Default: all members. */ from?: {
         /** Cells of this owner; without network, in any network. */ owner?: string;
         /** Match members of this other network instead. */ network?: string;
-        /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
-        /** Cells that have all of these labels. */ labels?: Record<string, string>;
+        /** Any of these cells, pods, deployments, machines, agents or aliases. */ names?: Array<string>;
+        /** Members that have all of these labels. */ labels?: Record<string, string>;
       };
       /** Destination of the connection. Default: all members. */ to?: {
-        /** Any of these cells, pods, deployments, machines or aliases. */ names?: Array<string>;
-        /** Cells that have all of these labels. */ labels?: Record<string, string>;
+        /** Any of these cells, pods, deployments, machines, agents or aliases. */ names?: Array<string>;
+        /** Members that have all of these labels. */ labels?: Record<string, string>;
       };
       /** Ports such as 443 or 8000-8100. Default: all. */ ports?: Array<number | string>;
       /** Protocol to match. Default: all. */ protocol?: "tcp" | "udp";
@@ -1354,16 +1413,18 @@ export type RolloutSpec = {
 };
 export type Rollout = Resource<RolloutSpec, Schemas["RolloutResourceStatus"]>;
 
-/** Routes HTTP requests by host name and path to pods, deployments or cells of the same owner. */
+/** Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner. */
 export type RouteSpec = {
   /** Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label. */ host: string;
   /** Routing rules. An exact match takes precedence, then the longest prefix. */ paths: Array<{
     /** URL path, starting with /. */ path?: string;
     /** prefix: the path and everything below it, by whole segments. exact: only the path. */ match?: "prefix" | "exact";
     /** Removes the path from the request, and sends it as X-Forwarded-Prefix. */ strip?: boolean;
-    /** Name of a pod. Exactly one of pod, deployment and cell is given. */ pod?: string;
+    /** Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given. */ pod?: string;
     /** Name of a deployment. */ deployment?: string;
     /** Name of a cell. */ cell?: string;
+    /** Name of a machine. */ machine?: string;
+    /** Name of an agent. A request wakes it. */ agent?: string;
     /** Target port inside the workload, which must speak HTTP/1.1. It does not need to be published. */ port: number;
   }>;
   /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
@@ -1613,7 +1674,7 @@ export interface Schemas {
   AgentSize: { cpu_millicores: number; memory_mb: number; runtime_version: string; isolation?: "container" | "micro_v_m" | "microvm" | null } | null;
   AgentView: { agent_id: string; name: string; status: Schemas["AgentState"]; spec: Schemas["AgentSize"]; created_at: string; updated_at: string; last_heartbeat_at?: string; error_message?: string };
   SessionView: { session_id?: string; agent_id?: string; status?: "active" | "closed"; created_at?: string; closed_at?: string };
-  AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string };
+  AgentProgress: { phase: string; settled: boolean; message: string; isolation?: string; reason?: string };
   Checkpoints: { items: Array<{ name?: string; takenAt?: string }> };
   AgentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; id?: string; isolation?: "machine" | "cell"; isolationReason?: string; sandbox?: string; controlPlane?: string; lastFault?: { at: string; message: string }; busy?: Array<string> };
   AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };

@@ -83,6 +83,8 @@ extension NodeRuntime: CellHost {
 public protocol MachineHost: CellHost {
   /// The jail of a cell, or of a container's pod: from before it is created until after it is removed.
   func jail(of id: String) -> String?
+  /// The jail of a declared machine, by its uid.
+  func jail(ofMachine uid: String) -> String?
   /// Gives the guest of a cell the addresses that a link of its jail has got from a CNI plugin.
   func handOver(_ addresses: [IPNetwork], on link: String, to id: String) async throws(NodeError)
 }

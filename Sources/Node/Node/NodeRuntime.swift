@@ -377,7 +377,7 @@ public actor NodeRuntime {
 
   /// Only the supervisor of a pod may change its network.
   private func networkOwner(of id: String) throws(NodeError) -> Cell {
-    let own = try cell(machines?.jail(of: id) ?? id)
+    let own = try cell(machines?.jail(of: id) ?? machines?.jail(ofMachine: id) ?? id)
     guard own.configuration.podNamespaces.contains(.network), let pod = own.configuration.ancestors.last else {
       return own
     }

@@ -29,6 +29,11 @@ public struct CellNetworkSpec: Sendable, Equatable {
     }
   }
 
+  /// Changes with labels, which decide the rules of a network's policy that apply; empty for none.
+  public static func fingerprint(ofLabels labels: [String: String]) -> String {
+    labels.isEmpty ? "" : Fingerprint(Members(sorting: labels).json).text
+  }
+
   /// Converts it to the node's type.
   public func network(of cell: ResourceKey) -> CellNetwork {
     var network = network

@@ -4,7 +4,7 @@ import MachinesSchema
 import Model
 
 extension NodeNeeds {
-  /// Of the fields that cells and machines have in common: volumes, networks and ports.
+  /// Of the fields that cells, machines and agents have in common: volumes, networks and ports.
   public init(cellOrMachine resource: Resource) {
     self.init()
     let spec = resource.cellSpec

@@ -2,14 +2,16 @@ import Images
 import Model
 import Node
 
-/// A sandbox is a root file system that lasts, with one main process and no network. The system that creates it decides
-/// when it runs, and deletes it; no resource stands for it.
+/// A sandbox is a root file system that lasts, with one main process and no way to the outside. The system that creates
+/// it decides when it runs, and deletes it; no resource stands for it.
 public enum Sandbox {
   /// Of every id.
   public static let prefix = "sandbox-"
   public static let process = "main"
   /// Where every sandbox has the static program `aether-agent`.
   public static let runtime = "/run/aether/aether-agent"
+  /// Where that listens for the node. Nobody else may reach it.
+  public static let runtimePort: UInt16 = 7079
 
   public enum State: Sendable, Equatable {
     /// - Parameter loss: why, if nobody asked for it.
@@ -26,6 +28,17 @@ public enum Sandbox {
     public init(memoryBytes: Int64, millicores: Int64) {
       (self.memoryBytes, self.millicores) = (memoryBytes, millicores)
     }
+  }
+
+  /// What a sandbox gets of other resources.
+  public struct Supplies: Sendable {
+    /// The resource that uses the volumes. They are released when the sandbox stops.
+    public var user: VolumeUser?
+    public var volumes: [VolumeMount] = []
+    public var files: [SecretFiles] = []
+    public var network: CellNetwork?
+
+    public init() {}
   }
 
   /// All that a ``RemoteSandboxHost`` needs to know of a sandbox.
@@ -82,7 +95,10 @@ public protocol SandboxHost: SandboxRunner {
   /// Makes a stopped one.
   func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws
   /// Wakes it, or boots it with that size; then starts `main` unless the main process runs.
-  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws
+  ///
+  /// - Parameter supplies: unless it is booted, it must have these mounts already. It gets the network and the present
+  ///   contents of the files.
+  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration, _ supplies: Sandbox.Supplies) async throws
 }
 
 /// Keeps the sandboxes of a node without a daemon. The only way into one is `exec`, and its id is ``Sandbox/prefix`` and

@@ -15,9 +15,24 @@ public protocol VolumeProvider: Sendable {
   func release(_ cell: WorkloadID)
 }
 
+extension VolumeProvider {
+  /// Lends volumes to a cell, and adds their mounts to it.
+  ///
+  /// - Parameter cell: has its image already.
+  public func mount(_ mounts: [VolumeMount], in cell: inout CellConfiguration) async throws(NodeFailure) {
+    // Those that the image fills come first: a `subPath` that is created would make the volume not empty.
+    for mount in mounts.filter(\.copies) + mounts.filter({ !$0.copies }) {
+      let directory = try await lend(mount, to: cell)
+      cell.lentDirectories.append(directory)
+      cell.mounts.append(mount.mount(from: directory))
+    }
+  }
+}
+
 /// An item of `spec.mounts` that names a volume.
 public struct VolumeMount: Sendable, Equatable {
   public static let kind = V1.Volume.kind
+  public static let missingReason = "NoVolume"
 
   public var name: String
   public var target: String
@@ -61,6 +76,25 @@ public struct VolumeMount: Sendable, Equatable {
   }
 }
 
+extension [VolumeMount] {
+  /// What the workload of the view must wait for; `nil`: all can be mounted.
+  public func obstacle(in view: WorkloadView) -> Progress? {
+    for mount in self {
+      let values = view.values[mount.resource(of: view.resource.metadata.owner)]
+      if let conflict = VolumeAccess.conflict(of: mount, for: VolumeUser(view.resource.key), values) {
+        return Progress(phase: "Pending", reason: VolumeAccess.conflictReason, message: conflict, isUpdated: false)
+      }
+      let access = VolumeAccess(values)
+      if access == .open { continue }
+      let message =
+        access.map { "waiting for the \($0) of volume \(mount.name)" }
+        ?? "waiting for volume \(mount.name), which does not exist, is not ready or is being deleted"
+      return Progress(phase: "Pending", reason: VolumeMount.missingReason, message: message, isUpdated: false)
+    }
+    return nil
+  }
+}
+
 /// What a volume asks of the cells that mount it. The control loop has it as the values of the volume; one that is not
 /// ready has none.
 public enum VolumeAccess: String, Sendable {
@@ -86,12 +120,9 @@ public enum VolumeAccess: String, Sendable {
     return values
   }
 
-  /// The pod, deployment or outermost cell that a cell belongs to.
-  public static func workload(ofCell name: String) -> String { String(name.prefix { $0 != "/" }) }
-
-  /// Why the cell of that name must wait for another writer; `nil`: it need not.
-  public static func conflict(of mount: VolumeMount, in cell: String, _ values: ValueDigests?) -> String? {
-    guard mount.isWritable, let writer = values?["writer"], writer != workload(ofCell: cell) else { return nil }
+  /// Why a user must wait for another writer; `nil`: it need not.
+  public static func conflict(of mount: VolumeMount, for user: VolumeUser, _ values: ValueDigests?) -> String? {
+    guard mount.isWritable, let writer = values?["writer"], writer != user.workload else { return nil }
     return "volume \(mount.name) is mounted for writing by \(writer); stop or delete that, mount the volume read-only, "
       + "or set its spec.shared"
   }

@@ -25,17 +25,22 @@ public struct NamedVolume {
       return (["Ready", "Degraded"].contains(phase), message)
     }
   }
-}
 
-extension RunOptions {
-  /// Creates the volumes of `-v NAME:TARGET` that do not exist.
-  public func createVolumes(_ client: APIClient) async throws {
-    for name in cell.mounts.compactMap(\.volume) {
+  /// Creates those that do not exist, and waits for all.
+  public static func prepare(_ names: [String], _ client: APIClient) async throws {
+    for name in names {
       let volume = NamedVolume(name, client)
       do { try await volume.untilReady() } catch let error as APIError where error.code == .notFound {
         do { try await volume.create() } catch let error as APIError where error.code == .alreadyExists {}
         try await volume.untilReady()
       }
     }
+  }
+}
+
+extension RunOptions {
+  /// Creates the volumes of `-v NAME:TARGET` that do not exist.
+  public func createVolumes(_ client: APIClient) async throws {
+    try await NamedVolume.prepare(cell.mounts.compactMap(\.volume), client)
   }
 }

@@ -124,10 +124,9 @@ public struct RunOptions {
     if arguments.flag("rm") { cell.autoRemove = true }
     let ports = try arguments.all("publish").flatMap(ports)
     if !ports.isEmpty { cell.ports = ports }
-    var mounts = try arguments.all("volume").map(volume) + arguments.all("tmpfs").map(memory)
-    for secret in arguments.all("secret") where !secret.contains("=") {
-      mounts.append(.init(target: "/run/secrets/" + secret, secret: secret))
-    }
+    var mounts = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: isAdministrator) }
+    mounts += try arguments.all("tmpfs").map(memory)
+    mounts += arguments.all("secret").filter { !$0.contains("=") }.map(V1.Cell.Spec.Mount.init(secretInRun:))
     // A mount must not hide those below it.
     if !mounts.isEmpty { cell.mounts = mounts.sorted { $0.target < $1.target } }
     var network = V1.Cell.Spec.Network()
@@ -147,11 +146,7 @@ public struct RunOptions {
       process[image.isEmpty ? .command : .args] = arguments.rest.json
     }
     for (name, value) in try RunOptions.variables(arguments) { process.environment[name] = .text(value) }
-    for text in arguments.all("secret") where text.contains("=") {
-      let parts = text.split { $0 == "=" || $0 == ":" }.map(String.init)
-      guard parts.count == 3 else { throw refusal("secret", text, "NAME, or VARIABLE=NAME:KEY") }
-      process.environment[parts[0]] = .value(.init(secret: parts[1], key: parts[2]))
-    }
+    for (name, reference) in try arguments.secretVariables() { process.environment[name] = .value(reference) }
     process.directory = arguments.value("workdir")
     process.user = arguments.value("user").map(TextOr.text)
     guard arguments.flag("detach") else { return }
@@ -162,7 +157,7 @@ public struct RunOptions {
   // MARK: Single options
 
   private func refusal(_ option: String, _ text: String, _ accepted: String) -> UsageError {
-    UsageError("--\(option) is \"\(text)\"; accepted: \(accepted)", path: arguments.path)
+    arguments.refusal(option, text, accepted)
   }
 
   /// Those of `--env-file`, then those of `--env`.
@@ -225,28 +220,6 @@ public struct RunOptions {
         protocol: parts.last == "udp" ? .udp : nil, loopback: isLocal ? nil : arguments.flag("publish-loopback"),
         port: Int64(port), hostPort: Int64(hostPort), hostAddress: address.nonEmpty)
     }
-  }
-
-  /// `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name without a slash.
-  private func volume(_ text: String) throws -> V1.Cell.Spec.Mount {
-    let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
-      parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
-    else {
-      throw refusal(
-        "volume", text,
-        "FOLDER:TARGET or VOLUME:TARGET, also with :ro, such as ./data:/var/lib/data; a volume's name has a-z, 0-9 and -"
-      )
-    }
-    let target = "/" + parts[1].split(separator: "/").joined(separator: "/")
-    let mode: V1.Cell.Spec.Mount.Mode = parts.last == "ro" ? .readOnly : .readWrite
-    if !parts[0].contains("/"), !parts[0].hasPrefix(".") { return .init(target: target, mode: mode, volume: parts[0]) }
-    // An absolute path may be one of another machine.
-    guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else {
-      throw refusal("volume", text, "a file or folder that exists")
-    }
-    return .init(
-      source: Files.resolved(parts[0]), target: target, mode: mode, keepOwners: parts.last != "ro" || isAdministrator)
   }
 
   /// `TARGET[:SIZE]`

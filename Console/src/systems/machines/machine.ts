@@ -3,10 +3,10 @@ import { client } from "@/data/client";
 import { can } from "@/data/session";
 import { specOf } from "@/data/status";
 
-/** Whether the caller can take a snapshot of it now. Files of the node cannot be part of one. */
+/** Whether the caller can take a snapshot of it now. Volumes and files of the node cannot be part of one. */
 export function canBeCopied(machine: Resource): boolean {
   const { kernel, disks = [], mounts = [] } = specOf<MachineSpec>(machine);
-  const hasNodeFiles = !!kernel || disks.length > 0 || mounts.some((mount) => "source" in mount);
+  const hasNodeFiles = !!kernel || disks.length > 0 || mounts.some((mount) => "source" in mount || "volume" in mount);
   return !hasNodeFiles && ["Running", "Paused", "Hibernated"].includes(machine.status.phase ?? "") &&
     can("apply", "MachineSnapshot");
 }

@@ -3,7 +3,7 @@ import { specOf, statusOf, type Tone } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import { Age, Badge, Button, type Column, download, Facts, Section, Table, time } from "@/ui";
 
-const targetKinds = ["pod", "deployment", "cell"] as const;
+const targetKinds = ["pod", "deployment", "cell", "machine", "agent"] as const;
 
 interface Path extends Partial<Record<typeof targetKinds[number], string>> {
   path?: string;

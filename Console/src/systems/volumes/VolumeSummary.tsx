@@ -6,14 +6,20 @@ import type { CellSpec } from "@/systems/cells/sections";
 import { bytes, type Column, Empty, Figure, Section, Table } from "@/ui";
 
 interface Use {
-  cell: string;
-  /** Not known if the caller may not read the cell. */
+  /** The name of a cell, `machine NAME` or `agent NAME`. */
+  user: string;
+  /** Not known if the caller may not read it. */
   target?: string;
   mode?: string;
 }
 
+function User({ user }: Use) {
+  const [kind, name] = user.split(" ");
+  return <a href={name ? href(`${kind}s`, name) : href("cells", user)}>{user}</a>;
+}
+
 const columns: Column<Use>[] = [
-  { title: "Cell", cell: ({ cell }) => <a href={href("cells", cell)}>{cell}</a> },
+  { title: "Workload", cell: (use) => <User {...use} /> },
   { title: "Mounted at", from: 480, cell: ({ target }) => target && <code>{target}</code> },
   {
     title: "Access",
@@ -27,16 +33,21 @@ export default function VolumeSummary({ resource }: ResourceProps) {
   const { used, free, size, users = [] } = statusOf<"volumes">(
     resource,
   );
-  const cells = new Map(useResources("Cell").map((cell) => [cell.metadata.name, specOf<CellSpec>(cell)]));
-  const uses = users.flatMap((cell): Use[] =>
-    cells.get(cell)?.mounts?.filter(({ volume }) => volume === name).map((mount) => ({ cell, ...mount })) ?? [{ cell }]
+  const specs = new Map(
+    [...useResources("Cell"), ...useResources("Machine"), ...useResources("Agent")].map((each) => [
+      (each.kind === "Cell" ? "" : `${each.kind.toLowerCase()} `) + each.metadata.name,
+      specOf<CellSpec>(each),
+    ]),
+  );
+  const uses = users.flatMap((user): Use[] =>
+    specs.get(user)?.mounts?.filter(({ volume }) => volume === name).map((mount) => ({ ...mount, user })) ?? [{ user }]
   );
   // The file system takes a part of the size for itself.
   const share = used === undefined || free === undefined ? undefined : used / Math.max(1, used + free);
   const empty = (
     <Empty title="Nothing mounts it">
       <p>
-        A container or cell mounts it with <code>{`mounts: [{volume: ${name}, target: /data, mode: readWrite}]`}</code>.
+        A workload mounts it with <code>{`mounts: [{volume: ${name}, target: /data, mode: readWrite}]`}</code>.
       </p>
     </Empty>
   );

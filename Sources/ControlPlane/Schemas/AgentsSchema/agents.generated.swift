@@ -67,18 +67,21 @@ extension V1 {
   public struct AgentProgress: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(phase: String, settled: Bool, message: String, isolation: String? = nil) {
+    public init(phase: String, settled: Bool, message: String, isolation: String? = nil, reason: String? = nil) {
       object = [:]
       object.add("phase", phase)
       object.add("settled", settled)
       object.add("message", message)
       object.add("isolation", isolation)
+      object.add("reason", reason)
     }
-    public enum Field: String, CaseIterable, Sendable { case phase, settled, message, isolation }
+    public enum Field: String, CaseIterable, Sendable { case phase, settled, message, isolation, reason }
     public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
     public var settled: Bool { get { object.value("settled", or: nil) } set { object.set("settled", newValue) } }
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
     public var isolation: String? { get { object.value("isolation") } set { object.set("isolation", newValue) } }
+    /// Set while it waits for a volume, a secret or a config
+    public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
   }
   public struct Checkpoints: Fields {
     public var object: JSONObject

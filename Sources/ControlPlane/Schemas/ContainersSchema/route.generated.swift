@@ -6,8 +6,8 @@ import Model
 
 extension V1 {
   public enum Route {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments or cells of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment and cell is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"port":{"description":"Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response or a WebSocket may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
-    /// Routes HTTP requests by host name and path to pods, deployments or cells of the same owner.
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response or a WebSocket may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
+    /// Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
@@ -33,7 +33,7 @@ extension V1 {
       public struct Path: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, port: Int64) {
+        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64) {
           object = [:]
           object.add("path", path)
           object.add("match", match)
@@ -41,21 +41,27 @@ extension V1 {
           object.add("pod", pod)
           object.add("deployment", deployment)
           object.add("cell", cell)
+          object.add("machine", machine)
+          object.add("agent", agent)
           object.add("port", port)
         }
-        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, port }
+        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, machine, agent, port }
         /// URL path, starting with /.
         public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
         /// prefix: the path and everything below it, by whole segments. exact: only the path.
         public var match: V1.Route.Spec.Path.Match { get { object.value("match", or: "prefix") } set { object.set("match", newValue) } }
         /// Removes the path from the request, and sends it as X-Forwarded-Prefix.
         public var strip: Bool { get { object.value("strip", or: false) } set { object.set("strip", newValue) } }
-        /// Name of a pod. Exactly one of pod, deployment and cell is given.
+        /// Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.
         public var pod: String? { get { object.value("pod") } set { object.set("pod", newValue) } }
         /// Name of a deployment.
         public var deployment: String? { get { object.value("deployment") } set { object.set("deployment", newValue) } }
         /// Name of a cell.
         public var cell: String? { get { object.value("cell") } set { object.set("cell", newValue) } }
+        /// Name of a machine.
+        public var machine: String? { get { object.value("machine") } set { object.set("machine", newValue) } }
+        /// Name of an agent. A request wakes it.
+        public var agent: String? { get { object.value("agent") } set { object.set("agent", newValue) } }
         /// Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
         public enum Match: String, Word {

@@ -71,7 +71,7 @@ extension V1 {
       /// Bytes
       public var free: Int64? { get { object.value("free") } set { object.set("free", newValue) } }
       public var diskPressure: String? { get { object.value("diskPressure") } set { object.set("diskPressure", newValue) } }
-      /// The cells that mount it
+      /// What mounts it: the name of a cell, `machine NAME` or `agent NAME`
       public var users: [String] { get { object.value("users", or: nil) } set { object.set("users", newValue) } }
       public typealias Usage = V1.Cell.Status.Usage
     }

@@ -43,7 +43,9 @@ public enum AgentCommands {
       let state = V1.AgentProgress(try await client.call("GET", path(name) + "/state"))
       let message = state.message
       if state.phase == "Terminating" { throw APIError(.notFound, "agent \(name) is being deleted") }
-      if state.phase == "Error" { throw APIError(.failedPrecondition, "agent \(name): \(message)") }
+      if state.phase == "Error" || state.reason != nil {
+        throw APIError(.failedPrecondition, "agent \(name): \(message)")
+      }
       if state.settled { return state }
       if exchange(&shown, with: message) != message, isatty(STDERR_FILENO) == 1 { Output.error("\(name): \(message)") }
     }

@@ -1,6 +1,7 @@
 import AgentsSchema
 import Arguments
 import Client
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -33,8 +34,15 @@ enum Creation {
       ),
       .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
       .value(
-        "secret", nil, "SECRET", "Secret with the model's API key, which never enters the sandbox",
-        completion: .dynamic("secrets")),
+        "secret", nil, "SECRET",
+        "Secret with the model's API key, which never enters the sandbox; VARIABLE=NAME:KEY instead sets an "
+          + "environment variable, which the agent can read",
+        isRepeatable: true, completion: .dynamic("secrets")),
+      .value(
+        "mount-secret", nil, "NAME", "Mount a secret at /run/secrets/NAME, where the agent can read it",
+        isRepeatable: true, completion: .dynamic("secrets")),
+      .value("volume", "v", "VOLUME:TARGET", "Mount a named volume; add :ro for read-only", isRepeatable: true),
+      .value("network", nil, "NAME", "Join a private network shared with cells, machines and other agents"),
       .value("instructions", nil, "TEXT", "System prompt"),
       .value(
         "egress", nil, "HOST",
@@ -55,7 +63,8 @@ enum Creation {
         choices: ["allow", "ask"]),
       .value("env", "e", "NAME=VALUE", "Environment variable", isRepeatable: true),
       .value("sleep-after", nil, "TIME", "Idle time before the agent hibernates; 0s for never [default: 30m]"),
-    ] + ToolServerOptions.all, operands: [Operand("AGENT", "name of the new agent")]
+    ] + RunOptions.all.filter { $0.name == "env-file" } + ToolServerOptions.all,
+    operands: [Operand("AGENT", "name of the new agent")]
   ) { arguments in
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
     let fields = V1.Agent.Spec(object: spec)
@@ -82,6 +91,7 @@ enum Creation {
       }
     }
     if !servers.isEmpty { spec["tools"] = ["servers": .array(servers)] }
+    try await NamedVolume.prepare(fields.mounts.compactMap(\.volume), client)
     try await make([arguments.operand("AGENT") ?? ""], .object(spec), client)
     return 0
   }
@@ -158,6 +168,27 @@ enum Creation {
       ? true : .none
   }
 
+  /// The variables, the mounts and the network.
+  private static func dependencies(_ arguments: ParsedArguments) throws -> V1.Agent.Spec {
+    var spec = V1.Agent.Spec()
+    for (name, value) in try RunOptions.variables(arguments) { spec.environment[name] = .text(value) }
+    for (name, reference) in try arguments.secretVariables() { spec.environment[name] = .value(.init(reference.json)) }
+    let volumes = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: false) }
+    if let path = volumes.compactMap(\.source).first {
+      throw UsageError(
+        "--volume has \(path), but an agent cannot mount files of the node; accepted: VOLUME:TARGET",
+        path: arguments.path)
+    }
+    let mounts = volumes + arguments.all("mount-secret").map(V1.Cell.Spec.Mount.init(secretInRun:))
+    spec[.mounts] = mounts.nonEmpty?.json
+    switch arguments.value("network") {
+    case nil, "none": break
+    case "host": throw UsageError("an agent cannot share the node's network; use --egress", path: arguments.path)
+    case let name?: spec.network = .init(name: name)
+    }
+    return spec
+  }
+
   private static func spec(_ arguments: ParsedArguments) throws -> JSONObject {
     func text(_ option: String) -> JSON? { arguments.value(option).map(JSON.string) }
     var spec: JSONObject = [:]
@@ -169,8 +200,10 @@ enum Creation {
     if !arguments.rest.isEmpty {
       (spec["command"], spec["speaks"]) = (.array(arguments.rest.map(JSON.string)), text("speaks") ?? "text")
     }
-    if arguments.isGiven("env") {
-      spec["environment"] = .object(JSONObject(try RunOptions.variables(arguments).map { ($0, .string($1)) }))
+    for member in try dependencies(arguments).object.members { spec[member.name] = member.value }
+    let keys = arguments.all("secret").filter { !$0.contains("=") }
+    guard keys.count <= 1 else {
+      throw UsageError("--secret names the model's API key twice; --mount-secret mounts a secret", path: arguments.path)
     }
     let hosts = arguments.all("egress").flatMap { $0.split(separator: ",") }.map {
       $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -190,7 +223,12 @@ enum Creation {
     guard let model = arguments.value("model")?.split(separator: "/", maxSplits: 1).map({ JSON.string(String($0)) })
     else {
       let hasHosts = !hosts.isEmpty || ["mcp", "mcp-config"].contains(where: arguments.isGiven)
-      if let option = (["model-url", "secret", "instructions"] + (hasHosts ? [] : ["private"])).first(
+      guard keys.isEmpty else {
+        throw UsageError(
+          "--secret needs --model; to let the agent read a secret, use --secret VARIABLE=NAME:KEY or --mount-secret",
+          path: arguments.path)
+      }
+      if let option = (["model-url", "instructions"] + (hasHosts ? [] : ["private"])).first(
         where: arguments.isGiven)
       {
         throw UsageError("--\(option) needs --model", path: arguments.path)
@@ -202,7 +240,8 @@ enum Creation {
         "--model is \"\(text("model").text)\"; accepted: openai/NAME, anthropic/NAME, scripted", path: arguments.path)
     }
     spec["model"] = JSON.null.with([
-      "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"), "secret": text("secret"),
+      "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"),
+      "secret": keys.first.map(JSON.string),
       "instructions": text("instructions"),
       "private": arguments.value("model-url").flatMap { isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
     ])

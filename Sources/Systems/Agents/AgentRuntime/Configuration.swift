@@ -1,7 +1,8 @@
 import Glibc
 import JSON
 
-/// What the node tells an agent: parts of its specification, in bytes and milliseconds, and nothing secret.
+/// What the node tells an agent: parts of its specification, in bytes and milliseconds. It stays in memory, since
+/// the environment may have values of secrets.
 struct Configuration {
   var json: JSON = [:]
 

@@ -6,6 +6,7 @@ import Gateway
 import Images
 import JSON
 import Model
+import NodeAPI
 import OperationsSchema
 
 /// A long-lived program to talk to, in a sandbox of its own.
@@ -13,7 +14,7 @@ package enum AgentKind {
   /// What a fork takes from its source unless it says otherwise.
   static let inherited: [V1.Agent.Spec.Field] = [
     .image, .isolation, .disk, .memory, .cpu, .model, .tools, .egress, .speaks, .command, .environment, .sleepAfter,
-    .permissions, .permissionTimeout,
+    .permissions, .permissionTimeout, .mounts,
   ]
 
   static let definition: KindDefinition = {
@@ -30,12 +31,11 @@ package enum AgentKind {
       ], validate: validate, rights: rights, consequence: consequence)
     (definition.lendsPath, definition.allowsUnderscores) = (true, true)
     definition.site = .node { resource in
-      var needs = NodeNeeds()
+      var needs = NodeNeeds(cellOrMachine: resource)
       let spec = resource.agentSpec
       needs.tie(resource, to: V1.Agent.kind, spec.from?.agent)
       for automaton in spec.tools?.automata ?? [] { needs.tie(resource, to: V1.Automaton.kind, automaton) }
       for app in spec.tools?.apps ?? [] { needs.tie(resource, to: V1.App.kind, app) }
-      if spec.isolation == .machine { needs.features = [NodeNeeds.machines] }
       needs.keepsData = true
       return needs
     }
@@ -90,6 +90,7 @@ package enum AgentKind {
       throw .invalid("spec.speaks", "needs spec.command or spec.image")
     }
     try check(variables: fields.environment.object, "spec.environment")
+    try checkMounts(fields)
     if let name = fields.displayName, let problem = PlatformName.problem(name) {
       throw .invalid("spec.displayName", problem)
     }
@@ -105,6 +106,30 @@ package enum AgentKind {
       throw .invalid(
         "spec.\(field)", "cannot be changed", accepted: "\(old.fields[field]?.text() ?? "no value"); or a new agent")
     }
+  }
+
+  private static func checkMounts(_ spec: V1.Agent.Spec) throws(APIError) {
+    try Dependencies.check(mounts: spec[.mounts])
+    let needed = [Sandbox.runtime, RuntimeLink.state + "/db", RuntimeLink.state + "/config"]
+    var seen: Set<[Substring]> = []
+    for (index, mount) in spec.mounts.enumerated() {
+      let (field, parts) = ("spec.mounts[\(index)].target", mount.target.split(separator: "/").filter { $0 != "." })
+      for path in needed where zip(parts, path.split(separator: "/")).allSatisfy({ $0 == $1 }) {
+        throw .invalid(
+          field, "is \(mount.target), but the runtime needs \(path)",
+          accepted: "another path, such as /data or \(RuntimeLink.state)/workspaces/default")
+      }
+      if !seen.insert(parts).inserted { throw .invalid(field, "is \(mount.target), where something else is mounted") }
+    }
+  }
+
+  /// A copy of a sandbox does not have the volume, whose files would be of another moment than the rest.
+  static func refuseCopies(of agent: Resource, _ action: String) throws(APIError) {
+    guard let volume = agent.agentSpec.dependencies.volumes.first else { return }
+    throw APIError(
+      .failedPrecondition,
+      "agent \(agent.metadata.name) cannot \(action) while it mounts the volume \(volume.name), which is not part of "
+        + "its sandbox; remove it from spec.mounts first")
   }
 
   static func check(image: String?, _ path: String) throws(APIError) {
@@ -154,6 +179,7 @@ package enum AgentKind {
     for (names, kind) in [(spec.tools?.automata, V1.Automaton.kind), (spec.tools?.apps, V1.App.kind)] {
       accesses += (names ?? []).flatMap { [(.send, kind, $0), (.get, kind, $0)] }
     }
+    accesses += spec.dependencies.accesses
     if isNew, let source = spec.from?.agent { accesses.append((.exec, V1.Agent.kind, source)) }
     return accesses
   }

@@ -14,6 +14,9 @@ package struct AgentSpec: WorkloadSpec {
   package let fields: V1.Agent.Spec
   package let size: Sandbox.Size
   let diskBytes: Int64
+  let dependencies: Dependencies
+  /// It has no egress: the proxy stays the only way out.
+  let network: CellNetworkSpec?
   /// Without its generation.
   package let wish: Wish
 
@@ -24,12 +27,17 @@ package struct AgentSpec: WorkloadSpec {
     fields = V1.Agent.schema.completed(try V1.Agent.schema.validated(declared, as: V1.Agent.Spec.self))
     size = Sandbox.Size(memoryBytes: (fields.memory >> 20) << 20, millicores: fields.cpu)
     diskBytes = (fields.disk >> 20) << 20
+    dependencies = fields.dependencies
+    network = try fields.network.map { network throws(APIError) in
+      try CellNetworkSpec(.init(network.json), path: "spec.network")
+    }
+    let mounts = fields.mounts.isEmpty ? "" : " " + Fingerprint(fields.only(.mounts).json).text
     let program = fields.speaks == .websocket ? Fingerprint(fields.only(.command, .environment).json).text : ""
     let configuration = fields.only(
-      .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout)
+      .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout, .network)
     wish = Wish(
       goal: Wish.Goal(rawValue: fields.state.rawValue) ?? .running,
-      boot: "\(size.memoryBytes) \(size.millicores) \(program)",
+      boot: "\(size.memoryBytes) \(size.millicores) \(program)\(mounts)",
       configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
       sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)
   }
@@ -38,6 +46,10 @@ package struct AgentSpec: WorkloadSpec {
   func egressRules(owner: String) throws(APIError) -> [EgressRule] {
     try EgressRule.all(fields.egress, "spec.egress", owner: owner)
   }
+}
+
+extension V1.Agent.Spec {
+  var dependencies: Dependencies { Dependencies(mounts: self[.mounts], environment: self[.environment]) }
 }
 
 /// An item of `egress`. A model and a remote tool server have the same fields, but for `host`.

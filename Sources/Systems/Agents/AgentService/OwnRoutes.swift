@@ -109,6 +109,7 @@ extension AgentAPI {
     let (lease, host) = (try await agent.lease(for: .command, on: context.peer.loop), await agent.host)
     if command.inherited.contains(.directory) { command.directory = Self.workspace }
     command.inherited = [.capabilities]
+    command.secrets = await agent.secretVariables.filter { [own = command.environment] in own[$0.key] == nil }
     command.environment.merge(try await agent.environment(agent.spec)) { own, _ in own }
     return try await ExecConnection.response(to: request) { [command, hasInput] client in
       let exit = await ExecConnection.run(command, hasInput: hasInput, client) { () throws(NodeError) in
@@ -207,6 +208,7 @@ extension Agent {
     return JSON.object(liveStatus).with([
       "phase": .string(isLeaving ? "Terminating" : life.state.phase), "settled": .bool(life.isSettled),
       "message": .string(building ?? pulling ?? remote?.progress(of: link.sandbox) ?? life.message(facts)),
+      "reason": life.obstacle.map { .string($0.reason) },
     ])
   }
 

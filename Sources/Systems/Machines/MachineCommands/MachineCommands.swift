@@ -40,7 +40,9 @@ public enum MachineCommands {
       let message = status.message ?? ""
       if status.phase == "Terminating" { throw APIError(.notFound, "it is being deleted") }
       if status.conditions[type: "Updated"]?.isTrue == true { return }
-      if ["Failed", "Degraded", "BackOff"].contains(status.phase) { throw APIError(.failedPrecondition, message) }
+      if ["Failed", "Degraded", "BackOff"].contains(status.phase) || resource.machineStatus.lacksDependency {
+        throw APIError(.failedPrecondition, message)
+      }
       if message != shown, isatty(STDERR_FILENO) == 1 { Output.error(message) }
       shown = message
     }

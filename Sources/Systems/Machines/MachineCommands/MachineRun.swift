@@ -12,7 +12,8 @@ enum MachineRun {
     .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Number of virtual CPUs"),
   ]
   private static let sharedWithCells = [
-    "env-file", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress", "pull",
+    "env-file", "secret", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress",
+    "pull",
   ]
 
   static let command = Command(
@@ -36,7 +37,7 @@ enum MachineRun {
       .value("driver", nil, "NAME", "Hypervisor", choices: ["qemu", "firecracker", "cloud-hypervisor"]),
       .flag("detach", "d", "Run the command in the background, at each boot; print the machine's name"),
       .flag("rm", nil, "Delete the machine when the command exits"),
-      .value("network", nil, "NAME", "Join a private network shared with cells and other machines"),
+      .value("network", nil, "NAME", "Join a private network shared with cells, agents and other machines"),
     ] + sizeOptions + Attachment.options + RunOptions.all.filter { sharedWithCells.contains($0.name) }
   ) { arguments in
     let client = try APIClient(arguments)
@@ -47,6 +48,7 @@ enum MachineRun {
     try check(arguments, hasCommand: hasCommand)
     if arguments.isGiven("image") { try await options.fetchImage(client, isWaitedFor: true) }
     let spec = try spec(arguments, options, hasProcess: hasCommand && arguments.flag("detach"))
+    try await options.createVolumes(client)
     if arguments.flag("detach") || !hasCommand {
       try await MachineCommands.create(V1.Machine.kind, options.name, spec, client) { path in
         // With --rm a short command may be over already.
@@ -83,6 +85,10 @@ enum MachineRun {
       if let option = options.first(where: arguments.isGiven) {
         throw UsageError("--\(option) needs \(needed)", path: arguments.path)
       }
+    }
+    if try !arguments.secretVariables().isEmpty, !hasCommand || !arguments.flag("detach") {
+      throw UsageError(
+        "--secret VARIABLE=NAME:KEY needs -d and a command; --secret NAME mounts the secret", path: arguments.path)
     }
     if arguments.value("network") == "host" {
       throw UsageError("a machine cannot share the node's network; use -p and --egress", path: arguments.path)

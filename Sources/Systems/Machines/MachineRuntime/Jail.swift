@@ -63,6 +63,7 @@ final class Jail: Sendable {
     cell.root.isImage = true
     cell.mounts = layout.shared + layout.lent
     cell.lentDirectories = layout.cell.lentDirectories
+    cell.labels = layout.jailLabels
     cell.provided =
       (installation(of: program) + (fileServer?.arguments.prefix(1) ?? [])).map {
         .bind(source: Files.resolved($0), target: $0, recursive: false)

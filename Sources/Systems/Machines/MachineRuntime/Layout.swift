@@ -53,6 +53,8 @@ struct Layout {
       }
   }
 
+  var jailLabels: [String: String] { cell.labels.filter { $0.key == VolumeUser.label } }
+
   /// Processor and disk time are limited outside, where the guest has no say.
   var jailLimits: CgroupLimits {
     var limits = cell.limits

@@ -10,11 +10,13 @@ extension Machine {
     let target = fleet.folder(id)
     do {
       var copy = try await enqueue { machine in
+        guard try !machine.sharesFiles else { throw MachineError("it cannot be copied while it has a volume") }
         let result = await Task { try await machine.copyFiles(into: target) }.result
         try await machine.goOn()
         return try result.get()
       }.value
       (copy.workload, copy.name, copy.loss, copy.restarts) = (id, MachineSandboxes.name(id), nil, 0)
+      try copy.changeCell { $0.network = nil }
       if copy.state != .stopped { (copy.state, copy.unsyncedIn) = (.hibernated, MachineFleet.bootID) }
       try await Thread.attempt(name: "machine") { [copy] in
         if !copy.sharesMemory, Files.exists(target.memory) { try SparseFile.reserve(target.memory) }

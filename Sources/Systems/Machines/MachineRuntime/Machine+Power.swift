@@ -8,6 +8,7 @@ import Identity
 import JSON
 import Linux
 import Node
+import NodeAPI
 import System
 
 /// Boot, pause, resize, stop. Each does nothing in a state where it does not apply.
@@ -18,24 +19,46 @@ extension Machine {
   private static let (addressesLabel, mtuLabel) = ("cni.addresses", "cni.mtu")
   private static let bootTime = Duration.seconds(300)
 
-  /// - Parameter describe: changes the cell that the machine was allocated with.
+  /// - Parameters:
+  ///   - volumes: it has them until it stops.
+  ///   - describe: changes the cell that the machine was allocated with. It must replace the mounts of the last boot.
   public func boot(
-    _ boot: Wire.Boot, labels: [String: String] = [:], secrets: [SecretFiles] = [],
+    _ boot: Wire.Boot, labels: [String: String] = [:], secrets: [SecretFiles] = [], volumes: [VolumeMount] = [],
     describe: @escaping @Sendable (inout CellConfiguration) -> Void
   ) async throws {
     try await enqueue { machine in
       guard machine.record.state == .stopped else { return }
       var cell = try machine.record.cellConfiguration()
+      cell.lentDirectories = []
       describe(&cell)
-      let usesKVM = machine.fleet.options.usesKVM
-      try machine.change {
-        ($0.cell, $0.boot, $0.memoryBytes, $0.cpuCount) = (cell.json.bytes(), boot, boot.memoryBytes, boot.cpuCount)
-        $0.boot?.usesKvm = usesKVM
-        $0.labels.merge(labels) { $1 }
-        $0.boot?.hasEntry = boot.kernel.isEmpty
+      do {
+        try await machine.mount(volumes, in: &cell)
+        let usesKVM = machine.fleet.options.usesKVM
+        try machine.change {
+          ($0.cell, $0.boot, $0.memoryBytes, $0.cpuCount) = (cell.json.bytes(), boot, boot.memoryBytes, boot.cpuCount)
+          $0.boot?.usesKvm = usesKVM
+          $0.labels.merge(labels) { $1 }
+          $0.boot?.hasEntry = boot.kernel.isEmpty
+        }
+        try await machine.start(Layout(record: machine.record, cell: cell, driver: machine.driver), secrets)
+      } catch {
+        if !volumes.isEmpty { try await machine.removeJail() }
+        throw error
       }
-      try await machine.start(Layout(record: machine.record, cell: cell, driver: machine.driver), secrets)
     }.value
+  }
+
+  private func mount(_ volumes: [VolumeMount], in cell: inout CellConfiguration) async throws {
+    guard !volumes.isEmpty else { return }
+    // A clone or a copy has the cell of its origin.
+    cell.id = id
+    // The image is on the machine's own disk. The node may have removed its layers since, and after a move the record
+    // names the node's root in their place.
+    let layers = cell.root.layers
+    let hasImage = layers != RootFileSystem.host.layers && layers.allSatisfy(Files.exists)
+    var volumes = volumes
+    for index in volumes.indices where !hasImage { volumes[index].copies = false }
+    try await fleet.volumes.mount(volumes, in: &cell)
   }
 
   private func start(_ layout: Layout, _ secrets: [SecretFiles]) async throws {
@@ -197,11 +220,11 @@ extension Machine {
 
   private func updateJail() async throws {
     let layout = try layout
-    _ = try await node.updateCell(id, limits: layout.jailLimits, ports: layout.cell.ports, labels: [:])
+    _ = try await node.updateCell(id, limits: layout.jailLimits, ports: layout.cell.ports, labels: layout.jailLabels)
     guard try await node.status(cell: id).configuration.network != layout.cell.network else { return }
     try await node.updateNetwork(cell: id, layout.cell.network)
     // Stores the network for the next daemon.
-    _ = try await node.updateCell(id, limits: layout.jailLimits, ports: layout.cell.ports, labels: [:])
+    _ = try await node.updateCell(id, limits: layout.jailLimits, ports: layout.cell.ports, labels: layout.jailLabels)
   }
 
   /// The jail's limit is raised before the guest gets more, and lowered when the guest has had time to give.
@@ -268,14 +291,17 @@ extension Machine {
 
   func remove() async throws {
     // Only files of the node outlive it.
-    let hasDisk = (try? record.cellConfiguration().keptDisk) != nil
-    if record.state != .stopped, hasDisk || record.boot?.volumes.contains(where: { !$0.isReadOnly }) == true {
+    let cell = try? record.cellConfiguration()
+    let hasVolumes = !record.isCell && cell?.lentDirectories.isEmpty == false
+    if record.state != .stopped,
+      cell?.keptDisk != nil || hasVolumes || record.boot?.volumes.contains(where: { !$0.isReadOnly }) == true
+    {
       try await stop()
     }
     up?.jail.kill()
     try await enqueue { machine in
       await machine.detach()
-      try await machine.node.removeCell(machine.id)
+      try await machine.removeJail()
       try await Thread.attempt(name: "machine") { [folder = machine.folder] in try folder.remove() }
       machine.isRemoved = true
     }.value

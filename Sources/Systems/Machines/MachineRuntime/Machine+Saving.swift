@@ -5,6 +5,9 @@ import System
 
 /// Hibernation and snapshots.
 extension Machine {
+  /// It runs with files of the node, such as a volume. Those that it has open cannot be saved.
+  var sharesFiles: Bool { get throws { try up != nil && !layout.shared.isEmpty } }
+
   /// Saves the machine and ends its hypervisor. If it cannot be saved, it runs on.
   public func hibernate() async throws {
     try await enqueue { machine in
@@ -116,7 +119,7 @@ extension Machine {
         throw MachineError("machine \(machine.record.name) is not running")
       }
       guard try machine.layout.shared.isEmpty, try machine.layout.lent.isEmpty else {
-        throw MachineError("a machine with mounts, disks or a kernel of the node has no snapshots")
+        throw MachineError("a machine with volumes, or with mounts, disks or a kernel of the node, has no snapshots")
       }
       let result: Result<Snapshot, any Error>
       do {

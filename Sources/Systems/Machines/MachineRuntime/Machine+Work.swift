@@ -160,6 +160,12 @@ extension Machine {
     try await demand { try await command { try await $0.replaceFiles(request, options: Self.patience) } }
   }
 
+  /// Gives the secrets and configs that it has booted with other contents.
+  public func replaceFiles(_ files: [SecretFiles], labels: [String: String]) async throws {
+    try await replaceFiles(files, in: "")
+    try change { $0.labels.merge(labels) { $1 } }
+  }
+
   func setCellPaused(_ isPaused: Bool, in container: String) async throws(NodeError) {
     try await demand {
       try await command {

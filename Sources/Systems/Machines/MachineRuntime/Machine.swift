@@ -159,7 +159,13 @@ public actor Machine {
         warn("cannot keep the console's output", error)
       }
     }
+    try await removeJail()
+  }
+
+  /// With it ends the file server, and so all access to volumes. Those of a cell are the cell's to release.
+  func removeJail() async throws {
     try await node.removeCell(id)
+    if !record.isCell { fleet.volumes.release(id) }
   }
 
   /// The memory is gone; the disk stays.

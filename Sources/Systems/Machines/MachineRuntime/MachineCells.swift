@@ -15,6 +15,8 @@ struct MachineCells: MachineHost {
 
   func jail(of id: String) -> String? { fleet.machine(id, isCell: true)?.id ?? fleet.pod(of: id) }
 
+  func jail(ofMachine uid: String) -> String? { fleet.machine(uid)?.id }
+
   /// Empty for the cell of a machine itself, as the guest's calls have it.
   private func container(_ id: String) -> String { fleet.machine(id, isCell: true) == nil ? id : "" }
 

@@ -24,6 +24,7 @@ public final class MachineFleet: Sendable {
   public let changes: AsyncStream<Machine>
   let sandboxChanges = AsyncStream.makeStream(of: String.self)
   let certificates: CertificateIssuer
+  let volumes: any VolumeProvider
   let base: BaseFiles
   /// What all machines link to.
   public nonisolated var guestFiles: [String] { base.guestFiles }
@@ -43,13 +44,15 @@ public final class MachineFleet: Sendable {
   func folder(_ id: String) -> Folder { Folder(path: "\(directory)/machines/\(id)") }
 
   /// Adopts what an earlier daemon left.
-  public init(_ options: MachineOptions, directory: String, node: NodeRuntime, certificates: CertificateIssuer)
-    async throws
-  {
+  public init(
+    _ options: MachineOptions, directory: String, node: NodeRuntime, certificates: CertificateIssuer,
+    volumes: any VolumeProvider
+  ) async throws {
     self.options = options
     self.directory = directory
     self.node = node
     self.certificates = certificates
+    self.volumes = volumes
     base = try BaseFiles(directory: directory + "/base", node: node)
     snapshots = try Snapshots(directory: directory + "/snapshots")
     loop = try EventLoop(name: "machines")
@@ -87,6 +90,7 @@ public final class MachineFleet: Sendable {
         try await machine.adopt()
         if record.isCell, await !machine.record.isUp { try await remove(record.workload) }
       } catch { await machine.warn("cannot adopt", error) }
+      await noteServing(machine.record)
     }
     let known = Set(try Files.names(in: directory + "/machines"))
     for cell in await node.list().map(\.configuration)
@@ -130,6 +134,13 @@ public final class MachineFleet: Sendable {
     } else if !record.isCell, !record.workload.isEmpty {
       changed.yield(machine)
     }
+    noteServing(record)
+  }
+
+  /// Routes know a declared machine by its uid.
+  private func noteServing(_ record: Wire.Record) {
+    guard !record.isCell, !record.isSandbox, !record.workload.isEmpty else { return }
+    node.clients.setServing(record.workload, record.state == .running)
   }
 
   // MARK: Machines
@@ -201,6 +212,7 @@ public final class MachineFleet: Sendable {
   public func remove(_ workload: String) async throws {
     guard let machine = state.withLock({ $0.machines[workload]?.machine }) else { return }
     do { try await machine.remove() } catch { if await !machine.isRemoved { throw error } }
+    node.clients.setServing(workload, false)
     state.withLock {
       if $0.machines[workload]?.machine === machine { ($0.machines[workload], $0.containers[workload]) = (nil, nil) }
     }

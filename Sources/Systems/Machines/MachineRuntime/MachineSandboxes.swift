@@ -52,20 +52,37 @@ public struct MachineSandboxes: MachineSandboxHost {
     try await fleet.allocate(cell, driver: nil, diskBytes: diskBytes)
   }
 
-  public func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws {
+  public func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration, _ supplies: Sandbox.Supplies)
+    async throws
+  {
     let machine = try machine(id)
+    // Before it wakes, so that it never runs in a network that it has left.
+    if try await machine.record.cellConfiguration().network != supplies.network {
+      try await machine.update { $0.network = supplies.network }
+    }
     try await machine.wake()
-    if await machine.record.state == .stopped { try await waitUntilBuilt() }
-    try await machine.boot(Wire.Boot(memoryBytes: size.memoryBytes, cpuCount: UInt32((size.millicores + 999) / 1000))) {
-      // Half a core more for the devices.
-      $0.limits.cpuQuotaMicroseconds = UInt64(size.millicores + 500) * $0.limits.cpuPeriodMicroseconds / 1000
+    if await machine.record.state == .stopped {
+      try await waitUntilBuilt()
+      let boot = Wire.Boot(memoryBytes: size.memoryBytes, cpuCount: UInt32((size.millicores + 999) / 1000))
+      try await machine.boot(boot, secrets: supplies.files, volumes: supplies.volumes) {
+        // Half a core more for the devices.
+        $0.limits.cpuQuotaMicroseconds = UInt64(size.millicores + 500) * $0.limits.cpuPeriodMicroseconds / 1000
+        $0.mounts = []
+        supplies.user?.mark(&$0)
+      }
+    } else if !supplies.files.isEmpty {
+      try await machine.replaceFiles(supplies.files, in: "")
     }
     if await machine.record.processes[Sandbox.process]?.state.pid == nil {
       try await machine.start(Self.unconfined(main))
     }
   }
 
-  public func hibernate(_ id: String) async throws { try await machine(id).hibernate() }
+  public func hibernate(_ id: String) async throws {
+    let machine = try machine(id)
+    if try await machine.sharesFiles { try await machine.stop() } else { try await machine.hibernate() }
+  }
+
   public func stop(_ id: String) async throws { try await machine(id).stop() }
   public func kill(_ id: String) async { await fleet.machine(id)?.kill() }
   public func copy(_ id: String, to target: String) async throws {

@@ -11,7 +11,9 @@ struct MachineCommand: NodeCommand {
     /// Ports, network and size.
     case update(ResourceKey, MachineSpec)
     /// Replaces its process.
-    case run(MachineSpec)
+    case run(ResourceKey, MachineSpec)
+    /// Gives mounted secrets and configs their present values.
+    case replaceFiles(ResourceKey, MachineSpec)
     case pause, resume, hibernate, wake, stop, free
     case snapshot(of: ResourceKey)
     case deleteSnapshot
@@ -26,6 +28,7 @@ struct MachineCommand: NodeCommand {
     case .boot: "boot"
     case .update: "update"
     case .run: "run"
+    case .replaceFiles: "replaceFiles"
     case .snapshot: "snapshot"
     default: "\(step)"
     }

@@ -33,6 +33,8 @@ struct MachineCore: WorkloadCore {
       memoryLimit: declared.spec?.boot.memoryBytes)
   }
 
+  var references: [ResourceKey] { declared.spec?.dependencies.resources(of: declared.key.owner) ?? [] }
+
   mutating func portClaims(at now: Timestamp) -> [PortClaim] {
     if let spec = declared.spec { ports.declare(spec.ports.map(\.host), at: now) }
     return ports.claims
@@ -41,10 +43,10 @@ struct MachineCore: WorkloadCore {
   /// - Returns: `nil` when the machine is as specified.
   static func step(from record: Wire.Record?, to spec: MachineSpec, _ key: ResourceKey) -> MachineCommand.Step? {
     guard let record else { return .allocate(key, spec) }
-    func differs(_ label: String) -> Bool { record.labels[label] != spec.labels[label] }
+    func differs(_ label: String) -> Bool { record.labels[label] ?? "" != spec.labels[label] ?? "" }
     if record.state == .stopped { return spec.state == .stopped ? nil : .boot(key, spec) }
     if spec.state == .stopped { return .stop }
-    if differs(MachineSpec.Label.network) { return .update(key, spec) }
+    if differs(MachineSpec.Label.network) || differs(MachineSpec.Label.member) { return .update(key, spec) }
     // Quotas count the memory of the specification, and only a running guest can give some back.
     if spec.state == .paused, record.isUp, spec.boot.memoryBytes < record.memoryBytes {
       return record.state == .paused ? .resume : .update(key, spec)
@@ -66,7 +68,9 @@ struct MachineCore: WorkloadCore {
       return .stop
     }
     if wanted.memoryBytes != record.memoryBytes || wanted.cpuCount != record.cpuCount { return .update(key, spec) }
-    return record.processSpec == spec.process?.labels[MachineSpec.Label.process] ? nil : .run(spec)
+    // The files of a secret that has been deleted stay as they are.
+    if spec.labels[MachineSpec.Label.files] != nil, differs(MachineSpec.Label.files) { return .replaceFiles(key, spec) }
+    return record.processSpec == spec.process?.labels[MachineSpec.Label.process] ? nil : .run(key, spec)
   }
 
   mutating func plan(_ view: WorkloadView) -> Plan {
@@ -82,7 +86,7 @@ struct MachineCore: WorkloadCore {
 
   private func decide(_ machine: MachineObservation?, _ view: WorkloadView, _ plan: inout Plan) -> Progress {
     if declared.isDeleting { return plan.delete(view) }
-    guard let spec = declared.spec else { return declared.invalid }
+    guard let spec = declared.spec?.resolved(in: view) else { return declared.invalid }
     let record = machine?.record
     let troubled = record?.isUp == true ? "Degraded" : "Failed"
     let next = isRestartWanted ? .stop : MachineCore.step(from: record, to: spec, declared.key)
@@ -93,6 +97,10 @@ struct MachineCore: WorkloadCore {
           phase: troubled, reason: "PortTaken", message: holder.message(to: declared.key.owner), isUpdated: false)
       }
     default: break
+    }
+    if view.inFlight == nil, let waiting = Self.obstacle(to: next, spec, view) {
+      plan.isTransient = true
+      return waiting
     }
     if case .boot = next, view.inFlight == nil, let loss = record?.loss {
       let due = Timestamp(wall: loss.time) + Self.restartBackoff.delay(failures: Int(loss.count))
@@ -111,7 +119,22 @@ struct MachineCore: WorkloadCore {
     plan.wantsDeletion = spec.removesItself && record?.processes[MachineSpec.processID]?.state.exitReason != nil
     if let notice = machine?.notice { return Progress(phase: "Degraded", reason: "Incomplete", message: notice) }
     let phase = [.running: "Running", .paused: "Paused", .hibernated: "Hibernated"][spec.state] ?? "Stopped"
-    return Progress(phase: phase, reason: phase)
+    let variables = spec.dependencies.variableValues.version(in: view).text
+    let isOutdated = variables != nil && record?.processVariables ?? variables != variables
+    return Progress(
+      phase: phase, reason: phase,
+      message: isOutdated ? "a secret or config has changed; its variables change when it restarts" : "")
+  }
+
+  /// The volume, secret or config that a step must wait for.
+  private static func obstacle(to step: MachineCommand.Step?, _ spec: MachineSpec, _ view: WorkloadView) -> Progress? {
+    switch step {
+    case .boot: return spec.dependencies.obstacle(in: view)
+    case .run:
+      guard case .missing(let reference) = spec.dependencies.variableValues.version(in: view) else { return nil }
+      return Progress(phase: "Degraded", waitingFor: reference)
+    default: return nil
+    }
   }
 
   private static func status(_ machine: MachineObservation) -> V1.Machine.Status {
@@ -154,6 +177,12 @@ extension MachineCommand.Step {
 }
 
 extension Wire.Record {
+  /// Identifies the values of secrets and configs that the variables of the running process have.
+  fileprivate var processVariables: String? {
+    processes[MachineSpec.processID].flatMap { $0.state.isRunning ? $0.status : nil }?.configuration.labels[
+      MachineSpec.Label.variables]
+  }
+
   /// `spec.process` of the process that has been started.
   var processSpec: String? {
     processes[MachineSpec.processID].flatMap { $0.report == nil ? nil : $0.status }?.configuration.labels[

@@ -22,10 +22,12 @@ struct MachineDriver: Driver {
   let fleet: MachineFleet
   let store: ResourceStore
   let images: any ImageProvider
+  let values: ValueSupply
 
   func perform(_ command: MachineCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do { try await perform(command.step, command.workload) } catch {
-      return .failure(NodeFailure(.node, code: "Failed", message: (error as? APIError)?.message ?? "\(error)"))
+      let message = (error as? APIError)?.message ?? "\(error)"
+      return .failure(error as? NodeFailure ?? NodeFailure(.node, code: "Failed", message: message))
     }
     if let machine = fleet.machine(command.workload) { return .success(await observation(machine)) }
     return .success(await fleet.snapshots.record(command.workload).map(SnapshotObservation.init))
@@ -39,22 +41,30 @@ struct MachineDriver: Driver {
       if machine == nil { try await allocate(id, key, spec) }
     case .boot(let key, let spec):
       try await MachineOptions.guestBuild.wait()
-      try await machine?.boot(spec.boot, labels: spec.labels) {
+      let files = try await values.files(spec.dependencies.files, owner: key.owner)
+      try await machine?.boot(spec.boot, labels: spec.labels, secrets: files, volumes: spec.dependencies.volumes) {
         ($0.mounts, $0.ports, $0.network) = (spec.mounts, spec.ports, spec.network?.network(of: key))
+        VolumeUser(key).mark(&$0)
       }
     case .update(let key, let spec):
       try await machine?.update(
         size: (spec.boot.memoryBytes, spec.boot.cpuCount),
-        labels: spec.labels.filter { $0.key == MachineSpec.Label.network }
+        labels: spec.labels.filter { [MachineSpec.Label.network, MachineSpec.Label.member].contains($0.key) }
       ) {
         ($0.ports, $0.network) = (spec.ports, spec.network?.network(of: key))
       }
-    case .run(let spec):
+    case .replaceFiles(let key, let spec):
+      try await machine?.replaceFiles(
+        values.files(spec.dependencies.files, owner: key.owner),
+        labels: spec.labels.filter { $0.key == MachineSpec.Label.files })
+    case .run(let key, let spec):
+      var process = spec.process
+      process?.secrets = try await values.variables(spec.dependencies.variables, owner: key.owner)
       if await machine?.record.processes[MachineSpec.processID] != nil {
         try await machine?.stop(process: MachineSpec.processID)
         if spec.process == nil { try await machine?.remove(process: MachineSpec.processID) }
       }
-      if let process = spec.process { try await machine?.start(process) }
+      if let process { try await machine?.start(process) }
     case .pause: try await machine?.pause()
     case .resume: try await machine?.resume()
     case .hibernate: try await machine?.hibernate()

@@ -64,7 +64,8 @@ enum MachineKind {
       throw .invalid("spec.stop.gracePeriod", "is too long", accepted: "up to 1h")
     }
     try checkSizes(spec)
-    try checkFiles(spec)
+    try Dependencies.check(mounts: declared[.mounts])
+    try checkFiles(spec, declared)
     try PublishedPort.check(spec.ports)
     guard let previous, let old = try? MachineSpec(previous.spec) else { return }
     let changes =
@@ -92,7 +93,12 @@ enum MachineKind {
     }
   }
 
-  private static func checkFiles(_ spec: MachineSpec) throws(APIError) {
+  private static func checkFiles(_ spec: MachineSpec, _ declared: V1.Machine.Spec) throws(APIError) {
+    if spec.state == .hibernated, let volume = spec.dependencies.volumes.first {
+      throw .invalid(
+        "spec.state", "cannot be hibernated with the volume \(volume.name), whose open files cannot be saved",
+        accepted: "running, paused, stopped")
+    }
     if spec.state == .hibernated, spec.mounts.contains(where: { if case .bind = $0 { true } else { false } }) {
       throw .invalid(
         "spec.state", "cannot be hibernated with spec.mounts of the node, whose open files cannot be saved",
@@ -104,7 +110,7 @@ enum MachineKind {
     var seen: Set<String> = spec.origin == .guest ? [] : ["/"]
     let targets =
       spec.boot.volumes.enumerated().map { ("disks[\($0)]", $1.target) }
-      + spec.mounts.enumerated().map { ("mounts[\($0)]", $1.target) }
+      + declared.mounts.enumerated().map { ("mounts[\($0)]", $1.target) }
     for (field, target) in targets where !target.isEmpty {
       if spec.origin == .kernel {
         throw .invalid("spec.\(field).target", "cannot be combined with spec.kernel, which mounts its disks itself")

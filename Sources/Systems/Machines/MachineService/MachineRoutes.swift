@@ -180,7 +180,7 @@ struct MachineRoutes: Sendable {
       }
       now = try await settling(now)
     }
-    if now.phase == "Failed" || now.phase == "BackOff" {
+    if now.phase == "Failed" || now.phase == "BackOff" || now.machineStatus.lacksDependency {
       throw APIError(.failedPrecondition, now.commonStatus.message ?? "")
     }
   }

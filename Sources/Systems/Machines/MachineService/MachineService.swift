@@ -11,6 +11,7 @@ import MachinesSchema
 import Model
 import Node
 import NodeAPI
+import Secrets
 
 /// Virtual machines, as the daemon runs them.
 public struct MachineService: Service {
@@ -71,12 +72,15 @@ public struct MachineService: Service {
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     guard let node = context.service((any NodeProvider).self)?.node,
-      let images = context.service((any ImageProvider).self), let certificates = context.certificates
-    else { throw APIError(.internal, "machines need a node, images and certificates") }
+      let images = context.service((any ImageProvider).self), let certificates = context.certificates,
+      let volumes = context.service((any VolumeProvider).self)
+    else { throw APIError(.internal, "machines need a node, images, volumes and certificates") }
     let fleet = try await MachineFleet(
-      settings.options, directory: context.folders.state + "/machines", node: node, certificates: certificates)
+      settings.options, directory: context.folders.state + "/machines", node: node, certificates: certificates,
+      volumes: volumes)
     staging = context.folders.state + "/machines/arriving"
-    machines = MachineDriver(fleet: fleet, store: context.store, images: images)
+    machines = MachineDriver(
+      fleet: fleet, store: context.store, images: images, values: ValueSupply(context.service((any SecretSource).self)))
   }
 
   public var driver: (any Driver)? { machines }
@@ -110,8 +114,8 @@ public struct MachineService: Service {
     for field in [V1.Machine.Spec.Field.memory, .cpus, .process] where !spec.has(field) {
       spec[field] = inherited[field]
     }
-    // Only those in memory: mounts of the node need rights.
-    let mounts = inherited.mounts.filter { $0.has(.tmpfs) }
+    // Only those in memory.
+    let mounts = inherited.mounts.filter { $0.has(.tmpfs) || $0.has(.secret) || $0.has(.config) }
     if !spec.has(.mounts), !mounts.isEmpty { spec.mounts = mounts }
     var resource = resource
     resource.machineSpec = spec
@@ -126,7 +130,7 @@ public struct MachineService: Service {
       return [(.exec, V1.Machine.kind, resource.machineSnapshotSpec.machine)]
     }
     guard resource.kind == V1.Machine.kind else { return [] }
-    var accesses: [ResourceAccess] = []
+    var accesses = resource.machineSpec.dependencies.accesses
     if previous == nil, let name = resource.machineSpec.from { accesses.append((.exec, V1.MachineSnapshot.kind, name)) }
     if resource.machineSpec.autoRemove == true, previous?.machineSpec.autoRemove != true {
       accesses.append((.delete, V1.Machine.kind, resource.metadata.name))

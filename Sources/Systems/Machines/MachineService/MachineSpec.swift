@@ -22,6 +22,12 @@ struct MachineSpec: WorkloadSpec {
   enum Label {
     static let devices = "devices"
     static let network = "network"
+    /// The labels of the resource, by which the policy of its network selects it.
+    static let member = "member"
+    /// The values of the secrets and configs that are mounted.
+    static let files = "files"
+    /// On the process: the values of its variables.
+    static let variables = "variables"
     /// `spec.mounts` as text, for clones.
     static let mounts = "mounts"
     /// On the process: `spec.process` as text.
@@ -35,7 +41,9 @@ struct MachineSpec: WorkloadSpec {
   var driver: String?
   var diskBytes: Int64
   var boot: Wire.Boot
+  /// Without those of ``dependencies``.
   var mounts: [Mount]
+  var dependencies: Dependencies
   var ports: [PublishedPort]
   var network: CellNetworkSpec?
   var state: Wire.Record.State
@@ -61,7 +69,8 @@ struct MachineSpec: WorkloadSpec {
           isReadOnly: $0.mode != .readWrite)
       })
     boot.stopGraceMilliseconds = spec.stop?.gracePeriod?.inMilliseconds
-    mounts = spec.mounts.map { mount in
+    dependencies = spec.dependencies
+    mounts = spec.mounts.filter { $0.has(.source) || $0.has(.tmpfs) }.map { mount in
       mount.tmpfs.map { .memory(target: mount.target, bytes: UInt64($0)) }
         ?? .bind(
           source: mount.source ?? "", target: mount.target, readOnly: mount.mode != .readWrite,
@@ -81,6 +90,17 @@ struct MachineSpec: WorkloadSpec {
     labels[Label.mounts] = spec[.mounts]?.text()
   }
 
+  /// With what depends on more than the specification.
+  func resolved(in view: WorkloadView) -> MachineSpec {
+    var spec = self
+    let labels = network?.needsLink == true ? view.resource.metadata.labels : [:]
+    spec.network?.labels = labels
+    spec.labels[Label.member] = CellNetworkSpec.fingerprint(ofLabels: labels)
+    spec.labels[Label.files] = dependencies.fileValues.version(in: view).text
+    spec.process?.labels[Label.variables] = dependencies.variableValues.version(in: view).text?.nonEmpty
+    return spec
+  }
+
   private static func process(_ spec: V1.Machine.Spec.Process) -> ProcessConfiguration {
     var process = ProcessConfiguration(id: processID, arguments: spec.command + spec.args)
     process.labels = [Label.process: spec.json.text(.canonical)]
@@ -91,12 +111,16 @@ struct MachineSpec: WorkloadSpec {
     } else {
       process.inherited.insert(.directory)
     }
-    for (name, value) in spec.environment { process.environment[name] = value }
+    for (name, value) in spec.environment { process.environment[name] = value.text }
     process.userName = spec.user.map { $0.text ?? $0.json.text() }
     process.terminal = spec.tty == true ? .init() : nil
     process.stopGracePeriod = .seconds(10)
     return process.unconfined
   }
+}
+
+extension V1.Machine.Spec {
+  var dependencies: Dependencies { Dependencies(mounts: self[.mounts], environment: process?[.environment]) }
 }
 
 extension ProcessConfiguration {

@@ -46,6 +46,7 @@ extension Agent {
   /// Replaces one of that name.
   package func takeCheckpoint(_ name: String) async throws {
     try await perform(.copy) { agent in
+      try AgentKind.refuseCopies(of: agent.resource, "take a checkpoint")
       guard agent.record.checkpoints.count(where: { $0.name != name }) < Self.checkpointsMax else {
         throw APIError(
           .failedPrecondition,
@@ -73,6 +74,7 @@ extension Agent {
   /// One write of the record exchanges the sandboxes. The checkpoint stays.
   func rollBack(to name: String) async throws {
     try await perform(.rollBack) { agent in
+      try AgentKind.refuseCopies(of: agent.resource, "roll back")
       try await agent.copy(agent.checkpoint(named: name)) { copy in
         try agent.save { record in
           record.discarded += record.sandbox.map { [$0.id] } ?? []

@@ -80,6 +80,8 @@ extension Agent {
     let local = spec.fields.tools?.servers.firstIndex { $0.url == nil }
     let refusals: [(field: String, applies: Bool, reason: String)] = [
       ("spec.from", spec.fields.from != nil, "a pod cannot be copied"),
+      ("spec.mounts", !spec.fields.mounts.isEmpty, "its pod has only its own volume"),
+      ("spec.network", spec.network != nil, "its pod has no network"),
       ("spec.e2b", spec.fields.e2b != nil, "the commands of E2B's clients need root"),
       ("spec.tools.servers[\(local ?? 0)]", local != nil, "only servers with a url can be used there"),
     ]

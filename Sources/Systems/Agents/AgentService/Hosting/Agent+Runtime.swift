@@ -20,10 +20,17 @@ extension Agent {
   }
 
   /// What leads programs to a proxy with these rules.
-  static func proxyVariables(for rules: [EgressRule]) -> [String: String] {
+  ///
+  /// - Parameter network: its members are reached directly as `NAME.NETWORK`, unless a rule has a host in that domain.
+  static func proxyVariables(for rules: [EgressRule], network: String? = nil) -> [String: String] {
     var (all, url) = (["NODE_USE_ENV_PROXY": "1"], "http://" + EgressProxy.address)
     // A rule for the node's own loopback comes before the sandbox's.
-    let direct = ["localhost", "127.0.0.1", "::1"].filter { host in !rules.contains { $0.destination.host == host } }
+    var direct = ["localhost", "127.0.0.1", "::1"].filter { host in !rules.contains { $0.destination.host == host } }
+    if let domain = network.map({ "." + $0.lowercased() }),
+      !rules.contains(where: { ("." + $0.destination.host).hasSuffix(domain) })
+    {
+      direct.append(domain)
+    }
     for (name, value) in [("http_proxy", url), ("https_proxy", url), ("no_proxy", direct.joined(separator: ","))] {
       (all[name], all[name.uppercased()]) = (value, value)
     }
@@ -37,11 +44,11 @@ extension Agent {
     return all.isEmpty ? nil : all.joined(separator: "\n")
   }
 
-  /// Of the programs in the agent.
+  /// Of the programs in the agent, without ``secretVariables``.
   package func environment(_ spec: AgentSpec) throws -> [String: String] {
     let (url, model) = ("http://" + EgressProxy.address, try model(spec).fields)
     var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
-    all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [])) { $1 }
+    all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [], network: spec.network?.name)) { $1 }
     // The node's root is read-only, and so is a pod's.
     if spec.fields.image == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
@@ -58,12 +65,14 @@ extension Agent {
       )
       (all["AURA_MODEL_PROVIDER"], all["AURA_MODEL_NAME"]) = (provider, model.name ?? "")
     }
-    for (name, value) in spec.fields.environment { all[name] = value }
+    for (name, value) in spec.fields.environment { all[name] = value.text }
     return all
   }
 
   func configure(_ spec: AgentSpec) async throws {
     let (link, lineage, tools) = (link, record.lineage ?? .init(), spec.fields.tools ?? .empty)
+    secretVariables = try await ValueSupply(fleet.secrets).variables(spec.dependencies.variables, owner: key.owner)
+    let variables = try environment(spec).merging(secretVariables) { $1 }
     let configuration = JSON.null.with([
       "agentId": .string(id), "proxy": .string(EgressProxy.address), "ownsDisk": .bool(lineage.isMachine),
       "seqFloor": .integer(lineage.seqFloor),
@@ -76,7 +85,7 @@ extension Agent {
       "speaks": spec.fields[.speaks], "command": spec.fields[.command] ?? lineage.command.json,
       "permissions": spec.fields[.permissions], "permissionTimeout": spec.fields.permissionTimeout?.inMilliseconds.json,
       "directory": lineage.directory.isEmpty ? .none : .string(lineage.directory),
-      "environment": .object(JSONObject(try environment(spec).map { ($0, .string($1)) })),
+      "environment": .object(JSONObject(variables.map { ($0, .string($1)) })),
       "authority": authorities.map(JSON.string),
     ])
     take(
@@ -100,6 +109,8 @@ extension Agent {
         // A copy halts it.
         guard facts.step == nil else { continue }
         do { try await probe() } catch {
+          // The backup of a volume holds it for as long as its client reads.
+          if !spec.dependencies.volumes.isEmpty, await fleet.node.isFrozen(cell: link.sandbox) { continue }
           // An API server that is away says nothing about the agent, which its kubelet probes meanwhile.
           guard !Task.isCancelled, facts.step != .copy, remoteNetwork?.isConnected != false else { continue }
           journal.add("missed a heartbeat: \(error.reason)", level: "warn")

@@ -12,7 +12,15 @@ import System
 /// The steps towards the wish, and the end of an agent.
 extension Agent {
   /// Decides anew, since a request may have changed the wish after the control loop has planned.
-  func advance() async {
+  func advance(_ supply: Supply) async {
+    if supply != facts.supply {
+      // What has failed for lack of it need not wait for the next attempt.
+      if supply.obstacle == nil, facts.supply.obstacle != nil || supply.values != facts.supply.values {
+        facts.fault = nil
+      }
+      facts.supply = supply
+      changed()
+    }
     guard !isLeaving, let step = life.step else { return }
     let wish = wish
     // A failure becomes a fact.
@@ -111,6 +119,8 @@ extension Agent {
     case .up: if facts.presence != .ready { facts.presence = .started }
     case let state:
       await disconnect(.restart)
+      // A cell that has been lost still has its volumes.
+      fleet.volumes.release(link.sandbox)
       (facts.presence, facts.missedHeartbeats) = (state == .hibernated ? .asleep : .stopped, 0)
       if state != .hibernated { (facts.configuration, facts.work) = ("", []) }
     }
@@ -147,7 +157,12 @@ extension Agent {
         let holder = sandbox.id
         if let image = origin.image { try fleet.images.hold(image, by: holder) }
         defer { fleet.images.release(holder) }
-        sandbox.id = try await fleet.templates.take(origin)
+        if spec.fields.mounts.isEmpty {
+          sandbox.id = try await fleet.templates.take(origin)
+        } else {
+          // A copy of a template has booted without them.
+          try await fleet.machines.create(holder, owner: key.owner, image: origin.image, diskBytes: spec.diskBytes)
+        }
       } else {
         try await fleet.cells.discarding(sandbox.id) {
           try await fleet.cells.create(sandbox.id, owner: key.owner, image: origin.image, diskBytes: spec.diskBytes)
@@ -166,7 +181,9 @@ extension Agent {
 
   private func start() async throws {
     try checkPlacement()
-    let (spec, before) = (spec, facts.presence)
+    let (spec, before, supply) = (spec, facts.presence, facts.supply)
+    // The specification has changed since this step was chosen; the next one stops the sandbox.
+    guard before == .stopped || facts.boot == spec.wish.boot else { return }
     if before == .stopped, (facts.boot, facts.restartedAt) != (spec.wish.boot, spec.wish.restartedAt) {
       try save {
         $0.sandbox?.boot = spec.wish.boot
@@ -178,19 +195,32 @@ extension Agent {
     if let remote {
       try await startRemotely(on: remote)
     } else {
-      try await localHost.start(link.sandbox, spec.size, main: RuntimeLink.main)
+      try await localHost.start(link.sandbox, spec.size, main: RuntimeLink.main, supplies(spec, labels: supply.labels))
     }
     if before != .ready { facts.presence = .started }
     try await openProxy()
     let recorded = record.recordSeq
     defer { if remote != nil, record.recordSeq < recorded { journal.add(Self.volumeLoss, level: "error") } }
     // A runtime that wakes still knows its configuration.
-    if before != .asleep || facts.configuration != spec.wish.configuration { try await configure(spec) }
+    if before != .asleep || facts.configuration != spec.wish.configuration || facts.supplied != supply.version {
+      try await configure(spec)
+    }
+    facts.supplied = supply.version
     (facts.presence, facts.configuration, facts.activeAt, facts.isLeft) = (
       .ready, spec.wish.configuration, .now(), false
     )
     if before != .ready { beginHeartbeats() }
     journal.add(before == .ready ? "configured" : before == .asleep ? "woke" : "started")
+  }
+
+  private func supplies(_ spec: AgentSpec, labels: [String: String]) async throws -> Sandbox.Supplies {
+    var supplies = Sandbox.Supplies()
+    supplies.user = VolumeUser(key)
+    supplies.volumes = spec.dependencies.volumes
+    supplies.files = try await ValueSupply(fleet.secrets).files(spec.dependencies.files, owner: key.owner)
+    supplies.network = spec.network?.network(of: key)
+    supplies.network?.labels = labels
+    return supplies
   }
 
   /// Deletes everything, checks that it is gone, and writes that into the audit log.

@@ -121,6 +121,7 @@ extension Agent {
         if wish.goal == .stopped {
           throw APIError(.conflict, "agent \(key.name) is stopped; aether agent start starts it")
         }
+        if let obstacle = life.obstacle { throw APIError.unavailable(obstacle.message) }
         // After a single crash it is back in a moment.
         if wish.goal == .running, life.state == .error, let fault = facts.fault, fault.isLasting {
           if purpose == .command, facts.isUp, facts.step == nil { return true }

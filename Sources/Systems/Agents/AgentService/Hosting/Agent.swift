@@ -32,6 +32,10 @@ package actor Agent {
   /// Its files are being copied to another node.
   var isHalted = false
   package var facts = Facts()
+  /// What routes have been told.
+  var isServing = false
+  /// The values of `spec.environment` that come from secrets and configs, as the runtime has them.
+  var secretVariables: [String: String] = [:]
   var sessions: [String: Session] = [:]
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]
   /// These exist while it is up.
@@ -207,6 +211,7 @@ package actor Agent {
   // MARK: Observers
 
   func changed() {
+    noteServing()
     for watcher in watchers.values { watcher.yield() }
     guard reported != facts, !isErased else { return }
     reported = facts

@@ -37,6 +37,7 @@ package final class AgentFleet: Driver {
   let node: NodeRuntime
   package let images: any ImageProvider
   let secrets: any SecretSource
+  let volumes: any VolumeProvider
   package let machines: any MachineSandboxHost
   let cells: CellSandboxes
   let remote: (any RemoteSandboxHost)?
@@ -57,8 +58,9 @@ package final class AgentFleet: Driver {
     guard let node = context.service((any NodeProvider).self)?.node,
       let images = context.service((any ImageProvider).self),
       let secrets = context.service((any SecretSource).self),
+      let volumes = context.service((any VolumeProvider).self),
       let machines = context.service((any GuestProvider).self)?.sandboxes
-    else { throw APIError(.internal, "agents need a node, images, secrets and machines") }
+    else { throw APIError(.internal, "agents need a node, images, secrets, volumes and machines") }
     let (root, loop) = (context.folders.state + "/agents", try EventLoop(name: "agents"))
     for name in ["agents", "cells", "templates"] { try Files.makeDirectories("\(root)/\(name)", mode: 0o700) }
     (self.settings, self.node, self.images, self.secrets, self.machines, self.loop) = (
@@ -66,8 +68,9 @@ package final class AgentFleet: Driver {
     )
     (store, membership, audit, directory) = (context.store, context.membership, context.audit, root + "/agents")
     remote = context.service((any RemoteSandboxProvider).self)?.sandboxes
+    self.volumes = volumes
     staging = root + "/arriving"
-    cells = CellSandboxes(directory: root + "/cells", node: node, images: images)
+    cells = CellSandboxes(directory: root + "/cells", node: node, images: images, volumes: volumes)
     everywhere = AgentDirectory(context.store)
     templates = Templates(machines, directory: root + "/templates", sparesMax: settings.spares) {
       RuntimeLink(sandbox: $0, node: node, loop: loop)
@@ -214,6 +217,7 @@ package final class AgentFleet: Driver {
         "spec.from.agent: agent \(resource.metadata.name) is on Kubernetes, where a pod cannot be copied; only agents on other nodes have forks",
         field: "spec.from.agent")
     }
+    try AgentKind.refuseCopies(of: resource, "be forked")
     if let name = from.checkpoint, membership.hosts(resource) {
       _ = try await agent(resource).checkpoint(named: name)
     }
@@ -278,7 +282,7 @@ package final class AgentFleet: Driver {
   package func perform(_ command: AgentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do {
       if let resource = command.resource {
-        try await agent(resource).advance()
+        try await agent(resource).advance(command.supply)
       } else if let agent = agent(uid: command.workload) {
         // The control loop may have heard of a new agent before it has of its resource.
         let stored = try await store.find(agent.key)

@@ -17,6 +17,7 @@ struct CellSandboxes: SandboxHost {
   let directory: String
   let node: NodeRuntime
   let images: any ImageProvider
+  let volumes: any VolumeProvider
 
   var ids: [String] { (try? Files.names(in: directory)) ?? [] }
   func folder(_ id: String) -> String { "\(directory)/\(id)" }
@@ -71,11 +72,12 @@ struct CellSandboxes: SandboxHost {
     return (json["owner"].text, image, UInt64(clamping: json["disk"].whole))
   }
 
-  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration) async throws {
+  func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration, _ supplies: Sandbox.Supplies) async throws
+  {
     // A daemon may have died while it made a copy.
     if (try? await node.status(cell: id))?.phase == .paused { try await node.setPaused(cell: id, false) }
-    if case .up(main: .running) = await state(id) { return }
-    try await node.removeCell(id)
+    if case .up(main: .running) = await state(id) { return try await update(id, supplies) }
+    try await removeCell(id)
     var (main, origin) = (main, try await origin(id))
     var cell = Self.cell(id, owner: origin.owner, size, image: origin.image, upper: folder(id) + "/root")
     cell.provided = [
@@ -87,8 +89,29 @@ struct CellSandboxes: SandboxHost {
       cell.provided += Self.homes.map { .bind(source: "\(folder(id))/\($1)", target: $0, readOnly: false) }
     }
     main.resourceLimits = [ResourceLimit(.fileSize, soft: origin.diskBytes, hard: origin.diskBytes)]
-    _ = try await node.createCell(cell)
+    cell.network = supplies.network
+    supplies.user?.mark(&cell)
+    do {
+      try await volumes.mount(supplies.volumes, in: &cell)
+      _ = try await node.createCell(cell, secrets: supplies.files)
+    } catch {
+      volumes.release(id)
+      throw error
+    }
     try await node.startProcess(cell: id, main)
+  }
+
+  private func update(_ id: String, _ supplies: Sandbox.Supplies) async throws {
+    let cell = try await node.status(cell: id).configuration
+    guard cell.network != supplies.network || !supplies.files.isEmpty else { return }
+    try await node.updateNetwork(cell: id, supplies.network)
+    // This also stores the network for the next daemon.
+    try await node.replaceFiles(cell: id, supplies.files, labels: cell.labels)
+  }
+
+  private func removeCell(_ id: String) async throws {
+    try await node.removeCell(id)
+    volumes.release(id)
   }
 
   /// - Parameter upper: the folder for what is written over the image; `nil`: memory.
@@ -126,11 +149,11 @@ struct CellSandboxes: SandboxHost {
   func stop(_ id: String) async throws {
     // It may have ended; whatever has not is killed with the cell.
     _ = try? await node.stopProcess(cell: id, process: Sandbox.process)
-    try await node.removeCell(id)
+    try await removeCell(id)
   }
   func kill(_ id: String) async {
     // A cell without a process is still being created, which must not be interrupted.
-    if case .up(main: .some) = await state(id) { try? await node.removeCell(id) }
+    if case .up(main: .some) = await state(id) { try? await removeCell(id) }
   }
 
   func copy(_ id: String, to target: String) async throws {
@@ -147,7 +170,7 @@ struct CellSandboxes: SandboxHost {
   }
 
   func remove(_ id: String) async throws {
-    try await node.removeCell(id)
+    try await removeCell(id)
     try await Thread.attempt(name: "agent") { [path = folder(id)] in try Files.removeTree(path) }
     images.release(id)
   }

@@ -1,8 +1,9 @@
+import Control
 import Model
 
 extension Error {
   /// For users.
-  package var reason: String { (self as? APIError)?.message ?? "\(self)" }
+  package var reason: String { (self as? APIError)?.message ?? (self as? NodeFailure)?.message ?? "\(self)" }
 }
 
 extension String {

@@ -11,7 +11,7 @@ import WebSocket
 
 /// Connections into a sandbox that is up. Nothing that comes back is trusted.
 package struct RuntimeLink {
-  package static let port: UInt16 = 7079
+  package static let port = Sandbox.runtimePort
   /// Where Aura Swarm has an image's own runtime listen.
   static let foreignPort: UInt16 = 8080
   package static let state = "/state"

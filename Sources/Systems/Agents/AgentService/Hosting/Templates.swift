@@ -85,7 +85,7 @@ package actor Templates {
     let id = Self.newID()
     try await host.discarding(id) {
       try await host.copy(template, to: id)
-      try await host.start(id, origin.size, main: RuntimeLink.main)
+      try await host.start(id, origin.size, main: RuntimeLink.main, Sandbox.Supplies())
       if rehearses { try await rehearse(id) }
     }
     return id
@@ -96,7 +96,7 @@ package actor Templates {
     try await host.remove(template)
     try await host.discarding(template) {
       try await host.create(template, owner: origin.owner, image: origin.image, diskBytes: origin.diskBytes)
-      try await host.start(template, origin.size, main: RuntimeLink.main)
+      try await host.start(template, origin.size, main: RuntimeLink.main, Sandbox.Supplies())
       try await rehearse(template)
       try await host.makeTemplate(template)
       try Files.replace("\(directory)/\(template)", with: Array(origin.owner.utf8), durable: false)

@@ -6,6 +6,7 @@ package struct AgentCommand: NodeCommand {
   package var workload: WorkloadID
   /// Takes the next step towards it; `nil`: erases the agent.
   var resource: Resource?
+  var supply = Supply()
 
   package var name: String { isRemoval ? "erase" : "advance" }
   package var isRemoval: Bool { resource == nil }
@@ -39,21 +40,26 @@ struct AgentCore: WorkloadCore {
       memoryLimit: declared.spec?.size.memoryBytes)
   }
 
+  var references: [ResourceKey] { declared.spec?.dependencies.resources(of: declared.key.owner) ?? [] }
+
   mutating func plan(_ view: WorkloadView) -> Plan {
     let seen = view.observation as? AgentObservation
     var (plan, progress) = (Plan(), declared.invalid)
     if declared.isDeleting {
       progress = plan.delete(view)
-    } else if var wish = declared.spec?.wish {
+    } else if let spec = declared.spec {
+      var wish = spec.wish
       wish.generation = view.resource.metadata.generation
-      let facts = seen?.facts ?? Facts()
+      var facts = seen?.facts ?? Facts()
+      facts.supply.update(spec, view)
       let life = Lifecycle(wish, facts, at: view.now)
-      if life.step != nil || seen == nil {
-        plan.command = AgentCommand(workload: declared.workload, resource: view.resource)
+      if life.step != nil || facts.supply != seen?.facts.supply {
+        plan.command = AgentCommand(workload: declared.workload, resource: view.resource, supply: facts.supply)
       }
       (plan.wakeAt, plan.isTransient) = (life.reviewAt, seen == nil || (!life.isSettled && life.state != .error))
       progress = Progress(
-        phase: life.state.phase, reason: life.state.phase, message: life.message(facts), isUpdated: life.isSettled)
+        phase: life.state.phase, reason: life.obstacle?.reason ?? life.state.phase, message: life.message(facts),
+        isUpdated: life.isSettled)
     }
     plan.status = declared.status(
       progress, isReady: ["Running", "Idle"].contains(progress.phase), view, members: seen?.members ?? [:])
@@ -65,7 +71,8 @@ extension Lifecycle {
   static let silence = "the runtime has not been healthy for \(missedHeartbeatsMax) heartbeats"
 
   package func message(_ facts: Facts) -> String {
-    switch facts.step ?? step {
+    if let obstacle { return obstacle.message }
+    return switch facts.step ?? step {
     case .kill: Self.silence
     case _ where state == .error: facts.fault?.message ?? Self.silence
     case .create: "creating its sandbox"

@@ -45,6 +45,9 @@ package struct Facts: Equatable {
   var boot = ""
   var configuration = ""
   var restartedAt = ""
+  var supply = Supply()
+  /// The version of it that is in effect.
+  var supplied = ""
   var step: Step?
   package var fault: Fault?
   /// In a row; an answer that says `unhealthy` is missed, too.
@@ -62,6 +65,8 @@ package struct Facts: Equatable {
   var isEvicted = false
 
   var isUp: Bool { presence == .started || presence == .ready }
+  /// One that is up has its volumes, and goes on without a secret that has been deleted.
+  var obstacle: Supply.Obstacle? { isUp ? nil : supply.obstacle }
   var isBusy: Bool { streams > 0 || !work.isEmpty }
 
   package mutating func fail(_ message: String, _ wish: Wish, at now: Timestamp) {
@@ -104,6 +109,8 @@ package struct Lifecycle: Equatable {
   private(set) var step: Step?
   /// The wish is in effect.
   package private(set) var isSettled = false
+  /// What its next step waits for.
+  private(set) var obstacle: Supply.Obstacle?
   /// When the result changes by time alone.
   private(set) var reviewAt: Timestamp?
 
@@ -122,7 +129,8 @@ package struct Lifecycle: Equatable {
       if !isSettled, isWaiting || fault.isLasting || wish.goal != .running { state = .error }
     }
     if needed == .kill || facts.step == .kill { state = .error }
-    if facts.step != nil { step = nil }
+    if facts.step == nil, needed == .start || (needed == .create && !wish.isFork) { obstacle = facts.obstacle }
+    if facts.step != nil || obstacle != nil { step = nil }
   }
 
   private static func needed(_ wish: Wish, _ facts: Facts) -> Step? {
@@ -133,6 +141,7 @@ package struct Lifecycle: Equatable {
     case (.running, .stopped): .start
     case _ where facts.missedHeartbeats >= missedHeartbeatsMax: .kill
     case _ where facts.boot != wish.boot || facts.restartedAt != wish.restartedAt: .stop
+    case _ where facts.supplied != facts.supply.version: .start
     default: facts.presence == .ready && facts.configuration == wish.configuration ? nil : .start
     }
   }

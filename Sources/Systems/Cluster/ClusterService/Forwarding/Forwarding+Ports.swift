@@ -6,6 +6,7 @@ import JSON
 import Model
 import Net
 import Node
+import NodeAPI
 import Tunnels
 
 /// Connections of routes to the cells of other nodes.
@@ -52,11 +53,20 @@ extension Forwarding {
       let client = runtime.clients.admit(to: request["cell"].text)
     else { throw APIError(.unavailable, "the cell accepts no connections") }
     defer { withExtendedLifetime(client) {} }
-    let target = try await TCPStream(toLoopbackPort: port, on: serving().group.next()) {
-      try await runtime.openProxySocket(cell: client.cell, family: $0)
-    }
-    defer { target.bytes.close() }
+    let target = try await connect(toPort: port, of: client.cell, in: runtime)
+    defer { target.close() }
     try await stream.write([10])
-    await target.bytes.carry(over: stream, isClient: false)
+    await target.carry(over: stream, isClient: false)
+  }
+
+  private func connect(toPort port: UInt16, of uid: String, in runtime: NodeRuntime) async throws -> ByteStream {
+    let loop = try serving().group.next()
+    let provider = try serving().gateway.service((any PortProvider).self)
+    if let socket = try await provider?.connect(toPort: port, of: uid, on: loop) {
+      return try await ByteStream(adopting: socket, on: loop)
+    }
+    return try await TCPStream(toLoopbackPort: port, on: loop) {
+      try await runtime.openProxySocket(cell: uid, family: $0)
+    }.bytes
   }
 }

@@ -91,7 +91,7 @@ struct CellCore: WorkloadCore {
     filesVersion = cell?.filesVersion ?? ""
     if plan.command?.isRemoval == true { isExpected = false }
     if plan.command?.isRemoval == true, view.resource.isDeleting { layer = nil }
-    let hasProblem = progress.phase == "Failed" || progress.reason == CellSpec.noVolume
+    let hasProblem = progress.phase == "Failed" || progress.reason == VolumeMount.missingReason
     problem = hosting == .notYet && hasProblem ? progress.message : ""
     plan.wantsDeletion =
       declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
@@ -158,7 +158,7 @@ struct CellCore: WorkloadCore {
         message: CellWait.message("cell \(name)", problem: parent.problem),
         isUpdated: false)
     }
-    if view.inFlight == nil, let waiting = spec.waitForVolumes(view) {
+    if view.inFlight == nil, let waiting = spec.volumes.obstacle(in: view) {
       plan.isTransient = true
       return waiting
     }

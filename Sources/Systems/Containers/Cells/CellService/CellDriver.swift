@@ -43,7 +43,7 @@ public struct CellDriver: Driver {
         if let pod = await pod(parent) { cell.hostname = pod.hostname }
         let secrets: [SecretFiles]
         do throws(NodeFailure) {
-          secrets = try await supplies.files(spec.mounts, owner: key.owner)
+          secrets = try await supplies.values.files(spec.files, owner: key.owner)
           try await supplies.supply(&cell, spec)
           try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
@@ -80,7 +80,7 @@ public struct CellDriver: Driver {
         var labels = try await node.status(cell: id).configuration.labels
         labels[Label.filesVersion] = spec.filesVersion
         let files: [SecretFiles]
-        do throws(NodeFailure) { files = try await supplies.files(spec.mounts, owner: key.owner) } catch {
+        do throws(NodeFailure) { files = try await supplies.values.files(spec.files, owner: key.owner) } catch {
           return .failure(error)
         }
         try await node.replaceFiles(cell: id, files, labels: labels)
@@ -97,8 +97,9 @@ public struct CellDriver: Driver {
         if try await node.defaults(cell: cell) != ProcessDefaults() {
           process.labels[Label.fingerprint] = spec.imageFingerprint.text
         }
-        do throws(NodeFailure) { process.secrets = try await supplies.variables(spec.secrets, owner: key.owner) } catch
-        {
+        do throws(NodeFailure) {
+          process.secrets = try await supplies.values.variables(spec.secrets, owner: key.owner)
+        } catch {
           return .failure(error)
         }
         return .success(observation(try await node.startProcess(cell: cell, process), cell))
@@ -107,7 +108,7 @@ public struct CellDriver: Driver {
         // Without its variables a command would fail, and have a healthy process restarted.
         if health?.probes.runCommands == true {
           do throws(NodeFailure) {
-            process.secrets = try await supplies.variables(spec.secrets, owner: key.owner)
+            process.secrets = try await supplies.values.variables(spec.secrets, owner: key.owner)
           } catch {
             return .failure(error)
           }
@@ -210,7 +211,7 @@ public struct CellDriver: Driver {
         continuation.finish()
       }
       let watches = ValueReference.Kind.allCases.map { kind in
-        Task { await supplies.changes?.follow(kind, supplies) { continuation.yield($0) } }
+        Task { await supplies.changes?.follow(kind, supplies.values) { continuation.yield($0) } }
       }
       continuation.onTermination = { _ in
         task.cancel()

@@ -139,7 +139,7 @@ enum CellKind {
       throw .invalid("spec.mounts", "needs spec.namespaces.mount")
     }
     try VolumeMount.check(declared.mounts, path: "spec.mounts")
-    try SecretFiles.Access.check(mounts: declared.mounts)
+    try ValueMount.check(declared.mounts)
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {

@@ -21,15 +21,13 @@ public struct CellSpec: WorkloadSpec, Equatable {
       case tmpfs(sizeBytes: Int64)
       case emptyDir(String, isWritable: Bool)
       /// Files with the values of a secret or config.
-      case values(ValueReference)
+      case values(ValueMount)
       case volume(VolumeMount)
     }
     public var source: Source
     public var target: String
     /// `nil`: only if the cell can write there.
     public var keepsOwners: Bool?
-    /// Of one value that is mounted as a file.
-    var access: SecretFiles.Access?
   }
 
   /// It runs in a virtual machine of its own.
@@ -124,17 +122,16 @@ public struct CellSpec: WorkloadSpec, Equatable {
   }
 
   /// The secrets and configs that are mounted.
-  var references: [ValueReference] {
-    mounts.compactMap { if case .values(let reference) = $0.source { reference } else { nil } }
-  }
+  var files: [ValueMount] { mounts.compactMap { if case .values(let mount) = $0.source { mount } else { nil } } }
+  var references: [ValueReference] { files.map(\.reference) }
 }
 
 extension CellSpec.Mount {
   fileprivate init(spec: V1.Cell.Spec.Mount) {
     if let size = spec.tmpfs {
       self.init(source: .tmpfs(sizeBytes: size), target: spec.target)
-    } else if let reference = ValueReference(spec) {
-      self.init(source: .values(reference), target: spec.target, access: SecretFiles.Access(mount: spec))
+    } else if let values = ValueMount(spec) {
+      self.init(source: .values(values), target: spec.target)
     } else if let volume = VolumeMount(spec) {
       self.init(source: .volume(volume), target: spec.target)
     } else if let name = spec.emptyDir {

@@ -1,6 +1,5 @@
 import NodeAPI
 import Control
-import Crypto
 import Images
 import Linux
 import Model
@@ -11,7 +10,7 @@ import Synchronization
 /// What cells and processes get from other systems: images, secrets, volumes and identities.
 public struct CellSupplies: Sendable {
   private let images: (any ImageProvider)?
-  private let secrets: (any SecretSource)?
+  let values: ValueSupply
   var volumes: (any VolumeProvider)?
   var tenants: TenantDaemons?
   var changes: ValueChanges?
@@ -25,23 +24,7 @@ public struct CellSupplies: Sendable {
 
   public init(images: (any ImageProvider)? = nil, secrets: (any SecretSource)? = nil) {
     self.images = images
-    self.secrets = secrets
-  }
-
-  /// The values of secrets and configs that are mounted.
-  func files(_ mounts: [CellSpec.Mount], owner: String) async throws(NodeFailure) -> [SecretFiles] {
-    var files: [SecretFiles] = []
-    for mount in mounts {
-      guard case .values(let reference) = mount.source else { continue }
-      let values = try await values(reference.kind, reference.name, owner: owner)
-        .filter { $0.key == reference.key ?? $0.key }
-      if let key = reference.key, values.isEmpty {
-        throw NodeFailure(
-          .node, code: "No\(reference.kind.name)", message: "\(reference.kind) \(reference.name) has no value \(key)")
-      }
-      files.append(SecretFiles(target: mount.target, files: values.mapValues { $0.exposed() }, single: mount.access))
-    }
-    return files
+    values = ValueSupply(secrets)
   }
 
   /// Fills in what an image or a daemon of its own gives a cell.
@@ -95,35 +78,6 @@ public struct CellSupplies: Sendable {
       .node, code: DataLocation.missingReason,
       message: "its writable layer is missing; put the folder images back into the daemon's state and "
         + "restart the daemon, or \(advice) to start empty")
-  }
-
-  /// The values of variables that refer to secrets and configs.
-  func variables(_ references: [String: ValueReference], owner: String) async throws(NodeFailure) -> [String: String] {
-    var variables: [String: String] = [:]
-    for (name, reference) in references {
-      let (kind, key) = (reference.kind, reference.key ?? "")
-      guard let value = try await values(kind, reference.name, owner: owner)[key] else {
-        throw NodeFailure(.node, code: "No\(kind.name)", message: "\(kind) \(reference.name) has no value \(key)")
-      }
-      guard let text = String(validating: value.exposed(), as: UTF8.self), !text.utf8.contains(0) else {
-        throw NodeFailure(
-          .node, code: "No\(kind.name)",
-          message: "\(key) of \(kind) \(reference.name) is not text, which a variable needs; mount the \(kind)")
-      }
-      variables[name] = text
-    }
-    return variables
-  }
-
-  func values(_ kind: ValueReference.Kind, _ name: String, owner: String) async throws(NodeFailure) -> [String: Crypto
-    .Secret]
-  {
-    guard let secrets else { throw NodeFailure(.node, code: "NoSecrets", message: "this daemon has no \(kind)s") }
-    do throws(APIError) {
-      return try await kind == .secret ? secrets.secret(name, owner: owner) : secrets.config(name, owner: owner)
-    } catch {
-      throw NodeFailure(.node, code: "No\(kind.name)", message: "\(kind) \(name): \(error.message)")
-    }
   }
 
   /// How much of an image has arrived, for cells that wait for one.

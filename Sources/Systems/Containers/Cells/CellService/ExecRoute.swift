@@ -37,7 +37,7 @@ extension CellRoutes {
     spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
     if !mayGrant(.unconfined) { spec.seccomp = .default }
     var process = try driver.configuration("exec", main, spec)
-    do { process.secrets = try await driver.supplies.variables(spec.secrets, owner: key.owner) } catch {
+    do { process.secrets = try await driver.supplies.values.variables(spec.secrets, owner: key.owner) } catch {
       throw APIError(.failedPrecondition, error.message)
     }
     return process

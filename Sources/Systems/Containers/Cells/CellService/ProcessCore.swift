@@ -2,6 +2,7 @@ import ContainersSchema
 import Control
 import JSON
 import Model
+import NodeAPI
 
 /// Decides the next step for one process.
 ///

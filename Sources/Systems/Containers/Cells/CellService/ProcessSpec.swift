@@ -5,6 +5,7 @@ import JSON
 import Linux
 import Model
 import Node
+import NodeAPI
 
 /// How to stop a process: a signal, then SIGKILL when it has not ended within the timeout.
 public struct StopRule: Sendable, Equatable {

@@ -101,7 +101,7 @@ extension CellRoutes {
     try gateway.authorize(process, ProcessKind.definition, previous: nil, by: caller)
     let spec = try ProcessSpec(process.spec)
     var command = try driver.configuration("run", process.key, spec)
-    do { command.secrets = try await driver.supplies.variables(spec.secrets, owner: caller.user) } catch {
+    do { command.secrets = try await driver.supplies.values.variables(spec.secrets, owner: caller.user) } catch {
       throw APIError(.failedPrecondition, error.message)
     }
     return (try await gateway.create(cell, by: caller), process, command)

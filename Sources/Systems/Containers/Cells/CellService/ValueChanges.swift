@@ -3,6 +3,7 @@ import Control
 import Crypto
 import Logging
 import Model
+import NodeAPI
 import Store
 import System
 
@@ -22,12 +23,12 @@ struct ValueChanges: Sendable {
   }
 
   /// Reports all that exist, then each change, until the task is cancelled.
-  func follow(_ kind: ValueReference.Kind, _ supplies: CellSupplies, _ report: (NodeReport) -> Void) async {
+  func follow(_ kind: ValueReference.Kind, _ supply: ValueSupply, _ report: (NodeReport) -> Void) async {
     var known: Set<ResourceKey> = []
     func take(_ resource: ResourceKey, exists: Bool) async {
       if exists { known.insert(resource) } else { known.remove(resource) }
       guard exists else { return report(.values(resource, nil)) }
-      guard let values = try? await supplies.values(kind, resource.name, owner: resource.owner) else {
+      guard let values = try? await supply.values(kind, resource.name, owner: resource.owner) else {
         return report(.values(resource, nil))
       }
       var digests: ValueDigests = [:]

@@ -6,6 +6,7 @@ import Glibc
 import Model
 import Net
 import Node
+import NodeAPI
 import Synchronization
 
 /// What the daemon and the running proxy tell each other about cells. ``ProxyKeeper`` says which proxy that is.
@@ -22,6 +23,7 @@ final class ProxyLink: ClientProxy {
     /// Those that serve on other nodes.
     var elsewhere: [String: Resource] = [:]
     var cluster: (relay: any Relay, group: EventLoopGroup)?
+    var ports: (provider: any PortProvider, group: EventLoopGroup)?
   }
 
   /// Longer than this, the proxy hangs.
@@ -43,6 +45,9 @@ final class ProxyLink: ClientProxy {
       state.inherited.formUnion(serving)
     }
   }
+
+  /// For the targets that a connection wakes.
+  func use(_ provider: any PortProvider, on group: EventLoopGroup) { state.withLock { $0.ports = (provider, group) } }
 
   // MARK: Which cells serve
 
@@ -110,6 +115,11 @@ final class ProxyLink: ClientProxy {
     case .connect(let target, let attempt) where now.targets.contains(target):
       if let cell = now.elsewhere[target.cell], let (relay, group) = now.cluster, attempt == 0 {
         return Descriptor(owning: try await relay.connect(toPort: target.port, of: cell, on: group.next()))
+      }
+      if let (provider, group) = now.ports,
+        let socket = try await provider.connect(toPort: target.port, of: target.cell, on: group.next())
+      {
+        return Descriptor(owning: socket)
       }
       let socket = Descriptor(
         owning: try await node.openProxySocket(cell: target.cell, family: attempt == 0 ? AF_INET : AF_INET6))

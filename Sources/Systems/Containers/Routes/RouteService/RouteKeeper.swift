@@ -1,9 +1,11 @@
 import Async
 import ClusterAPI
+import CommonSchema
 import ContainersSchema
 import Gateway
 import JSON
 import Logging
+import MachinesSchema
 import Model
 import Net
 import Secrets
@@ -158,6 +160,8 @@ actor RouteKeeper {
     let ids = cells.map { $0?.map(\.metadata.uid) }
     site.plan.cells = ids.map { $0 ?? [] }
     report.paths = zip(site.spec.paths, ids).map { ($0, $1?.count(where: link.isServing)) }
+    let outside = zip(site.spec.paths, cells).filter { $1?.first?.commonStatus.kubernetes != nil }
+    report.unreachable = Set(outside.map(\.0.target).filter { $0.kind == V1.Machine.kind })
     report.url = settings.url(of: site.spec)
     return site
   }
@@ -175,7 +179,7 @@ actor RouteKeeper {
   private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [Resource]? {
     let key = ResourceKey(owner: owner, kind: target.kind, name: target.name)
     guard let resource = try await store.find(key) else { return nil }
-    guard target.kind != V1.Cell.kind else { return [resource] }
+    guard [V1.Pod.kind, V1.Deployment.kind].contains(target.kind) else { return [resource] }
     var cells: [Resource] = []
     for name in try await store.keys(of: V1.Cell.kind, inside: key) where ResourceName.parent(name.name) == key.name {
       if let cell = try await store.find(name), cell.cellSpec.replica == true { cells.append(cell) }

@@ -5,14 +5,14 @@ import JSON
 import Model
 import OperationsSchema
 
-/// Leads HTTP requests for a host name to ports of pods, deployments or cells.
+/// Leads HTTP requests for a host name to ports of workloads.
 enum RouteKind {
   /// Each one is looked at every second, and has figures of its own.
   static let countPerOwnerMax = 256
 
   static let definition: KindDefinition = .embedded(
     V1.Route.kind, plural: "routes", singular: "route", shortNames: [],
-    summary: "Routes HTTP requests by host name and path to pods, deployments or cells.",
+    summary: "Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents.",
     schema: V1.Route.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),

@@ -11,6 +11,8 @@ struct RouteReport {
   var url: String?
   /// With the number of ready replicas; `nil`: the target does not exist.
   var paths: [(path: RouteSpec.Path, replicas: Int?)] = []
+  /// Machines on Kubernetes.
+  var unreachable: Set<RouteSpec.Target> = []
   var certificate: CertificateState?
 
   init(_ route: Resource) { self.route = route }
@@ -42,7 +44,12 @@ struct RouteReport {
     }
     let idle = paths.filter { $0.replicas ?? 0 == 0 }
     if let first = idle.first {
-      let message = "\(first.path.target) " + (first.replicas == nil ? "does not exist" : "is not ready")
+      let target = first.path.target
+      let problem =
+        first.replicas == nil
+        ? "does not exist"
+        : unreachable.contains(target) ? "is on Kubernetes, where routes do not reach machines" : "is not ready"
+      let message = "\(target) \(problem)"
       return (idle.count == paths.count ? "Pending" : "Degraded", "TargetNotReady", message)
     }
     if let problem = certificate?.problem(at: now) { return ("Degraded", "NotRenewed", problem) }

@@ -7,6 +7,7 @@ import JSON
 import Model
 import Net
 import Node
+import NodeAPI
 import Store
 
 /// Routes, as the daemon serves them.
@@ -17,6 +18,7 @@ public struct RouteService: Service {
 
   private let settings: RouteSettings
   private let store: ResourceStore
+  private let link: ProxyLink
   private let keeper: RouteKeeper
 
   public init(_ settings: RouteSettings, _ context: ServiceContext) async throws {
@@ -28,6 +30,7 @@ public struct RouteService: Service {
     // Read when they are needed.
     context.membership.files.share("routes") {}
     let link = ProxyLink(node)
+    self.link = link
     keeper = RouteKeeper(link, settings, context)
     node.clients.proxy.withLock { $0 = link }
     if store.shared == nil { await keeper.proxy.adopt() } else { await Self.endWork(settings, context.folders) }
@@ -66,6 +69,7 @@ public struct RouteService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
+    if let provider = gateway.service((any PortProvider).self) { link.use(provider, on: group) }
     let task = Task {
       if await gateway.membership.leadership() {
         await keeper.run(on: gateway.membership.node, over: gateway.relay, group)

@@ -1,11 +1,14 @@
+import AgentsSchema
 import ContainersSchema
 import JSON
+import MachinesSchema
 import Model
+import NodeAPI
 
 /// The specification of a route, validated and with every default filled in (schemas/route.json).
 struct RouteSpec: Codable, Sendable, Equatable {
   struct Target: Codable, Sendable, Hashable, CustomStringConvertible {
-    /// `Pod`, `Deployment` or `Cell`.
+    /// `Pod`, `Deployment`, `Cell`, `Machine` or `Agent`.
     var kind: String
     var name: String
 
@@ -76,10 +79,20 @@ struct RouteSpec: Codable, Sendable, Equatable {
     guard let rule = PathRule(spec.path, isExact: spec.match == .exact, strips: spec.strip) else {
       throw .invalid("\(field).path", "is \"\(spec.path.prefix(80))\"", accepted: PathRule.accepted)
     }
-    let targets = [(V1.Pod.kind, spec.pod), (V1.Deployment.kind, spec.deployment), (V1.Cell.kind, spec.cell)]
-      .compactMap { kind, name in name.map { Target(kind: kind, name: $0) } }
+    let names = [
+      (V1.Pod.kind, spec.pod), (V1.Deployment.kind, spec.deployment), (V1.Cell.kind, spec.cell),
+      (V1.Machine.kind, spec.machine), (V1.Agent.kind, spec.agent),
+    ]
+    let targets = names.compactMap { kind, name in name.map { Target(kind: kind, name: $0) } }
     guard targets.count == 1 else {
-      throw .invalid(field, "has \(targets.count) targets", accepted: "exactly one of pod, deployment, cell")
+      throw .invalid(
+        field, "has \(targets.count) targets", accepted: "exactly one of pod, deployment, cell, machine, agent")
+    }
+    if let name = spec.agent, !ResourceName.isValid(name, allowsUnderscores: true) || name.contains("/") {
+      throw .invalid("\(field).agent", "is \"\(name)\"", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
+    }
+    if spec.agent != nil, spec.port == Sandbox.runtimePort {
+      throw .invalid("\(field).port", "is used by the agent's runtime", accepted: "any other from 1 to 65535")
     }
     return Path(rule: rule, target: targets[0], port: UInt16(clamping: spec.port))
   }

@@ -19,24 +19,27 @@ actor Volume {
     var isShared = false
     /// It is being copied to another node.
     var isHalted = false
-    /// The names of the cells that have it mounted, by id.
-    var users: [WorkloadID: String] = [:]
+    /// Those that have it mounted, by the id of their cell on the node.
+    var users: [WorkloadID: VolumeUser] = [:]
     /// Those of them that can write to it.
     var writers: Set<WorkloadID> = []
     /// Identifies the backup or restore that is running.
     var transfer: String?
     var access = VolumeAccess.open
 
-    var userNames: [String] { users.values.sorted() }
+    var userNames: [String] { users.values.map { $0.isCell ? $0.name : $0.title }.sorted() }
 
     var use: String? {
       guard !users.isEmpty else { return transfer != nil ? "a backup or restore is running" : nil }
       let more = users.count > 5 ? " and \(users.count - 5) more" : ""
+      guard users.values.allSatisfy(\.isCell) else {
+        return "used by " + users.values.map(\.title).sorted().prefix(5).joined(separator: ", ") + more
+      }
       return "used by cell\(users.count > 1 ? "s" : "") \(userNames.prefix(5).joined(separator: ", "))\(more)"
     }
 
     /// The workload that keeps others from writing to it.
-    var soleWriter: String? { isShared ? nil : writers.compactMap { users[$0] }.map(VolumeAccess.workload).min() }
+    var soleWriter: String? { isShared ? nil : writers.compactMap { users[$0]?.workload }.min() }
 
     fileprivate var values: ValueDigests? {
       isReady && (!isClosed || access == .backup) ? access.values(transfer: transfer ?? "", writer: soleWriter) : nil
@@ -96,7 +99,7 @@ actor Volume {
     awaitedSize = state.sizeBytes == sizeBytes ? nil : sizeBytes
     do throws(SystemError) { try grow() } catch {
       let message =
-        error.errno == EPERM ? "without CAP_SYS_RESOURCE it grows only while no cell has it mounted" : "\(error)"
+        error.errno == EPERM ? "without CAP_SYS_RESOURCE it grows only while nothing has it mounted" : "\(error)"
       throw NodeFailure(.node, code: "NotResized", message: message)
     }
   }
@@ -161,9 +164,9 @@ actor Volume {
       NodeFailure(.node, code: code, message: "volume \(key.name): \(message)")
     }
     guard VolumeAccess(state.values) == .open, !state.isHalted else {
-      throw failure("NoVolume", "it is not available at present")
+      throw failure(VolumeMount.missingReason, "it is not available at present")
     }
-    if let conflict = VolumeAccess.conflict(of: mount, in: cell.name, state.values) {
+    if let conflict = VolumeAccess.conflict(of: mount, for: VolumeUser(cell), state.values) {
       throw NodeFailure(.node, code: VolumeAccess.conflictReason, message: conflict)
     }
     // The only moment without users when its one cell is created anew. A failure is in the volume's status.
@@ -182,7 +185,7 @@ actor Volume {
 
   nonisolated func add(_ cell: CellConfiguration, writes: Bool) {
     change {
-      $0.users[cell.id] = cell.name
+      $0.users[cell.id] = VolumeUser(cell)
       if writes { $0.writers.insert(cell.id) }
     }
   }

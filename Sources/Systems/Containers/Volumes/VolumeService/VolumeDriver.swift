@@ -101,7 +101,7 @@ final class VolumeDriver: Driver {
 
   func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String {
     guard let volume = index.withLock({ $0.byKey[mount.resource(of: cell.owner)] }) else {
-      throw NodeFailure(.node, code: "NoVolume", message: "volume \(mount.name) does not exist")
+      throw NodeFailure(.node, code: VolumeMount.missingReason, message: "volume \(mount.name) does not exist")
     }
     let directory = try await volume.lend(mount, to: cell)
     index.withLock { $0.lent[cell.id, default: []].append(volume) }

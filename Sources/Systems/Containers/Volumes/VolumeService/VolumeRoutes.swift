@@ -8,6 +8,7 @@ import HTTPServer
 import JSON
 import Logging
 import Model
+import Node
 import NodeAPI
 import Store
 import System
@@ -37,8 +38,8 @@ struct VolumeRoutes: Sendable {
     let volume = try await volume(context)
     try volume.checkTransfer(access)
     if access == .backup {
-      for cell in writers(of: volume) {
-        try gateway.authorize(.apply, kind: V1.Cell.kind, name: cell.name, by: try context.caller())
+      for writer in writers(of: volume).values {
+        try gateway.authorize(.apply, kind: writer.kind, name: writer.name, by: try context.caller())
       }
     }
     // It begins only with the body, which is never asked for if the client has left.
@@ -47,7 +48,13 @@ struct VolumeRoutes: Sendable {
       defer { volume.endTransfer() }
       do {
         if access == .backup { try await untilPaused(volume) }
-        try await TarStream.write({ try FolderArchive.write(volume.folder.live.data, to: $0) }, to: writer.write)
+        let freeze = access == .backup ? try await freezeOthers(volume) : nil
+        var failure: (any Error)?
+        do {
+          try await TarStream.write({ try FolderArchive.write(volume.folder.live.data, to: $0) }, to: writer.write)
+        } catch { failure = error }
+        if let freeze { await Thread.run(name: "volume-thaw") { freeze.thaw() } }
+        if let failure { throw failure }
       } catch {
         Logger("volumes").warning("a backup ended early", ["volume": .init("\(volume.key)"), "error": .init(error)])
         throw error
@@ -56,11 +63,23 @@ struct VolumeRoutes: Sendable {
     return HTTPResponse(headers: ["content-type": "application/x-tar"], body: body)
   }
 
-  private func writers(of volume: Volume) -> [ResourceKey] {
+  /// By the id of their cell on the node.
+  private func writers(of volume: Volume) -> [String: VolumeUser] {
     let state = volume.state
-    return state.writers.compactMap { state.users[$0] }.map {
-      ResourceKey(owner: volume.key.owner, kind: V1.Cell.kind, name: $0)
+    return state.users.filter { state.writers.contains($0.key) }
+  }
+
+  /// Freezes the machines and agents that write to it, together with their file servers.
+  private func freezeOthers(_ volume: Volume) async throws -> Freeze {
+    let node = gateway.service((any NodeProvider).self)?.node
+    var groups: [String] = []
+    for (id, writer) in writers(of: volume) where !writer.isCell {
+      guard let group = await node?.controlGroup(ofCell: id) else {
+        throw APIError(.unavailable, "\(writer.title) is starting or stopping; try again")
+      }
+      groups.append(group)
     }
+    return try await Thread.attempt(name: "volume-freeze") { [groups] in try Freeze(groups) }
   }
 
   /// The cells pause themselves (``VolumeAccess``), so that a daemon that is killed leaves none paused.
@@ -69,7 +88,8 @@ struct VolumeRoutes: Sendable {
     let backup = volume.state.transfer ?? ""
     let arePaused: Void? = try await atMost(.seconds(60)) {
       try await gateway.store.wait(on: ChangeFilter(kind: V1.Cell.kind, owner: volume.key.owner)) {
-        for cell in writers(of: volume) {
+        for writer in writers(of: volume).values where writer.isCell {
+          let cell = ResourceKey(owner: volume.key.owner, kind: writer.kind, name: writer.name)
           guard try await gateway.present(cell)?.cellStatus.backups.contains(backup) == true else { return false }
         }
         return true

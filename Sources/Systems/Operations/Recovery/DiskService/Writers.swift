@@ -10,8 +10,10 @@ extension ResourceStore {
   func writers(of key: ResourceKey) async throws -> Set<ResourceKey> {
     var direct = [key]
     if key.kind == V1.Volume.kind {
-      let candidates =
-        try await all(kind: V1.Cell.kind, owner: key.owner) + all(kind: V1.Machine.kind, owner: key.owner)
+      var candidates: [Resource] = []
+      for kind in [V1.Cell.kind, V1.Machine.kind, V1.Agent.kind] {
+        candidates += try await all(kind: kind, owner: key.owner)
+      }
       direct = candidates.filter { workload in
         workload.cellSpec.mounts.contains { $0.volume == key.name && $0.mode != .readOnly }
       }.map(\.key)

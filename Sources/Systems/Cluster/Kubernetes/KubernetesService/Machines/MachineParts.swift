@@ -74,6 +74,13 @@ struct MachineParts {
     for name in ["kernel", "driver"] where fields[name].json != nil {
       throw fields[name].refusal("is for the RuntimeClass to decide on Kubernetes", "remove it, or choose another node")
     }
+    let variables = (spec.process?.environment ?? [:]).filter { $0.value.text == nil }
+    let references =
+      fields["mounts"].items.flatMap { [$0["volume"], $0["secret"], $0["config"]] }
+      + variables.map { fields["process"]["environment"][$0.name] }
+    if let field = references.first(where: { $0.json != nil }) {
+      throw field.refusal("is not possible for a machine on Kubernetes", "use a pod, or choose another node")
+    }
     try fields.allow(
       "image", "pull", "memory", "cpus", "disk", "state", "process", "stop", "autoRemove", "mounts", "ports", "network")
   }

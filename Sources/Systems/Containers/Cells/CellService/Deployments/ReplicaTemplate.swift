@@ -2,6 +2,7 @@ import ContainersSchema
 import Control
 import JSON
 import Model
+import NodeAPI
 
 /// What the replicas of a kind are made from: the part of its specification whose change begins a revision.
 ///

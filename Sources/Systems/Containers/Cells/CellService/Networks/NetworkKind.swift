@@ -39,7 +39,7 @@ enum NetworkKind {
     return definition
   }()
 
-  /// The networks that the `network` of a cell, a pod, a deployment or a machine names.
+  /// The networks that the `network` of a cell, a pod, a deployment, a machine or an agent names.
   static func names(in spec: JSON) -> [String] {
     (V1.Cell.Spec(spec).network ?? V1.Deployment.Spec(spec).cell?.network)?.names ?? []
   }

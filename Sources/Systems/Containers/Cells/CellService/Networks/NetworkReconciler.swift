@@ -1,3 +1,4 @@
+import AgentsSchema
 import Async
 import CommonSchema
 import ContainersSchema
@@ -141,7 +142,7 @@ actor NetworkReconciler: NetworkSource {
   /// What names the network, whether it runs or not: it would come back without the network's policy.
   private func users(of key: NetworkKey) async throws(StoreError) -> [String] {
     var users: [String] = []
-    for kind in [V1.Pod.kind, V1.Deployment.kind, V1.Machine.kind, V1.Cell.kind] {
+    for kind in [V1.Pod.kind, V1.Deployment.kind, V1.Machine.kind, V1.Agent.kind, V1.Cell.kind] {
       users += try await store.all(kind: kind, owner: key.owner)
         .filter { NetworkKind.names(in: $0.spec).contains(key.name) }.map { "\(kind.lowercased()) \($0.metadata.name)" }
     }

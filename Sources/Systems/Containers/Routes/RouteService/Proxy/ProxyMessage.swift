@@ -26,7 +26,7 @@ enum ProxyMessage: Codable, Sendable {
 /// From the proxy to the daemon; both are answered with a socket.
 enum ProxyQuestion: Codable, Sendable {
   case connector(Target)
-  /// For targets without a connector: those of other nodes, and of supervisors of earlier versions.
+  /// For targets without a connector: agents, those of other nodes, and those of supervisors of earlier versions.
   case connect(Target, attempt: UInt8)
 }
 

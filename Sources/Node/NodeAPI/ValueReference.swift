@@ -7,22 +7,23 @@ import OperationsSchema
 
 /// A secret or a config, or one of its values.
 public struct ValueReference: Sendable, Equatable {
-  enum Kind: String, CaseIterable {
+  public enum Kind: String, CaseIterable, Sendable {
     case secret, config
 
-    var name: String { self == .secret ? V1.Secret.kind : V1.Config.kind }
+    public var name: String { self == .secret ? V1.Secret.kind : V1.Config.kind }
+    var missingReason: String { "No" + name }
   }
 
-  var kind: Kind
-  var name: String
+  public var kind: Kind
+  public var name: String
   /// `nil`: all its values.
-  var key: String?
+  public var key: String?
 
   /// `nil` for other mounts.
-  init?(_ mount: V1.Cell.Spec.Mount) { self.init(secret: mount.secret, config: mount.config, key: mount.key) }
+  public init?(_ mount: V1.Cell.Spec.Mount) { self.init(secret: mount.secret, config: mount.config, key: mount.key) }
 
   /// `nil` for a variable with a text.
-  init?(_ variable: TextOr<V1.Process.Spec.EnvironmentValue>) {
+  public init?(_ variable: TextOr<V1.Process.Spec.EnvironmentValue>) {
     self.init(secret: variable.value?.secret, config: variable.value?.config, key: variable.value?.key)
   }
 
@@ -33,19 +34,29 @@ public struct ValueReference: Sendable, Equatable {
     self.key = key
   }
 
-  func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind.name, name: name) }
+  public func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind.name, name: name) }
 }
 
-extension SecretFiles.Access {
-  /// `nil` for a mount without `key`.
-  init?(mount: V1.Cell.Spec.Mount) {
-    guard mount.key != nil else { return nil }
-    self.init(
+/// An item of `spec.mounts` that names a secret or a config.
+public struct ValueMount: Sendable, Equatable {
+  public let reference: ValueReference
+  let target: String
+  /// Of one value that is mounted as a file.
+  private(set) var access: SecretFiles.Access?
+
+  /// `nil` for other mounts.
+  public init?(_ mount: V1.Cell.Spec.Mount) {
+    guard let reference = ValueReference(mount) else { return nil }
+    self.reference = reference
+    target = mount.target
+    guard mount.key != nil else { return }
+    access = SecretFiles.Access(
       permissions: UInt32(mount.permissions ?? "", radix: 8) ?? 0o444, user: UInt32(clamping: mount.user ?? 0),
       group: UInt32(clamping: mount.group ?? 0))
   }
 
-  static func check(mounts: [V1.Cell.Spec.Mount]) throws(APIError) {
+  /// Refuses what the schema cannot, in `spec.mounts`.
+  public static func check(_ mounts: [V1.Cell.Spec.Mount]) throws(APIError) {
     for (index, mount) in mounts.enumerated() where ValueReference(mount) != nil {
       if mount.key == nil, let field = mount.only(.permissions, .user, .group).object.names.first {
         throw .invalid("spec.mounts[\(index)].\(field)", "needs key")
@@ -59,15 +70,15 @@ extension SecretFiles.Access {
 
 extension [ValueReference] {
   /// What the values are at present.
-  enum Version: Equatable {
+  public enum Version: Equatable {
     /// Changes with the values; empty for none.
     case known(String)
     case missing(ValueReference)
 
-    var text: String? { if case .known(let text) = self { text } else { nil } }
+    public var text: String? { if case .known(let text) = self { text } else { nil } }
   }
 
-  func version(in view: WorkloadView) -> Version {
+  public func version(in view: WorkloadView) -> Version {
     var digests: [String] = []
     for reference in self {
       guard let values = view.values[reference.resource(of: view.resource.metadata.owner)] else {
@@ -80,9 +91,9 @@ extension [ValueReference] {
 }
 
 extension Progress {
-  init(phase: String, waitingFor reference: ValueReference) {
+  public init(phase: String, waitingFor reference: ValueReference) {
     self.init(
-      phase: phase, reason: "No\(reference.kind.name)",
+      phase: phase, reason: reference.kind.missingReason,
       message: "\(reference.kind) \(reference.name) does not exist, or cannot be read",
       isUpdated: false)
   }

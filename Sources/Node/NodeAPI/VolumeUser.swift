@@ -1,0 +1,34 @@
+import ContainersSchema
+import Model
+import Node
+
+/// The cell, machine or agent that mounts a volume.
+public struct VolumeUser: Sendable, Equatable {
+  /// Of a cell of the node that runs something other than a declared cell: `KIND/NAME`.
+  public static let label = "volumeUser"
+
+  public let kind: String
+  public let name: String
+
+  public init(_ key: ResourceKey) {
+    kind = key.kind
+    name = key.name
+  }
+
+  public init(_ cell: CellConfiguration) {
+    let parts = cell.labels[Self.label]?.split(separator: "/", maxSplits: 1).map(String.init) ?? []
+    kind = parts.count == 2 ? parts[0] : V1.Cell.kind
+    name = parts.count == 2 ? parts[1] : cell.name
+  }
+
+  public var isCell: Bool { kind == V1.Cell.kind }
+
+  /// Such as `machine dev`.
+  public var title: String { "\(kind.lowercased()) \(name)" }
+
+  /// What counts as one writer: for a cell, the pod, deployment or outermost cell that it belongs to.
+  public var workload: String { isCell ? String(name.prefix { $0 != "/" }) : title }
+
+  /// Stores it with the cell, from which the next daemon learns who has the volume.
+  public func mark(_ cell: inout CellConfiguration) { cell.labels[Self.label] = "\(kind)/\(name)" }
+}
