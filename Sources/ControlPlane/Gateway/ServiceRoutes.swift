@@ -2,6 +2,7 @@ import HTTP
 import HTTPServer
 import Identity
 import JSON
+import Linux
 import Model
 import Net
 import System
@@ -82,6 +83,9 @@ extension Gateway {
     guard context.peer.address.isLoopback else {
       throw APIError(.forbidden, "development tokens are issued only on loopback")
     }
+    guard try await !context.isCarriedForWorkload() else {
+      throw APIError(.forbidden, "development tokens are not issued to workloads")
+    }
     var reader = try FieldReader(try await request.document(), path: "")
     let user = try reader.string("user")
     let roles = try reader.stringArray("roles")
@@ -106,6 +110,18 @@ extension Gateway {
     var response = HTTPResponse.json(["token": .string(token), "expiresAt": .string(expiresAt.description)])
     response.headers.set("cache-control", "no-store")
     return response
+  }
+}
+
+extension HTTPContext {
+  /// The daemon and its confined children connect from loopback for agents, apps, wires and webhooks. What they carry
+  /// may be encrypted from end to end, so only the owner of the client's socket tells it from a local account's request.
+  fileprivate func isCarriedForWorkload() async throws -> Bool {
+    if isWorkload { return true }
+    if peer.address.isUnix { return false }
+    return try await Thread.attempt(name: "dev-token") { [port = peer.address.port] in
+      try SocketTable.isOwnClient(port: port)
+    }
   }
 }
 

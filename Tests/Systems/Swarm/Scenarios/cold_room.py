@@ -80,6 +80,8 @@ def from_alarm_to_set_point(node):
         ("POST", "devices/room-0/shell", {"line": "automaton set thermostat setpoint 0"}, 403),
         ("PUT", "automata/thermostat", thermostat, 403),
         ("PUT", "automata/panel", unguarded, 423),
+        # The egress proxy connects from loopback, as the local accounts do that get a token.
+        ("POST", "dev/token", {"user": "root", "roles": ["admin"]}, 403),
     ]:
         same((path, status_for_agent(node, method, path, body)), (path, status))
     same((node.get("automaton panel")["spec"]["inputs"], setpoint(node)), ({"approved": 2}, 2))
