@@ -3,11 +3,15 @@
 import json
 import os
 import subprocess
+import tempfile
 from concurrent.futures import ThreadPoolExecutor
 
 import grpc
 from grpc_health.v1 import health, health_pb2_grpc
 from node import Collected, free_port, main, same, scenario, until
+
+# Cells have their own /tmp, which would hide the state directory whatever the daemon does.
+tempfile.tempdir = "/var/tmp"
 
 
 def follow(node):
@@ -29,6 +33,9 @@ def events(node):
     node.start()
     node.apply("Cell", "shop")
     node.apply("Cell", "shopping")
+    # On the node's root file system, a cell sees the daemon's surroundings but nothing of its state.
+    assert "aetherd.yaml" in node.sh(f"aether exec shop -- ls {node.folder}") and "pki" in os.listdir(node.root)
+    same(node.sh(f"aether exec shop -- ls -A {node.root}"), "")
     node.apply("Process", "shop/old", command=["sleep", "1000"])
     node.kill()
     node.start()
