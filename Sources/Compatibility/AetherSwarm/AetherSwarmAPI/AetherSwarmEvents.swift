@@ -207,7 +207,7 @@ extension LocalSwarm {
       ]
       return [event("ConsensusReached", data), update]
     case "task done":
-      let task = initiative.tasks.first { $0.state == .done && entry.text.hasPrefix("\($0.name) on ") }
+      let task = initiative.tasks.first { $0.state == .done && entry.text.hasPrefix($0.doneEventPrefix) }
       let approval = state.events.last { $0.initiative == initiative.id && $0.kind == "approved" }
       let data: JSON = [
         "task_id": id, "agent_id": task?.holders.last.map { .string($0) } ?? .null, "confidence": .null,

@@ -111,8 +111,8 @@ struct CompletionRequest {
     var error = OpenAIError(ending: event)
     switch event["code"].text {
     case "not_found": return .noResponse(client["previous_response_id"].text, parameter: "previous_response_id")
-    // The runtime of a released version has no code of its own for this.
-    case "parse_error" where error.message.contains("type must be"):
+    // A runtime that names the request has read its JSON, so it is the type that it does not know.
+    case "parse_error" where !event["request_id"].text.isEmpty:
       return OpenAIError(409, "the agent runs an older runtime; aether agent restart renews it", code: "conflict")
     case "parse_error": return OpenAIError(400, "the request is nested too deeply", code: "invalid_value")
     case "bad_request": (error.message, error.parameter) = (api.rawValue + " " + error.message, api.rawValue)

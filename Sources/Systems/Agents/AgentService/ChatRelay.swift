@@ -1,3 +1,4 @@
+import AgentsSchema
 import Gateway
 import Net
 import Synchronization

@@ -47,7 +47,7 @@ extension SwarmState {
     if remembers || task.spec["delete"].items.first?["name"].text.contains("/") == false {
       placements[task.subject] = remembers ? member : nil
     }
-    note("task done", open[index].id, "\(task.name) on \(member): \(message)")
+    note("task done", open[index].id, "\(task.doneEventPrefix)\(member): \(message)")
   }
 
   private mutating func fail(_ index: Int, _ number: Int, _ message: String) {
@@ -93,4 +93,10 @@ extension SwarmState {
       return open[index].tasks[number].holders.append(seat.name)
     }
   }
+}
+
+extension SwarmTask {
+  /// How the text of its event "task done" begins. Events are replicated state, which all versions must write alike, so
+  /// they cannot get a field for the task.
+  public var doneEventPrefix: String { "\(name) on " }
 }

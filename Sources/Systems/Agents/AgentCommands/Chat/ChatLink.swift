@@ -58,9 +58,10 @@ package actor ChatLink {
       let query = isResumable ? "?protocol=record" + (!followsAll ? "" : seq == 0 ? "&tail=20" : "&after=\(seq)") : ""
       do {
         let opened = try await client.connect(AgentCommands.path(name) + "/chat" + query)
-        guard let (code, reason) = try await converse(opened, take) else { return }
-        guard isResumable, [1006, 4012].contains(code) || (wakesAgain && reason == "the agent hibernates") else {
-          throw APIError(.conflict, reason.isEmpty ? "the chat has ended with \(code)" : reason)
+        guard let end = try await converse(opened, take) else { return }
+        guard isResumable, [1006, StreamEnd.restart.code].contains(end.code) || (wakesAgain && end == .hibernated)
+        else {
+          throw APIError(.conflict, end.reason.isEmpty ? "the chat has ended with \(end.code)" : end.reason)
         }
       } catch let error as APIError where error.code == .unavailable && failures > 0 && failures < Self.attemptsMax {}
       failures += 1
@@ -70,7 +71,7 @@ package actor ChatLink {
   }
 
   /// - Returns: how the other side has closed the connection, if it has.
-  private func converse(_ opened: WebSocket, _ take: (JSON) throws -> Bool) async throws -> (UInt16, String)? {
+  private func converse(_ opened: WebSocket, _ take: (JSON) throws -> Bool) async throws -> StreamEnd? {
     socket = opened
     defer { socket = nil }
     for message in pending { try? await opened.send(message.text()) }
@@ -93,6 +94,6 @@ package actor ChatLink {
     }
     let end = await opened.loop.run { opened.closeStatus }
     await opened.close()
-    return pending.isEmpty && !followsAll ? nil : end.map { ($0.code.rawValue, $0.reason) }
+    return pending.isEmpty && !followsAll ? nil : end.map { StreamEnd(code: $0.code.rawValue, reason: $0.reason) }
   }
 }

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Crypto
 import Dialer
 import Egress

@@ -1,3 +1,4 @@
+import AgentsSchema
 import Bytes
 import Crypto
 import DataItems

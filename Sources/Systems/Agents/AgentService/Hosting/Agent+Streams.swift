@@ -1,22 +1,9 @@
+import AgentsSchema
 import Async
 import Model
 import Net
 import Synchronization
 import WebSocket
-
-/// Why the node ends the streams of an agent, as a WebSocket says it.
-struct StreamEnd: Equatable {
-  var code: UInt16
-  var reason: String
-
-  static let closed = StreamEnd(code: 1000, reason: "the session has been closed")
-  static let hibernated = StreamEnd(code: 1001, reason: "the agent hibernates")
-  static let stopped = StreamEnd(code: 1001, reason: "the agent is being stopped")
-  static let deleted = StreamEnd(code: 1001, reason: "the agent is being deleted")
-  static let rolledBack = StreamEnd(code: 1001, reason: "the agent has been rolled back")
-  /// Not 1012, which wslay and other libraries take for a protocol error.
-  static let restart = StreamEnd(code: 4012, reason: "the agent or its daemon is restarting; reconnect")
-}
 
 /// Keeps an agent awake for as long as it exists.
 package final class Lease: Sendable {

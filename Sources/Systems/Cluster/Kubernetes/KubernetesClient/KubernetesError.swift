@@ -44,6 +44,8 @@ public struct KubernetesError: Error, Sendable, Equatable, CustomStringConvertib
   public var isAlreadyExists: Bool { code == 409 && reason == "AlreadyExists" }
   /// The object has changed, or a precondition does not hold.
   public var isConflict: Bool { code == 409 && !isAlreadyExists }
+  /// Kubernetes has no reason of its own for it.
+  public var isOverQuota: Bool { message.contains("quota") }
   /// Whether the same request may succeed later without anybody changing anything.
   public var isTransient: Bool { reason == "Unreachable" || code == 429 || code >= 500 }
 

@@ -84,7 +84,7 @@ struct Family {
   /// Why the API server has not taken a write of an object; `nil`: it has, or is about to.
   func refusal(of key: ObjectKey, phase: String) -> Progress? {
     guard let failure = core.ledger.failure(of: key), !failure.isConflict, !failure.isNotFound else { return nil }
-    let reason = failure.isTransient ? "Unavailable" : failure.message.contains("quota") ? "QuotaExceeded" : "Refused"
+    let reason = failure.isTransient ? "Unavailable" : failure.isOverQuota ? "QuotaExceeded" : "Refused"
     return Progress(
       phase: failure.isTransient ? "Pending" : phase, reason: reason, message: "Kubernetes: \(failure.message)",
       isUpdated: false)
