@@ -45,6 +45,9 @@ public protocol AutomatonPorts: Sendable {
   /// The values that an output takes from now on, until the automaton is removed or halted. Of more than `buffered`
   /// unread values the oldest are dropped.
   func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON>
+  /// Signals from now on whenever ``port(_:)`` may have another answer that ``changes(of:buffered:)`` does not report:
+  /// the automaton, which need not exist yet, has been started, edited, reset or removed. Unread signals are merged.
+  func edits(of address: PortAddress) async -> AsyncStream<Void>
   /// Ends the ticks of all automata for good and puts their outputs to safe values, which can still be read.
   func halt() async
 }

@@ -1,3 +1,4 @@
+import Async
 import Bytes
 import CommonSchema
 import HTTP
@@ -21,7 +22,8 @@ struct Resources {
   private static let scheme = "aether://"
   private static let fileBytesMax = 1 << 20
   private static let subscriptionsMax = 16
-  private static let pollInterval = Duration.seconds(2)
+  /// A log that keeps growing is reported this often.
+  private static let noticePause = Duration.seconds(2)
 
   let api: API
   let revision: Revision
@@ -87,16 +89,23 @@ struct Resources {
     try await notify(
       .notification(
         method: "notifications/subscriptions/acknowledged", parameters: ["_meta": meta, "notifications": honoured]))
-    while true {
-      try await Task.sleep(for: Resources.pollInterval)
+    let due = Monitor<Set<Int>>([])
+    return try await withThrowingTaskGroup(of: Void.self, returning: JSON.self) { group in
       for (index, log) in logs.enumerated() {
-        // That a log can no longer be read is a change as well; reading it tells the client why.
-        logs[index].lastLine = try? await api.log(of: log.target, lines: 1)
-        try Task.checkCancellation()
-        guard logs[index].lastLine != log.lastLine else { continue }
-        try await notify(
-          .notification(
-            method: "notifications/resources/updated", parameters: ["_meta": meta, "uri": .string(log.uri)]))
+        group.addTask { [api] in try await api.follow(logOf: log.target) { due.update { _ = $0.insert(index) } } }
+      }
+      while true {
+        for index in try await due.when({ $0.isEmpty ? nil : exchange(&$0, with: []) }).sorted() {
+          let log = logs[index]
+          // That a log can no longer be read is a change as well; reading it tells the client why.
+          logs[index].lastLine = try? await api.log(of: log.target, lines: 1)
+          try Task.checkCancellation()
+          guard logs[index].lastLine != log.lastLine else { continue }
+          try await notify(
+            .notification(
+              method: "notifications/resources/updated", parameters: ["_meta": meta, "uri": .string(log.uri)]))
+        }
+        try await Task.sleep(for: Resources.noticePause)
       }
     }
   }

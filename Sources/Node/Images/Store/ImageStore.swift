@@ -1,3 +1,4 @@
+import Async
 import Glibc
 import HTTPClient
 import Logging
@@ -30,6 +31,8 @@ public final class ImageStore: Sendable {
   let writer: StoreWriter
   /// Created by the first pull.
   let client = Mutex<HTTPClient?>(nil)
+  /// Steps lock their cache folders inside it, and wait on it for a release.
+  let cacheLocks = Monitor(())
   private let lock: FileDescriptor
   static let logger = Logger("images")
 

@@ -45,6 +45,7 @@ public actor AutomatonHost {
   static let recordsPerRound = 64
   static let reportsPerRound = 64
 
+  public nonisolated let edits = EditSignals()
   private let options: Options
   private let clock: HostClock
   private let shards: [Shard]
@@ -163,6 +164,7 @@ public actor AutomatonHost {
     let before = previous?.spec
     specs[spec.id] = SharedSpec(spec)
     names[own] = spec.id
+    defer { edits.signal(spec) }
     var record = unsaved.removeValue(forKey: spec.id).flatMap(SnapshotRecord.init)
     if isNew, record == nil { record = await files?.read(spec.id) }
     let lastRun = isNew ? await traces?.lastRun(spec.id) ?? 0 : 0
@@ -199,6 +201,7 @@ public actor AutomatonHost {
     names[Qualified(owner: spec.owner, name: spec.name)] = nil
     for link in spec.links { readers[Qualified(owner: spec.owner, name: link.source)]?.remove(id) }
     await shard(of: id).remove(id)
+    edits.signal(spec)
     await forgetFiles(of: id)
     for link in spec.links { await connect(Qualified(owner: spec.owner, name: link.source)) }
     await noteLinkProblems(around: spec, spec.links)
@@ -219,6 +222,7 @@ public actor AutomatonHost {
         if let bytes { unsaved[id] = bytes } else { lost.append(id) }
       }
     }
+    for spec in leaving { edits.signal(spec) }
     // It may be about to write earlier snapshots.
     while isInRound.value { try await isInRound.wait { !$0 } }
     let records = ids.compactMap { id in unsaved[id].map { (id: id, bytes: $0) } }
@@ -279,6 +283,13 @@ public actor AutomatonHost {
 
   public func perform(_ command: LiveCommand, on id: String) async throws(HostError) -> AutomatonStatus {
     let shard = shard(of: id)
+    defer {
+      switch command {
+      case .set, .raise: break
+      // A reset, for example, changes outputs without a line in the trace.
+      default: if let spec = spec(of: id) { edits.signal(spec) }
+      }
+    }
     if let status = try await shard.perform(command, on: id) { return status }
     // Between slices, the thread serves other callers.
     while true { if let status = try await shard.perform(nil, on: id) { return status } }

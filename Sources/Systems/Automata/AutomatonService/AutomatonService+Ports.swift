@@ -46,13 +46,19 @@ extension AutomatonService: AutomatonPorts {
       Task {
         for await part in lines {
           for line in part.split(separator: 10) {
-            guard let json = try? JSON.parse(Array(line)), json["name"]?.stringValue == address.name else { continue }
-            if let value = json["value"] { values.yield(value) }
+            guard let json = try? JSON.parse(Array(line)) else { continue }
+            // The last value may be among those lines.
+            if json["kind"] == "dropped" { host.edits.signal(spec) }
+            if json["name"]?.stringValue == address.name, let value = json["value"] { values.yield(value) }
           }
         }
         values.finish()
       }
     }
+  }
+
+  public func edits(of address: PortAddress) -> AsyncStream<Void> {
+    host.edits.signals(of: address.automaton, owner: address.owner)
   }
 
   public func halt() async { await host.halt() }

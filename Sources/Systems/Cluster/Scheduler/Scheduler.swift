@@ -15,7 +15,8 @@ public actor Scheduler {
   private static let movedTogetherMax = 200
   private static let moveRetryDelay = Duration.seconds(10)
   private static let writeRetryDelay = Duration.milliseconds(300)
-  private static let reportInterval = Duration.milliseconds(250)
+  /// Bounds how often the statuses of nodes are written.
+  private static let reportPause = Duration.milliseconds(250)
 
   private let store: ResourceStore
   private let controller: Controller
@@ -29,6 +30,8 @@ public actor Scheduler {
   private var (writeCount, moveCount) = (0, 0)
   /// The feed, the timer and finished steps all say here that there may be something to do.
   private var rounds = WorkQueue<Never>()
+  /// Every change of the core is followed by a round.
+  private let roundCount = Monitor(0)
 
   /// - Parameter leader: the name of this node.
   public init(store: ResourceStore, controller: Controller, kinds: KindRegistry, leader: String, mover: any Mover) {
@@ -83,6 +86,7 @@ public actor Scheduler {
           moveCount += 1
           tasks.addTask { await self.carryOut(steps, to: node) }
         }
+        roundCount.update { $0 += 1 }
         return core.wakeAt.map { max(.zero, $0 - .now()) }
       }
     }
@@ -229,6 +233,8 @@ public actor Scheduler {
 
   private func keepReporting() async throws {
     while true {
+      let seen = roundCount.value
+      var hasFailed = false
       for (name, fields) in core.reports {
         do throws(StoreError) {
           let node = try await store.get(NodeRecord.key(name))
@@ -244,9 +250,13 @@ public actor Scheduler {
           }
         } catch .notFound {
           continue
-        } catch { logger.error("cannot write status", ["node": .string(name), "error": .init(error)]) }
+        } catch {
+          logger.error("cannot write status", ["node": .string(name), "error": .init(error)])
+          hasFailed = true
+        }
       }
-      try await Task.sleep(for: Self.reportInterval)
+      try await Task.sleep(for: Self.reportPause)
+      if !hasFailed { try await roundCount.wait { $0 != seen } }
     }
   }
 }

@@ -46,11 +46,11 @@ public struct PlacementService: Service {
     }
   }
 
-  public func stop(endsWork: Bool) async { placers.surroundings.automata.withLock { $0 = nil } }
+  public func stop(endsWork: Bool) async { placers.surroundings.automata.update { $0 = nil } }
 }
 
 extension PlacementService: Placements {
-  public func register(automata: any AutomatonCompiler) { placers.surroundings.automata.withLock { $0 = automata } }
+  public func register(automata: any AutomatonCompiler) { placers.surroundings.automata.update { $0 = automata } }
   public func register(apps: any AppCompiler) { placers.surroundings.apps.withLock { $0 = apps } }
 
   public func connect(_ automaton: ResourceKey, _ connections: [PlacedConnection]) async {

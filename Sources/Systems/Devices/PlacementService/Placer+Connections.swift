@@ -61,17 +61,16 @@ extension Placer {
 
   private func follow(_ port: Port) async {
     let address = PortAddress(owner: owner, automaton: port.automaton, name: port.name, isInput: false)
-    while !Task.isCancelled {
-      // It may not exist yet, or be replaced.
-      if let node = surroundings.automata.withLock({ $0 }),
-        let changes = try? await node.changes(of: address, buffered: Inbox.countMax),
+    guard let node = try? await surroundings.automata.when({ $0 }) else { return }
+    var edits = await node.edits(of: address).makeAsyncIterator()
+    // It may not exist yet, or be replaced.
+    repeat {
+      guard let changes = try? await node.changes(of: address, buffered: Inbox.countMax),
         let present = try? await node.port(address), !Task.isCancelled
-      {
-        publish(Sample(value: AutomatonValue(shown: present.value)), port, from: nil)
-        for await value in changes { publish(Sample(value: AutomatonValue(shown: value)), port, from: nil) }
-      }
-      try? await Task.sleep(for: .milliseconds(250))
-    }
+      else { continue }
+      publish(Sample(value: AutomatonValue(shown: present.value)), port, from: nil)
+      for await value in changes { publish(Sample(value: AutomatonValue(shown: value)), port, from: nil) }
+    } while await edits.next(isolation: self) != nil && !Task.isCancelled
   }
 
   // MARK: Who feeds whom
@@ -180,7 +179,7 @@ extension Placer {
     {
       let address = PortAddress(owner: owner, automaton: name, name: next.channel.connection.input, isInput: true)
       do {
-        try await surroundings.automata.withLock { $0 }?.write(next.value.shown, to: address)
+        try await surroundings.automata.value?.write(next.value.shown, to: address)
         next.channel.note(next, error: nil)
       } catch { next.channel.note(next, error: error) }
     }

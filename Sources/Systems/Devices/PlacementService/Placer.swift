@@ -91,7 +91,7 @@ actor Placer {
       schedule(instance.site)
     }
     surroundings.changes.update { $0 += 1 }
-    if !work.isApp { await surroundings.automata.withLock { $0 }?.note(work.key, isPlaced: true) }
+    if !work.isApp { await surroundings.automata.value?.note(work.key, isPlaced: true) }
     return observation(of: work)
   }
 
@@ -103,7 +103,7 @@ actor Placer {
     guard automata[work.name] === work else { return }
     automata[work.name] = nil
     setConnections(to: work.name, [])
-    await surroundings.automata.withLock { $0 }?.note(work.key, isPlaced: false)
+    await surroundings.automata.value?.note(work.key, isPlaced: false)
   }
 
   /// - Parameter device: `nil`: it is gone.

@@ -15,7 +15,7 @@ final class Surroundings: Sendable {
   let links: any DeviceLinks
   let history: any DeviceHistory
   let folder: String
-  let automata = Mutex<(any AutomatonCompiler)?>(nil)
+  let automata = Monitor<(any AutomatonCompiler)?>(nil)
   let apps = Mutex<(any AppCompiler)?>(nil)
   let approvals = Mutex(ApprovalPolicy())
   let listener = Mutex<AsyncStream<NodeReport>.Continuation?>(nil)
@@ -125,7 +125,7 @@ final class Placers: Driver {
     if work.kind == V1.App.kind, let apps = surroundings.apps.withLock({ $0 }) {
       return .app(try await apps.compile(work))
     }
-    if let automata = surroundings.automata.withLock({ $0 }) { return .automaton(try automata.compile(work)) }
+    if let automata = surroundings.automata.value { return .automaton(try automata.compile(work)) }
     throw NodeFailure(.node, code: "Unavailable", message: "the daemon is stopping")
   }
 

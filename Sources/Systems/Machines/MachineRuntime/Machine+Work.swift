@@ -54,7 +54,11 @@ extension Machine {
       // The request that has woken it needs the guest's processor first.
       if record.isSandbox, (try? await Task.sleep(for: .seconds(2))) == nil { return }
       repeat {
-        guard record.state == .running else { continue }
+        // Whoever lets it run again calls this again. After a cancellation, `watching` may be another task.
+        guard record.state == .running else {
+          if !Task.isCancelled { watching = nil }
+          return
+        }
         // A broken connection is made again, and begins with a full report.
         let reports = try? await up.calls.watch(.init())
         while let report = try? await reports?.next() {

@@ -1,6 +1,7 @@
 import Consensus
 import Logging
 import Net
+import Synchronization
 import System
 
 /// What a replica needs to run.
@@ -32,6 +33,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   // Sendable: all that changes is confined to `loop`.
 
   private static var tickInterval: Duration { .milliseconds(25) }
+  private static var ticksPerSample: Int { 20 }
 
   public let setup: ReplicaSetup
   public let cluster: Cluster
@@ -44,6 +46,9 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   private let verifier: Verifier
   private let contacts: (App) -> [Contact]
   private let onExecuted: (App) -> Void
+  private let onModeChange: () -> Void
+  private let sample = Mutex<ReplicaStatus?>(nil)
+  private var tickCount = 0
   private let group: EventLoopGroup
   private let session: Session
   /// Nobody else can delay the checks of the primary's proposals.
@@ -57,10 +62,13 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   /// - Parameters:
   ///   - application: in its first state. From now on only the replica's thread uses it, and calls the closures.
   ///   - contacts: the replicas that the application knows.
+  ///   - onModeChange: also called when a new epoch begins.
   public init(
     _ setup: ReplicaSetup, verifier: Verifier = Verifier(), application: sending App,
-    contacts: @escaping @Sendable (App) -> [Contact], onExecuted: @escaping @Sendable (App) -> Void = { _ in }
+    contacts: @escaping @Sendable (App) -> [Contact], onExecuted: @escaping @Sendable (App) -> Void = { _ in },
+    onModeChange: @escaping @Sendable () -> Void = {}
   ) throws {
+    self.onModeChange = onModeChange
     (self.setup, self.verifier, self.application) = (setup, verifier, application)
     (self.contacts, self.onExecuted, cluster) = (contacts, onExecuted, verifier.cluster(setup.cluster))
     log = LogFile(in: setup.folder, cluster)
@@ -115,7 +123,17 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     await loop.run { [self] in body(application) }
   }
 
-  public func status() async -> ReplicaStatus { await loop.run { [self] in ReplicaStatus(self) } }
+  public func status() async -> ReplicaStatus { await loop.run { [self] in takeSample() } }
+
+  /// For those who cannot wait: at most half a second old.
+  public var recentStatus: ReplicaStatus? { sample.withLock { $0 } }
+
+  @discardableResult
+  private func takeSample() -> ReplicaStatus {
+    let status = ReplicaStatus(self)
+    sample.withLock { $0 = status }
+    return status
+  }
 
   /// Says that it wants another primary.
   public func suspect() { loop.execute { [self] in step(.suspect) } }
@@ -140,12 +158,16 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     step(.tick)
     session.tick()
     reportChanges()
+    if tickCount == 0 { takeSample() }
+    tickCount = (tickCount + 1) % Self.ticksPerSample
     loop.schedule(after: Self.tickInterval, tick)
   }
 
   private func step(_ event: Replica.Event) {
     guard !isStopped, failure == nil else { return }
     let executed = replica.executed
+    let mode = replica.mode
+    let epoch = replica.configuration.epoch
     var (records, position) = ([Record](), UInt64?.none)
     for effect in replica.step(event, at: .now) {
       switch effect {
@@ -159,6 +181,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
       }
     }
     if replica.executed != executed { onExecuted(application) }
+    if replica.mode != mode || replica.configuration.epoch != epoch { onModeChange() }
     guard !records.isEmpty || position != nil else { return }
     log.append(records, syncing: position) { [self] result in
       loop.execute { [self] in
@@ -167,6 +190,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
         case .failure(let error):
           failure = "\(error)"
           replica.halt(.storageFailed)
+          onModeChange()
         }
       }
     }

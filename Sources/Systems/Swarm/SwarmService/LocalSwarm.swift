@@ -26,14 +26,14 @@ package actor LocalSwarm {
   }
 
   private static let patience = Duration.seconds(15)
-  /// Of the rounds that see to what time brings: leases, sources, and members that start again.
-  private static let tick = Duration.milliseconds(500)
+  /// Until the next round, after one that has changed something or has failed to.
+  private static let followUpDelay = Duration.milliseconds(500)
   private static let restartDelay = Duration.seconds(5)
 
   package nonisolated let key: ResourceKey
   nonisolated let founders: Int
-  /// For metrics, which cannot wait.
-  nonisolated let latest = Mutex<[(name: String, status: ReplicaStatus)]>([])
+  /// A copy for metrics, which cannot wait.
+  nonisolated let runningHosts = Mutex<[String: Host]>([:])
   let logger: Logger
   package nonisolated let folder: SwarmFolder
   var record: SwarmRecord? {
@@ -55,10 +55,13 @@ package actor LocalSwarm {
   private nonisolated let changes: Monitor<Int>
   private let verifier = Verifier()
   private let executor = QueueExecutor("swarm")
-  private let wakeups = WorkQueue<Never>()
+  /// Starts a round of the worker.
+  nonisolated let wakeups = WorkQueue<Never>()
   private var hosts: [String: Host] = [:] {
     didSet {
       noteMembersDown()
+      runningHosts.withLock { [hosts] in $0 = hosts }
+      needsFollowUp = true
       changes.update { $0 += 1 }
     }
   }
@@ -68,6 +71,7 @@ package actor LocalSwarm {
   /// The only one that stops hosts while the swarm runs.
   private var worker: Task<Void, Never>?
   private var rejoining: Set<String> = []
+  private var needsFollowUp = false
   private var isStopped = false
   /// The worker has stopped all members for `spec.stopped`.
   private var areMembersDown = false
@@ -102,7 +106,12 @@ package actor LocalSwarm {
 
   /// Takes a newer version of its resource.
   package nonisolated func update(_ new: Resource) {
-    resource.withLock { if new.metadata.revision > $0.metadata.revision { $0 = new } }
+    let isNewer = resource.withLock { resource in
+      guard new.metadata.revision > resource.metadata.revision else { return false }
+      resource = new
+      return true
+    }
+    if isNewer { wakeups.wake() }
   }
 
   // MARK: Life
@@ -110,7 +119,10 @@ package actor LocalSwarm {
   package func start(_ node: Node) async {
     guard !isStopped else { return }
     if worker == nil { startWorker(node) }
-    if areMembersDown, !isSuspended { startMembers() }
+    if areMembersDown, !isSuspended {
+      startMembers()
+      wakeups.wake()
+    }
     await noteFounding()
   }
 
@@ -118,12 +130,7 @@ package actor LocalSwarm {
     (self.node, startedAt) = (node, .now)
     startMembers()
     // Detached, so that it inherits nothing from the request that happened to start it.
-    worker = Task.detached { [self, wakeups] in
-      await wakeups.run { _ in
-        await maintain()
-        return Self.tick
-      }
-    }
+    worker = Task.detached { [self] in await wakeups.run { _ in await round() } }
     wakeups.wake()
   }
 
@@ -169,6 +176,7 @@ package actor LocalSwarm {
     guard !isStopped else { throw APIError(.unavailable, "swarm \(key.name) has been stopped") }
     record = try folder.join(token, listen: listen)
     startMembers()
+    wakeups.wake()
   }
 
   /// A halted member gives up its log, and comes back with the state of the others.
@@ -215,31 +223,46 @@ package actor LocalSwarm {
           setup, verifier: verifier,
           application: SwarmApplication(SwarmState(genesis.charter, in: verifier.cluster(genesis.id))),
           contacts: { $0.state.charter.seats.flatMap(\.contacts) },
-          onExecuted: { [wakeups, changes] _ in
-            wakeups.wake()
+          onExecuted: { [wakeups, changes, agenda = Agenda()] application in
+            if agenda.hasNews(in: application.state) { wakeups.wake() }
             changes.update { $0 += 1 }
-          })
+          }, onModeChange: wakeups.wake)
       }
     }
   }
 
-  private func maintain() async {
+  /// - Returns: when the next one is due even if nothing happens.
+  private func round() async -> Duration? {
+    needsFollowUp = false
+    let deadlines = await maintain()
+    // Missing files may be put back.
+    let isIncomplete = record == nil ? !isSuspended : !wasFounded
+    let delays = deadlines.map { max(.zero, $0 - .now) } + (needsFollowUp || isIncomplete ? [Self.followUpDelay] : [])
+    return delays.min()
+  }
+
+  /// - Returns: when members are to be restarted, and sources to be read.
+  private func maintain() async -> [ContinuousClock.Instant] {
     await noteFounding()
     if isSuspended, !areMembersDown {
       await stopMembers()
       areMembersDown = true
     }
     let views = await views()
-    latest.withLock { $0 = views.map { ($0.name, $0.status) } }
-    guard !isStopped, !isSuspended else { return }
+    guard !isStopped, !isSuspended else { return [] }
     if let newest = views.max(by: { $0.state.height < $1.state.height }) {
       for view in views { await maintain(view, newest: newest) }
       let seats = newest.state.charter.seats
-      if newest.status.mode == .normal, seats.map(\.json) != record?.seats.map(\.json) { change { $0.seats = seats } }
+      if seats.map(\.json) != record?.seats.map(\.json) {
+        if newest.status.mode == .normal { change { $0.seats = seats } } else { needsFollowUp = true }
+      }
     }
     startMembers()
     for view in views where hosts[view.name] === view.host { startJobs(of: view) }
-    startScouting()
+    let readings = startScouting(isReady: views.contains { $0.status.mode == .normal })
+    let failed = views.filter { $0.status.mode == .halted(.storageFailed) }.map(\.name)
+    let absent = (record?.members ?? []).map(\.name).filter { hosts[$0] == nil }
+    return readings + (failed + absent).compactMap { attemptedAt[$0]?.advanced(by: Self.restartDelay) }
   }
 
   /// Keys come and go with a restart of the member.
@@ -282,6 +305,7 @@ package actor LocalSwarm {
   @discardableResult
   private func change(_ edit: (inout SwarmRecord) throws -> Void) -> Bool {
     guard var changed = record else { return false }
+    needsFollowUp = true
     attempt("files") {
       try edit(&changed)
       try folder.write(changed)
@@ -302,6 +326,7 @@ package actor LocalSwarm {
         try? await Task.sleep(for: Self.restartDelay)
       }
       jobs[name] = nil
+      wakeups.wake()
     }
   }
 

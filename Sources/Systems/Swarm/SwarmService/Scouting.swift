@@ -137,12 +137,21 @@ extension LocalSwarm {
   /// After the swarm, not the feed, has failed.
   private static let retryDelay = Duration.seconds(30)
 
-  func startScouting() {
+  /// - Parameter isReady: a member can record what is found.
+  /// - Returns: when those are due that are not being read.
+  func startScouting(isReady: Bool) -> [ContinuousClock.Instant] {
     let sources = sources()
-    guard latest.withLock({ $0.contains { $0.status.mode == .normal } }) else { return }
-    for source in sources where scouting.sources[source.name].map({ $0.due <= .now }) == true {
-      run("reading \(source.name)") { _ = await self.scout(source) }
+    guard isReady else { return [] }
+    var deadlines: [ContinuousClock.Instant] = []
+    for source in sources {
+      guard let due = scouting.sources[source.name]?.due else { continue }
+      if due > .now {
+        deadlines.append(due)
+      } else {
+        run("reading \(source.name)") { _ = await self.scout(source) }
+      }
     }
+    return deadlines
   }
 
   /// Reads all sources now, side by side.
@@ -210,6 +219,7 @@ extension LocalSwarm {
     if let failure { report(source.part, failure) } else { problems[source.part] = nil }
     if !reading.found.isEmpty, (failure as? APIError)?.code == .unavailable {
       scouting.sources[source.name]?.due = .now + min(source.interval, Self.retryDelay)
+      wakeups.wake()
     }
     return reading
   }

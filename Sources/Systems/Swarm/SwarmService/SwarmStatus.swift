@@ -56,7 +56,9 @@ enum SwarmMetrics {
         labels: ["owner", "swarm", "member"]
       ) {
         swarms.all().flatMap { swarm in
-          swarm.latest.withLock { $0 }.map { .init(value($1), labels: [swarm.key.owner, swarm.key.name, $0]) }
+          swarm.runningHosts.withLock { $0 }.sorted { $0.key < $1.key }.compactMap { name, host in
+            host.recentStatus.map { .init(value($0), labels: [swarm.key.owner, swarm.key.name, name]) }
+          }
         }
       }
     }

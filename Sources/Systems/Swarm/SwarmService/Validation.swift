@@ -4,10 +4,12 @@ import Governance
 import HTTP
 import JSON
 import Model
+import Wiring
 
 /// Asks the automata, apps and agents that validate on this node. Each gets one initiative at a time.
 extension LocalSwarm {
   private static let answerTime = Duration.seconds(300)
+  private static let automatonTime = Duration.seconds(15)
 
   func startValidators(of member: View) {
     for validator in member.state.charter.validators {
@@ -98,14 +100,30 @@ extension LocalSwarm {
       guard declared?["request"] != nil else {
         throw APIError(.failedPrecondition, "automaton \(name) has no input request")
       }
+      let address = PortAddress(owner: key.owner, automaton: name, name: "answered", isInput: false)
+      let answers = try? await gateway().service((any AutomatonPorts).self)?.changes(of: address, buffered: 1)
       _ = try await call(.post, path + "/inputs", .object(JSONObject(uniqueMembers: inputs)))
-      for attempt in 0..<50 {
-        try await Task.sleep(for: .milliseconds(20 + 10 * attempt))
-        if let outputs = try await call(.get, path + "/state")["outputs"], outputs["answered"].whole == initiative.id {
-          return outputs
-        }
+      let outputs = try await atMost(Self.automatonTime) {
+        try await self.outputs(of: path, answering: initiative.id, answers)
       }
-      throw APIError(.requestTimeout, "automaton \(name) has not set its output answered to \(initiative.id)")
+      guard let outputs else {
+        throw APIError(.requestTimeout, "automaton \(name) has not set its output answered to \(initiative.id)")
+      }
+      return outputs
+    }
+  }
+
+  /// - Parameter answers: the values of its output `answered`. An automaton on a device or on another node has none
+  ///   here, and is asked repeatedly.
+  private func outputs(of path: String, answering id: UInt64, _ answers: AsyncStream<JSON>?) async throws -> JSON {
+    var backoff = Backoff(first: .milliseconds(20), last: .milliseconds(500))
+    while true {
+      if let outputs = try await call(.get, path + "/state")["outputs"], outputs["answered"].whole == id {
+        return outputs
+      }
+      if await answers?.contains(where: { @Sendable in Optional($0).whole == id }) != true {
+        try await Task.sleep(for: backoff.next())
+      }
     }
   }
 

@@ -17,8 +17,8 @@ final class Wire: Sendable {
   private static let retryDelayMax = Duration.seconds(15)
   /// An attempt that lasted this long resets the delay.
   private static let steadyTime = Duration.seconds(15)
-  /// Time between looks at the port, for an edit of its automaton.
-  private static let checkInterval = Duration.seconds(1)
+  /// After a change, the time until the output is read again; values that are on their way arrive meanwhile.
+  private static let checkDelay = Duration.seconds(1)
 
   struct State: Sendable {
     var link = WireObservation.Link.pending
@@ -32,8 +32,6 @@ final class Wire: Sendable {
     var hasSafeValue = false
     /// The wire is being deleted.
     var isDeleted = false
-    /// Another wire has sent its safe value to the same place.
-    var isOverwritten = false
     /// The peer has the last value.
     var isDone = false
   }
@@ -47,6 +45,8 @@ final class Wire: Sendable {
   let finishing = Latch()
   /// Whether closing removes its entity from Home Assistant.
   let withdraws = Atomic(false)
+  /// Another wire has sent its safe value to the same place.
+  let isOverwritten = Monitor(false)
   private let report: @Sendable (WireObservation) -> Void
 
   init(
@@ -100,6 +100,8 @@ final class Wire: Sendable {
   }
 
   private func attempt(_ number: Int) async throws {
+    // Before the port is read, so that no edit is missed.
+    let edits = await surroundings.ports.edits(of: address)
     let port = try await surroundings.ports.port(address)
     try spec.conversion.check(port.type)
     state.withLock { ($0.type, $0.hasSafeValue, $0.isDone) = (port.type, port.safe != nil, false) }
@@ -117,9 +119,9 @@ final class Wire: Sendable {
         if let declared { group.addTask { try await self.watch(secret: declared) } }
         if spec.isInbound {
           group.addTask { try await peer.receive(into: self) }
-          group.addTask { try await self.watch(input: port) }
+          group.addTask { try await self.watch(input: port, edits) }
         } else {
-          group.addTask { try await self.carry(port, to: peer) }
+          group.addTask { try await self.carry(port, to: peer, edits) }
         }
         try await group.next()
       }
@@ -153,11 +155,9 @@ final class Wire: Sendable {
 
   // MARK: To an input
 
-  private func watch(input: PortState) async throws {
-    while true {
-      try await Task.sleep(for: Self.checkInterval)
-      _ = try await current(input)
-    }
+  private func watch(input: PortState, _ edits: AsyncStream<Void>) async throws {
+    for await _ in edits { _ = try await current(input) }
+    try Task.checkCancellation()
   }
 
   /// Writes the value in a message to the input; one that does not fit is counted.
@@ -202,20 +202,30 @@ final class Wire: Sendable {
   }
 
   /// Sends the output's value, then each change in order.
-  private func carry(_ port: PortState, to peer: any Peer) async throws {
+  private func carry(_ port: PortState, to peer: any Peer, _ edits: AsyncStream<Void>) async throws {
     let changes = try await surroundings.ports.changes(of: address, buffered: Self.queueMax)
     let (events, queue) = AsyncStream.makeStream(of: Event.self, bufferingPolicy: .bufferingNewest(Self.queueMax))
     let add: @Sendable (Event) -> Void = { event in
       guard case .dropped(.changed(let value)) = queue.yield(event) else { return }
       self.refuse(Misfit(value, "was dropped: the output changes faster than the other end accepts values"))
     }
+    let checks = WorkQueue<Never>()
     let tasks = [
       Task {
         for await value in changes { add(.changed(value)) }
         add(.ended)
       },
       Task { if (try? await finishing.wait()) != nil { add(.ended) } },
-      Task { while (try? await Task.sleep(for: Self.checkInterval)) != nil { add(.check) } },
+      Task { for await _ in edits { checks.wake() } },
+      Task {
+        await checks.run { _ in
+          if (try? await Task.sleep(for: Self.checkDelay)) != nil { add(.check) }
+          return nil
+        }
+      },
+      Task {
+        while (try? await isOverwritten.when { exchange(&$0, with: false) ? true : nil }) != nil { add(.again) }
+      },
       Task { while let every = spec.every, (try? await Task.sleep(for: every)) != nil { add(.again) } },
     ]
     defer { for task in tasks { task.cancel() } }
@@ -228,26 +238,29 @@ final class Wire: Sendable {
       if finishing.isOpen { break }
       var value = sent
       switch event {
-      case .changed(let changed): (value, isQuiet) = (changed, false)
+      case .changed(let changed):
+        value = changed
+        isQuiet = false
+        // It may be older than a reset that has been seen already.
+        checks.wake()
       case .again: try await send(sent, of: port, to: peer)
       case .check, .ended:
         do {
           // A reset changes outputs without a line in the trace. Changes that are queued go first.
           let now = try await current(port).value
-          if exchange(&isQuiet, with: true) { value = now }
+          if exchange(&isQuiet, with: true) { value = now } else { checks.wake() }
         } catch let error as APIError where error.code == .notFound {
           if let safe = port.safe { try await send(safe, of: port, to: peer) }
           state.withLock { $0.isDone = true }
           throw error
         }
       }
-      let isOverwritten = state.withLock { exchange(&$0.isOverwritten, with: false) }
-      if value != sent || isOverwritten { try await send(value, of: port, to: peer) }
+      if value != sent { try await send(value, of: port, to: peer) }
       sent = value
       guard case .ended = event else { continue }
       // When the daemon ends, the changes end a moment before the wires are told.
       try await race(finishing.wait) {
-        try await Task.sleep(for: Self.checkInterval)
+        try await Task.sleep(for: Self.checkDelay)
         throw APIError(.unavailable, "automaton \(self.spec.automaton) has been replaced")
       }
       break

@@ -75,7 +75,7 @@ final class Wires: Driver {
       let isInherited = heirs().contains { $0.spec.peer == wire.spec.peer }
       wire.state.withLock { $0.isDeleted = !isInherited }
       await deliverLastValues([entry])
-      for heir in heirs() where !isInherited { heir.state.withLock { $0.isOverwritten = true } }
+      for heir in heirs() where !isInherited { heir.isOverwritten.update { $0 = true } }
     }
     entry.task.cancel()
     await entry.task.value

@@ -45,10 +45,13 @@ struct Content: Sendable {
           // What fails, as it does without a leader, is done in a later round.
           tasks.addTask { while (try? await Task.sleep(for: interval)) != nil { try? await work() } }
         }
-        every(.milliseconds(200)) { await moves.review() }
-        every(.milliseconds(500)) { await moves.settle(asking: abandoned) }
+        tasks.addTask { await moves.watch.run(following: context.store) { await moves.review() } }
+        every(.milliseconds(500)) {
+          try await moves.watch.untilThereAreMoves()
+          await moves.settle(asking: abandoned)
+        }
         if isControlPlane {
-          every(.milliseconds(200)) { await mover.review() }
+          tasks.addTask { await mover.watch.run(following: context.store) { await mover.review() } }
           every(.seconds(2)) { if !membership.isLeader { try await library.catchUp() } }
         } else {
           every(.seconds(600)) { try await library.removeUnnamed() }

@@ -89,20 +89,14 @@ extension Build {
     "\(mount.mode) \(mount.user) \(mount.group) \(mount.source)"
   }
 
-  /// All at once or none, so that two steps cannot wait for each other.
   private func lockCaches(_ mounts: [RunStep.Mount]) async throws -> [String: CacheFolder] {
     let wanted = Dictionary(mounts.filter { $0.kind == .cache }.map { (Self.id(of: $0), $0) }) { $0.isLocked ? $0 : $1 }
     hasMountedCaches = hasMountedCaches || !wanted.isEmpty
-    var hasWaited = false
-    while true {
-      var folders = try wanted.compactMapValues {
-        try workspace.images.cacheFolder(
-          $0.source, owner: caller.user, isExclusive: $0.isLocked, mode: $0.mode, user: $0.user, group: $0.group)
-      }
-      if folders.count == wanted.count { return folders }
-      folders.removeAll()
-      if !exchange(&hasWaited, with: true) { try await say("waiting for a cache that another build uses") }
-      try await Task.sleep(for: .milliseconds(100))
+    let requests = wanted.mapValues {
+      CacheFolder.Request($0.source, isExclusive: $0.isLocked, mode: $0.mode, user: $0.user, group: $0.group)
+    }
+    return try await workspace.images.lockCacheFolders(requests, owner: caller.user) {
+      try await say("waiting for a cache that another build uses")
     }
   }
 }

@@ -20,7 +20,9 @@ final class Entry: @unchecked Sendable {
   var isSelfRegistered = false
   /// It polls another service, which has authenticated it.
   var isPolled: Bool
-  var credential: Credential?
+  var credential: Credential? { didSet { keyInUse.update { $0 = credential?.key } } }
+  /// For those who wait for the device to use a new key.
+  let keyInUse = Monitor<[UInt8]?>(nil)
   var commands: [QueuedCommand] = []
   /// The session that is open.
   var peer: Peer?

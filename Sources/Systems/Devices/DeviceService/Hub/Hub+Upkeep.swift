@@ -144,9 +144,9 @@ extension Hub {
       guard error.code == .unavailable else { throw error }
       failure = error
     }
-    for turn in 0..<300 where device.credential?.key != next {
-      if turn == 60, device.peer === peer { drop(peer, "it is to use its new key") }
-      guard (try? await loop.sleep(for: .milliseconds(50))) != nil else { break }
+    if await !device.keyInUse.wait(atMost: .seconds(3), until: { $0 == next }), !Task.isCancelled {
+      if device.peer === peer, device.credential?.key != next { drop(peer, "it is to use its new key") }
+      await device.keyInUse.wait(atMost: .seconds(12)) { $0 == next }
     }
     guard device.credential?.key == next else {
       throw failure ?? APIError(.unavailable, "\(peer.name) has not used its new key yet; both are valid until it does")

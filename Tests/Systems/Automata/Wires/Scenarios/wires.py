@@ -334,6 +334,24 @@ def apps_and_processes(node):
 
 
 @scenario
+def changes_that_the_trace_does_not_show(node):
+    web = Web()
+    node.start()
+    automaton(node)
+    apply(node, local("out", "a/power", {"http": {"url": web.url, "method": "PUT"}}), wire("in", {"webhook": {}}, "a/on"))
+    put(node, temp=3)
+    until(lambda: float(web.calls[-1][2]) == 3)
+    api(node, "/v1/automata/a/control", {"action": "reset"})
+    until(lambda: float(web.calls[-1][2]) == 0)
+    source = node.get("automaton a")["spec"]["source"]
+    source["variables"]["on"]["silent_after"] = "1h"
+    node.apply("Automaton", "a", source=source, tick="10ms")
+    expect(node, "in", phase="Connected", failures=1)
+    node.sh("aether delete automaton a")
+    says(node, "in", "message", "there is no automaton a")
+
+
+@scenario
 def mistakes_and_rights(node):
     web = Web()
     node.start(policy={"access": [{"users": ["ada"], "names": ["ada-*"]}]})

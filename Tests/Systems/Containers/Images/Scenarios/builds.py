@@ -1,5 +1,6 @@
 """`aether image build` and `export`, with Buildah as the oracle. No step connects to anything."""
 
+import glob
 import json
 import os
 import random
@@ -165,6 +166,16 @@ HEALTHCHECK --interval=1m30s --retries=2 CMD true
     same(os.listdir(node.folder + "/outside"), [])
     configuration = json.loads(node.sh("aether image list -o json"))["items"][0]["configuration"]
     same((configuration["volumes"], configuration["healthCheck"]["intervalMilliseconds"]), (["/data"], 90000))
+    # A build that waits for a locked cache goes on when the other one has released it.
+    locked = "FROM box\nRUN --mount=type=cache,target=/c,sharing=locked "
+    write(node.folder + "/holder", locked + "touch /c/held; until [ -e /c/go ]; do sleep 0.1; done")
+    write(node.folder + "/waiter", locked + "test -e /c/go")
+    holder = node.spawn("aether image build -t holder -f holder app >holder.log 2>&1")
+    (held,) = until(lambda: glob.glob(node.root + "/images/caches/*/*/files/held"))
+    waiter = node.spawn("aether image build -t waiter -f waiter app >waiter.log 2>&1")
+    until(lambda: node.succeeds("grep -q 'waiting for a cache' waiter.log"))
+    write(os.path.dirname(held) + "/go", "")
+    same((holder.wait(60), waiter.wait(60)), (0, 0))
     fails(node, "FROM box\nCOPY out /", "-:2: out is not in the context")
     fails(node, "FROM box\nCOPY ../token /", "is not in the context")
     fails(node, "FROM box\nRUN ln -s loop /loop\nCOPY in /loop/", "-:3: /loop passes through more than 40")

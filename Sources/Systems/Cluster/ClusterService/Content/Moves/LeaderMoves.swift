@@ -29,7 +29,8 @@ actor LeaderMoves: Mover {
   private let links: any Links
   private let own: NodeMoves
   /// By uid.
-  private var moves: [String: Move] = [:]
+  private var moves: [String: Move] = [:] { didSet { watch.noteChange(hasMoves: !moves.isEmpty) } }
+  nonisolated let watch = MoveWatch()
   /// Attempts that have stopped work in vain, by target and uids.
   private var failures: [[String]: (count: Int, retryAt: ContinuousClock.Instant, error: any Error)] = [:]
 
@@ -58,16 +59,22 @@ actor LeaderMoves: Mover {
   func resources(movingTo node: String) -> [Resource] { moves.values.filter { $0.target == node }.map(\.resource) }
 
   /// Forgets the moves that have been completed.
-  func review() async {
+  ///
+  /// - Returns: whether all could be read.
+  func review() async -> Bool {
+    var isComplete = true
     for (uid, move) in moves {
       let stored: Resource?
-      do { stored = try await store.find(move.resource.key) } catch { continue }
+      do { stored = try await store.find(move.resource.key) } catch {
+        isComplete = false
+        continue
+      }
       guard stored?.metadata.uid != uid || stored?.metadata.node != move.resource.metadata.node,
         moves[uid]?.resource.metadata.revision == move.resource.metadata.revision
       else { continue }
       moves[uid] = nil
     }
-    failures = failures.filter { $0.value.retryAt + Self.retryDelayMax > .now }
+    return isComplete
   }
 
   /// - Returns: the uids of those for which the node need not wait any longer: it keeps what it has halted, and will not
@@ -90,11 +97,14 @@ actor LeaderMoves: Mover {
 
   private func copy(_ resources: [Resource], from source: String, to target: String) async throws {
     let attempt = [target] + resources.map(\.metadata.uid)
+    failures = failures.filter { $0.value.retryAt + Self.retryDelayMax > .now }
     if let failure = failures[attempt], failure.retryAt > .now { throw failure.error }
     let progress = Progress()
     do {
       let watch: Job = {
-        while progress.last.withLock({ $0 }) + Self.silenceMax > .now { try await Task.sleep(for: .seconds(10)) }
+        while case let deadline = progress.last.withLock({ $0 }) + Self.silenceMax, deadline > .now {
+          try await Task.sleep(until: deadline)
+        }
         throw APIError(.unavailable, "\(source) or \(target) has stopped answering")
       }
       try await race(

@@ -24,7 +24,13 @@ actor NodeMoves {
   private let logger = Logger("moves")
   private(set) var controller: Controller?
   /// By uid, as the file has them.
-  private(set) var held: [String: HeldResource] = [:] { didSet { changes.update { $0 += 1 } } }
+  private(set) var held: [String: HeldResource] = [:] {
+    didSet {
+      changes.update { $0 += 1 }
+      watch.noteChange(hasMoves: !held.isEmpty)
+    }
+  }
+  nonisolated let watch = MoveWatch()
   /// Uids that a call is working on.
   var busy: Set<String> = [] { didSet { changes.update { $0 += 1 } } }
   /// For those who wait for a change of either.
@@ -58,6 +64,7 @@ actor NodeMoves {
   /// Continues what an earlier daemon has left.
   func start(_ controller: Controller) async {
     self.controller = controller
+    watch.noteChange(hasMoves: !held.isEmpty)
     for (kind, keeper) in kinds.keepers {
       await attempt("continue a move") {
         for name in (try? Files.names(in: keeper.staging)) ?? [] where held[name]?.isArriving != true {
@@ -131,12 +138,16 @@ actor NodeMoves {
   // MARK: The end of a move
 
   /// Adopts the data of resources that have been placed here, and lets go of those that have left.
-  func review() async {
+  ///
+  /// - Returns: whether none was due, so that only a change can make one due.
+  func review() async -> Bool {
     let before = version
     var due: [HeldResource] = []
+    var unread = held.count
     for entry in held.values where adoptAt[entry.uid] ?? .now <= .now {
       await attempt("read a resource") {
         if try await (hosted(entry.key, entry.uid) != nil) == entry.isArriving { due.append(entry) }
+        unread -= 1
       }
     }
     await claiming(unchanged(due, since: before)) { entries in
@@ -154,6 +165,7 @@ actor NodeMoves {
         try await release(done)
       }
     }
+    return due.isEmpty && unread == 0
   }
 
   /// - Returns: whether its data is in place, if any has come.
