@@ -6,6 +6,7 @@ import { Exec, type ExecOptions, execProtocol, Output, type RunResult } from "./
 import type { ApplyResults, LogEntry, ManifestOf, Plural, ResourceOf } from "./resource.js";
 import { upload, type UploadOptions } from "./upload.js";
 import { wait, type WaitOptions, watch, type WatchEvent, type WatchOptions } from "./watch.js";
+import { WorkloadHandle } from "./workload.js";
 
 export interface Cancellable {
   signal?: AbortSignal;
@@ -26,6 +27,8 @@ export interface LogOptions extends Cancellable {
   since?: Date | string;
   /** Not for apps. */
   stream?: "stdout" | "stderr" | "all";
+  /** The log of the previous run, such as before a crash or a rollback. */
+  previous?: boolean;
   /** Of a machine: its console instead of its process. */
   console?: boolean;
   /** Of a pod: only this one. */
@@ -102,8 +105,9 @@ export class Client extends Connection {
   }
 
   /**
-   * Waits until a resource is in a phase with its current specification, or until a condition holds.
-   * Waiting for a phase fails at once if the workload has ended in another one, or for Running, was rolled back.
+   * Waits until a resource is "ready" or in a phase with its current specification, or until a condition holds.
+   * Unless `until` is a function, it fails at once if the resource has failed permanently or ended in another phase,
+   * or for "ready" and Running, was rolled back.
    */
   wait<P extends Plural>(
     plural: P,
@@ -164,6 +168,18 @@ export class Client extends Connection {
   async downloadEngine({ signal }: Cancellable = {}): Promise<Uint8Array> {
     const response = await this.fetch("GET", "/console/toolchain.wasm", { signal });
     return new Uint8Array(await this.reach(signal, () => response.arrayBuffer()));
+  }
+
+  /** One row for each declared workload, as in `aether ps`. `all` adds the cells and processes inside them. */
+  async workloads(
+    { selector, all, signal }: Cancellable & { selector?: string; all?: boolean } = {},
+  ): Promise<Schemas["WorkloadRow"][]> {
+    return (await this.call("GET /v1/workloads", { query: { selector, all }, signal })).items;
+  }
+
+  /** A workload of any kind, by NAME, KIND/NAME or POD/CONTAINER. */
+  workload(name: string): WorkloadHandle {
+    return new WorkloadHandle(this, name);
   }
 
   /** An agent that exists, by its name. */

@@ -11,3 +11,5 @@ export type { ExecOptions, Exit, RunResult } from "./exec.js";
 export * from "./resource.js";
 export type { UploadOptions } from "./upload.js";
 export type { WaitOptions, WatchEvent, WatchOptions } from "./watch.js";
+export { WorkloadHandle } from "./workload.js";
+export type { CopyOptions } from "./workload.js";

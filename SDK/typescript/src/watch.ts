@@ -1,6 +1,6 @@
 import type { Connection } from "./connection.js";
 import { ApiError, type ErrorBody, errorOf, invalid } from "./errors.js";
-import type { Plural, Resource, Status } from "./resource.js";
+import type { Condition, Fields, Plural, Resource, Status } from "./resource.js";
 import { Inbox, sleep } from "./streams.js";
 
 /** "reset": forget all resources; those that exist follow as "created", then "synced". */
@@ -25,6 +25,8 @@ type Message<R> = Exclude<WatchEvent<R>, { type: "reset" }> | { type: "error"; e
 
 const pauseMinMilliseconds = 100;
 const pauseMaxMilliseconds = 3000;
+/** Phases in which nothing more happens by itself, and that somebody has asked for. */
+const resting = ["Completed", "Scheduled", "Stopped", "Paused", "Suspended", "Hibernated", "Hibernating"];
 
 export async function* watch<R>(connection: Connection, options: WatchOptions): AsyncGenerator<WatchEvent<R>, void> {
   const { kinds, selector, signal, onState } = options;
@@ -117,19 +119,38 @@ function stateOf(status?: Status): string {
   return [status?.phase ?? "Pending", status?.message].filter(Boolean).join(": ");
 }
 
-/** The rule of `aether wait --for phase=PHASE`. Throws if the resource can no longer reach the phase. */
-function hasReached({ metadata, status }: Resource<unknown>, phase: string, title: string): boolean {
-  if ((status.observedGeneration ?? metadata.generation) < metadata.generation) return false;
-  const condition = (type: string) => status.conditions?.find((each) => each.type === type);
-  const updated = condition("Updated");
+/** Whether its status belongs to its current specification. */
+export function isObserved({ metadata, status }: Resource<unknown>): boolean {
+  return Object.keys(status ?? {}).length > 0 && (status.observedGeneration ?? Infinity) >= metadata.generation;
+}
+
+/** The rule of `aether wait` for a phase or "ready". Throws if the resource will not get there by itself. */
+function hasReached(resource: Resource<unknown>, goal: string, title: string): boolean {
+  if (!isObserved(resource)) return false;
+  const { status } = resource;
+  const updated = conditionOf(status, "Updated");
   // What is running then has the previous specification.
-  const isOutdated = phase === "Running" && updated?.status === "False";
+  const isOutdated = ["Running", "ready"].includes(goal) && updated?.status === "False";
   if (isOutdated && updated.reason === "RolledBack") {
     throw new ApiError(422, "FAILED_PRECONDITION", `${title} is rolled back: ${updated.message}`);
   }
-  if (status.phase === phase) return !isOutdated;
-  if (condition("Ended")?.status === "True") {
+  if (goal === "ready" ? isReady(resource) : status.phase === goal) return !isOutdated;
+  // While the node takes a new version over, the phase is still that of the old one.
+  const isRetried = status.nextRetryAt !== undefined || ["Installing", "Starting"].includes(status.reason ?? "");
+  const hasFailed = ["Failed", "Error"].includes(status.phase ?? "") && !isRetried;
+  if (hasFailed || conditionOf(status, "Ended")?.status === "True") {
     throw new ApiError(422, "FAILED_PRECONDITION", `${title} is ${stateOf(status)}`);
   }
   return false;
+}
+
+function isReady({ spec, status }: Resource<unknown>): boolean {
+  const phase = status.phase ?? "";
+  if (resting.includes(phase) || (phase === "Installed" && (spec as Fields).autostart === false)) return true;
+  const ready = conditionOf(status, "Ready");
+  return ready ? ready.status === "True" : ["Ready", "Running"].includes(phase);
+}
+
+function conditionOf(status: Status, type: string): Condition | undefined {
+  return status.conditions?.find((each) => each.type === type);
 }

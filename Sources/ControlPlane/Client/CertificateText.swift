@@ -1,6 +1,7 @@
 import Crypto
 import Glibc
 import Identity
+import JSON
 import Model
 
 /// Certificates in a form for people.
@@ -57,10 +58,7 @@ enum CertificateText {
     }
     line("Identity", certificate.uris.joined(separator: ", "))
     line("Subject", name(certificate.subject))
-    line(
-      "Names",
-      certificate.altNames.filter { if case .uri = $0 { false } else { true } }.map(\.description)
-        .joined(separator: ", "))
+    line("Names", hosts(of: certificate).joined(separator: ", "))
     line("Signed by", signer(of: certificate, chain, authorities))
     line("Valid", validity(of: certificate, now: now))
     line("Revoked", revocation)
@@ -69,6 +67,26 @@ enum CertificateText {
     line("Serial", certificate.serialHex)
     line("SHA-256", certificate.fingerprintHex)
     return text
+  }
+
+  /// With the parameters of ``text(of:among:authorities:revocation:now:)``.
+  static func json(
+    of certificate: Certificate, among chain: [Certificate], authorities: [Certificate]?, revocation: String?
+  ) -> JSON {
+    JSON.null.with([
+      "identities": certificate.uris.json, "subject": name(certificate.subject).json,
+      "names": hosts(of: certificate).json,
+      "issuer": name(certificate.issuer).json,
+      "trusted": authorities.map { .bool($0.contains(certificate) || isSigned(certificate, chain, by: $0)) },
+      "notBefore": "\(certificate.notBefore)".json, "notAfter": "\(certificate.notAfter)".json,
+      "revoked": revocation.map { .bool($0 != "no") }, "use": use(of: certificate).json,
+      "key": certificate.publicKey.algorithm.description.json, "serial": certificate.serialHex.json,
+      "sha256": certificate.fingerprintHex.json,
+    ])
+  }
+
+  private static func hosts(of certificate: Certificate) -> [String] {
+    certificate.altNames.filter { if case .uri = $0 { false } else { true } }.map(\.description)
   }
 
   private static func name(_ name: DistinguishedName) -> String {
@@ -81,12 +99,17 @@ enum CertificateText {
     let issuer = name(certificate.issuer)
     guard let authorities else { return issuer }
     if authorities.contains(certificate) { return issuer + " (the daemon's CA itself)" }
+    return issuer + (isSigned(certificate, chain, by: authorities) ? " (the daemon's CA)" : " (not the daemon's CA)")
+  }
+
+  private static func isSigned(_ certificate: Certificate, _ chain: [Certificate], by authorities: [Certificate])
+    -> Bool
+  {
     // Its validity is shown separately.
     let time = min(max(.now(), certificate.notBefore), certificate.notAfter)
-    let isTrusted = [ExtendedKeyUsage.clientAuth, .serverAuth].contains { usage in
+    return [ExtendedKeyUsage.clientAuth, .serverAuth].contains { usage in
       (try? TrustAnchors(authorities).verify(certificate, intermediates: chain, for: usage, at: time)) != nil
     }
-    return issuer + (isTrusted ? " (the daemon's CA)" : " (not the daemon's CA)")
   }
 
   private static func validity(of certificate: Certificate, now: UnixTime) -> String {

@@ -6,7 +6,7 @@ import Model
 enum ConnectionCommands {
   static let list = Command(
     "connections", "List open terminals, tunnels and streams",
-    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
+    options: [.json]
   ) { arguments in
     let answer = V1.OpenConnections(try await APIClient(arguments).call("GET", "/v1/connections"))
     var table = Table(["ID", "USER", "FROM", "AGE", "PATH"])
@@ -16,7 +16,7 @@ enum ConnectionCommands {
       table.add([item.id, item.user, item.address, age, item.path].map { Readable.line($0) })
     }
     let text = answer.items.isEmpty ? "no connection is open\n" : table.text
-    try Output.write(arguments.value("output") == "json" ? answer.json.text() + "\n" : text)
+    try Output.write(answer.json, arguments, or: text)
     return 0
   }
 

@@ -99,7 +99,7 @@ public enum ContextCommands {
   public static let config = Command(
     "config", "Show and select contexts",
     subcommands: [
-      Command("list", "List the contexts") { _ in
+      Command("list", "List the contexts", options: [.json]) { arguments in
         let file = try ContextFile.load()
         var table = Table(["", "NAME", "SERVER", "USER"])
         for context in file.contexts {
@@ -107,7 +107,14 @@ public enum ContextCommands {
             context.name == file.current ? "*" : " ", context.name, context.server, context.user ?? "",
           ])
         }
-        try Output.write(table.text)
+        // Without the tokens.
+        let items = file.contexts.map { context in
+          JSON.null.with([
+            "name": context.name.json, "server": context.server.json, "user": context.user?.json,
+            "current": .bool(context.name == file.current),
+          ])
+        }
+        try Output.write(["items": .array(items)], arguments, or: table.text)
         return 0
       },
       Command(
@@ -129,19 +136,20 @@ public enum ContextCommands {
         try file.save()
         return 0
       },
-      Command("path", "Print the path of the contexts file") { _ in
-        try Output.write(ContextFile.path + "\n")
+      Command("path", "Print the path of the contexts file", options: [.json]) { arguments in
+        try Output.write(["path": .string(ContextFile.path)], arguments, or: ContextFile.path + "\n")
         return 0
       },
     ])
 
-  public static let version = Command("version", "Print the client and daemon versions") { arguments in
-    try Output.write("aether \(Version.current)\n")
+  public static let version = Command("version", "Print the client and daemon versions", options: [.json]) {
+    arguments in
+    if !arguments.wantsJSON { try Output.write("aether \(Version.current)\n") }
     let answer = V1.Version(try await APIClient(arguments).call("GET", "/v1/version"))
-    try Output.write("aetherd \(answer.version.nonEmpty ?? "unknown")\n")
-    for feature in answer.features where !feature.available {
-      try Output.write("  without \(feature.name): \(feature.reason ?? "")\n")
-    }
+    let missing = answer.features.filter { !$0.available }.map { "  without \($0.name): \($0.reason ?? "")\n" }
+    try Output.write(
+      answer.json.with(["clientVersion": .string(Version.current)]), arguments,
+      or: "aetherd \(answer.version.nonEmpty ?? "unknown")\n" + missing.joined())
     return 0
   }
 }
@@ -152,7 +160,8 @@ public enum Terminal {
 
   /// Reads one line from the terminal without echo. Not in canonical mode, which truncates lines after 4095 bytes.
   public static func secret(_ prompt: String) throws -> String {
-    guard let mode = TerminalMode({ $0.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG) }) else {
+    // What was typed before the prompt has been echoed, and is not meant as the secret.
+    guard let mode = TerminalMode(discardsInput: true, { $0.c_lflag &= ~tcflag_t(ECHO | ICANON | ISIG) }) else {
       throw APIError(.invalid, "the terminal cannot be read")
     }
     defer { mode.restore() }

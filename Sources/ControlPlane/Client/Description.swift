@@ -108,7 +108,7 @@ public enum Explanation {
   }
 
   /// - Parameter path: path of a field, such as `restart.policy`.
-  public static func text(of kind: KindDescription, field path: String) throws(APIError) -> String {
+  public static func schema(of kind: KindDescription, field path: String) throws(APIError) -> JSON {
     var rule = kind.schema
     var known = ""
     for name in path.split(separator: ".").map(String.init) where !(known.isEmpty && name == "spec") {
@@ -120,6 +120,11 @@ public enum Explanation {
       rule = next
       known += ".\(name)"
     }
+    return rule
+  }
+
+  public static func text(of kind: KindDescription, field path: String) throws(APIError) -> String {
+    let rule = try schema(of: kind, field: path)
     var text = ""
     let name = String(path.split(separator: ".").last ?? "")
     describe(["properties": .object([name: rule])], level: 0, &text)

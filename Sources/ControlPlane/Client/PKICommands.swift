@@ -14,7 +14,7 @@ public enum PKICommands {
     discussion: """
       For administrators, except inspect. Like a token, a certificate identifies its holder in every
       protocol:
-        aether pki issue ci --for 30d
+        aether pki issue ci --ttl 30d
         curl --cacert ci/authority.pem --cert ci/certificate.pem --key ci/key.pem https://SERVER:7443/v1/cells
       """,
     subcommands: [issue, list, inspect, revoke, rotate, create])
@@ -30,7 +30,7 @@ public enum PKICommands {
       ~/.aurae).
       """,
     options: [
-      .value("for", nil, "TIME", "Validity period, up to 365d", default: "90d"),
+      .value("ttl", nil, "TIME", "Validity period, up to 365d", default: "90d").aliased("for"),
       .value(
         "kind", nil, "KIND", "Certificate type; use node for a server", default: "client", choices: ["client", "node"]),
       .value("host", nil, "HOST", "With --kind node: host name or address of the server", isRepeatable: true),
@@ -39,14 +39,15 @@ public enum PKICommands {
       .value(
         "socket", nil, "ADDRESS", "With --aurae: the address that its clients connect to",
         default: "/var/run/aurae/aurae.sock"),
+      .json,
     ],
     operands: [Operand("NAME", "user name, as in `aether user`", completion: .dynamic("users"))]
   ) { arguments in
     let name = arguments.operand("NAME") ?? ""
-    let text = arguments.value("for") ?? ""
+    let text = arguments.value("ttl") ?? ""
     guard let milliseconds = Quantity.parse(text, .duration), milliseconds >= 1000 else {
       throw UsageError(
-        "--for is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h or 30d", path: arguments.path)
+        "--ttl is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h or 30d", path: arguments.path)
     }
     let isAurae = arguments.flag("aurae")
     guard isAurae || !arguments.isGiven("socket") else {
@@ -70,7 +71,8 @@ public enum PKICommands {
     let directory = try File.absolute(arguments.value("to") ?? name)
     let written = try files.write(to: directory, aurae: isAurae ? arguments.value("socket") : nil)
     try Output.write(
-      "\(try reader.string("id")) is valid until \(try reader.string("expiresAt"))\n"
+      answer.with(["files": written.json]), arguments,
+      or: "\(try reader.string("id")) is valid until \(try reader.string("expiresAt"))\n"
         + written.map { "  \($0)\n" }.joined())
     if isAurae {
       let user = V1.UserList(try await client.call("GET", "/v1/users")).items.first { $0.name == name }
@@ -83,13 +85,14 @@ public enum PKICommands {
     return 0
   }
 
-  private static let list = Command("list", "List the issued certificates that are still valid") { arguments in
+  private static let list = Command("list", "List the issued certificates that are still valid", options: [.json]) {
+    arguments in
     var table = Table(["NAME", "SERIAL", "CREATED", "EXPIRES"])
     let answer = try await APIClient(arguments).call("GET", "/v1/identities/certificates")
     for item in V1.CertificateList(answer).items {
       table.add([item.name, item.serial, "\(item.createdAt)", "\(item.expiresAt)"])
     }
-    try Output.write(table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 
@@ -99,7 +102,10 @@ public enum PKICommands {
       If a certificate was issued by another daemon with the same CA, or by an additional CA, revoke it by
       serial number on each host.
       """,
-    operands: [Operand("NAME", "certificate holder, such as ci or node/worker-1, or a serial number")]
+    operands: [
+      Operand(
+        "NAME", "certificate holder, such as ci or node/worker-1, or a serial number", completion: .dynamic("users"))
+    ]
   ) { arguments in
     let name = arguments.operand("NAME") ?? ""
     let answer = try await APIClient(arguments).call(
@@ -119,6 +125,7 @@ public enum PKICommands {
         aether pki inspect ci/certificate.pem     a file, and whether the daemon accepts it
         aether pki inspect 192.0.2.7:7443         the certificate that a server presents
       """,
+    options: [.json],
     operands: [Operand("WHAT", "FILE, - or HOST[:PORT] [default: the daemon]", .optional, completion: .files)]
   ) { arguments in
     let what = arguments.operand("WHAT")
@@ -138,18 +145,21 @@ public enum PKICommands {
     }
     if let what { certificates = try CertificateText.read(what) }
     var texts: [String] = []
+    var items: [JSON] = []
     for certificate in certificates {
       var revocation: String?
       if let client {
         let path = "/v1/identities/certificates/0x" + certificate.serialHex
         revocation = V1.CertificateStatus(try await client.call("GET", path)).revokedAt?.description ?? "no"
       }
+      let known = client == nil ? nil : authorities
       texts.append(
         CertificateText.text(
-          of: certificate, among: certificates, authorities: client == nil ? nil : authorities, revocation: revocation,
-          now: .now()))
+          of: certificate, among: certificates, authorities: known, revocation: revocation, now: .now()))
+      items.append(
+        CertificateText.json(of: certificate, among: certificates, authorities: known, revocation: revocation))
     }
-    try Output.write(texts.joined(separator: "\n"))
+    try Output.write(["items": .array(items)], arguments, or: texts.joined(separator: "\n"))
     return 0
   }
 

@@ -11,10 +11,10 @@ public enum QuotaCommand {
       Limits are set in the quotas section of the daemon's configuration, for everyone or per user under
       quotas.users. Administrators can change them at runtime with `aether user quota`.
       """,
-    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])]
+    options: [.json]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/quota")
-    try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : table(answer))
+    try Output.write(answer, arguments, or: table(answer))
     return 0
   }
 

@@ -187,14 +187,15 @@ public enum ResourceCommands {
   }
 
   public static let explain = Command(
-    "explain", "Print the fields of a kind with their descriptions and defaults",
+    "explain", "Print the fields of a kind with their descriptions and defaults", options: [.json],
     operands: [Operand("KIND", "such as cell, or process.restart for one field", completion: .dynamic("kinds"))]
   ) { arguments in
     let client = try APIClient(arguments)
     let parts = (arguments.operand("KIND") ?? "").split(separator: ".", maxSplits: 1).map(String.init)
     let kind = try await client.kind(parts.first ?? "")
     try Output.write(
-      parts.count > 1 ? Explanation.text(of: kind, field: parts[1]) : Explanation.text(of: kind))
+      Explanation.schema(of: kind, field: parts.count > 1 ? parts[1] : ""), arguments,
+      or: parts.count > 1 ? Explanation.text(of: kind, field: parts[1]) : Explanation.text(of: kind))
     return 0
   }
 

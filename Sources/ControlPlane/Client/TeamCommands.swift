@@ -10,12 +10,12 @@ extension UserCommands {
   static let team = Command(
     "team", "Set a user's team, whose resources the user shares",
     discussion: "A team is an owner of resources. You do not need to create it, and it can be another user.",
-    operands: [name, Operand("TEAM", "team name, or none")]
+    options: [.json], operands: [name, Operand("TEAM", "team name, or none")]
   ) { arguments in
     let team = arguments.operand("TEAM").flatMap { $0 == "none" ? nil : $0 }
     let user = try await APIClient(arguments).call(
       "PUT", path(arguments) + "/team", body: JSON.object([:]).with(["team": team.map { .string($0) }]))
-    try Output.write(description(V1.User(user)))
+    try Output.write(user, arguments, or: description(V1.User(user)))
     return 0
   }
 
@@ -35,7 +35,7 @@ extension UserCommands {
       .value(
         "owners", nil, "LIST", "Grant access to these owners' resources; such a rule restricts nothing",
         isRepeatable: true),
-      .flag("reset", nil, "Remove the user's existing rules"),
+      .flag("reset", nil, "Remove the user's existing rules"), .json,
     ], operands: [name]
   ) { arguments in
     var rule: JSONObject = [:]
@@ -52,7 +52,7 @@ extension UserCommands {
       arguments.flag("reset")
       ? try await client.call("PUT", path, body: ["access": .array(rule.isEmpty ? [] : [.object(rule)])])
       : try await client.call("POST", path, body: .object(rule))
-    try Output.write(description(V1.User(user)))
+    try Output.write(user, arguments, or: description(V1.User(user)))
     return 0
   }
 
@@ -62,7 +62,11 @@ extension UserCommands {
       These override the quotas in the daemon's configuration. QUOTA=default removes an override.
         aether user quota shop memory=8Gi cpu=4 processes=100
       """,
-    operands: [Operand("OWNER", "a team, or a user who has no team"), Operand("QUOTA", "QUOTA=AMOUNT", .any)]
+    options: [.json],
+    operands: [
+      Operand("OWNER", "a team, or a user who has no team", completion: .dynamic("users")),
+      Operand("QUOTA", "QUOTA=AMOUNT", .any),
+    ]
   ) { arguments in
     var changes: JSONObject = [:]
     for word in arguments.allOperands("QUOTA") {
@@ -77,7 +81,7 @@ extension UserCommands {
     let answer =
       changes.isEmpty
       ? try await theirs.call("GET", "/v1/quota") : try await theirs.call("PUT", "/v1/quota", body: .object(changes))
-    try Output.write(QuotaCommand.table(answer))
+    try Output.write(answer, arguments, or: QuotaCommand.table(answer))
     let users = V1.UserList(try await client.call("GET", "/v1/users")).items
     if let team = users.first(where: { $0.name == owner })?.team, team != owner {
       Output.error("what \(owner) declares for the team counts towards the quotas of \(team)")
@@ -86,17 +90,18 @@ extension UserCommands {
   }
 
   static let show = Command(
-    "show", "Print a user's team, roles and access rules; by default your own",
+    "show", "Print a user's team, roles and access rules; by default your own", options: [.json],
     operands: [Operand("NAME", "user name; for administrators", .optional, completion: .dynamic("users"))]
   ) { arguments in
     let client = try APIClient(arguments)
     guard let name = arguments.operand("NAME") else {
-      try Output.write(description(V1.User(try await client.call("GET", "/v1/caller"))))
+      let caller = try await client.call("GET", "/v1/caller")
+      try Output.write(caller, arguments, or: description(V1.User(caller)))
       return 0
     }
     guard let user = V1.UserList(try await client.call("GET", "/v1/users")).items.first(where: { $0.name == name })
     else { throw APIError(.notFound, "there is no user \(name)") }
-    try Output.write(description(user))
+    try Output.write(user.json, arguments, or: description(user))
     return 0
   }
 

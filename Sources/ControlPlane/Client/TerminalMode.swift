@@ -10,8 +10,10 @@ public struct TerminalMode {
 
   /// `nil` when standard input is not a terminal.
   ///
-  /// - Parameter farewell: written when the mode is restored, such as to leave the alternate screen.
-  public init?(farewell: StaticString = "", _ change: (inout termios) -> Void) {
+  /// - Parameters:
+  ///   - farewell: written when the mode is restored, such as to leave the alternate screen.
+  ///   - discardsInput: whether what was typed ahead is dropped.
+  public init?(farewell: StaticString = "", discardsInput: Bool = false, _ change: (inout termios) -> Void) {
     var settings = termios()
     guard tcgetattr(STDIN_FILENO, &settings) == 0 else { return nil }
     earlier = settings
@@ -27,7 +29,7 @@ public struct TerminalMode {
       }
     }
     change(&settings)
-    tcsetattr(STDIN_FILENO, TCSAFLUSH, &settings)
+    tcsetattr(STDIN_FILENO, discardsInput ? TCSAFLUSH : TCSADRAIN, &settings)
   }
 
   public func restore() {

@@ -13,7 +13,7 @@ public enum UserCommands {
     discussion: """
       For administrators. On the daemon's host:
         aether user add ada --team shop
-        aether user token ada --for 30d
+        aether user token ada --ttl 30d
       On Ada's computer, where she pastes the token:
         aether login --server https://SERVER:7443 --token -
       """,
@@ -52,33 +52,35 @@ public enum UserCommands {
       team, allow, quota, show,
       Command(
         "token", "Create a token for a user; it is shown only once",
-        options: [.value("for", nil, "TIME", "Validity period, up to 365d", default: "30d")], operands: [name]
+        options: [.value("ttl", nil, "TIME", "Validity period, up to 365d", default: "30d").aliased("for"), .json],
+        operands: [name]
       ) { arguments in
-        let text = arguments.value("for") ?? ""
+        let text = arguments.value("ttl") ?? ""
         guard let milliseconds = Quantity.parse(text, .duration), milliseconds >= 1000 else {
           throw UsageError(
-            "--for is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h or 30d", path: arguments.path)
+            "--ttl is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h or 30d", path: arguments.path)
         }
         let answer = try await APIClient(arguments).call(
           "POST", path(arguments) + "/tokens", body: ["lifetimeSeconds": .integer(milliseconds / 1000)])
         let issued = V1.IssuedToken(answer)
         guard !issued.token.isEmpty else { throw APIError(.internal, "the daemon sent no token") }
-        try Output.write(issued.token + "\n")
+        try Output.write(answer, arguments, or: issued.token + "\n")
         Output.error(
           "token \(issued.id) is valid until \(issued.expiresAt); "
             + "to use it: aether login --server https://SERVER:7443 --token -")
         return 0
       },
-      Command("list", "List the users and their tokens") { arguments in
+      Command("list", "List the users and their tokens", options: [.json]) { arguments in
+        let answer = try await APIClient(arguments).call("GET", "/v1/users")
         var table = Table(["NAME", "ROLES", "TOKEN", "CREATED", "EXPIRES", "TEAM"])
-        for user in V1.UserList(try await APIClient(arguments).call("GET", "/v1/users")).items {
+        for user in V1.UserList(answer).items {
           let roles = user.roles.joined(separator: ",")
           if user.tokens.isEmpty { table.add([user.name, roles, "", "", "", user.team ?? ""]) }
           for token in user.tokens {
             table.add([user.name, roles, token.id, "\(token.createdAt)", "\(token.expiresAt)", user.team ?? ""])
           }
         }
-        try Output.write(table.text)
+        try Output.write(answer, arguments, or: table.text)
         return 0
       },
       Command(
@@ -92,7 +94,7 @@ public enum UserCommands {
         return 0
       },
       Command(
-        "remove", "Remove a user, revoking their tokens, connections and derived credentials",
+        "delete", "Delete a user, revoking their tokens, connections and derived credentials", aliases: ["remove"],
         discussion: "The user's resources are kept. To list them: aether get cells --owner NAME", operands: [name]
       ) { arguments in
         let client = try APIClient(arguments)

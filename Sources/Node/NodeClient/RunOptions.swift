@@ -26,7 +26,7 @@ public struct RunOptions {
       isRepeatable: true),
     .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty in-memory file system", isRepeatable: true),
     .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
-    .value("cpus", nil, "CORES", "Maximum CPU time in cores, such as 1.5"),
+    .value("cpu", nil, "CORES", "Maximum CPU time in cores, such as 1.5").aliased("cpus"),
     .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
     .value("entrypoint", nil, "PROGRAM", "Override the image's entrypoint"),
     .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "Mount the root file system read-only"),
@@ -116,7 +116,7 @@ public struct RunOptions {
   private mutating func readCell() throws {
     var limits = V1.Cell.Spec.Limits()
     limits[.memory] = try arguments.value("memory").map { try Self.size($0, option: "memory", arguments) }
-    limits[.cpu] = arguments.value("cpus").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
+    limits[.cpu] = arguments.value("cpu").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
     limits[.processes] = arguments.value("pids-limit").map { Int64($0)?.json ?? $0.json }
     if limits != .empty { cell.limits = limits }
     cell.hostname = arguments.value("hostname")

@@ -83,6 +83,14 @@ extension Option {
 extension ParsedArguments {
   func error(_ message: String) -> UsageError { UsageError(message, path: path) }
 
+  /// The same options with other operands, to pass the work on to another command.
+  public func replacingOperands(_ words: [String], for command: Command) throws(UsageError) -> ParsedArguments {
+    var arguments = self
+    arguments.operands = [:]
+    try arguments.assign(words, to: command.operands)
+    return arguments
+  }
+
   fileprivate mutating func take(
     _ option: Option, _ spelled: String, _ inlineValue: String?, _ arguments: [String], _ index: inout Int
   ) throws(UsageError) {

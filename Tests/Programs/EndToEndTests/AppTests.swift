@@ -80,7 +80,7 @@ import Testing
     try await aether.wait("it runs again") { try phase(aether) == "Running" && logs(aether).contains("version 1.0") }
 
     let deleted = try aether.run("app", "uninstall", "lamp")
-    #expect(deleted.output == "app lamp uninstalled\n", "\(deleted.errors)")
+    #expect(deleted.output == "app lamp deleted\n", "\(deleted.errors)")
     #expect(try aether.run("app", "info", "lamp").status == 4)
     let left = try FileManager.default.subpathsOfDirectory(atPath: aether.root + "/apps/owners").filter {
       $0.contains("lamp") || $0.contains("declared/")

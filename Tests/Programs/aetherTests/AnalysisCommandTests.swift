@@ -122,7 +122,7 @@ import Testing
     (["--max-markings", "many"], "--max-markings is \"many\"; accepted: 1 to 10000000"),
     (["--wire", "C.out.meals->A.in.x"], "--wire names \"C\"; accepted: A, B"),
     (["--wire", "meals"], "--wire is \"meals\"; accepted: OUTPUT->INPUT such as A.out.x->B.in.y"),
-    (["-o", "xml"], "accepted: table, json"),
+    (["-o", "xml"], "accepted: text, table, json"),
   ])
   func wrongOptionsAreNamed(_ arguments: [String], _ message: String) throws {
     let result = try run(["analyze"] + Self.two + arguments)

@@ -121,7 +121,7 @@ import Testing
     (["--epoch", "now"], "--epoch is \"now\"; accepted: 0 to 4102444800000"),
     (["--instructions", "0"], "--instructions is \"0\"; accepted: 1 to 1000000000000"),
     (["--semantics", "loose"], "--semantics is \"loose\"; accepted: strict, compat"),
-    (["--output", "yaml"], "--output is \"yaml\"; accepted: table, json"),
+    (["--output", "yaml"], "--output is \"yaml\"; accepted: text, table, json"),
     (["--tickss", "1"], "did you mean --ticks?"),
   ])
   func wrongUsage(_ arguments: [String], _ message: String) throws {

@@ -94,7 +94,7 @@ import Testing
     let wrong = try result("replay", path, "--to-tick", "soon")
     #expect(wrong.status == 2 && wrong.errors.contains("--to-tick is \"soon\"; accepted: a whole number from 0"))
     let form = try result("replay", path, "-o", "xml")
-    #expect(form.status == 2 && form.errors.contains("accepted: table, json"))
+    #expect(form.status == 2 && form.errors.contains("accepted: text, table, json"))
   }
 
   @Test func aTraceWithoutItsModelNeedsTheFile() throws {
@@ -180,7 +180,7 @@ import Testing
 
   @Test func wrongUseOfDiff() throws {
     #expect(try result("diff", path).status == 2)
-    #expect(try result("diff", path, path, "-o", "xml").errors.contains("accepted: table, json"))
+    #expect(try result("diff", path, path, "-o", "xml").errors.contains("accepted: text, table, json"))
     let missing = try result("diff", path, "/nonexistent.jsonl")
     #expect(missing.status == 3 && missing.errors.contains("/nonexistent.jsonl: No such file or directory"))
   }

@@ -10,16 +10,23 @@ from .connection import path
 from .errors import ApiError
 from .resource import Resource, ResourceOf
 from .watch import WatchEvent
+from .workload import WorkloadHandle
 
 if TYPE_CHECKING:
     from .aio.agent import AsyncAgentHandle
     from .aio.client import AsyncClient
     from .aio.command import AsyncExec
+    from .aio.workload import AsyncWorkloadHandle
 else:
 
     def __getattr__(name):
         """Imports the async client when it is first used, since aiohttp takes longer to load than all the rest."""
-        modules = {"AsyncAgentHandle": "agent", "AsyncClient": "client", "AsyncExec": "command"}
+        modules = {
+            "AsyncAgentHandle": "agent",
+            "AsyncClient": "client",
+            "AsyncExec": "command",
+            "AsyncWorkloadHandle": "workload",
+        }
         if name not in modules:
             raise AttributeError(f"module {__name__!r} has no attribute {name!r}")
         return getattr(importlib.import_module(f".aio.{modules[name]}", __name__), name)
@@ -31,6 +38,7 @@ __all__ = [
     "AsyncAgentHandle",
     "AsyncClient",
     "AsyncExec",
+    "AsyncWorkloadHandle",
     "ChatEvent",
     "Client",
     "Exec",
@@ -40,5 +48,6 @@ __all__ = [
     "ResourceOf",
     "RunResult",
     "WatchEvent",
+    "WorkloadHandle",
     "path",
 ]

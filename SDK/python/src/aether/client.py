@@ -20,6 +20,7 @@ from .connection import lines_of
 from .transport import Body, sleep
 from .typed import Typed
 from .watch import WatchEvent, watch
+from .workload import WorkloadHandle
 
 __all__ = ["Client", "LogEntry", "Progress", "Sandboxes"]
 
@@ -70,9 +71,10 @@ class Client(Typed):
     def wait(
         self, plural: str, name: str, until: str | Callable[[Resource], object], *, timeout: float = 60
     ) -> Resource:
-        """Waits until a resource is in a phase with its current specification, or until a condition holds.
+        """Waits until a resource is "ready" or in a phase with its current specification, or until a condition holds.
 
-        Waiting for a phase fails at once if the workload has ended in another one, or for Running, was rolled back.
+        Unless `until` is a function, it fails at once if the resource has failed permanently or ended in another
+        phase, or for "ready" and Running, was rolled back.
         """
         if not timeout > 0:
             raise invalid("timeout", f"is {timeout}", "more than 0 seconds")
@@ -104,12 +106,16 @@ class Client(Typed):
         stream: Literal["stdout", "stderr", "all"] | None = None,
         console: bool = False,
         container: str | None = None,
+        previous: bool = False,
     ) -> Generator[LogEntry, None, None]:
-        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods."""
+        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods.
+
+        previous: the log of the previous run, such as before a crash or a rollback.
+        """
         if isinstance(since, datetime):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
         query = {"follow": follow, "tail": tail, "since": since, "stream": stream, "console": console or None}
-        query["container"] = container
+        query |= {"container": container, "previous": previous or None}
         headers = {"accept": "application/x-ndjson"}
         exchange = self._send("GET", path("/v1/{}/{}/logs", plural, name), query=query, headers=headers)
         with contextlib.closing(exchange):
@@ -184,6 +190,17 @@ class Client(Typed):
     def download_engine(self) -> bytes:
         """The daemon's toolchain.wasm, for `aether.engine.Engine`. The daemon serves it as a part of its console."""
         return self._read("GET", "/console/toolchain.wasm")
+
+    def workloads(self, *, selector: str | None = None, all: bool = False) -> list[contract.WorkloadRow]:
+        """One row for each declared workload, as in `aether ps`. `all` adds the cells and processes inside them."""
+        query: contract.ListWorkloadsQuery = {"all": all}
+        if selector is not None:
+            query["selector"] = selector
+        return (self.call("GET /v1/workloads", query=query))["items"]
+
+    def workload(self, name: str) -> WorkloadHandle:
+        """A workload of any kind, by NAME, KIND/NAME or POD/CONTAINER."""
+        return WorkloadHandle(self, name)
 
     def agent(self, name: str) -> AgentHandle:
         """An agent that exists, by its name."""

@@ -2,6 +2,7 @@
 
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
+from datetime import datetime
 from typing import Any, Literal, TypeAlias
 
 from typing_extensions import NotRequired, TypedDict
@@ -21,6 +22,20 @@ class LogEntry(TypedDict):
     number: NotRequired[int]
     # Where the log is that of several.
     process: NotRequired[str]
+
+
+class LogOptions(TypedDict, total=False):
+    follow: bool
+    tail: int
+    since: datetime | str
+    # Not for apps.
+    stream: Literal["stdout", "stderr", "all"]
+    # The log of the previous run, such as before a crash or a rollback.
+    previous: bool
+    # Of a machine: its console instead of its process.
+    console: bool
+    # Of a pod: only this one.
+    container: str
 
 
 class RunOptions(TypedDict, total=False):

@@ -68,7 +68,7 @@ public enum AetherSwarmCommands {
     let rows = items.map { item in
       ["name", "status", "members", "voters", "open"].map { Reports.shown(item[$0]) } + [Reports.age(item["createdAt"])]
     }
-    try SwarmClient.print(
+    try Output.write(
       ["items": .array(items)], arguments,
       or: Reports.table(["NAME", "STATUS", "MEMBERS", "VOTERS", "OPEN", "AGE"], rows))
     return 0
@@ -78,7 +78,7 @@ public enum AetherSwarmCommands {
     "stop", "Stop the members of a swarm on this node; they keep their keys and logs",
     discussion: """
       While it is stopped, changes that need its approval are refused. To delete it, use
-      `aether delete swarm`.
+      `aether swarm delete`.
       """,
     operands: [SwarmClient.operand]
   ) { try await setStopped(true, $0) }
@@ -116,12 +116,13 @@ public enum AetherSwarmCommands {
   }
 
   private static let validate = Command(
-    "validate", "Validate an Aether Swarm configuration; needs no daemon", options: [config]
+    "validate", "Validate an Aether Swarm configuration; needs no daemon", options: [config, SwarmClient.output]
   ) { arguments in
     let template = try configuration(arguments)
     let voters = template.voters.map { $0["name"].text + ($0["stake"].map { " (\($0.text()))" } ?? "") }
     try Output.write(
-      "the configuration is valid\n"
+      template.swarm, arguments,
+      or: "the configuration is valid\n"
         + Reports.fields([
           "Name": template.name, "Agents": "\(voters.count)", "Algorithm": template.voting["tally"].text,
           "Categories": template.categories.joined(separator: ", "), "Voters": voters.joined(separator: ", "),
@@ -194,7 +195,7 @@ public enum AetherSwarmCommands {
     let failed = readings.filter { $0["problem"] != nil }
     for reading in failed { Output.error("source \(reading["source"].text): \(reading["problem"].text)") }
     let list = try await swarm.call("GET", "discoveries" + (limit.map { "?limit=\($0.text())" } ?? ""))
-    try SwarmClient.print(list, arguments, or: table(V1.ListDiscoveriesAnswer(list).items))
+    try Output.write(list, arguments, or: table(V1.ListDiscoveriesAnswer(list).items))
     return failed.isEmpty ? 0 : 1
   }
 
@@ -219,7 +220,7 @@ public enum AetherSwarmCommands {
       "Decided": "\(total("decided")), of which \(total("approved")) approved", "Tasks done": "\(total("tasksDone"))",
       "Discoveries": "\(total("discovered"))", "Mean score": found.isEmpty ? "" : "\((mean * 10).rounded() / 10)",
     ])
-    try SwarmClient.print(json, arguments, or: text + (recent.isEmpty ? "" : "\n" + table(recent)))
+    try Output.write(json, arguments, or: text + (recent.isEmpty ? "" : "\n" + table(recent)))
     return 0
   }
 

@@ -11,7 +11,8 @@ import YAML
 /// `aether compose config`, `convert`, `pull` and `build`: what concerns the file, and starts nothing.
 enum FileCommands {
   private static let format = Option.value(
-    "format", nil, "FORMAT", "Output format", default: "yaml", choices: ["yaml", "json"])
+    "output", "o", "FORMAT", "Output format", default: "yaml", choices: ["yaml", "json"]
+  ).aliased("format")
 
   private static func checked(_ arguments: ParsedArguments) throws -> Project {
     let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
@@ -29,11 +30,11 @@ enum FileCommands {
   ) { arguments in
     let project = try checked(arguments)
     if arguments.flag("services") || arguments.flag("images") {
-      try Output.write(
-        project.services.map { (arguments.flag("images") ? project.image(of: $0) : $0.name) + "\n" }.joined())
+      let names = project.services.map { arguments.flag("images") ? project.image(of: $0) : $0.name }
+      try Output.write(arguments.wantsJSON ? names.json.text(.pretty) + "\n" : names.map { $0 + "\n" }.joined())
     } else if !arguments.flag("quiet") {
       let json = project.json
-      try Output.write(arguments.value("format") == "json" ? json.text(.pretty) + "\n" : YAML.text(documents: [json]))
+      try Output.write(arguments.wantsJSON ? json.text(.pretty) + "\n" : YAML.text(documents: [json]))
     }
     return 0
   }
@@ -65,7 +66,7 @@ enum FileCommands {
       resources.append(workload.pod)
     }
     try Output.write(
-      arguments.value("format") == "json"
+      arguments.wantsJSON
         ? resources.json.text(.pretty) + "\n" : YAML.text(documents: resources.map(\.json))
     )
     return 0

@@ -12,7 +12,7 @@ enum ServiceCommands {
   static let list = Command(
     "ps", "List the containers of the services, including exited ones",
     options: [
-      .value("format", nil, "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
+      .json.aliased("format"),
       .flag("quiet", "q", "Print only the cell names"),
       .flag("all", "a", "Accepted for compatibility; all containers are always listed"),
     ], operands: [ComposeCommands.services]
@@ -33,9 +33,11 @@ enum ServiceCommands {
       ])
     }
     let cells = rows.compactMap(\.cell).map { $0 + "\n" }.joined()
-    try Output.write(
-      arguments.flag("quiet")
-        ? cells : arguments.value("format") == "json" ? JSON.array(rows.map(\.json)).text(.pretty) + "\n" : table.text)
+    if arguments.flag("quiet") {
+      try Output.write(rows.compactMap(\.cell).json, arguments, or: cells)
+    } else {
+      try Output.write(.array(rows.map(\.json)), arguments, or: table.text)
+    }
     return 0
   }
 

@@ -15,12 +15,11 @@ public enum E2BCommands {
     let environment = try await ClientEnvironment(arguments)
     // Some versions of the SDKs accept only keys of this form.
     let key = "e2b_" + Hex.encode(Array(environment.token.utf8))
-    try Output.write(
-      environment.script(
-        [
-          ("E2B_API_KEY", key), ("E2B_API_URL", environment.origin + "/e2b"),
-          ("E2B_SANDBOX_URL", environment.origin + "/e2b/envd"),
-        ], domains: [".localhost"]))
+    try environment.print(
+      [
+        ("E2B_API_KEY", key), ("E2B_API_URL", environment.origin + "/e2b"),
+        ("E2B_SANDBOX_URL", environment.origin + "/e2b/envd"),
+      ], domains: [".localhost"], arguments)
     return 0
   }
 }

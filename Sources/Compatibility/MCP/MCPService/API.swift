@@ -38,8 +38,7 @@ struct API: Sendable {
     else {
       return target.route(verb.segment)
     }
-    let query = [("verb", verb.rawValue), ("kind", target.kind.kind)]
-    let match = V1.WorkloadMatch(try await call(.get, "/v1/workloads/" + PercentCoding.encode(target.name), query))
+    let match = try await find(target.name, kind: target.kind.kind, for: verb)
     let whole = Target(kind: target.kind, name: match.name).route(verb.segment)
     return match.name == target.name ? whole : whole + "?container=" + ResourceName.leaf(target.name)
   }

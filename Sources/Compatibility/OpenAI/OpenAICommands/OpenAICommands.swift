@@ -15,8 +15,8 @@ public enum OpenAICommands {
     // No token is made for an agent that does not exist.
     _ = try await APIClient(arguments).call("GET", AgentCommands.resource(arguments.operand("AGENT") ?? ""))
     let environment = try await ClientEnvironment(arguments)
-    try Output.write(
-      environment.script([("OPENAI_BASE_URL", environment.origin + path), ("OPENAI_API_KEY", environment.token)]))
+    try environment.print(
+      [("OPENAI_BASE_URL", environment.origin + path), ("OPENAI_API_KEY", environment.token)], arguments)
     return 0
   }
 }

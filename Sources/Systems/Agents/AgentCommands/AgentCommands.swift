@@ -12,8 +12,8 @@ public enum AgentCommands {
   public static let all = CommandSet([
     Command(
       "agent", "Create, chat with and fork AI agents",
-      discussion: "`aether get agents` lists agents, and `aether explain agent` lists their fields.",
-      subcommands: [Creation.create, Chat.command] + actions.map(control) + [
+      discussion: "`aether explain agent` lists the fields of an agent.",
+      subcommands: [Creation.create, KindCommands.list("agents"), Chat.command] + actions.map(control) + [
         Creation.fork, checkpoint, rollback, delete, exec,
       ] + Inspection.all)
   ])
@@ -24,10 +24,8 @@ public enum AgentCommands {
   }
 
   static let resources = "/v1/resources/agents"
-  package static let operand = Operand("AGENT", "agent name", completion: .dynamic("agents"))
-  package static let output = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
-  private static let operands = Operand("AGENT", "agent names", .atLeastOne, completion: .dynamic("agents"))
+  package static let operand = Operand("AGENT", "agent name", completion: .dynamic("kind:agents"))
+  private static let operands = Operand("AGENT", "agent names", .atLeastOne, completion: .dynamic("kind:agents"))
 
   package static func path(_ name: String) -> String { "/v1/agents/" + APIClient.segment(name) }
   package static func path(_ arguments: ParsedArguments) -> String { path(arguments.operand("AGENT") ?? "") }
@@ -71,23 +69,26 @@ public enum AgentCommands {
     "checkpoint", "Save an agent's files, processes and conversation, for rollback and fork",
     options: [
       .flag("list", "l", "List the agent's checkpoints instead"), .flag("rm", nil, "Delete the checkpoint instead"),
+      .json,
     ],
     operands: [operand, Operand("NAME", "checkpoint name; an existing one is replaced [default: last]", .optional)]
   ) { arguments in
     let (client, list) = (try APIClient(arguments), path(arguments) + "/checkpoints")
     guard arguments.flag("list") else {
-      _ = try await client.call(
-        arguments.flag("rm") ? "DELETE" : "PUT", list + "/" + APIClient.segment(arguments.operand("NAME") ?? "last"))
+      let name = arguments.operand("NAME") ?? "last"
+      _ = try await client.call(arguments.flag("rm") ? "DELETE" : "PUT", list + "/" + APIClient.segment(name))
+      try Output.write(["name": .string(name)], arguments, or: "")
       return 0
     }
     if arguments.flag("rm") || arguments.operand("NAME") != nil {
       throw UsageError("--list accepts neither NAME nor --rm", path: arguments.path)
     }
     var table = Table(["NAME", "TAKEN"])
-    for item in V1.Checkpoints(try await client.call("GET", list)).items {
+    let answer = try await client.call("GET", list)
+    for item in V1.Checkpoints(answer).items {
       table.add([item.name ?? "", item.takenAt ?? ""])
     }
-    try Output.write(table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 

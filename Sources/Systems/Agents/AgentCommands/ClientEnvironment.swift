@@ -11,8 +11,8 @@ package struct ClientEnvironment: Sendable {
 
   package static let options = [
     Option.value(
-      "for", nil, "TIME", "Create a token that is valid this long; for administrators [default: 24h, or your own token]"
-    )
+      "ttl", nil, "TIME", "Create a token that is valid this long; for administrators [default: 24h, or your own token]"
+    ).aliased("for"), .json,
   ]
 
   /// Of OpenSSL and rustls, requests, curl, and Node.js.
@@ -34,9 +34,9 @@ package struct ClientEnvironment: Sendable {
     }
     let client = try APIClient(arguments)
     let context = client.context
-    let seconds = try arguments.value("for").map { text in
+    let seconds = try arguments.value("ttl").map { text in
       guard let time = Quantity.parse(text, .duration), (1000...365 * 86_400_000).contains(time) else {
-        throw UsageError("--for is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h", path: arguments.path)
+        throw UsageError("--ttl is \"\(text)\"; accepted: a time from 1s to 365d, such as 12h", path: arguments.path)
       }
       return time / 1000
     }
@@ -54,13 +54,15 @@ package struct ClientEnvironment: Sendable {
     }
   }
 
-  /// Lines for `eval` in a POSIX shell that set `variables`, and those that let programs reach the daemon.
+  /// Prints lines for `eval` in a POSIX shell that set `variables`, and those that let programs reach the daemon.
   ///
   /// - Parameter domains: further names of the daemon.
-  package func script(_ variables: [Variable], domains: [String] = []) -> String {
+  package func print(_ variables: [Variable], domains: [String] = [], _ arguments: ParsedArguments) throws {
     let trust = trustBundle.map { path in Self.trustVariables.map { Variable($0, path) } } ?? []
-    return (variables + trust + proxyExceptions(domains)).map { "export \($0.name)=\(Self.quoted($0.value))\n" }
-      .joined()
+    let all = variables + trust + proxyExceptions(domains)
+    try Output.write(
+      .object(JSONObject(all.map { ($0.name, .string($0.value)) })), arguments,
+      or: all.map { "export \($0.name)=\(Self.quoted($0.value))\n" }.joined())
   }
 
   private static func quoted(_ text: String) -> String { "'" + text.replacing("'", with: #"'\''"#) + "'" }
@@ -100,7 +102,7 @@ package struct ClientEnvironment: Sendable {
       let path = "/v1/users/\(APIClient.segment(name))/tokens"
       return try await client.call("POST", path, body: ["lifetimeSeconds": .integer(seconds)])["token"].text
     } catch let error as APIError where error.code == .forbidden || error.code == .notFound {
-      throw APIError(error.code, "--for: no token can be made (\(error.message)); without it, yours is printed")
+      throw APIError(error.code, "--ttl: no token can be made (\(error.message)); without it, yours is printed")
     }
   }
 

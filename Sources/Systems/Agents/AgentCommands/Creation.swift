@@ -26,7 +26,7 @@ enum Creation {
       .value("isolation", nil, "KIND", "Where the agent runs [default: auto]", choices: ["auto", "machine", "cell"]),
       .value("image", nil, "IMAGE", "Container image, such as python:3.12 or app.tar", completion: .files),
       .value("memory", "m", "SIZE", "Memory [default: 512Mi]"),
-      .value("cpu", nil, "CORES", "CPU limit [default: 500m]"),
+      .value("cpu", nil, "CORES", "CPU limit [default: 500m]").aliased("cpus"),
       .value("disk", nil, "SIZE", "Writable disk space [default: 10Gi]"),
       .value(
         "model", nil, "PROVIDER/NAME", "Model: openai/NAME for any chat completions server, anthropic/NAME, or scripted"
@@ -34,7 +34,7 @@ enum Creation {
       .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
       .value(
         "secret", nil, "SECRET", "Secret with the model's API key, which never enters the sandbox",
-        completion: .dynamic("secrets")),
+        completion: .dynamic("kind:secrets")),
       .value("instructions", nil, "TEXT", "System prompt"),
       .value(
         "egress", nil, "HOST",
@@ -95,7 +95,7 @@ enum Creation {
       """,
     options: [
       .value("count", "n", "COUNT", "Number of forks, named AGENT-1 and so on [default: 1]"),
-      .value("checkpoint", nil, "NAME", "Start from this checkpoint"),
+      .value("checkpoint", nil, "NAME", "Start from this checkpoint"), .json,
     ],
     operands: [AgentCommands.operand, Operand("FORK", "names for the new agents", .any)]
   ) { arguments in
@@ -122,7 +122,7 @@ enum Creation {
     }
     try await make(
       names, ["from": ["agent": .string(source), "checkpoint": .string(arguments.value("checkpoint") ?? "fork")]],
-      client)
+      client, printsJSON: arguments.wantsJSON)
     return 0
   }
 
@@ -131,8 +131,10 @@ enum Creation {
   }
 
   /// All of them, or none.
-  private static func make(_ names: [String], _ spec: JSON, _ client: APIClient) async throws {
+  private static func make(_ names: [String], _ spec: JSON, _ client: APIClient, printsJSON: Bool = false) async throws
+  {
     var (made, report) = ([String](), "")
+    var items: [JSON] = []
     do {
       for name in names {
         _ = try await client.call("POST", AgentCommands.resources, body: resource(name, spec))
@@ -140,6 +142,7 @@ enum Creation {
       }
       for name in names {
         let status = V1.Agent.Status(try await AgentCommands.settle(name, client).json)
+        items.append(status.json.with(["name": .string(name)]))
         report +=
           "agent \(name) runs in a \(status.isolation?.rawValue ?? "")"
           + (status.isolationReason.map { ", since " + $0 } ?? "") + "\n"
@@ -149,7 +152,7 @@ enum Creation {
       for name in made { _ = try? await client.call("DELETE", AgentCommands.path(name) + "?force=true") }
       throw error
     }
-    try Output.write(report)
+    try Output.write(printsJSON ? JSON.object(["items": .array(items)]).text(.pretty) + "\n" : report)
   }
 
   private static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {

@@ -18,7 +18,7 @@ enum Inspection {
   {
     var table = Table(titles)
     for row in rows { table.add(row.map(Readable.whole)) }
-    try Output.write(arguments.value("output") == "json" ? json.text(.pretty) + "\n" : table.text)
+    try Output.write(json, arguments, or: table.text)
     return 0
   }
 
@@ -35,7 +35,7 @@ enum Inspection {
       .value("since", nil, "TIME", "Only lines newer than a duration such as 10m, or since a time"),
       .value(
         "source", nil, "SOURCE", "Only lines from this component", choices: ["node", "runtime", "egress", "tools"]),
-      AgentCommands.output,
+      .json,
     ], operands: [operand]
   ) { arguments in
     guard var tail = Int(arguments.value("tail") ?? ""), (0...10_000).contains(tail) else {
@@ -65,7 +65,7 @@ enum Inspection {
   }
 
   private static let usage = Command(
-    "usage", "Show an agent's token usage, time awake and memory, without waking it", options: [AgentCommands.output],
+    "usage", "Show an agent's token usage, time awake and memory, without waking it", options: [.json],
     operands: [operand]
   ) { arguments in
     let usage = V1.AgentUsageAnswer(
@@ -81,7 +81,7 @@ enum Inspection {
   private static let tools = Command(
     "tools", "List the tools that an agent's model can call, and why an MCP server has none",
     discussion: "This wakes the agent and starts its MCP servers. Exits with status 1 if one of them has failed.",
-    options: [AgentCommands.output], operands: [operand]
+    options: [.json], operands: [operand]
   ) { arguments in
     let list = V1.ListAgentToolsAnswer(
       try await APIClient(arguments).call("GET", AgentCommands.path(arguments) + "/tools"))
@@ -100,7 +100,8 @@ enum Inspection {
 
   private static let record = Command(
     "record", "Print an agent's hash-chained record as JSON Lines",
-    options: [.value("after", nil, "SEQ", "Only entries after this sequence number", default: "0")], operands: [operand]
+    options: [.value("after", nil, "SEQ", "Only entries after this sequence number", default: "0"), .alwaysJSON],
+    operands: [operand]
   ) { arguments in
     try await download(
       AgentCommands.path(arguments) + "/record?after=" + APIClient.segment(arguments.value("after") ?? ""),
@@ -119,7 +120,7 @@ enum Inspection {
     options: [
       .value("put", nil, "FILE", "Upload this file, or - for standard input", completion: .files),
       .flag("rm", nil, "Delete PATH recursively"),
-      .value("workspace", nil, "NAME", "Workspace to use", default: "default"), AgentCommands.output,
+      .value("workspace", nil, "NAME", "Workspace to use", default: "default"), .json,
     ], operands: [operand, Operand("PATH", "a file or directory in the workspace", .optional)]
   ) { arguments in
     var (client, path) = (try APIClient(arguments), arguments.operand("PATH") ?? "")
@@ -174,8 +175,8 @@ enum Inspection {
     "ports", "Print URLs for the web servers in an agent",
     discussion: "Anyone who has a URL can reach that port, which wakes the agent.",
     options: [
-      .value("for", nil, "TIME", "How long the URLs are valid", default: "24h"),
-      .flag("revoke", nil, "Revoke all of the agent's URLs instead"), AgentCommands.output,
+      .value("ttl", nil, "TIME", "How long the URLs are valid", default: "24h").aliased("for"),
+      .flag("revoke", nil, "Revoke all of the agent's URLs instead"), .json,
     ],
     operands: [operand, Operand("PORT", "ports to expose [default: all listening ports]", .any)]
   ) { arguments in
@@ -183,14 +184,14 @@ enum Inspection {
       try APIClient(arguments), AgentCommands.path(arguments) + "/ports", arguments.allOperands("PORT")
     )
     if arguments.flag("revoke") {
-      guard given.isEmpty, !arguments.isGiven("for") else {
-        throw UsageError("--revoke accepts neither PORT nor --for", path: arguments.path)
+      guard given.isEmpty, !arguments.isGiven("ttl") else {
+        throw UsageError("--revoke accepts neither PORT nor --ttl", path: arguments.path)
       }
       _ = try await client.call("DELETE", route)
       return 0
     }
-    guard let time = Quantity.parse(arguments.value("for") ?? "", .duration) else {
-      throw UsageError("--for accepts \(Quantity.Unit.duration.accepted)", path: arguments.path)
+    guard let time = Quantity.parse(arguments.value("ttl") ?? "", .duration) else {
+      throw UsageError("--ttl accepts \(Quantity.Unit.duration.accepted)", path: arguments.path)
     }
     var items: [JSON] = []
     for port in given.isEmpty

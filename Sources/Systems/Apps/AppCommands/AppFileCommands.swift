@@ -88,7 +88,7 @@ enum AppFileCommands {
       example:  aether app inspect build/hello.wasm
       """,
     options: [
-      formOption,
+      .json.aliased("format"),
       .value(
         "key", nil, "FILE", "Public key to trust", isRepeatable: true, completion: .files),
     ],
@@ -99,11 +99,7 @@ enum AppFileCommands {
       var keys: [PublicKey] = []
       for keyPath in arguments.all("key") { keys.append(try publicKey(keyPath)) }
       let inspection = try inspection(of: try File.read(path, sizeMax: AppUpload.bytesMax) ?? [], path, keys)
-      if arguments.value("format") == "json" {
-        try Output.write(AppReport.json(inspection).text(.pretty) + "\n")
-      } else {
-        try Output.write(Readable.plain(AppReport.text(inspection)))
-      }
+      try Output.write(AppReport.json(inspection), arguments, or: Readable.plain(AppReport.text(inspection)))
       return keys.isEmpty || inspection.isTrusted == true ? 0 : 3
     }
   }

@@ -6,18 +6,12 @@ import Model
 import WebSocket
 
 extension AppOnlineCommands {
-  static let list = Command("list", "List all apps", options: [OutputForm.option]) { arguments in
-    let client = try APIClient(arguments)
-    let kind = try await client.kind("app")
-    try Output.resources(try await client.list(kind, selector: nil).items.map(\.json), kind, OutputForm(arguments))
-    return 0
-  }
 
   static let info = Command(
-    "info", "Print the details of an installed app", options: [deviceOption, outputOption], operands: [nameOperand]
+    "info", "Print the details of an installed app", options: [deviceOption, .json], operands: [nameOperand]
   ) { arguments in
     let state = try await APIClient(arguments).call("GET", path(arguments, "state"))
-    try Output.write(arguments.value("output") == "json" ? state.text(.pretty) + "\n" : text(of: state))
+    try Output.write(state, arguments, or: text(of: state))
     return 0
   }
 
@@ -54,7 +48,7 @@ extension AppOnlineCommands {
     options: [
       .flag("follow", "f", "Keep printing new lines"), .value("tail", "n", "LINES", "Print only the last LINES lines"),
       .value("from", nil, "NUMBER", "Start at this line number; -o json shows the numbers"),
-      .flag("timestamps", "t", "Print a timestamp before each line"), outputOption,
+      .flag("timestamps", "t", "Print a timestamp before each line"), .json,
     ],
     operands: [nameOperand]
   ) { arguments in
@@ -74,13 +68,9 @@ extension AppOnlineCommands {
   }
 
   static let stats = Command(
-    "stats", "Print the resource usage of a running app", options: [outputOption], operands: [nameOperand]
+    "stats", "Print the resource usage of a running app", options: [.json], operands: [nameOperand]
   ) { arguments in
     let stats = try await APIClient(arguments).call("GET", path(arguments, "stats"))
-    if arguments.value("output") == "json" {
-      try Output.write(stats.text(.pretty) + "\n")
-      return 0
-    }
     let all = V1.AppStatistics(stats)
     var table = Table(["WHAT", "AMOUNT"])
     table.add(["processor", "\(all.executionMicroseconds / 1000) ms"])
@@ -95,38 +85,31 @@ extension AppOnlineCommands {
     table.add(["log lines", "\(all.logLines), \(all.droppedLogLines) dropped"])
     table.add(["messages dropped", "\(all.droppedMessages)"])
     if let fuel = all.fuelUsed { table.add(["fuel", "\(fuel) used"]) }
-    try Output.write(table.text)
+    try Output.write(stats, arguments, or: table.text)
     return 0
   }
 
   static let crashes = Command(
-    "crashes", "Print an app's recent crashes with their backtraces", options: [outputOption],
+    "crashes", "Print an app's recent crashes with their backtraces", options: [.json],
     operands: [nameOperand]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", path(arguments, "crashes"))
-    if arguments.value("output") == "json" {
-      try Output.write(answer.text(.pretty) + "\n")
-      return 0
-    }
+    var text = ""
     for crash in V1.AppCrashList(answer).items {
       let seconds = Double(crash.uptimeMilliseconds) / 1000
       let version = crash.version.isEmpty ? "" : "version \(Readable.line(crash.version)), "
-      var text =
+      text +=
         "\(crash.at)  \(Readable.line(crash.kind)): \(Readable.line(crash.reason)) (\(version)after \(seconds) s)\n"
       for frame in crash.backTrace { text += "    \(Readable.line(frame))\n" }
-      try Output.write(text)
     }
+    try Output.write(answer, arguments, or: text)
     return 0
   }
 
   static let audit = Command(
-    "audit", "Print the security events of an app", options: [outputOption], operands: [nameOperand]
+    "audit", "Print the security events of an app", options: [.json], operands: [nameOperand]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", path(arguments, "audit"))
-    if arguments.value("output") == "json" {
-      try Output.write(answer.text(.pretty) + "\n")
-      return 0
-    }
     var table = Table(["TIME", "EVENT", "COUNT", "DETAIL"])
     for entry in answer["items"]?.arrayValue ?? [] {
       table.add([
@@ -134,7 +117,7 @@ extension AppOnlineCommands {
         "\(entry["count"]?.integerValue ?? 1)", Readable.line(entry["detail"]?.stringValue ?? ""),
       ])
     }
-    try Output.write(table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 
@@ -154,8 +137,9 @@ extension AppOnlineCommands {
     return 0
   }
 
-  static let events = Command("events", "Print state changes of all apps as they happen, one JSON object per line") {
-    arguments in
+  static let events = Command(
+    "events", "Print state changes of all apps as they happen, one JSON object per line", options: [.alwaysJSON]
+  ) { arguments in
     try await SocketClient(APIClient(arguments)).follow("/v1/app-events") { try Output.write($0 + "\n") }
     return 0
   }

@@ -11,14 +11,15 @@ import Model
 /// Commands about apps on a node.
 enum AppOnlineCommands {
   static let all =
-    [install, start, stop, restart, rollback, uninstall, list, info, logs, stats, grant, revoke, send, crashes, audit]
-    + [events, screen, press]
+    [
+      install, start, stop, restart, rollback, KindCommands.list("apps"),
+      KindCommands.delete("apps", aliases: ["uninstall"]), info, logs, stats, grant, revoke, send, crashes, audit,
+      events, screen, press,
+    ]
 
-  static let nameOperand = Operand("NAME", "name of the app", completion: .dynamic("apps"))
-  static let outputOption = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
+  static let nameOperand = Operand("NAME", "name of the app", completion: .dynamic("kind:apps"))
   static let deviceOption = Option.value(
-    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("devices"))
+    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("kind:devices"))
   private static let timeoutOption = Option.value("timeout", nil, "TIME", "How long to wait", default: "60s")
 
   static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
@@ -40,7 +41,7 @@ enum AppOnlineCommands {
     options: [
       .value("name", nil, "NAME", "Name of the app, instead of the one in its manifest"),
       .value("node", nil, "NODE", "Node to run it on", default: "local", choices: ["local"]),
-      .flag("no-wait", nil, "Return without waiting for the installation"), timeoutOption, outputOption,
+      .flag("no-wait", nil, "Return without waiting for the installation"), timeoutOption, .json,
     ],
     operands: [Operand("FILE", "module or package", completion: .files)]
   ) { arguments in
@@ -57,11 +58,8 @@ enum AppOnlineCommands {
     let resource =
       arguments.flag("no-wait")
       ? declared : try await steady(name, generation: declared.metadata.generation, client, deadline)
-    if arguments.value("output") == "json" {
-      try Output.write(resource.json.text(.pretty) + "\n")
-    } else {
-      try Output.write("app \(name) \(describe(resource))\n" + withheld(resource, from: name))
-    }
+    try Output.write(
+      resource.json, arguments, or: "app \(name) \(describe(resource))\n" + withheld(resource, from: name))
     return arguments.flag("no-wait") ? 0 : exitStatus(of: resource)
   }
 
@@ -129,26 +127,10 @@ enum AppOnlineCommands {
     return Readable.line(words.joined(separator: " ") + (message.isEmpty ? "" : ": \(message)"))
   }
 
-  static let uninstall = Command(
-    "uninstall", "Stop an app and delete it with its data",
-    options: [.flag("no-wait", nil, "Return without waiting for the removal"), timeoutOption], operands: [nameOperand]
-  ) { arguments in
-    let deadline = try Waiting.deadline(arguments)
-    let client = try APIClient(arguments)
-    let kind = try await client.kind("app")
-    let name = arguments.operand("NAME") ?? ""
-    let answer = try await client.call("DELETE", kind.path(name))
-    if !arguments.flag("no-wait") {
-      try await Waiting.untilGone(kind, name, uid: V1.Resource(answer).metadata.uid, client, deadline)
-    }
-    try Output.write("app \(name) \(arguments.flag("no-wait") ? "is being uninstalled" : "uninstalled")\n")
-    return 0
-  }
-
   // MARK: Running
 
   private static func control(_ action: String, _ summary: String, _ discussion: String = "") -> Command {
-    Command(action, summary, discussion: discussion, options: [deviceOption, outputOption], operands: [nameOperand]) {
+    Command(action, summary, discussion: discussion, options: [deviceOption, .json], operands: [nameOperand]) {
       arguments in
       let client = try APIClient(arguments)
       var state = V1.AppState(
@@ -157,12 +139,8 @@ enum AppOnlineCommands {
         try await Task.sleep(for: steadyPause)
         state = V1.AppState(try await client.call("GET", path(arguments, "state")))
       }
-      if arguments.value("output") == "json" {
-        try Output.write(state.json.text(.pretty) + "\n")
-      } else {
-        let words = [state.version ?? "", state.state].filter { !$0.isEmpty }
-        try Output.write(Readable.line("app \(arguments.operand("NAME") ?? "") \(words.joined(separator: " "))") + "\n")
-      }
+      let words = ["app", arguments.operand("NAME") ?? "", state.version ?? "", state.state].filter { !$0.isEmpty }
+      try Output.write(state.json, arguments, or: Readable.line(words.joined(separator: " ")) + "\n")
       let hasFailed = ["error", "failed"].contains(state.state)
       let hint = "\"aether app crashes \(arguments.operand("NAME") ?? "")\" shows why"
       if hasFailed { Output.error(state.message.map(Readable.line) ?? hint) }
@@ -186,7 +164,7 @@ enum AppOnlineCommands {
         aether app send thermostat set '{"target": 21}'
       """,
     options: [
-      .value("timeout", nil, "SECONDS", "How long to wait for the answer, 1 to 60", default: "5"), deviceOption,
+      .value("timeout", nil, "SECONDS", "How long to wait for the answer, 1 to 60", default: "5"), deviceOption, .json,
     ],
     operands: [nameOperand, Operand("COMMAND", "such as set"), Operand("ARGUMENTS", "text or JSON", .optional)]
   ) { arguments in
@@ -198,7 +176,7 @@ enum AppOnlineCommands {
       timeoutSeconds: seconds)
     let reply = V1.AppAnswer(try await APIClient(arguments).call("POST", path(arguments, "commands"), body: body.json))
     let answer = reply.answer ?? reply[.answerBase64] ?? .null
-    try Output.write(Readable.whole(answer.stringValue ?? answer.text()) + "\n")
+    try Output.write(reply.json, arguments, or: Readable.whole(answer.stringValue ?? answer.text()) + "\n")
     return 0
   }
 
@@ -221,7 +199,7 @@ enum AppOnlineCommands {
 
   private static func rights(_ word: String, _ summary: String, _ discussion: String) -> Command {
     Command(
-      word, summary, discussion: discussion, options: [timeoutOption, outputOption],
+      word, summary, discussion: discussion, options: [timeoutOption, .json],
       operands: [nameOperand, Operand("CAPABILITY", "such as network.use, storage.* or *", .atLeastOne)]
     ) { arguments in
       let deadline = try Waiting.deadline(arguments)
@@ -232,11 +210,9 @@ enum AppOnlineCommands {
       let resource = try await settled(
         arguments.operand("NAME") ?? "", generation: V1.Resource(declared).metadata.generation, client, deadline)
       let capabilities = resource.appStatus.capabilities ?? .empty
-      if arguments.value("output") == "json" {
-        try Output.write(capabilities.json.text(.pretty) + "\n")
-      } else {
-        try Output.write("granted: \(list(capabilities.granted))\ndenied:  \(list(capabilities.denied))\n")
-      }
+      try Output.write(
+        capabilities.json, arguments,
+        or: "granted: \(list(capabilities.granted))\ndenied:  \(list(capabilities.denied))\n")
       if word == "grant" { noteUnasked(arguments, capabilities.granted) }
       return 0
     }

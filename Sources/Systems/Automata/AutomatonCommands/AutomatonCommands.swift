@@ -8,6 +8,6 @@ public enum AutomatonCommands {
       Command(
         "automaton", "Check, run, draw and analyse automata in files; watch and control those on a node",
         subcommands: AutomatonFileCommands.all + AutomatonRunCommands.all + AutomatonPictureCommands.all
-          + AutomatonLiveCommands.all)
+          + AutomatonLiveCommands.all + KindCommands.all("automata"))
     ], manifests: AutomatonManifests())
 }

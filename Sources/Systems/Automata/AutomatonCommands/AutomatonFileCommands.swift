@@ -28,7 +28,7 @@ enum AutomatonFileCommands {
         aether automaton validate *.yaml --strict-units --profile esp32_lua_v1 -o json
       """,
     options: [
-      .value("format", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
+      .json.aliased("format"),
       .flag("strict-units", nil, "Reject durations without a unit"),
       .value(
         "profile", nil, "NAME", "Check the limits of this device profile", choices: TargetProfile.all.map(\.name)),
@@ -47,12 +47,8 @@ enum AutomatonFileCommands {
       let bytes = try File.read(path) ?? []
       reports.append(AutomatonReport(bytes, path, options: options, lints: !arguments.flag("no-lint")))
     }
-    if arguments.value("format") == "json" {
-      let value: JSON = ["files": .array(reports.map(\.json))]
-      try Output.write(value.text(.pretty) + "\n")
-    } else {
-      for report in reports { try Output.write(Readable.plain(report.text)) }
-    }
+    try Output.write(
+      ["files": .array(reports.map(\.json))], arguments, or: Readable.plain(reports.map(\.text).joined()))
     return reports.allSatisfy(\.isAccepted) ? 0 : 3
   }
 
@@ -145,7 +141,7 @@ enum AutomatonFileCommands {
 
   static let schema = Command(
     "schema", "Print the JSON Schema of a file format",
-    discussion: "example:  aether automaton schema > automaton.schema.json",
+    discussion: "example:  aether automaton schema > automaton.schema.json", options: [.alwaysJSON],
     operands: [
       Operand(
         "KIND", "automaton (default) or composition", .optional, completion: .words(["automaton", "composition"]))

@@ -11,11 +11,9 @@ import WebSocket
 enum AutomatonLiveCommands {
   static let all = [state, set, control, trace, events]
 
-  private static let nameOperand = Operand("NAME", "name of the automaton", completion: .dynamic("automata"))
-  private static let outputOption = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
+  private static let nameOperand = Operand("NAME", "name of the automaton", completion: .dynamic("kind:automata"))
   private static let deviceOption = Option.value(
-    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("devices"))
+    "device", nil, "DEVICE", "Device to use, if it runs on several", completion: .dynamic("kind:devices"))
   private static let kindsOption = Option.value(
     "kinds", nil, "KINDS",
     "Only these kinds of events, comma-separated: state, transitions, outputs, inputs, variables, logs, errors")
@@ -26,7 +24,7 @@ enum AutomatonLiveCommands {
   }
 
   static let state = Command(
-    "state", "Print the state of a running automaton", options: [deviceOption, outputOption], operands: [nameOperand]
+    "state", "Print the state of a running automaton", options: [deviceOption, .json], operands: [nameOperand]
   ) { arguments in
     try show(try await APIClient(arguments).call("GET", path(arguments, "state")), arguments)
     return 0
@@ -39,7 +37,7 @@ enum AutomatonLiveCommands {
         aether automaton set thermostat temp=17.5 window_open=false
         aether automaton set thermostat --variables cycles=0
       """,
-    options: [.flag("variables", nil, "Set outputs and internal variables instead"), deviceOption, outputOption],
+    options: [.flag("variables", nil, "Set outputs and internal variables instead"), deviceOption, .json],
     operands: [nameOperand, Operand("INPUT=VALUE", "such as temp=17.5", .atLeastOne)]
   ) { arguments in
     var values: JSONObject = [:]
@@ -65,7 +63,7 @@ enum AutomatonLiveCommands {
         aether automaton control thermostat force idle
         aether automaton control thermostat raise reset
       """,
-    options: [deviceOption, outputOption],
+    options: [deviceOption, .json],
     operands: [
       nameOperand,
       Operand(
@@ -113,12 +111,12 @@ enum AutomatonLiveCommands {
       .flag("follow", "f", "Keep printing new lines"),
       .value("tail", "n", "LINES", "Only the last lines, without the header"), kindsOption,
       .flag("runs", nil, "List the runs whose traces are retained"),
-      .value("run", nil, "NUMBER", "Print the trace of this run instead of the latest"),
+      .value("run", nil, "NUMBER", "Print the trace of this run instead of the latest"), .json,
     ],
     operands: [nameOperand]
   ) { arguments in
     if arguments.flag("runs") {
-      try Output.write(try await runs(arguments))
+      try await printRuns(arguments)
       return 0
     }
     var query: [String] = []
@@ -136,7 +134,7 @@ enum AutomatonLiveCommands {
     return 0
   }
 
-  private static func runs(_ arguments: ParsedArguments) async throws -> String {
+  private static func printRuns(_ arguments: ParsedArguments) async throws {
     let answer = try await APIClient(arguments).call("GET", path(arguments, "traces"))
     var table = Table(["RUN", "SIZE", "FILES", "BEGINS", "LAST LINE", "STATE"])
     for run in V1.TraceRunList(answer).items {
@@ -145,13 +143,13 @@ enum AutomatonLiveCommands {
         "\(run.writtenAt)", run.current ? "current" : "ended",
       ])
     }
-    return table.text
+    try Output.write(answer, arguments, or: table.text)
   }
 
   static let events = Command(
     "events", "Print events of a running automaton as they happen",
     discussion: "The first line is the current state; all others are lines of its trace.",
-    options: [kindsOption], operands: [nameOperand]
+    options: [kindsOption, .alwaysJSON], operands: [nameOperand]
   ) { arguments in
     let query = arguments.value("kinds").map { "?kinds=" + APIClient.segment($0) } ?? ""
     try await SocketClient(APIClient(arguments)).follow(path(arguments, "events" + query)) {
@@ -161,7 +159,7 @@ enum AutomatonLiveCommands {
   }
 
   private static func show(_ state: JSON, _ arguments: ParsedArguments) throws {
-    try Output.write(arguments.value("output") == "json" ? state.text(.pretty) + "\n" : text(state))
+    try Output.write(state, arguments, or: text(state))
   }
 
   private static func text(_ json: JSON) -> String {

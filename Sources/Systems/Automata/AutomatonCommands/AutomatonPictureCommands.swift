@@ -48,7 +48,7 @@ enum AutomatonPictureCommands {
         aether automaton analyze thermostat.yaml --goal heating -o json
       """,
     options: [
-      .value("format", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
+      .json.aliased("format"),
       .value("invariant", nil, "STATEMENT", "Expression that must hold in every reachable marking", isRepeatable: true),
       .value("goal", nil, "STATEMENT", "Expression that must hold in some reachable marking", isRepeatable: true),
       .value("wire", nil, "WIRE", "Connect an output to an input, such as A.out.x->B.in.y", isRepeatable: true),
@@ -86,7 +86,7 @@ enum AutomatonPictureCommands {
         Output.error("\(error)")
         return 3
       }
-      try Output.write(arguments.value("format") == "json" ? analysis.json.text(.pretty) + "\n" : analysis.text)
+      try Output.write(analysis.json, arguments, or: analysis.text)
       return analysis.fails ? 1 : 0
     }
   }

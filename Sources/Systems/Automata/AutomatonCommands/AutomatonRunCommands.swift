@@ -57,7 +57,7 @@ enum AutomatonRunCommands {
       .value("snapshot-every", nil, "TICKS", "Ticks between snapshots", default: "1000"),
       .flag("events", nil, "Print events to standard error as they happen"),
       .flag("to-the-end", nil, "Run all ticks even if the automaton stops earlier"),
-      .value("output", "o", "FORMAT", "Output format of the summary", default: "table", choices: ["table", "json"]),
+      .json,
     ],
     operands: [Operand("FILE", "automaton or system, or - for standard input", completion: .files)]
   ) { arguments in
@@ -87,7 +87,7 @@ enum AutomatonRunCommands {
       .value("snapshots", nil, "FILE", "Snapshot file written by the run", completion: .files),
       .value("from-tick", nil, "TICK", "Start from the last snapshot before this tick"),
       .value("to-tick", nil, "TICK", "Stop at this tick and print the state of the automaton"),
-      .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
+      .json,
     ],
     operands: [Operand("TRACE", "trace file, or - for standard input", completion: .files)]
   ) { arguments in
@@ -99,7 +99,7 @@ enum AutomatonRunCommands {
           throw UsageError("--against compares whole traces, without --\(other)", path: arguments.path)
         }
         return try AutomatonTestCommand.compare(
-          bytes, model: model, against: changed, asJSON: arguments.value("output") == "json")
+          bytes, model: model, against: changed, asJSON: arguments.wantsJSON)
       }
       let (from, to) = (try tick("from-tick", arguments), try tick("to-tick", arguments))
       let snapshots = try arguments.value("snapshots").map {
@@ -143,7 +143,7 @@ enum AutomatonRunCommands {
 
   static let diff = Command(
     "diff", "Show the first difference between two traces",
-    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
+    options: [.json],
     operands: [
       Operand("LEFT", "trace file", completion: .files), Operand("RIGHT", "another trace file", completion: .files),
     ]
@@ -159,7 +159,7 @@ enum AutomatonRunCommands {
     _ difference: TraceDifference?, _ names: (String, String), _ bytes: [UInt8], _ arguments: ParsedArguments
   ) throws -> Int32 {
     let lines = bytes.reduce(0) { $0 + ($1 == 10 ? 1 : 0) }
-    if arguments.value("output") == "json" {
+    if arguments.wantsJSON {
       try Output.write(Replays.json(difference, names, lines: lines).text(.pretty) + "\n")
       return difference == nil ? 0 : 1
     }
@@ -329,7 +329,7 @@ final class TraceOutput {
 
 extension RunSummary {
   func text(_ arguments: ParsedArguments) -> String {
-    if arguments.value("output") == "json" { return json.text(.pretty) + "\n" }
+    if arguments.wantsJSON { return json.text(.pretty) + "\n" }
     var text = ""
     for (name, engine) in engines {
       func line(_ title: String, _ value: String) {

@@ -22,7 +22,7 @@ enum AutomatonTestCommand {
       """,
     options: [
       .value("only", nil, "TEXT", "Run only the tests whose names contain this text"),
-      .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
+      .json,
     ],
     operands: [
       Operand("FILE", "automaton, system, test file, or directory of such files", .atLeastOne, completion: .files)
@@ -30,7 +30,7 @@ enum AutomatonTestCommand {
   ) { arguments in
     try RefusedInput.reporting {
       var outcomes: [TestOutcome] = []
-      let isJSON = arguments.value("output") == "json"
+      let isJSON = arguments.wantsJSON
       var seen: Set<String> = []
       for (path, automaton) in try arguments.allOperands("FILE").flatMap(files) where seen.insert(path).inserted {
         do {

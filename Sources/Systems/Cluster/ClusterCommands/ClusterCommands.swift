@@ -5,6 +5,7 @@ import Client
 public enum ClusterCommands {
   public static let all = CommandSet([
     Command(
-      "node", "Add, drain and remove the nodes of a cluster", subcommands: JoinCommands.all + PlacementCommands.all)
+      "node", "Add, drain and remove the nodes of a cluster",
+      subcommands: [KindCommands.list("nodes")] + JoinCommands.all + PlacementCommands.all)
   ])
 }

@@ -21,10 +21,10 @@ enum JoinCommands {
         aether node token | ssh new-host sudo aether node join -
       """,
     options: [
-      .value("ttl", nil, "TIME", "How long the token is valid", default: "1h"),
+      .value("ttl", nil, "TIME", "How long the token is valid", default: "1h").aliased("for"),
       .value("uses", nil, "COUNT", "Number of hosts that may join with the token", default: "1"),
       .value("label", nil, "KEY=VALUE", "Label for the nodes that join with the token", isRepeatable: true),
-      .flag("control-plane", nil, "Create a token for an additional control plane; needs etcd"),
+      .flag("control-plane", nil, "Create a token for an additional control plane; needs etcd"), .json,
     ]
   ) { arguments in
     let (ttl, count) = (arguments.value("ttl") ?? "", arguments.value("uses") ?? "")
@@ -39,19 +39,21 @@ enum JoinCommands {
       "controlPlane": .bool(arguments.flag("control-plane")),
     ]
     let answer = try await APIClient(arguments).call("POST", "/v1/cluster/tokens", body: body)
-    try Output.write((V1.JoinToken(answer).token ?? "") + "\n")
+    try Output.write(answer, arguments, or: (V1.JoinToken(answer).token ?? "") + "\n")
     return 0
   }
 
-  private static let tokens = Command("tokens", "List the join tokens that can still be used") { arguments in
+  private static let tokens = Command("tokens", "List the join tokens that can still be used", options: [.json]) {
+    arguments in
+    let answer = try await APIClient(arguments).call("GET", "/v1/cluster/tokens")
     var table = Table(["ID", "FOR", "USES LEFT", "EXPIRES", "CREATED BY", "LABELS"])
-    for token in V1.ListJoinTokensAnswer(try await APIClient(arguments).call("GET", "/v1/cluster/tokens")).items {
+    for token in V1.ListJoinTokensAnswer(answer).items {
       table.add([
         token.id, token.controlPlane ? "control plane" : "worker", "\(token.uses)", "\(token.expiresAt)",
         Readable.whole(token.createdBy), token.labels.map { "\($0)=\($1)" }.joined(separator: ","),
       ])
     }
-    try Output.write(table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 
@@ -99,9 +101,10 @@ enum JoinCommands {
     return 0
   }
 
-  private static let status = Command("status", "Show this host's role and status in its cluster") { arguments in
+  private static let status = Command("status", "Show this host's role and status in its cluster", options: [.json]) {
+    arguments in
     let state = V1.ClusterPlace(try await APIClient(arguments).call("GET", "/v1/cluster"))
-    try Output.write(sentence(state) + "\n")
+    try Output.write(state.json, arguments, or: sentence(state) + "\n")
     return state.connected == false ? 1 : 0
   }
 
@@ -124,14 +127,14 @@ enum JoinCommands {
   }
 
   private static let remove = Command(
-    "remove", "Remove a node from the cluster; a worker's certificate is revoked immediately",
+    "remove", "Remove a node from the cluster; a worker's certificate is revoked immediately", aliases: ["delete"],
     discussion: """
       Run `aether node drain` first to move workloads with their data. Otherwise, workloads with
       onNodeLoss: move start on other nodes without their data. Those with onNodeLoss: wait, the default
       for resources with data, stay Unknown until you delete them or set move.
       A control plane is not revoked: it rejoins when its daemon starts.
       """,
-    options: [timeout], operands: [Operand("NAME", "node name from `aether get nodes`")]
+    options: [timeout], operands: [Operand("NAME", "node name", completion: .dynamic("kind:nodes"))]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let name = arguments.operand("NAME") ?? ""
@@ -156,8 +159,10 @@ enum JoinCommands {
       """,
     options: [
       .flag("dry-run", nil, "Only list the resources"),
-      .value("prefer", nil, "NODE", "Keep this node's copy when several nodes have one", isRepeatable: true),
-      .flag("discard", nil, "Delete the resources and their data instead"),
+      .value(
+        "prefer", nil, "NODE", "Keep this node's copy when several nodes have one", isRepeatable: true,
+        completion: .dynamic("kind:nodes")),
+      .flag("discard", nil, "Delete the resources and their data instead"), .json,
     ]
   ) { arguments in
     let isDryRun = arguments.flag("dry-run")
@@ -175,7 +180,7 @@ enum JoinCommands {
     }
     let counts = "\(items.count(where: \.kept)) of \(items.count) \(isDryRun ? "would be " : "")kept"
     let summary = nodes.isEmpty ? "no connected worker waits for recovery" : "\(nodes): \(counts)"
-    try Output.write((items.isEmpty ? "" : table.text) + summary + "\n")
+    try Output.write(answer.json, arguments, or: (items.isEmpty ? "" : table.text) + summary + "\n")
     return 0
   }
 

@@ -9,7 +9,7 @@ import Model
 enum PlacementCommands {
   static let all = [cordon, uncordon, drain, label, taint]
 
-  private static let name = Operand("NAME", "node name from `aether get nodes`")
+  private static let name = Operand("NAME", "node name", completion: .dynamic("kind:nodes"))
 
   private static let cordon = Command("cordon", "Mark a node as unschedulable", operands: [name]) { arguments in
     try await change(arguments, "cordoned") { $0.nodeSpec.cordoned = true }

@@ -90,12 +90,11 @@ enum FirmwareCommands {
 
   private static let inspect = Command(
     "inspect", "Show version, digest and signers of a firmware file",
-    options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])],
+    options: [.json],
     operands: [file]
   ) { arguments in
     try refusing {
       let file = try read(arguments.operand("FILE") ?? "")
-      if arguments.value("output") == "json" { return try Output.write(file.json.text() + "\n") }
       let signers = file.image.signatures.map { Hex.encode($0.keyHash) }
       var text = """
         format:            \(file.format.rawValue), \(file.bytes.count) bytes
@@ -107,7 +106,7 @@ enum FirmwareCommands {
 
         """
       if let base = file.base { text += "base:              \(base.version), \(Hex.encode(base.digest))\n" }
-      try Output.write(text)
+      try Output.write(file.json, arguments, or: text)
     }
   }
 
@@ -118,7 +117,7 @@ enum FirmwareCommands {
       .value(
         "key", "k", "FILE", "Public or private key; the file must be signed by one of these keys", isRepeatable: true,
         completion: .files),
-      .value("base", nil, "FILE", "For a delta: the image to apply it to", completion: .files),
+      .value("base", nil, "FILE", "For a delta: the image to apply it to", completion: .files), .json,
     ],
     operands: [file]
   ) { arguments in
@@ -132,7 +131,9 @@ enum FirmwareCommands {
       guard let signer = try arguments.all("key").first(where: { file.isSigned(by: try publicKey(at: $0)) }) else {
         throw FirmwareFileError("\(path) is not signed with \(arguments.all("key").joined(separator: " or "))")
       }
-      try Output.write("\(path): \(file.version), intact and signed with \(signer)\n")
+      try Output.write(
+        file.json.with(["signedWith": .string(signer)]), arguments,
+        or: "\(path): \(file.version), intact and signed with \(signer)\n")
     }
   }
 

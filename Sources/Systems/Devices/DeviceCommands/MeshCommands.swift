@@ -34,7 +34,8 @@ enum MeshCommands {
     "node", "Relay frames, and print received messages as JSON Lines",
     discussion: "example:  aether device mesh node --key relay.pem --udp 127.0.0.1:7001 --serial /dev/ttyUSB0",
     options: options + [
-      .value("apps", nil, "DIR", "Accept apps, and store up to 64 in this directory", completion: .files)
+      .value("apps", nil, "DIR", "Accept apps, and store up to 64 in this directory", completion: .files),
+      .alwaysJSON,
     ]
   ) { arguments in
     let folder = arguments.value("apps")
@@ -106,7 +107,7 @@ enum MeshCommands {
       .value("partition", nil, "N", "Cut off the first N nodes during the second half", default: "0"),
       .value("messages", nil, "N", "Number of messages", default: "100"),
       .value("size", nil, "BYTES", "Size of each message", default: "100"),
-      .value("seed", nil, "N", "Random seed; the same seed gives the same result", default: "1"), hops, retries,
+      .value("seed", nil, "N", "Random seed; the same seed gives the same result", default: "1"), hops, retries, .json,
     ]
   ) { arguments in
     let (count, messages) = (try number("nodes", 2...32, arguments), try number("messages", 1...100_000, arguments))
@@ -127,7 +128,13 @@ enum MeshCommands {
     times.sort()
     var text = "\(times.count) of \(messages) messages acknowledged, \(world.transmissions) frames sent"
     if let longest = times.last { text += "; median \(times[times.count / 2]) ms, longest \(longest) ms" }
-    try Output.write(text + "\n")
+    let result = JSON.null.with([
+      "messages": .integer(Int64(messages)), "acknowledged": .integer(Int64(times.count)),
+      "frames": .integer(Int64(world.transmissions)),
+      "medianMilliseconds": times.isEmpty ? .none : .integer(Int64(clamping: times[times.count / 2])),
+      "longestMilliseconds": times.last.map { .integer(Int64(clamping: $0)) },
+    ])
+    try Output.write(result, arguments, or: text + "\n")
     return 0
   }
 

@@ -8,8 +8,6 @@ import Model
 enum PlacementCommands {
   static let all = [placements, connections, timeline, rewind]
 
-  private static let output = Option.value("output", "o", "FORM", "Print JSON instead", choices: ["json"])
-
   private static let placements = Command(
     "placements", "List the automata and apps on a device, or the devices that run an automaton or app",
     discussion: """
@@ -17,8 +15,8 @@ enum PlacementCommands {
         aether device placements greenhouse-7
         aether device placements automaton/vent
       """,
-    options: [output],
-    operands: [Operand("WHAT", "DEVICE, automaton/NAME or app/NAME", completion: .dynamic("devices"))]
+    options: [.json],
+    operands: [Operand("WHAT", "DEVICE, automaton/NAME or app/NAME", completion: .dynamic("kind:devices"))]
   ) { arguments in
     let what = arguments.operand("WHAT") ?? ""
     let work = [("automaton/", "automata"), ("app/", "apps")].first { what.hasPrefix($0.0) }
@@ -39,7 +37,7 @@ enum PlacementCommands {
   }
 
   private static let connections = Command(
-    "connections", "List the connections between automata where at least one side runs on a device", options: [output]
+    "connections", "List the connections between automata where at least one side runs on a device", options: [.json]
   ) { arguments in
     func text(_ end: V1.ConnectionEnd) -> String {
       let place = end.onNode ? "node" : end.deviceCount == 1 ? end.devices.first ?? "" : "\(end.deviceCount) devices"
@@ -64,8 +62,8 @@ enum PlacementCommands {
     discussion: "Without NAME, it covers the first 64 devices that have automata.",
     options: [
       .value("since", nil, "TIME", "Only entries newer than a duration such as 10m, or since a time"),
-      .value("tail", "n", "EVENTS", "Only the last EVENTS events, up to 5000", default: "500"), output,
-    ], operands: [Operand("NAME", "name of a device", .any, completion: .dynamic("devices"))]
+      .value("tail", "n", "EVENTS", "Only the last EVENTS events, up to 5000", default: "500"), .json,
+    ], operands: [Operand("NAME", "name of a device", .any, completion: .dynamic("kind:devices"))]
   ) { arguments in
     var query = ["limit=" + APIClient.segment(arguments.value("tail") ?? "")]
     if let since = try time("since", arguments) { query.append("from=" + APIClient.segment(since)) }
@@ -95,9 +93,11 @@ enum PlacementCommands {
     options: [
       .value("to", nil, "TIME", "A timestamp, or a relative time such as -30s"),
       .flag("network", nil, "Include connected automata on other devices"),
-      .value("automaton", nil, "NAME", "Rewind only this automaton", isRepeatable: true),
-      .flag("dry-run", nil, "Only show what would be restored"), output,
-    ], operands: [Operand("NAME", "name of a device", .atLeastOne, completion: .dynamic("devices"))]
+      .value(
+        "automaton", nil, "NAME", "Rewind only this automaton", isRepeatable: true,
+        completion: .dynamic("kind:automata")),
+      .flag("dry-run", nil, "Only show what would be restored"), .json,
+    ], operands: [Operand("NAME", "name of a device", .atLeastOne, completion: .dynamic("kind:devices"))]
   ) { arguments in
     guard let time = try time("to", arguments) else { throw UsageError("--to is missing", path: arguments.path) }
     let (client, names) = (try APIClient(arguments), arguments.allOperands("NAME"))
@@ -113,7 +113,7 @@ enum PlacementCommands {
       (item: V1.RewoundAutomaton) in
       [item.device, item.automaton, item.state, "\(item.at)", "\(item.inFlight.count)"]
     }
-    if arguments.value("output") == nil {
+    if !arguments.wantsJSON {
       let verb = arguments.flag("dry-run") ? "would rewind" : "rewound"
       try Output.write("\(verb) to \(V1.Rewind(answer).to), fingerprint \(V1.Rewind(answer).fingerprint)\n")
     }
@@ -133,7 +133,7 @@ enum PlacementCommands {
   private static func show<Item: Document>(
     _ answer: JSON, _ arguments: ParsedArguments, _ titles: [String], none: String, _ row: (Item) -> [String]
   ) throws {
-    if arguments.value("output") != nil { return try Output.write(answer.text(.pretty) + "\n") }
+    if arguments.wantsJSON { return try Output.write(answer.text(.pretty) + "\n") }
     let items = answer["items"].items.map { Item($0) }
     guard !items.isEmpty else { return Output.error(none) }
     try Output.write(items.reduce(into: Table(titles)) { $0.add(row($1).map(Readable.whole)) }.text)

@@ -9,11 +9,12 @@ import Model
 enum RegistryCommands {
   static let all = [token, discover, set, shell, reboot, rotateKey, commands, screenshot]
 
-  private static let name = Operand("NAME", "name of the device", completion: .dynamic("devices"))
+  private static let name = Operand("NAME", "name of the device", completion: .dynamic("kind:devices"))
   private static let queueing: [Option] = [
     .flag("queue", "q", "Queue the command until the device is online"),
-    .value("for", nil, "TIME", "With --queue: how long the command may stay queued [default: 7d]"),
+    .value("ttl", nil, "TIME", "With --queue: how long the command may stay queued [default: 7d]").aliased("for"),
     .value("key", nil, "TEXT", "With --queue: idempotency key; a second command with the same key is not queued"),
+    .json,
   ]
 
   private static func path(_ arguments: ParsedArguments, _ rest: String = "") -> String {
@@ -29,22 +30,22 @@ enum RegistryCommands {
 
       examples:
         aether device token --name greenhouse-7 --label site=a
-        aether device token --prefix meter- --uses 500 --for 7d
+        aether device token --prefix meter- --uses 500 --ttl 7d
         aether device token --list
       """,
     options: [
       .value("name", nil, "NAME", "Limit the token to this device; if it is already enrolled, its key is replaced"),
       .value("prefix", nil, "TEXT", "Name prefix of the devices that enrol with the token"),
       .value("label", "l", "NAME=VALUE", "Label for the devices that enrol with the token", isRepeatable: true),
-      .value("for", nil, "TIME", "How long the token is valid [default: 1h]"),
+      .value("ttl", nil, "TIME", "How long the token is valid [default: 1h]").aliased("for"),
       .value("uses", nil, "COUNT", "Number of devices that may enrol with the token [default: 1]"),
       .flag("list", nil, "List the tokens that can still be used"),
       .value("revoke", nil, "ID", "Revoke a token"),
-      .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
+      .json,
     ]
   ) { arguments in
     let others = ["list", "revoke"].filter(arguments.isGiven)
-    let given = others + ["name", "prefix", "label", "for", "uses"].filter(arguments.isGiven)
+    let given = others + ["name", "prefix", "label", "ttl", "uses"].filter(arguments.isGiven)
     guard others.isEmpty || given.count == 1 else {
       throw UsageError("--\(given[0]) and --\(given[1]) cannot be combined", path: arguments.path)
     }
@@ -80,7 +81,8 @@ enum RegistryCommands {
 
   private static func tokenRequest(_ arguments: ParsedArguments) throws(UsageError) -> JSON {
     var request: JSONObject = [:]
-    for name in ["name", "prefix", "for"] { request[name] = arguments.value(name).map(JSON.string) }
+    for name in ["name", "prefix"] { request[name] = arguments.value(name).map(JSON.string) }
+    request["for"] = arguments.value("ttl").map(JSON.string)
     if let text = arguments.value("uses") {
       guard let uses = Int64(text) else { throw UsageError("--uses is not a number", path: arguments.path) }
       request["uses"] = .integer(uses)
@@ -96,7 +98,7 @@ enum RegistryCommands {
 
   private static let discover = Command(
     "discover", "List devices that searched for this node or were refused by it, and the node's serial ports",
-    options: [form]
+    options: [.json]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/device-discoveries")
     return try show(answer, arguments) {
@@ -159,7 +161,9 @@ enum RegistryCommands {
       let result = V1.DeviceShellResult(
         try await client.call("POST", path(arguments, "/shell"), body: ["line": .string(line)]))
       let output = result.output
-      try Output.write(output.isEmpty || output.utf8.last == 0x0A ? output : output + "\n")
+      let text = output.isEmpty || output.utf8.last == 0x0A ? output : output + "\n"
+      // One line for each command.
+      try Output.write(arguments.wantsJSON ? result.json.text() + "\n" : text)
       return (0...255).contains(result.status) ? Int32(result.status) : 1
     }
     guard line.isEmpty else { return try await run(line) }
@@ -190,7 +194,7 @@ enum RegistryCommands {
   ) { arguments in try await control(["action": "rotateKey"], arguments, done: "has a new key") }
 
   private static let commands = Command(
-    "commands", "List the queued commands of a device, and their results", options: [form], operands: [name]
+    "commands", "List the queued commands of a device, and their results", options: [.json], operands: [name]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", path(arguments, "/commands"))
     return try show(answer, arguments) {
@@ -225,7 +229,7 @@ enum RegistryCommands {
   }
 
   private static func isQueued(_ arguments: ParsedArguments) throws(UsageError) -> Bool {
-    if !arguments.flag("queue"), let option = ["for", "key", "disruptive"].first(where: arguments.isGiven) {
+    if !arguments.flag("queue"), let option = ["ttl", "key", "disruptive"].first(where: arguments.isGiven) {
       throw UsageError("--\(option) is for --queue", path: arguments.path)
     }
     return arguments.flag("queue")
@@ -233,25 +237,22 @@ enum RegistryCommands {
 
   private static func control(_ body: JSON, _ arguments: ParsedArguments, done: String) async throws -> Int32 {
     if try isQueued(arguments) { return try await queue(body, arguments) }
-    _ = try await APIClient(arguments).call("POST", path(arguments, "/control"), body: body)
-    try Output.write("device \(arguments.operand("NAME") ?? "") \(done)\n")
+    let answer = try await APIClient(arguments).call("POST", path(arguments, "/control"), body: body)
+    try Output.write(answer, arguments, or: "device \(arguments.operand("NAME") ?? "") \(done)\n")
     return 0
   }
 
   private static func queue(_ body: JSON, _ arguments: ParsedArguments) async throws -> Int32 {
     let body = body.with([
-      "for": arguments.value("for").map(JSON.string), "key": arguments.value("key").map(JSON.string),
+      "for": arguments.value("ttl").map(JSON.string), "key": arguments.value("key").map(JSON.string),
     ])
     let command = V1.DeviceCommand(
       try await APIClient(arguments).call("POST", path(arguments, "/commands"), body: body))
-    try Output.write("command \(command.id) \(command.state.lowercased())\n")
+    try Output.write(command.json, arguments, or: "command \(command.id) \(command.state.lowercased())\n")
     return 0
   }
 
   // MARK: Reading and printing
-
-  private static let form = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
 
   private static func assignment(_ word: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String) {
     guard let sign = word.firstIndex(of: "=") else {
@@ -261,7 +262,7 @@ enum RegistryCommands {
   }
 
   private static func show(_ answer: JSON, _ arguments: ParsedArguments, _ text: () -> String) throws -> Int32 {
-    try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : text())
+    try Output.write(answer, arguments, or: text())
     return 0
   }
 

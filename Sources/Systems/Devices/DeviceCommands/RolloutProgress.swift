@@ -1,3 +1,4 @@
+import Arguments
 import Client
 import CommonSchema
 import DevicesSchema
@@ -103,11 +104,17 @@ struct RolloutProgress {
   }
 
   /// Prints its phase and message: as an error if it has failed or is withdrawn.
-  static func conclude(_ rollout: V1.Resource, mayBeWithdrawn: Bool = false) throws -> Int32 {
+  ///
+  /// - Parameter devices: for `-o json`.
+  static func conclude(
+    _ rollout: V1.Resource, devices: [V1.RolloutDevice]? = nil, mayBeWithdrawn: Bool = false,
+    _ arguments: ParsedArguments
+  ) throws -> Int32 {
+    try Output.write(rollout.json.with(["devices": devices?.json]), arguments, or: "")
     if !mayBeWithdrawn, ["Failed", "Withdrawing", "Withdrawn"].contains(rollout.rolloutStatus.phase) {
       throw APIError(.internal, line(rollout))
     }
-    try Output.write(line(rollout) + "\n")
+    if !arguments.wantsJSON { try Output.write(line(rollout) + "\n") }
     return 0
   }
 }

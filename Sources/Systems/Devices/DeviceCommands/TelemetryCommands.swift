@@ -7,7 +7,7 @@ import Model
 enum TelemetryCommands {
   static let all = [logs, metrics]
 
-  private static let name = Operand("NAME", "name of the device")
+  private static let name = Operand("NAME", "name of the device", completion: .dynamic("kind:devices"))
   private static let since = Option.value(
     "since", nil, "TIME", "Only entries newer than a duration such as 10m, or since a time")
   private static let output = Option.value("output", "o", "FORM", "Print JSON instead", choices: ["json"])

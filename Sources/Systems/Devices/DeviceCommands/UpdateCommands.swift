@@ -37,7 +37,7 @@ enum UpdateCommands {
       .value("soak", nil, "TIME", "How long a device must stay healthy after the update [default: 1m]"),
       .value("max-failures", nil, "AMOUNT", "Number of failures to tolerate, such as 3 or 1% [default: 5%]"),
       .value("concurrency", nil, "N", "Number of devices to update at a time [default: 100]"),
-      .flag("wait", nil, "Follow the rollout; fail if it is withdrawn"),
+      .flag("wait", nil, "Follow the rollout; fail if it is withdrawn"), .json,
     ] + commonOptions, operands: [file]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
@@ -61,10 +61,10 @@ enum UpdateCommands {
       Output.error("devices beyond the last stage, \(last), will be skipped")
     }
     let progress = RolloutProgress(try await declare(spec, named: arguments.value("name"), arguments, client), client)
-    try Output.write("rollout \(progress.name) created\n")
+    if !arguments.wantsJSON { try Output.write("rollout \(progress.name) created\n") }
     let rollout = try await progress.follow(until: deadline, toEnd: arguments.flag("wait"))
-    if arguments.flag("wait") { try Output.write(RolloutProgress.stages(rollout)) }
-    return try RolloutProgress.conclude(rollout)
+    if arguments.flag("wait"), !arguments.wantsJSON { try Output.write(RolloutProgress.stages(rollout)) }
+    return try RolloutProgress.conclude(rollout, arguments)
   }
 
   private static let update = Command(
@@ -77,7 +77,7 @@ enum UpdateCommands {
     options: [
       .value("soak", nil, "TIME", "How long the device must stay healthy after the update", default: "0s"),
       .flag("no-wait", nil, "Do not wait for the update"),
-    ] + commonOptions, operands: [Operand("NAME", "name of the device", completion: .dynamic("devices")), file]
+    ] + commonOptions, operands: [Operand("NAME", "name of the device", completion: .dynamic("kind:devices")), file]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let device = arguments.operand("NAME") ?? ""
@@ -86,7 +86,7 @@ enum UpdateCommands {
     let progress = RolloutProgress(name, client, isOfOneDevice: true)
     let rollout = try await progress.follow(until: deadline, toEnd: !arguments.flag("no-wait"))
     guard rollout.rolloutStatus.phase == "Completed", let member = try await progress.devices().first else {
-      return try RolloutProgress.conclude(rollout)
+      return try RolloutProgress.conclude(rollout, arguments)
     }
     guard member.state != "Skipped" else {
       throw APIError(.failedPrecondition, "device \(device) is skipped: \(Readable.whole(member.message))")
@@ -102,10 +102,10 @@ enum UpdateCommands {
     options: [
       .flag("no-wait", nil, "Firmware only: show the current status without waiting"),
       .flag("devices", nil, "Firmware only: list all devices of the rollout"),
-      timeout,
+      timeout, .json,
     ],
     operands: [
-      Operand("NAME", "a deployment, pod or firmware rollout", .optional, completion: .dynamic("deployments"))
+      Operand("NAME", "a deployment, pod or firmware rollout", .optional, completion: .dynamic("kind:deployments"))
     ]
   ) { arguments in
     let client = try APIClient(arguments)
@@ -120,7 +120,7 @@ enum UpdateCommands {
             Readable.whole($0 ?? "")
           })
       }
-      try Output.write(table.text)
+      try Output.write(["items": items.json], arguments, or: table.text)
       return 0
     }
     let progress = RolloutProgress(name(arguments), client)
@@ -128,9 +128,9 @@ enum UpdateCommands {
     // The default is that for deployments, which take much less time.
     let deadline = arguments.isGiven("timeout") ? try Waiting.deadline(arguments) : .now + .seconds(86_400)
     let rollout = try await progress.follow(until: deadline, toEnd: waits)
-    try Output.write(RolloutProgress.stages(rollout))
-    try Output.write(RolloutProgress.table(try await progress.devices(onlyTroubled: !arguments.flag("devices"))))
-    return try RolloutProgress.conclude(rollout, mayBeWithdrawn: !waits)
+    let devices = try await progress.devices(onlyTroubled: !arguments.flag("devices"))
+    if !arguments.wantsJSON { try Output.write(RolloutProgress.stages(rollout) + RolloutProgress.table(devices)) }
+    return try RolloutProgress.conclude(rollout, devices: devices, mayBeWithdrawn: !waits, arguments)
   }
 
   private static func name(_ arguments: ParsedArguments) -> String {
@@ -141,14 +141,14 @@ enum UpdateCommands {
     Command(
       action, summary,
       options: action == "pause" ? [] : [.flag("wait", nil, "Follow the rollout until it finishes"), timeout],
-      operands: [Operand("NAME", "a firmware rollout", completion: .dynamic("rollouts"))]
+      operands: [Operand("NAME", "a firmware rollout", completion: .dynamic("kind:rollouts"))]
     ) { arguments in
       let client = try APIClient(arguments)
       let progress = RolloutProgress(name(arguments), client)
       let deadline = action == "pause" ? .now + .seconds(60) : try Waiting.deadline(arguments)
       _ = try await client.call("POST", progress.path + "/control", body: ["action": .string(action)])
       let rollout = try await progress.follow(until: deadline, toEnd: arguments.flag("wait"))
-      return try RolloutProgress.conclude(rollout, mayBeWithdrawn: action == "abort")
+      return try RolloutProgress.conclude(rollout, mayBeWithdrawn: action == "abort", arguments)
     }
   }
 
@@ -235,15 +235,15 @@ enum UpdateCommands {
     options: [
       .flag("gateway", nil, "Create a gateway token, valid for any target; a target is created at its first poll"),
       .value("label", "l", "NAME=VALUE", "Label for the device, or for the gateway's devices", isRepeatable: true),
-      .value("revoke", nil, "ID", "Revoke this token"),
-    ], operands: [Operand("NAME", "name of the device", .optional, completion: .dynamic("devices"))]
+      .value("revoke", nil, "ID", "Revoke this token"), .json,
+    ], operands: [Operand("NAME", "name of the device", .optional, completion: .dynamic("kind:devices"))]
   ) { arguments in
     let (client, path) = (try APIClient(arguments), "/v1/firmware-tokens")
     let creates = arguments.operand("NAME") != nil || arguments.flag("gateway") || arguments.isGiven("label")
     if let id = arguments.value("revoke") {
       guard !creates else { throw UsageError("--revoke cannot be combined with other options", path: arguments.path) }
       _ = try await client.call("DELETE", "\(path)/\(APIClient.segment(id))")
-      try Output.write("token \(id) revoked\n")
+      try Output.write(["id": .string(id)], arguments, or: "token \(id) revoked\n")
     } else if creates {
       var labels: JSONObject = [:]
       for label in arguments.all("label") {
@@ -255,13 +255,15 @@ enum UpdateCommands {
       }
       let body = JSON.object(["gateway": .bool(arguments.flag("gateway")), "labels": .object(labels)])
         .with(["device": arguments.operand("NAME").map(JSON.string)])
-      try Output.write((V1.FirmwareToken(try await client.call("POST", path, body: body)).token ?? "") + "\n")
+      let answer = try await client.call("POST", path, body: body)
+      try Output.write(answer, arguments, or: (V1.FirmwareToken(answer).token ?? "") + "\n")
     } else {
       var table = Table(["ID", "DEVICE", "CREATED"])
-      for item in V1.ListFirmwareTokensAnswer(try await client.call("GET", path)).items {
+      let answer = try await client.call("GET", path)
+      for item in V1.ListFirmwareTokensAnswer(answer).items {
         table.add([item.id, item.device ?? "(gateway)", item.createdAt])
       }
-      try Output.write(table.text)
+      try Output.write(answer, arguments, or: table.text)
     }
     return 0
   }

@@ -12,17 +12,13 @@ public enum MachineCommands {
   public static let all = CommandSet([
     Command(
       "machine", "Run, clone and hibernate virtual machines",
-      discussion:
-        """
-        `aether get machines` and `aether get snapshots` list them. `aether delete machine NAME` deletes a
-        machine and its disk.
-        """,
-      subcommands: [MachineRun.command, exec, snapshot] + actions.map(control) + [
+      discussion: "`aether get snapshots` lists the snapshots of machines.",
+      subcommands: [MachineRun.command, exec, snapshot] + KindCommands.all("machines") + actions.map(control) + [
         resize, console, logs, top, GuestAPI.command,
       ])
   ])
 
-  static let operand = Operand("MACHINE", "machine name", completion: .dynamic("machines"))
+  static let operand = Operand("MACHINE", "machine name", completion: .dynamic("kind:machines"))
 
   static func path(_ arguments: ParsedArguments) -> String {
     "/v1/machines/" + APIClient.segment(arguments.operand("MACHINE") ?? "")
@@ -87,7 +83,8 @@ public enum MachineCommands {
 
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(
-      action, summary, operands: [Operand("MACHINE", "machine names", .atLeastOne, completion: .dynamic("machines"))]
+      action, summary,
+      operands: [Operand("MACHINE", "machine names", .atLeastOne, completion: .dynamic("kind:machines"))]
     ) { arguments in
       let client = try APIClient(arguments)
       let paths = arguments.allOperands("MACHINE").map { "/v1/machines/" + APIClient.segment($0) }
@@ -132,7 +129,7 @@ public enum MachineCommands {
     operands: [operand]
   ) { arguments in
     let (client, size) = (try APIClient(arguments), try MachineRun.size(arguments))
-    guard size != .empty else { throw UsageError("--memory or --cpus is needed", path: arguments.path) }
+    guard size != .empty else { throw UsageError("--memory or --cpu is needed", path: arguments.path) }
     var machine = try await client.resource(path(arguments))
     let booted = machine.machineStatus.booted
     for (field, wanted, most) in [
@@ -142,7 +139,8 @@ public enum MachineCommands {
       if !arguments.flag("reboot"), wanted ?? 0 > most ?? .max {
         throw APIError(
           .failedPrecondition,
-          "--\(field) is more than the machine booted with; add --reboot, which loses what it has in memory")
+          "--\(field == .cpus ? "cpu" : "memory") is more than the machine booted with; add --reboot, which loses what it has in memory"
+        )
       }
       machine.machineSpec[field] = size[field]
     }
@@ -169,7 +167,7 @@ public enum MachineCommands {
 
   private static let top = Command(
     "top", "Show the live resource usage of machines", options: TopCommand.top.options,
-    operands: [Operand("MACHINE", "only this machine", .optional, completion: .dynamic("machines"))]
+    operands: [Operand("MACHINE", "only this machine", .optional, completion: .dynamic("kind:machines"))]
   ) { arguments in
     let name = arguments.operand("MACHINE")
     if name != nil { _ = try await APIClient(arguments).call("GET", path(arguments)) }

@@ -9,7 +9,8 @@ import NodeClient
 /// `aether machine run`
 enum MachineRun {
   static let sizeOptions: [Option] = [
-    .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Number of virtual CPUs"),
+    .value("memory", "m", "SIZE", "Memory, such as 512Mi"),
+    .value("cpu", nil, "COUNT", "Number of virtual CPUs").aliased("cpus"),
   ]
   private static let sharedWithCells = [
     "env-file", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress", "pull",
@@ -19,7 +20,7 @@ enum MachineRun {
     "run", "Boot a new machine, or clone a snapshot",
     discussion: """
       examples:
-        aether machine run --name dev --memory 512Mi --cpus 2 --image debian:12 -- bash
+        aether machine run --name dev --memory 512Mi --cpu 2 --image debian:12 -- bash
         aether machine run -d --image nginx -p 8080:80
         aether machine run --rm --from base -- make test
 
@@ -31,7 +32,7 @@ enum MachineRun {
       .value("name", nil, "NAME", "Name of the machine"),
       .value(
         "image", nil, "IMAGE", "Container image, such as debian:12 or app.tar [default: BusyBox]", completion: .files),
-      .value("from", nil, "SNAPSHOT", "Clone this snapshot", completion: .dynamic("machinesnapshots")),
+      .value("from", nil, "SNAPSHOT", "Clone this snapshot", completion: .dynamic("kind:machinesnapshots")),
       .value("disk", nil, "SIZE", "Writable disk space [default: 16Gi]"),
       .value("driver", nil, "NAME", "Hypervisor", choices: ["qemu", "firecracker", "cloud-hypervisor"]),
       .flag("detach", "d", "Run the command in the background, at each boot; print the machine's name"),
@@ -113,9 +114,9 @@ enum MachineRun {
     for field in [V1.Machine.Spec.Field.memory, .disk] {
       spec[field] = try arguments.value("\(field)").map { try RunOptions.size($0, option: "\(field)", arguments) }
     }
-    if let text = arguments.value("cpus") {
+    if let text = arguments.value("cpu") {
       guard let count = Int64(text) else {
-        throw UsageError("--cpus is \"\(text)\"; accepted: a whole number", path: arguments.path)
+        throw UsageError("--cpu is \"\(text)\"; accepted: a whole number", path: arguments.path)
       }
       spec.cpus = count
     }

@@ -33,7 +33,7 @@ package enum Deciding {
     let swarm = try SwarmClient(arguments)
     do {
       let initiative = try await submit(fields, to: swarm, arguments)
-      try SwarmClient.print(initiative, arguments, or: Reports.line(initiative))
+      try Output.write(initiative, arguments, or: Reports.line(initiative))
     } catch let error as APIError {
       throw error.inside("initiative").map { Manifest.located($0, in: manifests) } ?? error
     }
@@ -79,26 +79,31 @@ package enum Deciding {
   ) { try await cast(.validator, $0) }
 
   static let withdraw = Command(
-    "withdraw", "Withdraw your own initiative before the first vote",
+    "withdraw", "Withdraw your own initiative before the first vote", options: [SwarmClient.output],
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
-    try Output.write(Reports.line(try await SwarmClient(arguments).call("DELETE", SwarmClient.path(arguments))))
+    let initiative = try await SwarmClient(arguments).call("DELETE", SwarmClient.path(arguments))
+    try Output.write(initiative, arguments, or: Reports.line(initiative))
     return 0
   }
 
   static let wait = Command(
     "wait", "Wait for an initiative to finish; fail unless it was executed",
-    options: [.value("timeout", nil, "TIME", "How long to wait", default: "24h")],
+    options: [.value("timeout", nil, "TIME", "How long to wait", default: "24h"), SwarmClient.output],
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
     let swarm = try SwarmClient(arguments)
     var (phase, shown) = (Initiative.Phase.validating, "")
+    var initiative = JSON.null
     try await Waiting.poll(try Waiting.deadline(arguments)) {
-      let initiative = try await swarm.call("GET", SwarmClient.path(arguments))
+      initiative = try await swarm.call("GET", SwarmClient.path(arguments))
       phase = try Initiative(initiative).phase
-      if exchange(&shown, with: Reports.line(initiative)) != shown { try Output.write(shown) }
+      if exchange(&shown, with: Reports.line(initiative)) != shown, !arguments.isGiven("output") {
+        try Output.write(shown)
+      }
       return (!phase.isOpen, "the initiative is \(phase)")
     }
+    try Output.write(initiative, arguments, or: "")
     return phase == .executed ? 0 : 1
   }
 
@@ -143,7 +148,7 @@ package enum Deciding {
     let number = UInt64(clamping: (ballots.last { $0.name == name }?.fields["number"]).whole) + 1
     let ballot = try Ballot(role, name, choice, on: subject, number: number, details: details, key: key)
     json = try await swarm.call("POST", path + "/ballots", ballot.json)
-    try SwarmClient.print(
+    try Output.write(
       json, arguments, or: "\(name): \(choice) \"\(Readable.line(initiative.proposal.title))\"\n" + Reports.line(json))
     return 0
   }

@@ -24,9 +24,11 @@ package enum Keyring {
   package static let command = Command(
     "key", "Print the public key of a voter or validator, creating the key if needed",
     discussion: "The private key is ~/.aether/keys/NAME.pem: Ed25519 in PKCS #8.",
-    operands: [Operand("NAME", "name of the voter or validator")]
+    options: [SwarmClient.output], operands: [Operand("NAME", "name of the voter or validator")]
   ) { arguments in
-    try Output.write(try key(of: arguments.operand("NAME") ?? "").key.hex + "\n")
+    let name = arguments.operand("NAME") ?? ""
+    let hex = try key(of: name).key.hex
+    try Output.write(["name": .string(name), "key": .string(hex)], arguments, or: hex + "\n")
     return 0
   }
 

@@ -69,7 +69,7 @@ enum Membership {
       example:
         aether swarm member add grants m5 --address 10.0.0.5:7600 > token
         aether swarm join grants token          on 10.0.0.5
-      """, options: settings + [force] + Keyring.options, operands: [SwarmClient.operand, name]
+      """, options: settings + [force, SwarmClient.output] + Keyring.options, operands: [SwarmClient.operand, name]
   ) { arguments in
     guard let address = arguments.value("address") else {
       throw UsageError("--address HOST:PORT is missing", path: arguments.path)
@@ -84,7 +84,8 @@ enum Membership {
       Output.error("some members listen on loopback only, so the new one cannot connect to them; they connect to it")
     }
     try Output.write(Reports.line(initiative), to: 2)
-    try Output.write(try token.text() + "\n")
+    let text = try token.text()
+    try Output.write(["token": .string(text), "initiative": initiative], arguments, or: text + "\n")
     return 0
   }
 
@@ -96,7 +97,8 @@ enum Membership {
     _ command: String, _ summary: String, action: String? = nil, options: [Option] = [], operands: [Operand] = []
   ) -> Command {
     Command(
-      command, summary, options: options + [force] + Keyring.options, operands: [SwarmClient.operand, name] + operands
+      command, summary, options: options + [force, SwarmClient.output] + Keyring.options,
+      operands: [SwarmClient.operand, name] + operands
     ) {
       arguments in
       guard
@@ -104,7 +106,8 @@ enum Membership {
       else {
         throw UsageError("nothing to change: give STAKE, --capacity or --address", path: arguments.path)
       }
-      try Output.write(Reports.line(try await propose(action ?? command, to: SwarmClient(arguments), arguments)))
+      let initiative = try await propose(action ?? command, to: SwarmClient(arguments), arguments)
+      try Output.write(initiative, arguments, or: Reports.line(initiative))
       return 0
     }
   }

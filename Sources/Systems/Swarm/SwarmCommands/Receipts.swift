@@ -9,7 +9,7 @@ import YAML
 
 enum Receipts {
   static let receipt = Command(
-    "receipt", "Print a receipt of an initiative's status, signed by a quorum of the members",
+    "receipt", "Print a receipt of an initiative's status, signed by a quorum of the members", options: [.alwaysJSON],
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
     try Output.write(
@@ -39,7 +39,7 @@ enum Receipts {
     let (finding, result) = (receipt.finding, receipt.initiative)
     let (weight, members) = (receipt.stake, finding.configuration)
     let votes = result["votes"]?.objectValue?.members.map { "\($0.name) \(Reports.shown($0.value))" } ?? []
-    try SwarmClient.print(
+    try Output.write(
       receipt.json, arguments,
       or: Reports.fields([
         "Valid":

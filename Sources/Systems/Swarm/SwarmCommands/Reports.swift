@@ -14,7 +14,7 @@ package enum Reports {
     options: [SwarmClient.output], operands: [SwarmClient.operand]
   ) { arguments in
     let state = try await SwarmClient(arguments).state()
-    try SwarmClient.print(state.json, arguments, or: text(of: state))
+    try Output.write(state.json, arguments, or: text(of: state))
     return state.quorum ? 0 : 1
   }
 
@@ -29,7 +29,7 @@ package enum Reports {
       }
     }
     let initiative = try await SwarmClient(arguments).call("GET", SwarmClient.path(arguments))
-    try SwarmClient.print(initiative, arguments, or: text(of: V1.Initiative(initiative)))
+    try Output.write(initiative, arguments, or: text(of: V1.Initiative(initiative)))
     return 0
   }
 
@@ -105,7 +105,7 @@ package enum Reports {
     async throws -> Int32
   {
     let list = try await SwarmClient(arguments).call("GET", path)
-    try SwarmClient.print(list, arguments, or: table(titles, V1.SwarmList(list).items.map { row(Item($0)) }))
+    try Output.write(list, arguments, or: table(titles, V1.SwarmList(list).items.map { row(Item($0)) }))
     return 0
   }
 

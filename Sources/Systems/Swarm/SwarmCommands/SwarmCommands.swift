@@ -3,7 +3,6 @@ import Client
 import JSON
 import Model
 import SwarmSchema
-import YAML
 
 /// Commands for swarms, beyond those that every kind has.
 public enum SwarmCommands {
@@ -15,14 +14,14 @@ public enum SwarmCommands {
         Reports.show,
         Deciding.wait, Reports.tasks, Reports.audit, Receipts.receipt, Receipts.verify, Membership.member,
         Membership.join,
-        Keyring.command,
+        Keyring.command, KindCommands.delete("swarms"),
       ])
   ])
 }
 
 /// The swarm that a command names.
 package struct SwarmClient {
-  package static let operand = Operand("SWARM", "name of the swarm")
+  package static let operand = Operand("SWARM", "name of the swarm", completion: .dynamic("kind:swarms"))
   static let initiative = Operand("ID", "number of the initiative")
   package static let output = Option.value("output", "o", "FORMAT", "Output format", choices: ["json", "yaml"])
 
@@ -44,16 +43,6 @@ package struct SwarmClient {
     "initiatives/" + APIClient.segment(arguments.operand("ID") ?? "")
   }
 
-  /// Prints the value in the format of `--output`, or else the text.
-  package static func print(_ json: JSON, _ arguments: ParsedArguments, or text: @autoclosure () throws -> String)
-    throws
-  {
-    switch arguments.value("output") {
-    case "json": try Output.write(json.text(.pretty) + "\n")
-    case "yaml": try Output.write(YAML.text(json))
-    default: try Output.write(try text())
-    }
-  }
 }
 
 extension ParsedArguments {

@@ -132,6 +132,29 @@ async def files(ai, target=BOX, folder="d"):
     return name, data
 
 
+async def workloads(ai):
+    """Any kind, by its name alone."""
+    containers = [{"name": name, "command": ["sh", "-c", f"echo {name}; exec sleep 999"]} for name in ["api", "side"]]
+    await ai("apply", yaml=json.dumps({"kind": "Pod", "metadata": {"name": "shop"}, "spec": {"containers": containers}}))
+    same(await ai("control", name="shop", action="scale", replicas=2), {"kind": "pod", "name": "shop", "phase": "Running"})
+    rows = {row["name"]: row for row in (await ai("get"))["items"]}
+    same((rows["box"]["kind"], rows["shop"]["kind"], rows["shop"]["ready"]), ("Agent", "Pod", 2))
+    same(await ai.sh("echo inside", {"name": "shop/side"}), "inside")
+    for name, words in [("shop", {"api", "side"}), ("pod/shop/side", {"side"})]:
+        same({line.split()[-1] for line in (await ai("read_logs", name=name))["log"].splitlines()}, words)
+    before = (await ai("get", name="shop"))["resource"]["status"]["revision"]
+    same((await ai("control", name="pod/shop", action="restart"))["phase"], "Running")
+    found = await ai("get", name="shop")
+    same((found["resource"]["status"]["revision"], bool(found["events"])), (before + 1, True))
+    for name in "shop", "c", "box":
+        same((await ai("control", name=name, action="stop"))["phase"], "Stopped")
+    same((await ai("control", name="box", action="start"))["phase"], "Running")
+    await ai.fails("arguments.replicas", "control", name="shop", action="scale")
+    await ai.fails("not possible for agents", "control", name="box", action="scale", replicas=2)
+    await ai.fails("is not for pod shop", "control", name="shop", action="hibernate")
+    await ai.fails("get lists", "read_logs", name="nobody")
+
+
 async def cancellation(ai):
     """Progress arrives while the command runs; giving up ends the command, and nothing else."""
     mark = random.randrange(10**6, 10**7)
@@ -222,6 +245,7 @@ async def an_assistant_works_in_sandboxes(node):
         same(await ai.sh("echo inside", {"kind": "cell", "name": "c"}), "inside")
         until(lambda: ada.send("GET", "/v1/processes/c%2Fp/logs").text)
         assert (await ai("read_logs", kind="process", name="c/p"))["log"].endswith(" hello\n")
+        await workloads(ai)
 
     async with over_http(ada, mode="legacy") as ai:
         same(ai.client.protocol_version, "2025-11-25")

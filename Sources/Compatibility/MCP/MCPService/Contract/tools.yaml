@@ -35,17 +35,17 @@
 - name: run
   title: Run a command
   description: >-
-    Run a command with sh -c in a sandbox, and return its exit code and output. Each call has a new shell: files stay,
+    Run a command with sh -c in a sandbox or container, and return its exit code and output. Each call has a new shell: files stay,
     variables and the directory do not. Of a stream longer than 32 KiB the beginning and the end are returned; redirect
     it to a file for read_file. To leave a server running: COMMAND >log 2>&1 &
   annotations: &changes {readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: true}
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind, name, command]
+    required: [name, command]
     properties:
-      kind: &runs {type: string, x-verb: exec, description: The kind of sandbox. A container of a pod has the name POD/CONTAINER.}
-      name: &name {type: string, minLength: 1, maxLength: 512, description: Its name.}
+      kind: &runs {type: string, x-verb: exec, description: &optional Needed only if several kinds have that name.}
+      name: &name {type: string, minLength: 1, maxLength: 512, description: Its name. A container of a pod has the name POD/CONTAINER.}
       command: {type: string, minLength: 1, maxLength: 65536, description: A command line or script.}
       input: {type: string, maxLength: 4194304, description: Its standard input.}
       directory: {type: string, minLength: 1, description: "An absolute path to run it in. Default for an agent: its workspace."}
@@ -71,7 +71,7 @@
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind, name, path]
+    required: [name, path]
     properties:
       kind: *runs
       name: *name
@@ -106,7 +106,7 @@
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind, name, path, content]
+    required: [name, path, content]
     properties:
       kind: *runs
       name: *name
@@ -138,20 +138,21 @@
   outputSchema: *state
 
 - name: control
-  title: Checkpoint, roll back, hibernate, stop or start
+  title: Start, stop, restart, scale, hibernate, checkpoint or roll back
   description: >-
-    Change the state of a sandbox and wait for that. checkpoint saves it; rollback returns an agent to a checkpoint and
-    loses what came after (for a machine, fork its checkpoint). hibernate frees its memory until wake; stop ends its
-    processes and keeps its files until start.
+    Change the state of a workload and wait for that. stop ends its processes until start; scale sets the replicas of a
+    deployment or pod. Only for agents and machines: checkpoint saves it; rollback returns an agent to a checkpoint and
+    loses what came after (for a machine, fork its checkpoint); hibernate frees its memory until wake.
   annotations: {readOnlyHint: false, destructiveHint: true, idempotentHint: false, openWorldHint: false}
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind, name, action]
+    required: [name, action]
     properties:
-      kind: *sandbox
+      kind: {type: string, x-verb: start, description: *optional}
       name: *name
-      action: {type: string, enum: [checkpoint, rollback, hibernate, wake, stop, start], description: What to do.}
+      action: {type: string, enum: [checkpoint, rollback, hibernate, wake, stop, start, restart, scale], description: What to do.}
+      replicas: {type: integer, minimum: 0, description: "For scale: how many."}
       checkpoint: {type: string, minLength: 1, maxLength: 63, description: "Its name. Default: \"last\" for checkpoint, the newest for rollback."}
   outputSchema: *state
 
@@ -175,15 +176,15 @@
       answer: {type: string, description: Of more than 64 KiB the beginning and the end.}
 
 - name: get
-  title: Get or list resources
+  title: List workloads, or get resources and their events
   description: >-
-    List the resources of a kind with their phases, or with name return one with its spec, status and recent events.
-    Use it to find names, and to see why something does not run.
+    Without arguments, list all workloads with their state, images, ports and usage. With kind, list the resources of
+    that kind. With name, return one resource with its spec, status and recent events. Use it to find names, and to see
+    why something does not run.
   annotations: *reads
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind]
     properties:
       kind: &kind {type: string, minLength: 1, maxLength: 63, description: "Such as agent, machine, cell, process or job; explain lists all."}
       name: *name
@@ -223,11 +224,12 @@
   inputSchema:
     type: object
     additionalProperties: false
-    required: [kind, name]
+    required: [name]
     properties:
-      kind: {type: string, x-verb: logs, description: The kind of resource.}
+      kind: {type: string, x-verb: logs, description: *optional}
       name: *name
       lines: {type: integer, minimum: 1, maximum: 1000, default: 100, description: How many.}
+      previous: {type: boolean, default: false, description: "The log of the previous run, such as before a crash or a rollback."}
   outputSchema:
     type: object
     required: [log]

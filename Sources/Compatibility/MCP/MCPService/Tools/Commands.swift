@@ -26,7 +26,7 @@ extension API {
     }
     let seconds = arguments["timeoutSeconds"].whole
     let outcome = try await shell(
-      arguments["command"].text, in: target(arguments), query, input: Array(arguments["input"].text.utf8),
+      arguments["command"].text, in: target(arguments, for: .exec), query, input: Array(arguments["input"].text.utf8),
       keeping: Excerpt(head: 16 << 10, tail: 16 << 10), timeout: .seconds(seconds), reportsOutput: true)
     let late = "killed after \(seconds) s; raise timeoutSeconds, or run it in the background"
     return JSON.null.with([

@@ -7,7 +7,7 @@ import Synchronization
 
 /// The tools for resources of every kind.
 extension API {
-  private static let pageSize = 100
+  static let pageSize = 100
   private static let eventsMax = 20
   private static let logBytesMax = 64 << 10
   private static let removalTime = Duration.seconds(120)
@@ -17,10 +17,11 @@ extension API {
       guard arguments["selector"] == .none, arguments["cursor"] == .none else {
         throw APIError.invalid("arguments.name", "excludes selector and cursor, which are for lists")
       }
-      let path = try target(arguments).resource
+      let path = try await target(arguments, for: .events).resource
       let (resource, events) = (try await call(.get, path), V1.EventList(try await call(.get, path + "/events")).items)
       return ["resource": resource, "events": Array(events.suffix(API.eventsMax)).json]
     }
+    guard arguments["kind"] != .none else { return try await listWorkloads(arguments) }
     let page = try await page(
       of: kind(arguments["kind"].text), selector: arguments["selector"]?.stringValue,
       from: arguments["cursor"]?.stringValue)
@@ -91,12 +92,16 @@ extension API {
   }
 
   func readLogs(_ arguments: JSON) async throws -> JSON {
-    ["log": .string(try await log(of: target(arguments), lines: arguments["lines"].whole))]
+    let target = try await target(arguments, for: .logs)
+    return [
+      "log": .string(
+        try await log(of: target, lines: arguments["lines"].whole, isPrevious: arguments["previous"] == true))
+    ]
   }
 
-  func log(of target: Target, lines: Int64) async throws -> String {
+  func log(of target: Target, lines: Int64, isPrevious: Bool = false) async throws -> String {
     let log = Mutex(Excerpt(head: 0, tail: API.logBytesMax))
-    let query = [("tail", String(lines)), ("timestamps", "true")]
+    let query = [("tail", String(lines)), ("timestamps", "true")] + (isPrevious ? [("previous", "true")] : [])
     try await send(.get, route(of: .logs, target), query, accept: "text/plain").read { piece in
       log.withLock { $0.append(piece) }
     }

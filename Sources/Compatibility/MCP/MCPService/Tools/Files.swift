@@ -48,7 +48,8 @@ extension API {
   func readFile(_ arguments: JSON) async throws -> JSON {
     let (offset, length) = (arguments["offset"].whole, Int(arguments["length"].whole))
     // One byte more shows whether the file goes on: files in /proc have no size.
-    switch try await read(arguments["path"].text, in: target(arguments), offset: offset, length: length + 1) {
+    switch try await read(arguments["path"].text, in: target(arguments, for: .exec), offset: offset, length: length + 1)
+    {
     case .directory(let listing): return listing.with(["type": "directory"])
     case .file(let bytes, let size):
       let part = Array(bytes.prefix(length))
@@ -77,7 +78,7 @@ extension API {
     _ = try await onFile(
       arguments["path"].text, API.writing,
       [randomName(byteCount: 8), String(arguments["append"] == true), String(content.count)],
-      in: target(arguments), input: content, outputBytesMax: 0)
+      in: target(arguments, for: .exec), input: content, outputBytesMax: 0)
     return ["bytesWritten": .integer(Int64(content.count))]
   }
 

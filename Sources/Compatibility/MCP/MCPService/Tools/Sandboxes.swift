@@ -46,9 +46,25 @@ extension API {
   }
 
   func control(_ arguments: JSON) async throws -> JSON {
-    let (target, action) = (try target(arguments), arguments["action"].text)
+    let action = arguments["action"].text
+    let verb = Verb(rawValue: action)
     var checkpoint = arguments["checkpoint"]
+    guard checkpoint == .none || ["checkpoint", "rollback"].contains(action) else {
+      throw APIError.invalid("arguments.checkpoint", "has no meaning for \(action)")
+    }
+    guard (arguments["replicas"] != .none) == (verb == .scale) else {
+      throw APIError.invalid("arguments.replicas", verb == .scale ? "is missing" : "has no meaning for \(action)")
+    }
+    let target = try await target(arguments, for: verb ?? .start)
+    let isSandbox = target.isAgent || target.kind.kind == V1.Machine.kind
     progress.set("\(target): \(action)")
+    // The state of a machine does not tell that a restart is still to come.
+    if let verb, !isSandbox || verb == .scale || verb == .restart && !target.isAgent {
+      return try await perform(verb, on: target, replicas: arguments["replicas"])
+    }
+    guard isSandbox else {
+      throw APIError.invalid("arguments.action", "is not for \(target)", accepted: "start, stop, restart, scale")
+    }
     switch action {
     case "checkpoint":
       checkpoint = checkpoint ?? "last"
@@ -60,7 +76,6 @@ extension API {
       let body = JSON.null.with(["checkpoint": checkpoint])
       checkpoint = try await call(.post, target.route("rollback"), body: body)["checkpoint"]
     default:
-      guard checkpoint == .none else { throw APIError.invalid("arguments.checkpoint", "has no meaning for \(action)") }
       try await call(.post, target.route("control"), body: ["action": .string(action)])
     }
     return try await settle(target).with(["checkpoint": checkpoint])

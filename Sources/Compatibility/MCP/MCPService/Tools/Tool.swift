@@ -85,14 +85,15 @@ struct Tool: Sendable {
     case .invalid where ["create", "apply"].contains(name):
       "Correct that and call again; explain lists the fields of a kind."
     case .invalid: "Correct that and call again."
-    case .notFound: "Check the name: get lists the resources of a kind, and read_file the entries of a directory."
+    case .notFound:
+      "Check the name: get lists the workloads, or the resources of a kind, and read_file the entries of a directory."
     case .alreadyExists: "Use the one that exists, choose another name, or delete it first."
     case .unauthenticated, .forbidden: "Calling again will not help. Tell the user, who can ask for the permission."
     case .approvalPending: "It takes effect once it is approved. Tell the user, and do not repeat the call."
     case .rateLimited: "Wait \(error.retryAfterSeconds ?? 1) s, then call again."
     case .tooLarge: "Ask for less at once."
     case .conflict, .failedPrecondition, .unavailable:
-      "If that is about a resource, get shows its state and events; control starts or wakes a sandbox."
+      "If that is about a resource, get shows its state and events; control starts or wakes it."
     default: "It may have taken effect in part: look with get before you call again."
     }
   }

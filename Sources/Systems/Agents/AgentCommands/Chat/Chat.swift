@@ -24,11 +24,11 @@ enum Chat {
       """,
     options: [
       .value("message", "m", "TEXT", "Send this message, print the answer and exit"),
-      .flag("stdin", "i", "Append standard input to the message"), AgentCommands.output,
+      .flag("stdin", "i", "Append standard input to the message"), .json,
     ],
-    operands: [Operand("AGENT", "agent name", .optional, completion: .dynamic("agents"))]
+    operands: [Operand("AGENT", "agent name", .optional, completion: .dynamic("kind:agents"))]
   ) { arguments in
-    let (client, isJSON) = (try SocketClient(APIClient(arguments)), arguments.value("output") == "json")
+    let (client, isJSON) = (try SocketClient(APIClient(arguments)), arguments.wantsJSON)
     if !arguments.isGiven("message"), !arguments.flag("stdin"), isatty(STDIN_FILENO) == 1 {
       guard isatty(STDOUT_FILENO) == 1, !isJSON else { throw UsageError("--message is missing", path: arguments.path) }
       try await ChatTerminal.run(client, first: arguments.operand("AGENT"))

@@ -9,7 +9,7 @@ enum DiscoverCommand {
   static let command = Command(
     "discover", "List the services that cells announce, with their health",
     discussion: "With NAME, exits with status 4 if no cell announces the service, and 7 if no instance is healthy.",
-    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
+    options: [.json],
     operands: [Operand("NAME", "only this service", .optional)]
   ) { arguments in
     let name = arguments.operand("NAME")
@@ -17,7 +17,7 @@ enum DiscoverCommand {
       "GET", "/v1/services" + (name.map { "?name=\(APIClient.segment($0))" } ?? ""))
     let items = V1.ServicesAnswer(answer).items
     if let name, items.isEmpty { throw APIError(.notFound, "no cell has \(name) in its spec.services") }
-    if arguments.value("output") == "json" {
+    if arguments.wantsJSON {
       try Output.write(answer.text(.pretty) + "\n")
     } else if items.isEmpty {
       Output.error("no services; cells announce them in spec.services")

@@ -11,7 +11,8 @@ enum RolloutCommands {
   static let rollout = Command(
     "rollout", "Manage the rolling updates of a deployment or pod", subcommands: [status, history, undo])
 
-  private static let operand = Operand("NAME", "a deployment or pod, such as web", completion: .dynamic("deployments"))
+  private static let operand = Operand(
+    "NAME", "a deployment or pod, such as web", completion: .dynamic("kind:deployments"))
 
   /// The fields of a specification that stay when it returns to an earlier revision.
   private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .stopped, .rollout]
@@ -30,16 +31,19 @@ enum RolloutCommands {
     "status", "Wait until the latest revision is running, and fail if it was rolled back",
     options: [
       .value(
-        "timeout", nil, "TIME", "How long to wait; for a firmware rollout, the default is 24h instead", default: "10m")
+        "timeout", nil, "TIME", "How long to wait; for a firmware rollout, the default is 24h instead", default: "10m"),
+      .json,
     ], operands: [operand]
   ) { arguments in
     let deadline = try Waiting.deadline(arguments)
     let (target, client) = try await Self.target(arguments)
-    try Output.write(try await follow(target, after: nil, client, deadline) + "\n")
+    let result = try await follow(target, after: nil, client, deadline)
+    try Output.write(try await client.call("GET", target.path), arguments, or: result + "\n")
     return 0
   }
 
-  private static let history = Command("history", "List recent revisions", operands: [operand]) { arguments in
+  private static let history = Command("history", "List recent revisions", options: [.json], operands: [operand]) {
+    arguments in
     let (target, client) = try await Self.target(arguments)
     let status = try await client.resource(target.path).deploymentStatus
     var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
@@ -49,7 +53,8 @@ enum RolloutCommands {
         "\(revision.outcome)", Readable.whole(revision.cause + (revision.message.map { "; " + $0 } ?? "")),
       ])
     }
-    try Output.write(table.text)
+    try Output.write(
+      JSON.null.with(["revision": status[.revision], "items": status.history.json]), arguments, or: table.text)
     return 0
   }
 

@@ -29,7 +29,7 @@ extension ImageCommands {
       .flag("pull", nil, "Always pull the base images"),
       .value("egress", nil, "HOST", "Allow connections only to this host or HOST:PORT", isRepeatable: true),
       .value("network", nil, "MODE", "Network mode of the build steps", choices: ["default", "none", "host"]),
-      .flag("quiet", "q", "Print only the image's name and digest"),
+      .flag("quiet", "q", "Print only the image's name and digest"), .json,
     ],
     operands: [Operand("FOLDER", "build context: the directory that COPY reads from", completion: .files)]
   ) { arguments in
@@ -45,7 +45,7 @@ extension ImageCommands {
     (build.usesCache, build.pulls) = (!arguments.flag("no-cache"), arguments.flag("pull"))
     (build.egress, build.network) = (try arguments.egress(), arguments.value("network"))
     build.isQuiet = arguments.flag("quiet")
-    try print(try await build.run(APIClient(arguments)))
+    try print(try await build.run(APIClient(arguments)), arguments)
     return 0
   }
 

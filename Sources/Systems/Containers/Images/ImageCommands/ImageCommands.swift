@@ -8,7 +8,7 @@ import Model
 public enum ImageCommands {
   public static let all = CommandSet([
     Command(
-      "image", "Manage container images", subcommands: [build, pull, importArchive, export, list, remove, prune])
+      "image", "Manage container images", subcommands: [build, pull, importArchive, export, list, delete, prune])
   ])
 
   static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
@@ -19,14 +19,14 @@ public enum ImageCommands {
       If the registry requires a login, create a secret for it first:
         aether secret create ghcr --registry ghcr.io --username ada
       """,
-    operands: [nameOperand]
+    options: [.json], operands: [nameOperand]
   ) { arguments in
-    try print(try await ImageSource(arguments.operand("IMAGE") ?? "").pull(APIClient(arguments)))
+    try print(try await ImageSource(arguments.operand("IMAGE") ?? "").pull(APIClient(arguments)), arguments)
     return 0
   }
 
-  static func print(_ image: JSON) throws {
-    try Output.write("\(V1.Image(image).name) \(V1.Image(image).digest)\n")
+  static func print(_ image: JSON, _ arguments: ParsedArguments) throws {
+    try Output.write(image, arguments, or: "\(V1.Image(image).name) \(V1.Image(image).digest)\n")
   }
 
   private static let importArchive = Command(
@@ -35,23 +35,21 @@ public enum ImageCommands {
       Accepts the output of `docker save` and `podman save`, an OCI image layout, or a root file system.
       Archives may be compressed with gzip or zstd.
       """,
-    options: [.value("name", nil, "IMAGE", "Name of the image [default: the name in the archive, or the file name]")],
+    options: [
+      .value("name", nil, "IMAGE", "Name of the image [default: the name in the archive, or the file name]"), .json,
+    ],
     operands: [Operand("FILE", "archive or directory, or - for standard input", completion: .files)]
   ) { arguments in
     let file = arguments.operand("FILE") ?? ""
-    try print(try await ImageSource(file).load(arguments.value("name"), APIClient(arguments)))
+    try print(try await ImageSource(file).load(arguments.value("name"), APIClient(arguments)), arguments)
     return 0
   }
 
   private static let list = Command(
     "list", "List the images on the node",
-    options: [.value("output", "o", "FORM", "Output format", choices: ["table", "json"])]
+    options: [.json]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/images")
-    if arguments.value("output") == "json" {
-      try Output.write(answer.text(.pretty) + "\n")
-      return 0
-    }
     var table = Table(["NAME", "DIGEST", "SIZE", "AGE"])
     for image in V1.ListImagesAnswer(answer).items {
       for name in image.names.nonEmpty ?? [""] {
@@ -61,12 +59,12 @@ public enum ImageCommands {
         ])
       }
     }
-    try Output.write(table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 
-  private static let remove = Command(
-    "remove", "Move images to the trash; cells that use one keep it",
+  private static let delete = Command(
+    "delete", "Move images to the trash; cells that use one keep it", aliases: ["remove"],
     options: [.flag("purge", nil, "Erase them immediately instead")],
     operands: [Operand("IMAGE", "name or digest", .atLeastOne)]
   ) { arguments in
@@ -80,11 +78,12 @@ public enum ImageCommands {
   }
 
   private static let prune = Command(
-    "prune", "Erase build caches and all users' unused images that are untagged or in the trash"
+    "prune", "Erase build caches and all users' unused images that are untagged or in the trash", options: [.json]
   ) { arguments in
     let answer = V1.ImagePrune(try await APIClient(arguments).call("POST", "/v1/image-prunes"))
     try Output.write(
-      "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n")
+      answer.json, arguments,
+      or: "\(answer.images) \(answer.images == 1 ? "image" : "images") deleted, \(Readable.bytes(answer.bytes))\n")
     return 0
   }
 }

@@ -10,10 +10,11 @@ import NodeClient
 /// Commands for jobs, beyond those that every kind has.
 public enum JobCommands {
   public static let all = CommandSet([
-    Command("job", "Run jobs, and show their history and logs", subcommands: [run, history, logs])
+    Command(
+      "job", "Run jobs, and show their history and logs", subcommands: [run, history, logs] + KindCommands.all("jobs"))
   ])
 
-  private static let name = Operand("NAME", "such as shop/backup")
+  private static let name = Operand("NAME", "such as shop/backup", completion: .dynamic("kind:jobs"))
 
   private static func path(_ arguments: ParsedArguments) -> String {
     "/v1/jobs/" + APIClient.segment(arguments.operand("NAME") ?? "")
@@ -24,14 +25,14 @@ public enum JobCommands {
     discussion: "With --wait, exits with status 0 if the run or one of its retries completes, and 1 if it fails.",
     options: [
       .flag("wait", "w", "Wait until the run has finished, including retries"),
-      .value("timeout", nil, "TIME", "How long to wait; the run continues afterwards", default: "365d"),
+      .value("timeout", nil, "TIME", "How long to wait; the run continues afterwards", default: "365d"), .json,
     ], operands: [name]
   ) { arguments in
     let (client, name) = (try APIClient(arguments), arguments.operand("NAME") ?? "")
     let deadline = try Waiting.deadline(arguments)
     let job = V1.Resource(try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
     var run = job.jobStatus.lastRun ?? .empty
-    if run.phase == .running { try Output.write("job \(name): run \(run.number) started\n") }
+    if run.phase == .running, !arguments.wantsJSON { try Output.write("job \(name): run \(run.number) started\n") }
     if arguments.flag("wait") {
       try await Waiting.poll(deadline) {
         do {
@@ -47,7 +48,8 @@ public enum JobCommands {
         return (run.phase != .running && run.retryAt == nil, "run \(run.number) has not ended")
       }
     }
-    if run.phase == .completed { try Output.write("job \(name): run \(run.number) completed\n") }
+    try Output.write(
+      run.json, arguments, or: run.phase == .completed ? "job \(name): run \(run.number) completed\n" : "")
     guard run.phase == .failed else { return 0 }
     let hint = run.startedAt == nil ? "" : "; see aether job logs \(name) --run \(run.number)"
     Output.error("job \(name): run \(run.number) failed: \(run.message ?? "")\(hint)")
@@ -56,14 +58,10 @@ public enum JobCommands {
 
   private static let history = Command(
     "history", "List the retained runs, oldest first",
-    options: [.value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])],
+    options: [.json],
     operands: [name]
   ) { arguments in
     let runs = try await APIClient(arguments).resource(path(arguments)).jobStatus.runs
-    if arguments.value("output") == "json" {
-      try Output.write(JSON.object(["items": runs.json]).text(.pretty) + "\n")
-      return 0
-    }
     var table = Table(["RUN", "TRIGGER", "ATTEMPT", "STARTED", "DURATION", "PHASE", "MESSAGE"])
     for run in runs {
       let duration = run.startedAt.map { Readable.age((run.finishedAt ?? .now()) - $0) }
@@ -73,7 +71,8 @@ public enum JobCommands {
         duration ?? "", "\(run.phase)", Readable.line(run.message ?? ""),
       ])
     }
-    if runs.isEmpty { Output.error("no runs yet") } else { try Output.write(table.text) }
+    if runs.isEmpty, !arguments.wantsJSON { Output.error("no runs yet") }
+    try Output.write(["items": runs.json], arguments, or: runs.isEmpty ? "" : table.text)
     return 0
   }
 

@@ -10,11 +10,12 @@ import System
 public enum VolumeCommands {
   public static let all = CommandSet([
     Command(
-      "volume", "Manage volumes: persistent directories that outlive cells", subcommands: [create, backup, restore]),
+      "volume", "Manage volumes: persistent directories that outlive cells",
+      subcommands: [create, backup, restore] + KindCommands.all("volumes")),
     CopyCommand.command,
   ])
 
-  private static let nameOperand = Operand("VOLUME", "volume name, such as data", completion: .dynamic("volumes"))
+  private static let nameOperand = Operand("VOLUME", "volume name, such as data", completion: .dynamic("kind:volumes"))
 
   private static func files(_ arguments: ParsedArguments) -> String {
     "/v1/volumes/\(APIClient.segment(arguments.operand("VOLUME") ?? ""))/files"
@@ -26,7 +27,7 @@ public enum VolumeCommands {
       examples:
         aether volume create data --size 10Gi
         aether run -v data:/var/lib/postgresql/data postgres:16
-      `aether get volumes` lists them, and `aether delete volume NAME` moves one to the trash.
+      `aether volume delete NAME` moves a volume to the trash.
       """,
     options: [
       .value("size", nil, "SIZE", "Size limit, such as 10Gi"),

@@ -11,10 +11,10 @@ enum AuditCommand {
   static let audit = Command(
     "audit", "Show the audit log, newest first; for administrators",
     options: [
-      .value("user", nil, "NAME", "Only entries of this user"),
+      .value("user", nil, "NAME", "Only entries of this user", completion: .dynamic("users")),
       .value("contains", nil, "TEXT", "Only entries that contain this text, ignoring case"),
       .value("limit", nil, "COUNT", "Maximum number of entries", default: "100"),
-      .flag("strangers", nil, "Show requests without valid credentials instead"), ConsoleCommands.output,
+      .flag("strangers", nil, "Show requests without valid credentials instead"), .json,
     ]
   ) { arguments in
     guard let limit = Int(arguments.value("limit") ?? ""), limits.contains(limit) else {
@@ -35,7 +35,7 @@ enum AuditCommand {
       before = page.continue
     } while before != nil && items.count < limit
     let json = V1.AuditPage(items: items).json
-    try Output.write(arguments.value("output") == "json" ? json.text(.pretty) + "\n" : table(items))
+    try Output.write(json, arguments, or: table(items))
     return 0
   }
 

@@ -9,9 +9,6 @@ import OperationsSchema
 public enum ConsoleCommands {
   public static let all = CommandSet([console, AuditCommand.audit])
 
-  static let output = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
-
   private static let console = Command(
     "console", "Open the web console in a browser and sign in",
     discussion: """
@@ -21,7 +18,7 @@ public enum ConsoleCommands {
       """,
     options: [
       .flag("no-open", nil, "Only print the URL"),
-      .flag("tls", nil, "Use the daemon's TLS address, even on its own host"),
+      .flag("tls", nil, "Use the daemon's TLS address, even on its own host"), .json,
     ], subcommands: [sessions, end]
   ) { arguments in
     guard !arguments.isGiven("owner") else {
@@ -36,7 +33,7 @@ public enum ConsoleCommands {
     let ticket = V1.ConsoleTicket(answer)
     if let notice = ticket.notice { Output.error("\(notice); this address has TLS instead") }
     let url = ticket.url
-    try Output.write(url + "\n")
+    try Output.write(answer, arguments, or: url + "\n")
     if !arguments.flag("no-open"), !Browser.open(url), isatty(STDERR_FILENO) == 1 {
       var advice = "open this address in a browser; it works once, for a minute"
       if getenv("SSH_CONNECTION") != nil, url.hasPrefix("http://"),
@@ -51,7 +48,7 @@ public enum ConsoleCommands {
   }
 
   private static let sessions = Command(
-    "sessions", "List your browser sessions; administrators see everyone's", options: [output]
+    "sessions", "List your browser sessions; administrators see everyone's", options: [.json]
   ) { arguments in
     let answer = try await APIClient(arguments).call("GET", "/v1/console/sessions")
     var table = Table(["ID", "USER", "METHOD", "FROM", "AGE", "IDLE", "ENDS IN"])
@@ -63,7 +60,7 @@ public enum ConsoleCommands {
             Readable.age(max($0, .zero))
           })
     }
-    try Output.write(arguments.value("output") == "json" ? answer.text(.pretty) + "\n" : table.text)
+    try Output.write(answer, arguments, or: table.text)
     return 0
   }
 
@@ -76,7 +73,7 @@ public enum ConsoleCommands {
     for id in arguments.allOperands("ID") {
       do {
         _ = try await client.call("DELETE", "/v1/console/sessions/\(APIClient.segment(id))")
-        try Output.write("session \(id) ended\n")
+        try Output.write(arguments.wantsJSON ? JSON.object(["id": .string(id)]).text() + "\n" : "session \(id) ended\n")
       } catch let error as APIError where error.code == .notFound {
         Output.error(error.message)
         status = error.code.exitStatus

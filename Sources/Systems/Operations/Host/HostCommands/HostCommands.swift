@@ -17,9 +17,6 @@ public enum HostCommands {
 
   private static let path = "/v1/host/update"
 
-  private static let output: Option = .value(
-    "output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])
-
   static let update = Command(
     "update", "Show, start, confirm and roll back an update",
     discussion: """
@@ -28,14 +25,14 @@ public enum HostCommands {
       except `status` need the admin role.
       """,
     subcommands: [
-      Command("status", "Show the state of the update", options: [output]) { arguments in
+      Command("status", "Show the state of the update", options: [.json]) { arguments in
         try show(try await APIClient(arguments).call("GET", path), arguments)
       },
       Command(
         "apply", "Download an update, verify it, and prepare it for the next start",
         discussion: "example:  aether host update apply https://updates.example.com/aether-0.2.0.aehost",
         options: [
-          .value("timeout", nil, "TIME", "How long to wait; 0s returns immediately", default: "30m"), output,
+          .value("timeout", nil, "TIME", "How long to wait; 0s returns immediately", default: "30m"), .json,
         ],
         operands: [Operand("URL", "HTTPS URL of the package")]
       ) { arguments in
@@ -52,12 +49,12 @@ public enum HostCommands {
         _ = try show(status, arguments)
         return V1.HostUpdate(status).state == "failed" ? 1 : 0
       },
-      Command("confirm", "Confirm the version that is on trial, so that it is not rolled back", options: [output]) {
+      Command("confirm", "Confirm the version that is on trial, so that it is not rolled back", options: [.json]) {
         arguments in
         try show(try await APIClient(arguments).call("POST", path + "/confirm"), arguments)
       },
       Command(
-        "rollback", "Return to the previous version at the daemon's next start", options: [output]
+        "rollback", "Return to the previous version at the daemon's next start", options: [.json]
       ) { arguments in
         try show(try await APIClient(arguments).call("POST", path + "/rollback"), arguments)
       },
@@ -108,7 +105,7 @@ public enum HostCommands {
   }
 
   private static func show(_ status: JSON, _ arguments: ParsedArguments) throws -> Int32 {
-    try Output.write(arguments.value("output") == "json" ? status.text() + "\n" : text(status) + "\n")
+    try Output.write(status, arguments, or: text(status) + "\n")
     return 0
   }
 

@@ -14,7 +14,8 @@ enum BackupCommands {
       """,
     subcommands: [run, list, verify, restore])
 
-  private static let nameOperand = Operand("BACKUP", "name of the Backup resource", completion: .dynamic("backups"))
+  private static let nameOperand = Operand(
+    "BACKUP", "name of the Backup resource", completion: .dynamic("kind:backups"))
 
   private static func path(_ arguments: ParsedArguments, _ rest: String) throws -> String {
     guard let name = arguments.operand("BACKUP"), !name.isEmpty else {
@@ -43,26 +44,26 @@ enum BackupCommands {
 
   private static let run = Command(
     "run", "Back up all nodes now", discussion: "The backup continues if this command is interrupted.",
+    options: [.json],
     operands: [nameOperand]
   ) { arguments in
     let run = V1.BackupRun(try await follow(path(arguments, "runs"), APIClient(arguments)))
     for text in run.warnings + run.problems { Output.error(Readable.whole(text)) }
-    guard run.problems.isEmpty else { return 1 }
-    try Output.write(
+    let text =
       "backup \(run.id) completed: \(Readable.bytes(run.addedBytes)) of new data, longest pause \(run.pauseMilliseconds) ms\n"
-    )
-    return 0
+    try Output.write(run.json, arguments, or: run.problems.isEmpty ? text : "")
+    return run.problems.isEmpty ? 0 : 1
   }
 
   private static let list = Command(
-    "list", "List the backups in the repository", options: [RecoveryCommands.jsonOption], operands: [nameOperand]
+    "list", "List the backups in the repository", options: [.json], operands: [nameOperand]
   ) { arguments in
     let answer = V1.BackupRuns(try await APIClient(arguments).call("GET", path(arguments, "runs")))
     var table = Table(["ID", "STATE", "NODE"])
     for item in answer.items {
       table.add([Readable.line(item.id), item.complete ? "complete" : "incomplete", item.node ?? ""])
     }
-    try Output.write(arguments.value("output") == "json" ? answer.json.text() + "\n" : table.text)
+    try Output.write(answer.json, arguments, or: table.text)
     for text in answer.problems { Output.error(Readable.whole(text)) }
     return answer.problems.isEmpty ? 0 : 1
   }
@@ -84,7 +85,8 @@ enum BackupCommands {
       """,
     options: [
       RecoveryCommands.asOption, .value("from", nil, "ID", "Backup ID from `aether backup list` [default: the latest]"),
-      .value("of", nil, "OWNER", "Owner of the resource"), .value("node", nil, "NODE", "Node that the resource was on"),
+      .value("of", nil, "OWNER", "Owner of the resource"),
+      .value("node", nil, "NODE", "Node that the resource was on", completion: .dynamic("kind:nodes")),
     ], operands: [nameOperand, Operand("RESOURCE", "KIND/NAME")]
   ) { arguments in
     let client = try APIClient(arguments)

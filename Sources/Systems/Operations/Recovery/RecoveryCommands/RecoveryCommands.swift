@@ -9,8 +9,6 @@ import OperationsSchema
 public enum RecoveryCommands {
   public static let all = CommandSet([TrashCommands.command, BackupCommands.command])
 
-  static let jsonOption = Option.value(
-    "output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"])
   static let asOption = Option.value("as", nil, "NAME", "Restore it under a different name")
 
   /// Reads `KIND/NAME`.

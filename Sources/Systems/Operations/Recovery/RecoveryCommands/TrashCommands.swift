@@ -40,7 +40,7 @@ enum TrashCommands {
     return found[0]
   }
 
-  private static let list = Command("list", "List the contents of the trash", options: [RecoveryCommands.jsonOption]) {
+  private static let list = Command("list", "List the contents of the trash", options: [.json]) {
     arguments in
     let items = try await items(APIClient(arguments))
     var table = Table(["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"])
@@ -53,7 +53,7 @@ enum TrashCommands {
     }
     let json: JSON = ["items": items.json]
     try Output.write(
-      arguments.value("output") == "json" ? json.text() + "\n" : items.isEmpty ? "the trash is empty\n" : table.text)
+      json, arguments, or: items.isEmpty ? "the trash is empty\n" : table.text)
     return 0
   }
 

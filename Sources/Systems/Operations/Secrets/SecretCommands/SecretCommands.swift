@@ -9,7 +9,9 @@ import Secrets
 /// Commands for secrets, beyond those that every kind has.
 public enum SecretCommands {
   public static let all = CommandSet([
-    Command("secret", "Manage passwords and keys, which the daemon stores encrypted", subcommands: [create, rotate])
+    Command(
+      "secret", "Manage passwords and keys, which the daemon stores encrypted",
+      subcommands: [create, rotate] + KindCommands.all("secrets"))
   ])
 
   private static let create = Command(

@@ -45,7 +45,7 @@ def check_methods():
     def methods(kind):
         return {name: list(inspect.signature(each).parameters) for name, each in inspect.getmembers(kind, callable) if name[0] != "_"}
 
-    for name in ["Client", "AgentHandle", "Exec"]:
+    for name in ["Client", "AgentHandle", "Exec", "WorkloadHandle"]:
         same(methods(getattr(aether, "Async" + name)), methods(getattr(aether, name)))
 
 
@@ -152,7 +152,8 @@ async def check_wait():
     container = {"name": "a", "command": ["/bin/false"], "restart": {"policy": "never"}}
     await client.apply({"kind": "Pod", "metadata": {"name": "once"}, "spec": {"containers": [container]}})
     with refused("pods/once is Failed", code="FAILED_PRECONDITION"):
-        await client.wait("pods", "once", "Completed")
+        await client.workload("once").wait("Completed")
+    same([entry async for entry in client.workload("once").logs()], [])
 
 
 async def check_uploads(agent):

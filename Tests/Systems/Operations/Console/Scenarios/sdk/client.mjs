@@ -78,6 +78,38 @@ await assert.rejects(client.wait("deployments", "web", "Running"), {
   message: /deployments\/web is rolled back/,
 });
 
+// Workloads by their names
+const containers = Object.entries({ api: "echo one", side: "echo two" })
+  .map(([name, text]) => ({ name, command: ["/bin/sh", "-c", `${text}; exec sleep 600`] }));
+await client.apply({ kind: "Pod", metadata: { name: "shop", labels: { a: "b" } }, spec: { containers } });
+const shop = client.workload("shop");
+assert.equal((await shop.wait()).status.phase, "Running");
+const rows = await client.workloads({ selector: "a=b" });
+assert.deepEqual(rows.map(({ kind, name, ready }) => [kind, name, ready]), [["Pod", "shop", 1]]);
+async function linesOf(name, count) {
+  const lines = [];
+  for await (const { line } of client.workload(name).logs({ follow: count > 0 })) if (lines.push(line) === count) break;
+  return lines.sort();
+}
+assert.deepEqual([await linesOf("shop", 2), await linesOf("pod/shop/side")], [["one", "two"], ["two"]]);
+await shop.upload("/tmp/copy", await shop.download("/etc/passwd"));
+assert.equal((await shop.run(["cmp", "/etc/passwd", "/tmp/copy"])).code, 0);
+assert.equal((await shop.run(["test", "-e", "/tmp/copy"], { container: "side" })).code, 1);
+await shop.restart();
+assert.equal((await shop.wait()).status.revision, 2);
+await shop.scale(2);
+assert.equal((await shop.wait()).status.replicas.ready, 2);
+await shop.stop();
+assert.equal((await shop.wait()).status.phase, "Stopped");
+assert.deepEqual([(await shop.get()).kind, (await shop.events()).length > 0], ["Pod", true]);
+await assert.rejects(client.workload("box").scale(2), { status: 404, message: /not possible/ });
+const command = ["/bin/sh", "-c", "[ -e /tmp/again ] && exec sleep 600; touch /tmp/again; exit 3"];
+await client.apply({ kind: "Process", metadata: { name: "box/flaky" }, spec: { command, restart: failing.restart } });
+const flaky = client.workload("box/flaky");
+await assert.rejects(flaky.wait("Completed"), { code: "FAILED_PRECONDITION", message: /box\/flaky is Failed/ });
+await flaky.start();
+await flaky.wait("Running");
+
 // Uploads
 await assert.rejects(client.loadImage(createReadStream("none.tar")), /cannot read the body: ENOENT/);
 assert.equal((await client.loadImage(createReadStream("root.tar"), { name: "mine:1" })).layers, 1);

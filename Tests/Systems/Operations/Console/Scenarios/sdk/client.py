@@ -88,6 +88,36 @@ client.apply(deployment(["/bin/false"], "1s"))
 with refused("deployments/web is rolled back", code="FAILED_PRECONDITION"):
     client.wait("deployments", "web", "Running")
 
+# Workloads by their names
+texts = {"api": "echo one", "side": "echo two"}
+containers = [{"name": name, "command": ["/bin/sh", "-c", f"{text}; exec sleep 600"]} for name, text in texts.items()]
+client.apply({"kind": "Pod", "metadata": {"name": "shop", "labels": {"a": "b"}}, "spec": {"containers": containers}})
+shop = client.workload("shop")
+same(shop.wait()["status"]["phase"], "Running")
+same([(row["kind"], row["name"], row["ready"]) for row in client.workloads(selector="a=b")], [("Pod", "shop", 1)])
+for name, lines in [("shop", ["one", "two"]), ("pod/shop/side", ["two"])]:
+    with contextlib.closing(client.workload(name).logs(follow=True)) as entries:
+        same(sorted(entry["line"] for entry in itertools.islice(entries, len(lines))), lines)
+same([entry["line"] for entry in client.workload("shop/side").logs()], ["two"])
+shop.upload("/tmp/copy", shop.download("/etc/passwd"))
+same(shop.run(["cmp", "/etc/passwd", "/tmp/copy"]).code, 0)
+same(shop.run(["test", "-e", "/tmp/copy"], container="side").code, 1)
+shop.restart()
+same(shop.wait()["status"]["revision"], 2)
+same(shop.scale(2)["spec"]["replicas"], 2)
+same(shop.wait()["status"]["replicas"]["ready"], 2)
+shop.stop()
+same((shop.wait()["status"]["phase"], shop.get()["kind"], bool(shop.events())), ("Stopped", "Pod", True))
+with refused("not possible", status=404):
+    client.workload("box").scale(2)
+script = ["/bin/sh", "-c", "[ -e /tmp/again ] && exec sleep 600; touch /tmp/again; exit 3"]
+client.apply({"kind": "Process", "metadata": {"name": "box/flaky"}, "spec": {**failing, "command": script}})
+flaky = client.workload("box/flaky")
+with refused("processes/box/flaky is Failed", code="FAILED_PRECONDITION"):
+    flaky.wait("Completed")
+flaky.start()
+flaky.wait("Running")
+
 # Uploads
 with open("root.tar", "rb") as archive:
     same(client.load_image(archive, name="mine:1")["layers"], 1)

@@ -7,6 +7,8 @@ client = Client()
 cell: Cell = client.get("cells", "a")
 token: str = client.call("POST /v1/users/{name}/tokens", name="a", json={})["token"]
 client.apply(cell)
+state: str = client.workloads()[0]["state"]
+client.workload("a").logs(tial=1)  # type: ignore[call-arg]
 client.list("cells")[0]["spec"]["command"]  # type: ignore[typeddict-item]
 client.apply({"kind": "Cell", "metadata": {"name": "a"}, "spec": {"limits": {"memry": "1Gi"}}})  # type: ignore[arg-type]
 client.call("DELETE /v1/users/{name}")  # type: ignore[call-overload]

@@ -14,6 +14,9 @@ await client.apply([
   { kind: "Process", metadata: { name: "a/b" }, spec: { command: ["true"] } },
 ]);
 await client.apply(cell);
+export const states: string[] = (await client.workloads()).map(({ state }) => state);
+// @ts-expect-error: not an option of logs
+client.workload("a").logs({ tial: 1 });
 export const ready: number | undefined = (await client.get("pods", "a")).status.replicas?.ready;
 // @ts-expect-error: cells have no command
 (await client.list("cells"))[0].spec.command;

@@ -1,0 +1,36 @@
+import Arguments
+
+/// `aether KIND list` and `aether KIND delete`, which are `aether get` and `aether delete` for one kind.
+public enum KindCommands {
+  private static let fileOptions = ["file", "var", "env-file", "with-data"]
+
+  public static func all(_ plural: String) -> [Command] { [list(plural), delete(plural)] }
+
+  public static func list(_ plural: String) -> Command {
+    let general = GetCommand.command
+    return Command("list", "List \(plural)", options: general.options, operands: [names(plural)]) {
+      try await run(general, plural, $0)
+    }
+  }
+
+  public static func delete(_ plural: String, aliases: [String] = []) -> Command {
+    let general = ResourceCommands.delete([])
+    return Command(
+      "delete", "Delete \(plural)", aliases: aliases,
+      options: general.options.filter { !fileOptions.contains($0.name) }, operands: [names(plural)]
+    ) { arguments in
+      guard arguments.operand("NAME") != nil || arguments.flag("all") || arguments.isGiven("selector") else {
+        throw UsageError("nothing to delete: give NAME, --selector or --all", path: arguments.path)
+      }
+      return try await run(general, plural, arguments)
+    }
+  }
+
+  private static func names(_ plural: String) -> Operand {
+    Operand("NAME", "names of \(plural)", .any, completion: .dynamic("kind:" + plural))
+  }
+
+  private static func run(_ general: Command, _ plural: String, _ arguments: ParsedArguments) async throws -> Int32 {
+    try await general.run?(arguments.replacingOperands([plural] + arguments.allOperands("NAME"), for: general)) ?? 0
+  }
+}
