@@ -5,6 +5,7 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import Store
 import Synchronization
 
 /// The daemon's REST API, called within the process with the credentials of one request. Tools have no other way to
@@ -15,6 +16,8 @@ struct API: Sendable {
   let kinds: KindRegistry
   private let workloads: [Workload]
   let progress = Progress()
+  /// Only to wait for changes, never to read them.
+  let store: ResourceStore
   private let router: Router
   private let origin: HTTPRequestHead
   private let context: HTTPContext
@@ -24,8 +27,11 @@ struct API: Sendable {
     self.context = context
     origin = request.head
     kinds = gateway.kinds
+    store = gateway.store
     workloads = gateway.workloads
   }
+
+  var owner: String { get throws { try context.caller().user } }
 
   /// - Parameter isOwn: without those whose parts answer.
   func kinds(with verb: Verb, isOwn: Bool = false) -> [KindDefinition] {

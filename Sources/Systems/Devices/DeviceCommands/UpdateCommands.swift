@@ -105,7 +105,7 @@ enum UpdateCommands {
       timeout, .json,
     ],
     operands: [
-      Operand("NAME", "a deployment, pod or firmware rollout", .optional, completion: .dynamic("kind:deployments"))
+      Operand("NAME", "a deployment, pod or firmware rollout", .optional, completion: .dynamic("workloads:scale"))
     ]
   ) { arguments in
     let client = try APIClient(arguments)

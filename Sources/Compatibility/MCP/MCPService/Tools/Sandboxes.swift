@@ -48,19 +48,20 @@ extension API {
   func control(_ arguments: JSON) async throws -> JSON {
     let action = arguments["action"].text
     let verb = Verb(rawValue: action)
+    let replicas = arguments["replicas"]
     var checkpoint = arguments["checkpoint"]
     guard checkpoint == .none || ["checkpoint", "rollback"].contains(action) else {
       throw APIError.invalid("arguments.checkpoint", "has no meaning for \(action)")
     }
-    guard (arguments["replicas"] != .none) == (verb == .scale) else {
-      throw APIError.invalid("arguments.replicas", verb == .scale ? "is missing" : "has no meaning for \(action)")
+    guard (replicas != .none) == (action == "scale") else {
+      throw APIError.invalid("arguments.replicas", replicas == .none ? "is missing" : "has no meaning for \(action)")
     }
     let target = try await target(arguments, for: verb ?? .start)
     let isSandbox = target.isAgent || target.kind.kind == V1.Machine.kind
     progress.set("\(target): \(action)")
     // The state of a machine does not tell that a restart is still to come.
-    if let verb, !isSandbox || verb == .scale || verb == .restart && !target.isAgent {
-      return try await perform(verb, on: target, replicas: arguments["replicas"])
+    if let verb, !isSandbox || replicas != .none || verb == .restart && !target.isAgent {
+      return try await perform(verb, on: target, replicas: replicas)
     }
     guard isSandbox else {
       throw APIError.invalid("arguments.action", "is not for \(target)", accepted: "start, stop, restart, scale")

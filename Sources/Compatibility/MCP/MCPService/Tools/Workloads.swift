@@ -3,6 +3,8 @@ import CommonSchema
 import HTTP
 import JSON
 import Model
+import Store
+import Synchronization
 
 /// Workloads of any kind, by their names.
 extension API {
@@ -43,7 +45,7 @@ extension API {
 
   /// Starts, stops, restarts or scales, and returns the phase that follows.
   func perform(_ verb: Verb, on target: Target, replicas: JSON?) async throws -> JSON {
-    let body = JSON.null.with(verb == .scale ? ["replicas": replicas] : ["action": .string(verb.rawValue)])
+    let body = JSON.null.with(["replicas": replicas, "action": replicas == .none ? .string(verb.rawValue) : .none])
     var changed: [(part: V1.WorkloadPart, answer: V1.Resource)] = []
     for part in try await find(target.name, kind: target.kind.kind, for: verb).parts {
       changed.append((part, V1.Resource(try await call(.post, part.route, body: body))))
@@ -58,30 +60,33 @@ extension API {
   ///
   /// - Parameter answer: the response to the request: the resource before the change, or the state of its kind after it.
   /// - Returns: the phase.
-  func outcome(
+  private func outcome(
     of verb: Verb, _ part: V1.WorkloadPart, after answer: V1.Resource, _ deadline: ContinuousClock.Instant
   ) async throws -> String {
-    func run(_ resource: V1.Resource) -> [JSON?] {
+    @Sendable func run(_ resource: V1.Resource) -> [JSON?] {
       ["phase", "pid", "startedAt", "finishedAt", "restartCount"].map { resource.status[$0] }
     }
     let hasEnded = ["Completed", "Failed"].contains(answer.commonStatus.phase)
     // These restart after the response, and keep their generation.
     let kinds = ["Process", "Deployment", "Pod"] + (verb == .restart ? ["Machine"] : [])
     let runsAgain = kinds.contains(part.kind) && answer.isObserved && (verb == .restart || verb == .start && hasEnded)
-    var backoff = Backoff(first: .milliseconds(50), last: .seconds(1))
-    while true {
-      try await Task.sleep(for: backoff.next())
+    let latest = Mutex("Pending")
+    @Sendable func isDone() async throws -> Bool {
       let now = V1.Resource(try await call(.get, part.path))
       let status = now.commonStatus
       let phase = status.phase ?? "Pending"
+      latest.withLock { $0 = phase }
+      progress.set("\(part.name): \(status.message ?? phase)")
       let isCurrent = now.isObserved && !(runsAgain && run(now) == run(answer))
       if isCurrent, verb != .stop, ["Failed", "Error", "BackOff"].contains(phase) || status.reason == "RolledBack" {
         throw APIError(
           .failedPrecondition, "\(part.kind.lowercased()) \(part.name) is in phase \(phase): \(status.message ?? "")")
       }
       let isBehind = verb == .stop ? phase == "Running" : status.conditions[type: "Updated"]?.isTrue == false
-      if isCurrent && !isBehind && !API.busyPhases.contains(phase) || .now > deadline { return phase }
-      progress.set("\(part.name): \(status.message ?? phase)")
+      return isCurrent && !isBehind && !API.busyPhases.contains(phase)
     }
+    let filter = ChangeFilter(kind: part.kind, owner: try owner, name: part.name)
+    _ = try await atMost(max(deadline - .now, .seconds(1))) { try await store.wait(on: filter, until: isDone) }
+    return latest.withLock { $0 }
   }
 }

@@ -12,7 +12,7 @@ enum RolloutCommands {
     "rollout", "Manage the rolling updates of a deployment or pod", subcommands: [status, history, undo])
 
   private static let operand = Operand(
-    "NAME", "a deployment or pod, such as web", completion: .dynamic("kind:deployments"))
+    "NAME", "a deployment or pod, such as web", completion: .dynamic("workloads:scale"))
 
   /// The fields of a specification that stay when it returns to an earlier revision.
   private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .stopped, .rollout]

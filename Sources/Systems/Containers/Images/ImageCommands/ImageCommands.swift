@@ -11,7 +11,7 @@ public enum ImageCommands {
       "image", "Manage container images", subcommands: [build, pull, importArchive, export, list, delete, prune])
   ])
 
-  static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0")
+  static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0", completion: .dynamic("images"))
 
   private static let pull = Command(
     "pull", "Pull an image from its registry",
@@ -66,7 +66,7 @@ public enum ImageCommands {
   private static let delete = Command(
     "delete", "Move images to the trash; cells that use one keep it", aliases: ["remove"],
     options: [.flag("purge", nil, "Erase them immediately instead")],
-    operands: [Operand("IMAGE", "name or digest", .atLeastOne)]
+    operands: [Operand("IMAGE", "name or digest", .atLeastOne, completion: .dynamic("images"))]
   ) { arguments in
     let client = try APIClient(arguments)
     for name in arguments.allOperands("IMAGE") {
