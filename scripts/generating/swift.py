@@ -23,7 +23,9 @@ MODULES = {
     "SwarmSchema": ["swarm", "initiative", "swarms"],
     "ClusterSchema": ["node", "cluster"],
     "ComposeSchema": ["compose"],
-    "OperationsSchema": ["alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "host", "trash"],
+    "OperationsSchema": [
+        "alert", "backup", "config", "secret", "alerts", "backups", "secrets", "console", "history", "host", "trash",
+    ],
 }  # fmt: skip
 SCALARS = {"string": "String", "integer": "Int64", "number": "Double", "boolean": "Bool"}
 QUANTITIES = {"bytes": "Int64", "cpu": "Int64", "duration": "Duration"}

@@ -1,13 +1,11 @@
 import { type ReactNode, Suspense } from "react";
-import type { Resource } from "aether";
 import { useFetch } from "@/data/fetch";
 import { kindOf, nodeLabel, resourcePath } from "@/data/session";
-import { messageOf, phaseOf, statusOf, toneOf } from "@/data/status";
+import { conditionsOf, messageOf, phaseOf, representativeOf, statusOf, toneOf } from "@/data/status";
 import {
   Age,
   Badge,
   bytes,
-  Chart,
   type Column,
   counted,
   cpu,
@@ -21,7 +19,6 @@ import {
   Table,
   time,
   useCommand,
-  useSeries,
 } from "@/ui";
 import { registry, type ResourceProps } from "./registry";
 
@@ -46,7 +43,8 @@ const eventColumns: Column<Happening>[] = [
 /** What `aether describe` prints. */
 export function StatusTab({ resource }: ResourceProps) {
   const { metadata } = resource;
-  const { conditions = [], usage } = statusOf(resource);
+  const { usage } = statusOf(resource);
+  const conditions = conditionsOf(resource);
   const Summary = registry.kinds[resource.kind]?.summary;
   const events = useFetch<{ items: Happening[] }>(`${resourcePath(resource)}/events`, { version: metadata.revision });
   useCommand(["describe", kindOf(resource.kind)?.singular ?? "", metadata.name]);
@@ -54,12 +52,13 @@ export function StatusTab({ resource }: ResourceProps) {
   return (
     <div className="sections" tabIndex={0} role="group" aria-label="Status">
       <Sentence resource={resource} />
-      {usage && <Usage resource={resource} />}
       <Suspense>{Summary && <Summary resource={resource} />}</Suspense>
       <div className="columns">
         <Section title="Details">
           <Facts
             items={[
+              ["CPU", usage?.cpu !== undefined && cpu(usage.cpu)],
+              ["Memory in use", usage?.memory !== undefined && bytes(usage.memory)],
               ["Owner", metadata.owner],
               ["Node", metadata.labels?.[nodeLabel] && <NodeOf key="node" resource={resource} />],
               ["Created", metadata.createdAt && time(metadata.createdAt)],
@@ -104,11 +103,12 @@ export function StatusTab({ resource }: ResourceProps) {
 /** The status in words. */
 function Sentence({ resource }: ResourceProps) {
   const status = statusOf<"processes">(resource);
+  const { nextRestartAt, nextRetryAt } = statusOf<"processes">(representativeOf(resource));
   const phase = phaseOf(resource);
   if (!phase) return null;
   const tone = toneOf(resource);
   const message = messageOf(resource);
-  const next = status.nextRestartAt ?? status.nextRetryAt;
+  const next = nextRestartAt ?? nextRetryAt;
   const words = phase === "BackOff" ? "Waiting to restart" : label(phase);
   return (
     <Notice tone={tone === "good" ? "idle" : tone}>
@@ -119,16 +119,6 @@ function Sentence({ resource }: ResourceProps) {
       {(status.observedGeneration ?? Infinity) < (resource.metadata.generation ?? 0) &&
         " Its last change is not in effect yet."}
     </Notice>
-  );
-}
-
-function Usage({ resource }: { resource: Resource }) {
-  const { usage } = statusOf(resource);
-  return (
-    <div className="charts">
-      <Chart label="CPU" points={useSeries(usage?.cpu)} format={cpu} fromZero height={44} />
-      <Chart label="Memory" points={useSeries(usage?.memory)} format={bytes} fromZero height={44} />
-    </div>
   );
 }
 

@@ -5,5 +5,8 @@ export * from "./Dialog";
 export * from "./files";
 export * from "./format";
 export * from "./keys";
+export * from "./Period";
 export * from "./ResourceTable";
+export * from "./selection";
+export * from "./sorting";
 export * from "./Table";

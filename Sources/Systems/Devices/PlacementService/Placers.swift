@@ -4,6 +4,7 @@ import AutomataSchema
 import Control
 import DeviceModel
 import DevicesSchema
+import Gateway
 import Logging
 import Model
 import Store
@@ -15,7 +16,7 @@ final class Surroundings: Sendable {
   let links: any DeviceLinks
   let history: any DeviceHistory
   let folder: String
-  let automata = Mutex<(any AutomatonCompiler)?>(nil)
+  let automata = Monitor<(any AutomatonCompiler)?>(nil)
   let apps = Mutex<(any AppCompiler)?>(nil)
   let approvals = Mutex(ApprovalPolicy())
   let listener = Mutex<AsyncStream<NodeReport>.Continuation?>(nil)
@@ -107,6 +108,7 @@ final class Placers: Driver {
   func perform(_ command: PlacementCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     switch command {
     case .place(let work):
+      if work.isDeclaredStopped { await existing(work.metadata.owner)?.followStop(of: work) }
       do {
         let (target, content) = (try DeviceTarget(work.spec), try await compile(work))
         owners.withLock { $0[work.metadata.uid] = work.metadata.owner }
@@ -125,7 +127,7 @@ final class Placers: Driver {
     if work.kind == V1.App.kind, let apps = surroundings.apps.withLock({ $0 }) {
       return .app(try await apps.compile(work))
     }
-    if let automata = surroundings.automata.withLock({ $0 }) { return .automaton(try automata.compile(work)) }
+    if let automata = surroundings.automata.value { return .automaton(try automata.compile(work)) }
     throw NodeFailure(.node, code: "Unavailable", message: "the daemon is stopping")
   }
 
