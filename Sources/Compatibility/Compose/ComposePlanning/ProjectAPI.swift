@@ -16,12 +16,12 @@ package protocol ProjectAPI: Sendable {
 }
 
 extension ProjectAPI {
-  private static func collection(_ kind: String) -> String {
-    "/v1/" + (kind == V1.Process.kind ? "processes" : kind.lowercased() + "s")
+  private static func plural(_ kind: String) -> String {
+    kind == V1.Process.kind ? "processes" : kind.lowercased() + "s"
   }
 
   package static func path(_ kind: String, _ name: String) -> String {
-    collection(kind) + "/" + PercentCoding.encode(name)
+    "/v1/\(plural(kind))/\(PercentCoding.encode(name))"
   }
 
   /// The set that its resources are applied in.
@@ -49,7 +49,7 @@ extension ProjectAPI {
     repeat {
       let position = next.map { "&continue=" + PercentCoding.encode($0) } ?? ""
       let page = V1.ResourceList(
-        try await call("GET", Self.collection(kind) + "?limit=1000" + query + position, body: .none))
+        try await call("GET", "/v1/resources/\(Self.plural(kind))?limit=1000" + query + position, body: .none))
       items += page.items
       next = page.continue
     } while next != nil

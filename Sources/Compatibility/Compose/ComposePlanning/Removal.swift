@@ -1,7 +1,9 @@
+import AgentsSchema
 import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
+import MachinesSchema
 import Model
 import OperationsSchema
 
@@ -38,14 +40,16 @@ extension ProjectAPI {
     return all
   }
 
-  /// For each resource that a cell or pod refers to, one that does; both by their identity.
+  /// For each resource that a workload refers to, one that does; both by their identity.
   ///
   /// - Parameter pods: these and their cells do not count.
   package func users(besides pods: [Pod]) async throws -> [String: String] {
     let leaving = Set(pods.map(\.name))
     var users: [String: String] = [:]
-    for kind in [V1.Cell.kind, V1.Pod.kind] {
-      for other in try await listAll(kind) where !leaving.contains(String(other.name.prefix { $0 != "/" })) {
+    for kind in [V1.Cell.kind, V1.Pod.kind, V1.Machine.kind, V1.Agent.kind] {
+      let mayLeave = kind == V1.Cell.kind || kind == V1.Pod.kind
+      for other in try await listAll(kind) where !mayLeave || !leaving.contains(String(other.name.prefix { $0 != "/" }))
+      {
         for identity in other.uses { users[identity] = other.identity }
       }
     }
@@ -54,7 +58,7 @@ extension ProjectAPI {
 }
 
 extension V1.Resource {
-  /// What a cell or pod refers to, such as `volume shop-data`.
+  /// What a workload refers to, such as `volume shop-data`. Machines and agents have mounts and a network as cells do.
   package var uses: [String] {
     let spec = podSpec
     let containers = spec.containers + spec.initContainers.map { V1.Pod.Spec.Container($0.json) }
