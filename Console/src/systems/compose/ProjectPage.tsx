@@ -40,8 +40,17 @@ type Control = typeof controls[number]["action"];
 
 const isRunning = (process: Resource) => statusOf(process).phase === "Running";
 const serviceColumns: Column<Service>[] = [
-  { title: "Service", cell: ({ name, pod }) => <a href={hrefOf(pod)} title={name}>{name}</a> },
-  { title: "Phase", width: 110, cell: ({ phase, tone }) => <Badge tone={tone}>{phase}</Badge> },
+  {
+    title: "Service",
+    cell: ({ name, pod }) => <a href={hrefOf(pod)} title={name}>{name}</a>,
+    sortBy: ({ name }) => name,
+  },
+  {
+    title: "Phase",
+    width: 110,
+    cell: ({ phase, tone }) => <Badge tone={tone}>{phase}</Badge>,
+    sortBy: ({ phase }) => phase,
+  },
   {
     title: "Ready",
     width: 70,
@@ -121,7 +130,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   };
   const title = (
     <>
-      <a className="crumb" href={href("compose")}>Compose /</a> {name}
+      <a className="crumb" href={href("compose")}>Projects /</a> {name}
     </>
   );
   return (

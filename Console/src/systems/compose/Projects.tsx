@@ -5,14 +5,19 @@ import { can } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { changes, useLoading } from "@/data/store";
 import { Button, type Column, Command, DropZone, Empty, Loading, PageFrame, Table, useCommand } from "@/ui";
-import { type Project, projects, State, text } from "./project";
+import { type Project, projects, State, stateOf, text } from "./project";
 import { ProjectPage } from "./ProjectPage";
 
 const DeployCompose = lazy(() => import("./DeployCompose"));
 
 const columns: Column<Project>[] = [
-  { title: "Project", cell: ({ name }) => <a href={href("compose", name)}>{name}</a> },
-  { title: "State", width: 150, cell: (project) => <State project={project} /> },
+  { title: "Project", cell: ({ name }) => <a href={href("compose", name)}>{name}</a>, sortBy: ({ name }) => name },
+  {
+    title: "State",
+    width: 150,
+    cell: (project) => <State project={project} />,
+    sortBy: (project) => stateOf(project).words,
+  },
   { title: "Services", from: 560, cell: ({ services }) => text(services.map(({ name }) => name).join(", ")) },
   { title: "Ports", from: 760, cell: ({ services }) => text(services.flatMap(({ ports }) => ports).join(", ")) },
 ];
@@ -52,7 +57,7 @@ function List({ all, missing, onDeploy }: { all: Project[]; missing?: string; on
     );
   const action = onDeploy && <Button look="primary" icon={plus} onClick={() => onDeploy()}>Deploy</Button>;
   return (
-    <PageFrame title={missing ?? "Compose"} actions={action} fills>
+    <PageFrame title={missing ?? "Projects"} actions={action} fills>
       <Table label="Projects" columns={columns} rows={all} rowKey={(each) => each.name} empty={empty} />
     </PageFrame>
   );

@@ -30,8 +30,8 @@ export function Findings({ findings, onShow }: { findings: Finding[]; onShow?: (
 }
 
 const outcomes = {
-  created: ["good", "will be created"],
-  updated: ["busy", "will change"],
+  created: ["busy", "will be created"],
+  updated: ["busy", "will be changed"],
   unchanged: ["idle", "stays as it is"],
 } as const;
 

@@ -6,7 +6,7 @@ export const compose: System = {
   pages: [
     {
       path: "compose",
-      title: "Compose",
+      title: "Projects",
       icon: collection,
       section: "Projects",
       component: lazy(() => import("./Projects")),

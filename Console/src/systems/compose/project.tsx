@@ -76,15 +76,20 @@ export const canStart = ({ pod, processes }: Service) => pod.spec.stopped === tr
 export const canStop = ({ processes }: Service) => !processes.every(isAtRest);
 
 /** Services that have run to their end do not count. */
-export function State({ project: { services } }: { project: Project }) {
-  if (services.length === 0) return <Badge>Down</Badge>;
+export function stateOf({ services }: Project): { words: string; tone?: Tone } {
+  if (services.length === 0) return { words: "Down" };
   const tones = services.filter(({ phase }) => phase !== "Completed").map(({ tone }) => tone);
-  if (tones.length === 0) return <Badge>Completed</Badge>;
+  if (tones.length === 0) return { words: "Completed" };
   const running = tones.filter((tone) => tone === "good").length;
   const worst = worstFirst.find((tone) => tones.includes(tone));
-  if (worst === "idle") return <Badge>Stopped</Badge>;
+  if (worst === "idle") return { words: "Stopped" };
   const tone = worst === "good" && running < tones.length ? "warn" : worst;
-  return <Badge tone={tone}>{running} of {tones.length} running</Badge>;
+  return { words: `${running} of ${tones.length} running`, tone };
+}
+
+export function State({ project }: { project: Project }) {
+  const { words, tone } = stateOf(project);
+  return <Badge tone={tone}>{words}</Badge>;
 }
 
 export const text = (value: string) => <span title={value}>{value}</span>;

@@ -113,7 +113,7 @@ def deploy(node, user, port):
     same(node.get("pods -l compose/project")["items"], [])
     check(user, "compose-review")
     user.press("Deploy")
-    expect(page.locator(".page-head")).to_contain_text("Compose / shop1 of 1 running")
+    expect(page.locator(".page-head")).to_contain_text("Projects / shop1 of 1 running")
     until(lambda: node.succeeds("aether compose -p shop exec web wget -qO- 127.0.0.1"))
     same(fetch(port), "seeded")
     same(node.sh("aether compose -p shop exec web base64 /run/secrets/token"), "/w0K")
@@ -162,7 +162,7 @@ def operate(node, user, port):
     user.press("Review")
     dialog.get_by_label("no longer in the file: seed").check()
     changes = dialog.get_by_role("list", name="Changes")
-    expect(changes).to_contain_text(re.compile(r"shop-seed\s*will be deleted.*shop-web\s*will change.*serving two", re.DOTALL))
+    expect(changes).to_contain_text(re.compile(r"shop-seed\s*will be deleted.*shop-web\s*will be changed.*serving two", re.DOTALL))
     check(user, "compose-update")
     press("Deploy")
     expect(dialog).to_have_count(0)
@@ -183,7 +183,7 @@ def operate(node, user, port):
         if not left:
             dialog.get_by_label("Also delete the volumes").check()
         user.press("Remove")
-        expect(page.get_by_role("heading", level=1)).to_have_text("Compose")
+        expect(page.get_by_role("heading", level=1)).to_have_text("Projects")
         same([each["kind"] for each in node.get("pods,secrets,volumes,networks -l compose/project")["items"]], left)
         user.go("compose/shop")
 
