@@ -79,7 +79,7 @@ paths:
               additionalProperties: false
               required: [action]
               properties:
-                action: {type: string, enum: [reboot, rotateKey, setTime]}
+                action: {type: string, enum: [reboot, restart, rotateKey, setTime], description: "`restart` is the same as `reboot`"}
                 force: {type: boolean, nullable: true, description: "Reboot even outside the maintenance windows"}
       responses:
         "200": {description: "The device accepted the command", content: {application/json: {schema: {type: object, required: [action], properties: {action: {type: string}}}}}}

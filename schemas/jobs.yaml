@@ -3,12 +3,12 @@ paths:
     post:
       operationId: controlJob
       tags: [jobs]
-      summary: "Start a run of a job now, even if it is suspended"
+      summary: "run: start a run now, even if the job is suspended. stop: cancel the current run and suspend the job. start: resume it; without a schedule, also run it. restart: cancel the current run, resume the job and run it"
       parameters:
         - {$ref: "#/components/parameters/Name"}
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [run]}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [run, start, stop, restart]}}}}}}
       responses:
-        "200": {description: "The job; the new run is its `status.lastRun`", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
+        "200": {description: "The job; a new run is its `status.lastRun`", content: {application/json: {schema: {$ref: "#/components/schemas/Resource"}}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
         "507": {$ref: "#/components/responses/StorageFull"}

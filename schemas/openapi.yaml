@@ -810,7 +810,7 @@ components:
   parameters:
     User: {name: name, in: path, required: true, description: "Name of a user", schema: {type: string, minLength: 1, maxLength: 64}}
     Kinds: {name: kinds, in: path, required: true, description: "Plural of a kind, such as `cells`", schema: {type: string}}
-    Name: {name: name, in: path, required: true, description: "Name, with `/` written as `%2F`", schema: {type: string, pattern: "^[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?(/[A-Za-z0-9]([A-Za-z0-9-]{0,61}[A-Za-z0-9])?){0,7}$"}}
+    Name: {name: name, in: path, required: true, description: "Name, with `/` written as `%2F`", schema: {type: string, pattern: "^[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?(/[A-Za-z0-9_]([A-Za-z0-9_-]{0,61}[A-Za-z0-9_])?){0,31}$"}}
     Selector: {name: selector, in: query, description: "Labels, such as `tier=web,env!=test,cache,!old`", schema: {type: string, maxLength: 4096}}
     Limit: {name: limit, in: query, description: Maximum number of resources per page, schema: {type: integer, minimum: 1, maximum: 1000, default: 500}}
     Continue: {name: continue, in: query, description: "`continue` from the previous page", schema: {type: string, maxLength: 2048}}

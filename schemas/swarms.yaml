@@ -119,7 +119,7 @@ paths:
     post:
       operationId: controlSwarm
       tags: [swarms]
-      summary: "Request a new primary, or recover a halted member"
+      summary: "Request a new primary, or recover a halted member; `start` and `stop` work as for other workloads"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
       requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [suspect, rejoin]}, member: {type: string}}}}}}

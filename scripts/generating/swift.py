@@ -115,11 +115,16 @@ def merged(options: list[Schema]) -> Schema:
     return {"type": "object", "required": required, "properties": fields}
 
 
+def is_alias(field: Schema) -> bool:
+    """The gateway moves these fields to their targets, so the daemon never reads them."""
+    return "x-alias" in field or bool(field.get("properties")) and all(map(is_alias, field["properties"].values()))
+
+
 def shape(schema: Any) -> Any:
     """What of a schema decides its Swift type."""
     if not isinstance(schema, dict):
         return [shape(option) for option in schema] if isinstance(schema, list) else schema
-    fields = {key: shape(field) for key, field in schema.get("properties", {}).items()}
+    fields = {key: shape(field) for key, field in schema.get("properties", {}).items() if not is_alias(field)}
     plain = [schema.get(key) for key in ("$ref", "type", "format", "enum", "required", "nullable", "default")]
     return [fields, plain, [shape(schema.get(key)) for key in ("items", "oneOf", "additionalProperties")]]
 
@@ -182,6 +187,8 @@ class Swift:
         nested: list[str] = []
         properties = []
         for key, field in schema["properties"].items():
+            if is_alias(field):
+                continue
             unit = field.get("format") if field.get("format") in QUANTITIES else None
             properties.append(
                 Property(

@@ -104,6 +104,11 @@ export type AgentSpec = {
   };
   /** Name in Aura Swarm's API. Default: metadata.name. */ displayName?: string;
   /** The runtime_version given at creation in Aura Swarm's API. */ runtimeVersion?: string;
+  /** CPU and memory, spelled as for every kind. */ limits?: {
+    /** Alias of cpu. */ cpu?: string | number;
+    /** Alias of memory. */ memory?: string | number;
+  };
+  /** Alias of state: stopped. */ stopped?: boolean;
 };
 export type Agent = Resource<AgentSpec, Schemas["AgentResourceStatus"]>;
 
@@ -199,6 +204,10 @@ export type AppSpec = {
   };
   /** Requirements for the app's signature. */ trust?: {
     /** allow: accept an unsigned app if the node accepts unsigned apps. refuse: one of the node's trusted keys must have signed it. */ unsigned?: "allow" | "refuse";
+  };
+  /** CPU and memory, spelled as for every kind. */ limits?: {
+    /** Alias of quotas.cpu. */ cpu?: string | number;
+    /** Alias of quotas.memory. */ memory?: string | number;
   };
 };
 export type App = Resource<AppSpec, Schemas["AppResourceStatus"]>;
@@ -417,6 +426,7 @@ export type CellSpec = {
   /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
   /** Stop the cell's processes and release its ports, memory and volumes. Its writable layer is kept. */ stopped?: boolean;
   /** Freeze every process of the cell. */ paused?: boolean;
+  /** Alias of root.image. */ image?: string;
 };
 export type Cell = Resource<CellSpec, Schemas["CellResourceStatus"]>;
 
@@ -558,6 +568,7 @@ export type DeploymentSpec = {
       }>;
     };
     /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
+    /** Alias of root.image. */ image?: string;
   };
   /** The specification of each replica's process. */ process?: {
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
@@ -651,6 +662,14 @@ export type DeploymentSpec = {
     /** How long a new replica must stay ready before it replaces an old one. */ minReady?: string | number;
     /** How long a new replica may take to get ready. */ timeout?: string | number;
     /** What happens when an update fails. rollback: return to the last complete revision. wait: keep trying. */ onFailure?: "rollback" | "wait";
+  };
+  /** Alias of cell.root.image. */ image?: string;
+  /** CPU and memory, spelled as for every kind. */ limits?: {
+    /** Alias of cell.limits.cpu. */ cpu?: string | number;
+    /** Alias of cell.limits.memory. */ memory?: string | number;
+  };
+  /** Retries, spelled as for every kind. */ restart?: {
+    /** Alias of process.restart.limit. */ limit?: number;
   };
 };
 export type Deployment = Resource<DeploymentSpec, Schemas["DeploymentResourceStatus"]>;
@@ -800,6 +819,10 @@ export type JobSpec = {
     /** Size of one log file. */ maxSize?: string | number;
     /** Number of log files, including the current one. */ maxFiles?: number;
   };
+  /** Retries, spelled as for every kind. */ restart?: {
+    /** Alias of retries. */ limit?: number;
+  };
+  /** Alias of suspend. */ stopped?: boolean;
 };
 export type Job = Resource<JobSpec, Schemas["JobResourceStatus"]>;
 
@@ -874,6 +897,11 @@ export type MachineSpec = {
       /** Protocol to allow. Default: TCP and UDP. */ protocol?: "tcp" | "udp";
     }>;
   };
+  /** CPU and memory, spelled as for every kind. */ limits?: {
+    /** Alias of cpus. A whole number. */ cpu?: string | number;
+    /** Alias of memory. */ memory?: string | number;
+  };
+  /** Alias of state: stopped. */ stopped?: boolean;
 };
 export type Machine = Resource<MachineSpec, Schemas["MachineResourceStatus"]>;
 
@@ -1878,7 +1906,7 @@ export interface Operations {
   "GET /v1/device-discoveries": { answer: Schemas["DeviceDiscoveries"] };
   "GET /v1/devices/{name}/state": { params: { name: string }; answer: Schemas["DeviceState"] };
   "POST /v1/devices/{name}/shell": { params: { name: string }; json: { line: string }; answer: Schemas["DeviceShellResult"] };
-  "POST /v1/devices/{name}/control": { params: { name: string }; json: { action: "reboot" | "rotateKey" | "setTime"; force?: boolean | null }; answer: { action: string } };
+  "POST /v1/devices/{name}/control": { params: { name: string }; json: { action: "reboot" | "restart" | "rotateKey" | "setTime"; force?: boolean | null }; answer: { action: string } };
   "POST /v1/devices/{name}/commands": { params: { name: string }; json: Schemas["DeviceCommandRequest"]; answer: Schemas["DeviceCommand"] };
   "GET /v1/devices/{name}/commands": { params: { name: string }; answer: Schemas["DeviceCommandList"] };
   "GET /v1/services": { query?: { name?: string }; answer: { items: Array<{ name: string; cell: string; network?: string; port: number; protocol: "tcp" | "udp"; addresses: Array<string>; published: Array<string>; healthy: boolean; since: string; message?: string }> } };
@@ -1891,7 +1919,7 @@ export interface Operations {
   "GET /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
   "DELETE /v1/images/{name}": { params: { name: string }; query?: { purge?: boolean }; answer: Schemas["Image"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
-  "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" }; answer: Resource };
+  "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" | "start" | "stop" | "restart" }; answer: Resource };
   "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };
   "GET /v1/machines/{name}/state": { params: { name: string }; answer: Resource };
   "GET /v1/machinesnapshots/{name}/state": { params: { name: string }; answer: Resource };

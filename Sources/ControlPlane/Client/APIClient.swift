@@ -6,6 +6,7 @@ import HTTPClient
 import JSON
 import Model
 import Synchronization
+import System
 
 /// A client for the API of a daemon: sends the token and converts error responses to ``APIError``.
 public struct APIClient: Sendable {
@@ -24,6 +25,11 @@ public struct APIClient: Sendable {
     if !isElsewhere, let token = getenv("AETHER_TOKEN") {
       context.token = String(cString: token)
       context.developmentUser = nil
+      if context.authority == nil, context.socketPath == nil, let own = context.token.flatMap(APIClient.authority) {
+        // A proxy in front of the daemon may have a public certificate.
+        let system = (try? Files.read(Context.systemAuthorities, limit: 16 << 20)) ?? []
+        context.authority = own + String(decoding: system, as: UTF8.self)
+      }
     }
     try self.init(context)
     guard arguments.value("owner") != "" else { throw UsageError("--owner is empty", path: arguments.path) }

@@ -33,6 +33,7 @@ public struct Context: Sendable, Equatable {
   public var baseURL: String { socketPath == nil ? server : "http://localhost" }
   /// The user according to the context, without asking the daemon.
   public var user: String? { developmentUser ?? token.flatMap { APIClient.claims(of: $0)?["sub"]?.stringValue } }
+  static let systemAuthorities = "/etc/ssl/certs/ca-certificates.crt"
   public var authorityIsText: Bool { authority?.hasPrefix("-----BEGIN") == true }
 }
 

@@ -6,12 +6,13 @@ import YAML
 /// `aether get`: prints resources as tables or in machine-readable formats.
 public enum GetCommand {
   public static let command = Command(
-    "get", "Print resources",
+    "get", "List or print resources of any kind",
     discussion: """
       examples:
         aether get cells
         aether get process hello/web -o yaml
         aether get processes -l app=hello --sort-by .status.restarts
+        aether get pods -w
         aether get all
         aether get cells -o jsonpath='{range .items[*]}{.metadata.name}{"\\n"}{end}'
         aether get cells -A
@@ -21,11 +22,13 @@ public enum GetCommand {
         "output", "o", "FORMAT", "table, wide, json, yaml, name, jsonpath=TEMPLATE, custom-columns=TITLE:PATH,…",
         default: "table", completion: .words(OutputForm.allCases.map(\.rawValue))),
       ResourceCommands.selectorOption, .value("sort-by", nil, "PATH", "Sort by a field, such as .metadata.createdAt"),
+      .flag("watch", "w", "Then keep printing each resource when it changes"),
       .flag("no-headers", nil, "Omit the header line of tables"),
       .flag("all-owners", "A", "Resources of all owners; for administrators"),
     ],
     operands: [
-      Operand("KIND", "such as cells; several as cells,processes; or all", completion: .dynamic("kinds")),
+      Operand(
+        "KIND", "such as cells; several as cells,processes; all; or a NAME or KIND/NAME", completion: .dynamic("kinds")),
       Operand("NAME", "only these", .any, completion: .dynamic("names")),
     ]
   ) { arguments in
@@ -33,7 +36,12 @@ public enum GetCommand {
     let order = try arguments.value("sort-by").map { path in
       try usage(arguments) { try JSONPath(path.hasPrefix("{") ? String(path.dropFirst().dropLast()) : path) }
     }
-    var sections = try await find(arguments)
+    if arguments.flag("watch"), arguments.flag("all-owners") {
+      throw UsageError("use either --watch or --all-owners", path: arguments.path)
+    }
+    let client = try APIClient(arguments)
+    var targets = try await Self.targets(arguments, client)
+    var sections = try await find(&targets, arguments, client)
     if let order {
       for index in sections.indices {
         sections[index].items = sections[index].items.enumerated().map { (order.values(in: $1).first, $0, $1) }
@@ -43,11 +51,14 @@ public enum GetCommand {
           }.map(\.2)
       }
     }
-    let isOne = arguments.allOperands("NAME").count + (arguments.operand("KIND")?.contains("/") == true ? 1 : 0) == 1
-    if sections.allSatisfy(\.items.isEmpty), form.isForPeople {
+    let hasTitles = !arguments.flag("no-headers")
+    if arguments.flag("watch") {
+      try await GetWatch(form, hasTitles: hasTitles, targets: targets).run(
+        sections, arguments.value("selector"), client)
+    } else if sections.allSatisfy(\.items.isEmpty), form.isForPeople {
       Output.error("no \(sections.count == 1 ? sections[0].kind.plural : "resources")")
     } else {
-      try Output.write(form.text(of: sections, asList: !isOne, hasTitles: !arguments.flag("no-headers")))
+      try Output.write(form.text(of: sections, asList: targets.count != 1, hasTitles: hasTitles))
     }
     return 0
   }
@@ -57,17 +68,29 @@ public enum GetCommand {
     var items: [JSON]
   }
 
-  private static func find(_ arguments: ParsedArguments) async throws -> [Section] {
+  /// The resources that the operands name; none if they name only kinds.
+  private static func targets(_ arguments: ParsedArguments, _ client: APIClient) async throws -> [ResourceTarget] {
     let word = arguments.operand("KIND") ?? ""
     let names = arguments.allOperands("NAME")
-    let hasNames = !names.isEmpty || word.contains("/")
-    let client = try APIClient(arguments)
-    if hasNames {
+    return names.isEmpty && !word.contains("/") ? [] : try await ResourceTarget.all([word] + names, client)
+  }
+
+  private static func find(_ targets: inout [ResourceTarget], _ arguments: ParsedArguments, _ client: APIClient)
+    async throws -> [Section]
+  {
+    let word = arguments.operand("KIND") ?? ""
+    let kinds = targets.isEmpty ? try await client.kinds() : []
+    if targets.isEmpty, word != "all", (try? KindDescription.find(word, among: kinds)) == nil,
+      let target = try await ResourceTarget.resolve(word, kinds, client)
+    {
+      targets = [target]
+    }
+    if !targets.isEmpty {
       for option in ["selector", "all-owners"] where arguments.isGiven(option) {
         throw UsageError("either NAME or --\(option)", path: arguments.path)
       }
       var sections: [Section] = []
-      for target in try await ResourceTarget.all([word] + names, client) {
+      for target in targets {
         let item = try await client.call("GET", target.kind.path(target.name))
         if let index = sections.firstIndex(where: { $0.kind.kind == target.kind.kind }) {
           sections[index].items.append(item)
@@ -80,7 +103,6 @@ public enum GetCommand {
     if arguments.flag("all-owners"), arguments.isGiven("owner") {
       throw UsageError("use either --all-owners or --owner", path: arguments.path)
     }
-    let kinds = try await client.kinds()
     let wanted =
       word == "all"
       ? kinds : try word.split(separator: ",").map { try KindDescription.find(String($0), among: kinds) }
@@ -140,30 +162,42 @@ public enum GetCommand {
       }
     }
 
+    /// `nil`: the format is not a table.
+    func table(of section: Section, hasKind: Bool) -> Table? {
+      switch self {
+      case .columns(let columns): Self.table(of: section.items, columns)
+      case .plain(let form) where isForPeople:
+        section.kind.table(section.items, isWide: form == .wide, hasKind: hasKind, now: .now())
+      case .plain, .template: nil
+      }
+    }
+
+    private static func table(of items: [JSON], _ columns: [(title: String, path: JSONPath)]) -> Table {
+      var table = Table(columns.map(\.title))
+      for item in items {
+        table.add(
+          columns.map {
+            $0.path.values(in: item).map { Readable.line($0.stringValue ?? $0.text()) }.joined(separator: ",")
+          })
+      }
+      return table
+    }
+
     func text(of sections: [Section], asList: Bool, hasTitles: Bool) -> String {
       let items = sections.flatMap(\.items)
       switch self {
       case .template(let template): return template.text(of: asList ? ["items": .array(items)] : items[0])
-      case .columns(let columns):
-        var table = Table(columns.map(\.title))
-        for item in items {
-          table.add(
-            columns.map {
-              $0.path.values(in: item).map { Readable.line($0.stringValue ?? $0.text()) }.joined(separator: ",")
-            })
-        }
-        return table.text(hasTitles: hasTitles)
+      case .columns(let columns): return Self.table(of: items, columns).text(hasTitles: hasTitles)
       case .plain(.json):
         return (asList ? ["items": .array(items)] as JSON : items[0]).text(.pretty) + "\n"
       case .plain(.yaml): return YAML.text(documents: items)
       case .plain(.name):
         return sections.map { OutputForm.name.text(of: $0.items, $0.kind, asList: asList, now: .now()) }.joined()
-      case .plain(let form):
+      case .plain:
         // With several kinds, names are printed as KIND/NAME, which commands accept as an argument.
         let isMixed = sections.count > 1
-        return sections.filter { !$0.items.isEmpty }.map { section in
-          section.kind.table(section.items, isWide: form == .wide, hasKind: isMixed, now: .now())
-            .text(hasTitles: hasTitles)
+        return sections.filter { !$0.items.isEmpty }.compactMap {
+          table(of: $0, hasKind: isMixed)?.text(hasTitles: hasTitles)
         }.joined(separator: "\n")
       }
     }

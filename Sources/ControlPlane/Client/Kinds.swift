@@ -1,6 +1,7 @@
 import CommonSchema
 import JSON
 import Model
+import Spelling
 
 /// The daemon's description of a kind; the command line has no built-in kinds.
 public struct KindDescription: Sendable {
@@ -14,6 +15,7 @@ public struct KindDescription: Sendable {
   public var schema: JSON
   /// Its deletion destroys data.
   public var holdsData: Bool
+  public var verbs: [Verb]
   private var listPath: String
 
   public init(_ json: JSON) throws(APIError) {
@@ -27,6 +29,7 @@ public struct KindDescription: Sendable {
     schema = try reader.optionalObject("schema") ?? [:]
     holdsData = try reader.optionalBool("holdsData") ?? false
     listPath = try reader.optionalString("path") ?? "/v1/\(plural)"
+    verbs = try reader.stringArray("verbs").compactMap(Verb.init)
     columns = []
     for item in try reader.array("columns") { columns.append(try PrinterColumn(json: item)) }
   }
@@ -34,8 +37,11 @@ public struct KindDescription: Sendable {
   /// Finds a kind by any of its names.
   public static func find(_ name: String, among kinds: [KindDescription]) throws(APIError) -> KindDescription {
     guard let kind = kinds.first(where: { $0.names.contains { $0.lowercased() == name.lowercased() } }) else {
+      let hint = Spelling.nearest(to: name, among: kinds.flatMap { [$0.singular, $0.plural] }, ignoresCase: true)
       throw APIError(
-        .invalid, "unknown kind \"\(name)\"; accepted: \(kinds.map(\.plural).joined(separator: ", "))")
+        .invalid,
+        "unknown kind \"\(name)\"\(hint.map { " (did you mean \($0)?)" } ?? ""); accepted: \(kinds.map(\.plural).joined(separator: ", "))"
+      )
     }
     return kind
   }

@@ -9,18 +9,14 @@ public enum ResourceCommands {
   /// - Parameter readers: readers for the file formats of the systems.
   public static func all(_ readers: [any ManifestReader]) -> [Command] {
     [GetCommand.command, describe, ApplyCommands.apply(readers), ApplyCommands.diff(readers), delete(readers)]
-      + [wait(readers), explain, TopCommand.top, QuotaCommand.quota, WatchCommand.watch] + ContextCommands.all + [
+      + [
+        wait(readers), explain, EditCommand.command, PSCommand.command, TopCommand.top, QuotaCommand.quota,
+        WatchCommand.watch,
+      ] + ContextCommands.all + [
         UserCommands.user, PKICommands.pki,
       ]
   }
 
-  private static let kindOperand = Operand("KIND", "such as cells, process", completion: .dynamic("kinds"))
-  private static let nameOperand = Operand(
-    "NAME", "name; or both as KIND/NAME", .optional, completion: .dynamic("names"))
-  private static let targetOperands = [
-    Operand("KIND", "such as cell", .optional, completion: .dynamic("kinds")),
-    Operand("NAME", "which; or each as KIND/NAME", .any, completion: .dynamic("names")),
-  ]
   static let fileOption = Option.value(
     "file", "f", "FILE", "YAML or JSON file, directory of such files, or - for standard input", isRepeatable: true,
     completion: .files)
@@ -28,12 +24,25 @@ public enum ResourceCommands {
     "selector", "l", "LABELS", "Only resources with labels such as tier=web,env!=test,cache,!old")
 
   public static let describe = Command(
-    "describe", "Print everything about one resource",
-    operands: [kindOperand, nameOperand]
+    "describe", "Show a resource in detail, with its conditions and events",
+    discussion: """
+      examples:
+        aether describe shop
+        aether describe volume/data
+        aether describe process hello/web
+      """,
+    options: [.json],
+    operands: ResourceTarget.operands(.one, .optional)
   ) { arguments in
     let client = try APIClient(arguments)
     let target = try await ResourceTarget.one(arguments, client)
-    try Output.write(try await Description.text(of: target.kind, target.name, client))
+    guard arguments.wantsJSON else {
+      try Output.write(try await Description.text(of: target.kind, target.name, client))
+      return 0
+    }
+    let resource = try await client.call("GET", target.path)
+    let events = V1.EventList(try await client.call("GET", target.path + "/events")).items
+    try Output.write(resource.with(["events": events.json]).text(.pretty) + "\n")
     return 0
   }
 
@@ -55,7 +64,11 @@ public enum ResourceCommands {
         .flag("dry-run", nil, "Only print what would be deleted"),
         .flag("no-wait", nil, "Do not wait until the resources are gone"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"),
-      ] + Variables.options, operands: targetOperands
+      ] + Variables.options,
+      operands: [
+        Operand("KIND", "such as cell; or KIND/NAME", .optional, completion: .dynamic("kinds")),
+        Operand("NAME", "resources to delete; or each as KIND/NAME", .any, completion: .dynamic("names")),
+      ]
     ) { arguments in
       let deadline = try Waiting.deadline(arguments)
       try checkSelection(arguments)
@@ -73,7 +86,7 @@ public enum ResourceCommands {
             (kind, $0.metadata.name)
           }
         } else {
-          targets = try await ResourceTarget.all([kind] + arguments.allOperands("NAME"), client).map {
+          targets = try await ResourceTarget.all([kind] + arguments.allOperands("NAME"), needsKind: true, client).map {
             ($0.kind, $0.name)
           }
           guard !targets.isEmpty else {
@@ -89,7 +102,9 @@ public enum ResourceCommands {
       var waiting: [(kind: KindDescription, name: String, uid: String)] = []
       // Missing resources do not prevent deleting the others.
       var missing: APIError?
-      for (kind, name) in targets {
+      // Any other error stops the command, which still reports what it has deleted.
+      var failure: (error: any Error, left: Int)?
+      for (index, (kind, name)) in targets.enumerated() {
         do {
           guard !arguments.flag("dry-run") else {
             _ = try await client.call("GET", kind.path(name))
@@ -103,10 +118,20 @@ public enum ResourceCommands {
           if let missing { Output.error(missing.message) }
           missing = error
           continue
+        } catch {
+          failure = (error, index)
+          break
         }
         if arguments.flag("no-wait") { try Output.write("\(kind.singular) \(name) deleting\n") }
       }
       if arguments.flag("no-wait") { waiting = [] }
+      if let failure {
+        for (kind, name, _) in waiting { try Output.write("\(kind.singular) \(name) deleting\n") }
+        if !waiting.isEmpty || failure.left > 0 {
+          for (kind, name) in targets[failure.left...] { Output.error("\(kind.singular) \(name) was not deleted") }
+        }
+        throw failure.error
+      }
       for (kind, name, uid) in waiting {
         try await Waiting.untilGone(kind, name, uid: uid, client, deadline)
         try Output.write("\(kind.singular) \(name) deleted\n")
@@ -129,38 +154,42 @@ public enum ResourceCommands {
 
   public static func wait(_ readers: [any ManifestReader]) -> Command {
     Command(
-      "wait", "Wait until resources run, are ready, or reach another state",
+      "wait", "Wait until resources are running, ready, or in another state",
       discussion: """
-        Ready: the latest specification is in effect, or the work is completed, scheduled, stopped or paused. A failure or
-        a rollback ends the wait at once.
+        By default, it waits until a workload is running, a job has completed or is scheduled, and any other resource is
+        ready. With -f or --for ready, it waits until the latest spec is in effect, which also holds for a workload that
+        has completed or was stopped. A permanent failure or a rollback ends the wait at once.
         examples:
-          aether wait process hello/web
+          aether wait shop
           aether wait -f shop.yaml
           aether wait process hello/once --for phase=Completed
-          aether wait cell hello --for deleted
+          aether wait cell/hello --for deleted
         """,
       options: [
-        .value(
-          "for", nil, "WHAT",
-          "phase=PHASE, ready, condition=TYPE or deleted; by default phase=Running, with -f ready"),
+        .value("for", nil, "WHAT", "phase=PHASE, ready, condition=TYPE or deleted"),
         .value("timeout", nil, "TIME", "How long to wait", default: "60s"), fileOption,
-      ] + Variables.options, operands: targetOperands
+      ] + Variables.options, operands: ResourceTarget.operands(.optional, .any)
     ) { arguments in
       let deadline = try Waiting.deadline(arguments)
-      let goal = arguments.value("for") ?? (arguments.isGiven("file") ? "ready" : "phase=Running")
-      let parts = goal.split(separator: "=", maxSplits: 1).map(String.init)
+      let goal = arguments.value("for") ?? (arguments.isGiven("file") ? "ready" : nil)
+      let parts = goal?.split(separator: "=", maxSplits: 1).map(String.init) ?? []
       guard
-        ["ready", "deleted", "delete"].contains(goal)
+        [nil, "ready", "deleted", "delete"].contains(goal)
           || (parts.count == 2 && ["phase", "condition"].contains(parts[0]))
       else {
         throw UsageError(
-          "--for is \"\(goal)\"; accepted: ready, phase=PHASE, condition=TYPE, deleted", path: arguments.path)
+          "--for is \"\(goal ?? "")\"; accepted: ready, phase=PHASE, condition=TYPE, deleted", path: arguments.path)
       }
       let client = try APIClient(arguments)
       var targets = try await declared(arguments, readers, client)
       if targets.isEmpty {
-        let words = [arguments.operand("KIND") ?? ""] + arguments.allOperands("NAME")
-        targets = try await ResourceTarget.all(words, client).map { ($0.kind, $0.name) }
+        let words = ResourceTarget.words(arguments)
+        do { targets = try await ResourceTarget.all(words, client).map { ($0.kind, $0.name) } } catch let error
+          as APIError
+          where error.code == .notFound && words.count == 1 && ["deleted", "delete"].contains(goal)
+        {
+          return 0
+        }
       }
       guard !targets.isEmpty else {
         throw UsageError("NAME is missing: KIND and NAME, or -f FILE", path: arguments.path)
@@ -174,7 +203,9 @@ public enum ResourceCommands {
         return 0
       }
       for (kind, name) in targets {
-        if parts.count < 2 {
+        if goal == nil {
+          try await Waiting.untilUp(kind, name, client, deadline)
+        } else if parts.count < 2 {
           try await Waiting.untilGone(kind, name, uid: nil, client, deadline)
         } else if parts[0] == "phase" {
           try await Waiting.until(kind, name, phase: parts[1], client, deadline)
@@ -209,7 +240,7 @@ public enum ResourceCommands {
       }
       return []
     }
-    guard arguments.operand("KIND") == nil else {
+    guard arguments.operand("KIND") == nil, arguments.operand("NAME") == nil else {
       throw UsageError("use either -f or KIND and NAME", path: arguments.path)
     }
     let manifests = try Manifest.load(

@@ -25,7 +25,7 @@ public struct SocketClient: Sendable {
     if isSecure {
       var tls = TLSConfiguration()
       tls.alpn = ["http/1.1"]
-      let authority = client.context.authority ?? "/etc/ssl/certs/ca-certificates.crt"
+      let authority = client.context.authority ?? Context.systemAuthorities
       tls.trustRoots = client.context.authorityIsText ? .text(Array(authority.utf8)) : .file(authority)
       options.tls = try TLSContext(client: tls)
     }

@@ -12,9 +12,12 @@ public struct Table {
 
   public var text: String { text(hasTitles: true) }
 
-  public func text(hasTitles: Bool) -> String {
+  var widths: [Int] { rows[0].indices.map { column in rows.map { $0[column].count }.max() ?? 0 } }
+
+  /// - Parameter earlier: the widths of rows that were printed before, so that these line up with them.
+  public func text(hasTitles: Bool, below earlier: [Int] = []) -> String {
     let columns = rows[0].count
-    let widths = (0..<columns).map { column in rows.map { $0[column].count }.max() ?? 0 }
+    let widths = earlier.count == columns ? zip(widths, earlier).map { max($0, $1) } : widths
     return rows.dropFirst(hasTitles ? 0 : 1).map { row in
       row.enumerated().map { column, cell in
         column == columns - 1 ? cell : cell + String(repeating: " ", count: widths[column] - cell.count + 2)

@@ -32,7 +32,23 @@ public enum Waiting {
   public static func until(
     _ kind: KindDescription, _ name: String, phase: String, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws {
-    try await until(kind, name, needsUpdate: phase == "Running", client, deadline) { $0.phase == phase }
+    try await until(kind, name, needsUpdate: phase == "Running", client, deadline) { $0.commonStatus.phase == phase }
+  }
+
+  /// Waits until a workload runs, a job has completed or is scheduled, or another resource is ready.
+  static func untilUp(
+    _ kind: KindDescription, _ name: String, _ client: APIClient, _ deadline: ContinuousClock.Instant
+  ) async throws {
+    try await until(kind, name, needsUpdate: true, client, deadline) { resource in
+      let status = resource.commonStatus
+      let isJob = resource.status["runs"] != nil
+      if status.phase == "Running", !isJob { return true }
+      switch Readiness(resource) {
+      case .reached(let state): return state == "ready" || isJob && state != "Suspended"
+      case .failed(let state) where isJob: throw APIError(.internal, "\(kind.singular) \(name) is \(state)")
+      case .failed, .waiting: return false
+      }
+    }
   }
 
   /// - Parameter condition: its type, optionally followed by `=False`.
@@ -41,8 +57,8 @@ public enum Waiting {
   ) async throws {
     let parts = condition.lowercased().split(separator: "=").map(String.init)
     let needsUpdate = ["ready", "ready=true", "updated", "updated=true"].contains(condition.lowercased())
-    try await until(kind, name, needsUpdate: needsUpdate, client, deadline) { status in
-      status.conditions.contains {
+    try await until(kind, name, needsUpdate: needsUpdate, client, deadline) { resource in
+      resource.commonStatus.conditions.contains {
         $0.type.lowercased() == parts.first && $0.status.rawValue.lowercased() == (parts.count > 1 ? parts[1] : "true")
       }
     }
@@ -52,7 +68,7 @@ public enum Waiting {
   private static func until(
     _ kind: KindDescription, _ name: String, needsUpdate: Bool, _ client: APIClient,
     _ deadline: ContinuousClock.Instant,
-    _ isReached: (V1.ResourceStatus) -> Bool
+    _ isReached: (V1.Resource) throws -> Bool
   ) async throws {
     try await poll(deadline) {
       let resource = try await client.resource(kind.path(name))
@@ -64,10 +80,11 @@ public enum Waiting {
       }
       let isUpdated = !needsUpdate || status.conditions[type: "Updated"]?.isTrue != false
       let state = "\(kind.singular) \(name) is \(status.phase ?? "Pending")" + (status.message.map { ": \($0)" } ?? "")
-      if isCurrent, !isReached(status), status.conditions[type: "Ended"]?.isTrue == true {
+      let isDone = try isReached(resource)
+      if isCurrent, !isDone, status.conditions[type: "Ended"]?.isTrue == true {
         throw APIError(.internal, state)
       }
-      return (isReached(status) && isCurrent && isUpdated, state)
+      return (isDone && isCurrent && isUpdated, state)
     }
   }
 

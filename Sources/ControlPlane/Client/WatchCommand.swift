@@ -33,18 +33,31 @@ public enum WatchCommand {
     for name in arguments.allOperands("KIND") { plurals.append(try await client.kind(name).plural) }
     if !plurals.isEmpty { query.append("kinds=\(plurals.joined(separator: ","))") }
     if let selector = arguments.value("selector") { query.append("selector=\(APIClient.segment(selector))") }
-    let stream = WatchStream(
-      sockets: try SocketClient(client), query: query, isJSON: arguments.value("output") == "json")
+    let isJSON = arguments.value("output") == "json"
+    let stream = WatchStream(sockets: try SocketClient(client), query: query) { event in
+      try Output.write(isJSON ? event.json.text() + "\n" : line(event))
+    }
     try await stream.run(from: position)
     return 0
+  }
+
+  private static func line(_ event: V1.WatchEvent) -> String {
+    guard let resource = event.resource else { return "" }
+    func column(_ value: String, _ width: Int) -> String {
+      value + String(repeating: " ", count: max(0, width - value.count) + 2)
+    }
+    let status = resource.commonStatus
+    return column(Timestamp.now().description, 24) + column(event.type, 7) + column(resource.kind, 8)
+      + column(resource.metadata.name, 24) + column(status.phase ?? "Pending", 11)
+      + Readable.line(status.message ?? "") + "\n"
   }
 }
 
 /// The connection of a watch, which is reopened when it is lost.
-private struct WatchStream {
+struct WatchStream {
   let sockets: SocketClient
   let query: [String]
-  let isJSON: Bool
+  let take: (V1.WatchEvent) throws -> Void
 
   /// Runs until it is cancelled, or the daemon rejects it permanently.
   func run(from start: Int64?) async throws {
@@ -97,20 +110,7 @@ private struct WatchStream {
       default:
         if isSynced, let revision = event.revision { position = revision }
       }
-      try print(event, text)
+      try take(event)
     }
-  }
-
-  private func print(_ event: V1.WatchEvent, _ text: String) throws {
-    if isJSON { return try Output.write(text + "\n") }
-    guard let resource = event.resource else { return }
-    func column(_ value: String, _ width: Int) -> String {
-      value + String(repeating: " ", count: max(0, width - value.count) + 2)
-    }
-    let status = resource.commonStatus
-    try Output.write(
-      column(Timestamp.now().description, 24) + column(event.type, 7) + column(resource.kind, 8)
-        + column(resource.metadata.name, 24) + column(status.phase ?? "Pending", 11)
-        + Readable.line(status.message ?? "") + "\n")
   }
 }

@@ -11,6 +11,14 @@ extension APIClient {
     return V1.WorkloadMatch(try await call("GET", "/v1/workloads/" + Self.segment(word) + query))
   }
 
+  /// One row for each declared workload.
+  ///
+  /// - Parameter withParts: also for the cells and processes that they consist of.
+  public func workloads(selector: String? = nil, withParts: Bool = false) async throws -> [V1.WorkloadRow] {
+    let query = "?all=\(withParts)" + (selector.map { "&selector=" + Self.segment($0) } ?? "")
+    return V1.WorkloadList(try await call("GET", "/v1/workloads" + query)).items
+  }
+
   /// For the verbs that go to one place: `exec`, `copy` and `ports`.
   public func part(of word: String, for verb: Verb) async throws -> V1.WorkloadPart {
     try await workload(word, for: verb).parts.first ?? .empty

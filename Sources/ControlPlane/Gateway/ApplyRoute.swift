@@ -7,8 +7,7 @@ import Store
 
 /// `POST /v1/apply`: several resources at once, or what that would do.
 extension Gateway {
-  /// An annotation of resources that another one makes and replaces, with its kind and name.
-  public static let madeBy = "aether/made-by"
+  public static let madeBy = Metadata.madeBy
   /// Other resources named in one result.
   private static let affectedCountMax = 256
 

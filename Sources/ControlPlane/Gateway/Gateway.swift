@@ -87,7 +87,7 @@ public final class Gateway: Sendable {
   public func router(local: [Route] = []) -> Router {
     let routes =
       serviceRoutes + userRoutes + teamRoutes + identityRoutes + inspectionRoutes + connectionRoutes
-      + systemRoutes + [watchRoute, liveRoute, workloadNameRoute] + resourceRoutes + local
+      + systemRoutes + [watchRoute, liveRoute] + workloadNameRoutes + resourceRoutes + local
     // Every kind is below /v1/resources as well.
     let aliases = resourceRoutes.filter { $0.pattern.hasPrefix("/v1/{kinds}") }.map(intercepted).map(limited).map {
       Route($0.method, "/v1/resources" + $0.pattern.dropFirst(3), $0.handler)

@@ -4,6 +4,23 @@ import Model
 import Store
 
 extension Gateway {
+  private static let conflictsMax = 10
+
+  /// Changes a stored resource, with the checks of `PUT`. A change of its status in between is no conflict.
+  public func change(_ key: ResourceKey, by caller: Caller, _ edit: (inout Resource) -> Void) async throws -> Resource {
+    var conflicts = 0
+    while true {
+      let previous = try await find(key)
+      var resource = previous
+      edit(&resource)
+      do {
+        return try await replace(previous, with: resource, by: caller)
+      } catch StoreError.conflict where conflicts < Gateway.conflictsMax {
+        conflicts += 1
+      }
+    }
+  }
+
   /// Declares a resource whose data a node already has under its uid, with the checks of a creation.
   ///
   /// - Parameter node: `nil` on a single machine.

@@ -378,6 +378,9 @@ extension Gateway {
     if let spec = V1.Manifest(json).spec, !spec.isNull, spec.objectValue == nil {
       throw .invalid("spec", "is \(spec.typeName)", accepted: "object")
     }
+    if json.objectValue != nil, json["kind"] == nil {
+      throw .invalid("kind", "is missing", accepted: kinds.kinds.map(\.kind).joined(separator: ", "))
+    }
     let sent = try Resource(json: json)
     let owner = caller.owner(of: kinds[sent.kind])
     guard sent.metadata.owner.isEmpty || sent.metadata.owner.isExactly(owner) else {
@@ -390,7 +393,7 @@ extension Gateway {
       metadata: Metadata(
         name: sent.metadata.name, owner: owner, labels: sent.metadata.labels,
         annotations: sent.metadata.annotations, finalizers: kind.finalizers),
-      spec: sent.spec)
+      spec: try kind.resolvingAliases(in: sent.spec))
   }
 
   private func require(_ resource: Resource, isOf kind: KindDefinition) throws(APIError) {

@@ -16,6 +16,7 @@ public struct KindDefinition: Sendable {
   public var schema: Schema
   /// The JSON text of `schema`, as published.
   public var schemaJSON: JSON
+  private let aliases: [FieldAlias]
   public var columns: [PrinterColumn]
   /// The kind of the parent resource, which must exist (`Process` needs `Cell`); `nil` for kinds without a parent.
   public var parentKind: String?
@@ -88,11 +89,19 @@ public struct KindDefinition: Sendable {
     self.summary = summary
     self.schema = schema.rules
     self.schemaJSON = schema.json
+    self.aliases = FieldAlias.all(in: schema.json)
     self.columns = columns
     self.parentKind = parentKind
     self.finalizers = finalizers
     self.validate = validate
     self.peers = peers
+  }
+
+  /// A spec from a manifest, with the values of aliases moved to the fields that they stand for.
+  public func resolvingAliases(in spec: JSON) throws(APIError) -> JSON {
+    var spec = spec
+    for alias in aliases { spec = try alias.resolved(in: spec) }
+    return spec
   }
 
   /// Validates a resource that a client sent.
@@ -108,6 +117,9 @@ public struct KindDefinition: Sendable {
     try Labels.check(resource.metadata.labels.filter { $0.key != Metadata.nodeLabel })
     _ = try resource.metadata.placement()
     if !isConfidential { try schema.validate(resource.spec, path: "spec") }
+    if let alias = aliases.first(where: { $0.isUsed(in: resource.spec) }) {
+      throw .invalid(alias.name, "is accepted only in manifests", accepted: alias.targetName)
+    }
     try validate(resource, previous)
   }
 

@@ -90,6 +90,11 @@ public struct Metadata: Sendable, Equatable {
   }
 }
 
+extension Metadata {
+  /// An annotation of resources that another one makes and replaces, with its kind and name.
+  public static let madeBy = "aether/made-by"
+}
+
 extension Resource {
   public var json: JSON {
     var metadata: JSONObject = ["name": .string(metadata.name), "owner": .string(self.metadata.owner)]

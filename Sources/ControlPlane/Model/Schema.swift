@@ -37,6 +37,8 @@ public indirect enum Schema: Sendable, Equatable {
     public var name: String
     public var schema: Schema
     public var defaultValue: JSON?
+    /// The first of `examples`.
+    public var example: JSON?
     public var summary: String
   }
 
@@ -77,7 +79,8 @@ extension Schema {
     case .number(let range): "number" + Schema.words(range, -.greatestFiniteMagnitude, .greatestFiniteMagnitude)
     case .boolean: "true or false"
     case .quantity(let unit): unit.accepted
-    case .oneOf(let options): options.map(\.accepted).joined(separator: " or ")
+    case .oneOf(let options):
+      options.map(\.accepted).reduce(into: []) { if !$0.contains($1) { $0.append($1) } }.joined(separator: " or ")
     }
   }
 
@@ -94,18 +97,23 @@ extension Schema {
   ///
   /// - Parameter path: path of `value` in its resource, such as `spec`.
   /// - Throws: an error for the first violation, with its path and what is accepted there.
-  public func validate(_ value: JSON, path: String) throws(APIError) {
+  public func validate(_ value: JSON, path: String) throws(APIError) { try validate(value, path: path, example: nil) }
+
+  /// - Parameter example: a valid value for this place, if the schema names one.
+  private func validate(_ value: JSON, path: String, example: JSON?) throws(APIError) {
     switch self {
     case .object(let rule):
-      guard let object = value.objectValue else { throw wrongType(value, path) }
+      guard let object = value.objectValue else { throw wrongType(value, path, example) }
       try validate(object, rule, path: path)
     case .array(let items, let count):
-      guard let elements = value.arrayValue else { throw wrongType(value, path) }
+      guard let elements = value.arrayValue else { throw wrongType(value, path, example) }
       guard count.contains(elements.count) else {
         throw .invalid(
           path, "has \(elements.count) items", accepted: "\(count.lowerBound) to \(count.upperBound) items")
       }
-      for (index, element) in elements.enumerated() { try items.validate(element, path: "\(path)[\(index)]") }
+      for (index, element) in elements.enumerated() {
+        try items.validate(element, path: "\(path)[\(index)]", example: example?.arrayValue?.first)
+      }
     case .string(let rule):
       guard let text = value.stringValue else { throw wrongType(value, path) }
       guard rule.length.contains(text.utf8.count) else {
@@ -128,28 +136,30 @@ extension Schema {
         throw .invalid(path, "is \(value.text().prefix(80))", accepted: accepted)
       }
     case .oneOf(let options):
-      try validate(value, oneOf: options, path: path)
+      try validate(value, oneOf: options, path: path, example: example)
     }
   }
 
   private func validate(_ object: JSONObject, _ rule: ObjectRule, path: String) throws(APIError) {
-    let lookup = Dictionary(uniqueKeysWithValues: rule.properties.map { ($0.name, $0.schema) })
+    let lookup = Dictionary(uniqueKeysWithValues: rule.properties.map { ($0.name, $0) })
     for member in object.members {
       let memberPath = "\(path).\(member.name)"
-      if let schema = lookup[member.name] {
-        try schema.validate(member.value, path: memberPath)
+      if let property = lookup[member.name] {
+        try property.schema.validate(member.value, path: memberPath, example: property.example)
       } else {
         switch rule.additional {
         case .any: break
         case .schema(let schema): try schema.validate(member.value, path: memberPath)
         case .none:
-          let names = rule.properties.map(\.name).joined(separator: ", ")
-          throw .invalid(memberPath, "is not a known field", accepted: names)
+          let names = rule.properties.map(\.name)
+          let hint = Schema.field(like: member.name, among: names).map { " (did you mean \($0)?)" } ?? ""
+          throw .invalid(memberPath, "is not a known field" + hint, accepted: names.joined(separator: ", "))
         }
       }
     }
     for property in rule.properties where rule.required.contains(property.name) && object[property.name] == nil {
-      throw .invalid("\(path).\(property.name)", "is missing", accepted: property.schema.accepted)
+      throw .invalid(
+        "\(path).\(property.name)", "is missing", accepted: property.schema.accepted(showing: property.example))
     }
     guard rule.count.contains(object.count) else {
       throw .invalid(
@@ -157,7 +167,7 @@ extension Schema {
     }
   }
 
-  private func validate(_ value: JSON, oneOf options: [Schema], path: String) throws(APIError) {
+  private func validate(_ value: JSON, oneOf options: [Schema], path: String, example: JSON?) throws(APIError) {
     var closest: APIError?
     var matches = 0
     for option in options {
@@ -174,12 +184,15 @@ extension Schema {
       }
     }
     guard matches != 1 else { return }
-    throw closest
-      ?? .invalid(path, matches == 0 ? "is \(value.typeName)" : "matches more than one form", accepted: accepted)
+    if let closest { throw closest }
+    guard matches == 0 else { throw .invalid(path, "matches more than one form", accepted: accepted(showing: example)) }
+    throw wrongType(value, path, example)
   }
 
-  private func wrongType(_ value: JSON, _ path: String) -> APIError {
-    .invalid(path, "is \(value.shown)", accepted: value.hint(accepted))
+  private func wrongType(_ value: JSON, _ path: String, _ example: JSON? = nil) -> APIError {
+    // A missing pair of quotes needs no example.
+    let hint = value.hint(accepted)
+    return .invalid(path, "is \(value.shown)", accepted: hint == accepted ? accepted(showing: example) : hint)
   }
 
   /// `value` with the `default` of every missing property filled in, at every level. Expects a valid value.

@@ -13,7 +13,9 @@ extension Schema {
   /// Parses the JSON form of a schema.
   public init(json: JSON) throws(SchemaError) { self = try Schema.load(json, path: "") }
 
-  private static let annotations: Set<String> = ["$schema", "$id", "title", "description", "default", "examples"]
+  private static let annotations: Set<String> = [
+    "$schema", "$id", "title", "description", "default", "examples", "x-alias", "x-alias-value",
+  ]
 
   private static func load(_ json: JSON, path: String) throws(SchemaError) -> Schema {
     guard let object = json.objectValue else {
@@ -85,6 +87,12 @@ extension Schema {
       let memberPath = path.isEmpty ? member.name : "\(path).\(member.name)"
       let schema = try load(member.value, path: memberPath)
       let defaultValue = member.value["default"]
+      let example = member.value["examples"]?.arrayValue?.first
+      if let example {
+        do { try schema.validate(example, path: memberPath) } catch {
+          throw SchemaError(path: memberPath, problem: "examples: \(error.message)")
+        }
+      }
       if let defaultValue {
         do { try schema.validate(defaultValue, path: memberPath) } catch {
           throw SchemaError(path: memberPath, problem: "default: \(error.message)")
@@ -92,7 +100,7 @@ extension Schema {
       }
       rule.properties.append(
         Property(
-          name: member.name, schema: schema, defaultValue: defaultValue,
+          name: member.name, schema: schema, defaultValue: defaultValue, example: example,
           summary: member.value["description"]?.stringValue ?? ""))
     }
     rule.required = Set(object["required"]?.arrayValue?.compactMap(\.stringValue) ?? [])

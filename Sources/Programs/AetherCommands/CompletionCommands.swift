@@ -1,5 +1,6 @@
-import Client
 import Arguments
+import Client
+import CommonSchema
 import JSON
 import Model
 
@@ -33,17 +34,24 @@ public enum CompletionCommands {
   private static func words(_ source: String, _ operands: [String]) async throws -> [String] {
     if source == "contexts" { return try ContextFile.load().contexts.map(\.name) }
     let client = try APIClient(try APIClient.context(server: nil, name: nil))
-    let kindName: String
-    switch source {
+    let words = source.split(separator: ":").map(String.init)
+    switch words.first {
     case "kinds": return try await client.kinds().flatMap { [$0.singular, $0.plural] }
     case "users":
       return try await client.call("GET", "/v1/users")["items"]?.arrayValue?.compactMap { $0["name"]?.stringValue }
         ?? []
-    case "processes": kindName = "processes"
-    case "cells": kindName = "cells"
-    default: kindName = operands.first ?? ""
+    case "targets":
+      return try await client.kinds().map(\.singular) + client.workloads().flatMap { [$0.name, $0.reference] }
+    case "workloads": return try await workloads(Verb(rawValue: words.last ?? "") ?? .events, client)
+    default:
+      let kind = try await client.kind(source == "names" ? operands.first ?? "" : words.last ?? "")
+      return try await client.list(kind, selector: nil).items.map(\.metadata.name)
     }
-    let kind = try await client.kind(kindName)
-    return try await client.list(kind, selector: nil).items.map(\.metadata.name)
+  }
+
+  /// Those that have the verb, with and without their kind.
+  private static func workloads(_ verb: Verb, _ client: APIClient) async throws -> [String] {
+    let kinds = Set(try await client.kinds().filter { $0.verbs.contains(verb) }.map(\.kind))
+    return try await client.workloads().filter { kinds.contains($0.kind) }.flatMap { [$0.name, $0.reference] }
   }
 }

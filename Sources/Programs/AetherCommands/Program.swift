@@ -22,6 +22,32 @@ public enum Program {
       .value("ca", nil, "FILE", "The daemon's CA certificate, in PEM", completion: .files),
       .value("owner", nil, "NAME", "Act on this owner's resources; needs the admin role or an access rule"),
     ],
-    subcommands: ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
-      + CompletionCommands.all)
+    subcommands: grouped(
+      ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
+        + CompletionCommands.all))
+
+  /// The headings of the help, with their commands in order.
+  private static let groups: KeyValuePairs<String, String> = [
+    "run workloads": "run apply compose ps logs exec cp port-forward top",
+    "control workloads": "start stop restart reload scale rollout wait",
+    "inspect and change any resource": "get describe events watch edit diff delete explain",
+    "kinds of workloads": "job machine agent app automaton swarm device firmware",
+    "images and data": "image volume secret backup trash",
+    "administration": "doctor node host user quota pki audit alert",
+    "connect": "login config console mcp discover completion version",
+  ]
+
+  /// Commands that no group names come last.
+  private static func grouped(_ commands: [Command]) -> [Command] {
+    var rest = commands
+    var sorted: [Command] = []
+    for (heading, names) in groups {
+      for name in names.split(separator: " ") {
+        guard let index = rest.firstIndex(where: { $0.name == name }) else { continue }
+        rest[index].group = heading
+        sorted.append(rest.remove(at: index))
+      }
+    }
+    return sorted + rest
+  }
 }

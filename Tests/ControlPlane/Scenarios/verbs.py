@@ -1,16 +1,18 @@
 """Every kind of work answers the same verbs, by the command line and by the API."""
 
+import base64
 import json
 import re
 import subprocess
 
 import jsonschema
 import requests
+import wasmtime
 import yaml
 from answers import closed
 from chats import FAST, User
-from holders import document, fill, import_box
-from node import Collected, free_port, main, same, scenario, until
+from holders import APP, document, fill, import_box
+from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
 
 SERVER = "echo up $(hostname); exec httpd -f -p 8000 -h /"
 SEGMENTS = {"logs": "logs", "exec": "exec", "files": "copy", "port-forward": "ports", "control": "start", "usage": "usage"}
@@ -130,6 +132,144 @@ def parts_decide_about_rights(node):
     assert follower.wait(60) != 0
 
 
+def the_table_of_verbs_holds(node, ada):
+    """Runs every cell of the manual's table, but for those that the scenarios here check more closely."""
+    section = read(PROJECT + "/docs/reference/cli.md").split("## Verbs")[1]
+    head, _, *rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in section.splitlines() if line.startswith("|")]
+    names = {
+        "cell": "chores", "process": "chores/server", "deployment": "web", "pod": "shop", "job": "chores/once", "machine": "dev",
+        "agent": "scout", "app": "ledger", "automaton": "thermostat", "swarm": "board", "device": "pump",
+    }  # fmt: skip
+    commands = {
+        "logs": "logs {} --tail 1 -t --since 1h", "exec": "exec {} true", "cp": "cp {}:/etc/hostname - >/dev/null",
+        "port-forward": "port-forward {} :80", "stop": "stop {}", "start": "start {}", "restart": "restart {}", "scale": "scale {} 1",
+    }  # fmt: skip
+    verbs = {kind["singular"]: kind["verbs"] for kind in ada.call("GET", "/v1/kinds")["items"] if kind["verbs"]}
+    same(sorted(verbs), sorted(row[0] for row in rows))
+    listed = node.sh("aether ps -o name").split()
+    for kind, *cells in rows:
+        offered = {verb for verb, cell in zip(head[1:], cells) if cell}
+        same(offered, {{"copy": "cp", "ports": "port-forward", "usage": "top"}.get(verb, verb) for verb in verbs[kind]} - {"events"})
+        name = f"{kind}/{names[kind]}"
+        same(name in listed, kind != "device")
+        for verb, command in commands.items():
+            is_control = verb in ["stop", "start", "restart"]
+            if verb not in offered:
+                node.refuses("aether " + command.format(name), f"{verb} is not possible for")
+            elif verb != "port-forward" and not (is_control and kind in ["machine", "agent", "app", "automaton", "device"]):
+                node.sh("aether " + command.format(name))
+        same(json.loads(node.sh(f"aether describe {names[kind]} -o json"))["kind"].lower(), kind)
+        node.sh(f"aether events {names[kind]} -o json; EDITOR=true aether edit {names[kind]}")
+        if kind != "device":
+            node.sh(f"aether wait {names[kind]}")
+            assert names[kind] in node.sh("aether __complete describe ''").split()
+    node.refuses("aether exec ledger true", "apps support logs, start, stop, restart")
+    node.refuses("aether logs data", "logs is not possible for volumes")
+    node.sh("aether wait data")
+
+
+@scenario
+def one_row_for_each_workload(node):
+    start(node)
+    port = free_port()
+    node.sh(f"aether run -d --name box -p {port}:8000 box sleep 999; aether run -d --name dead box sh -c 'sleep 1; exit 3'")
+    node.apply("Deployment", "loop", wait=None, image="box", limits={"memory": "32Mi"}, process={"command": ["false"]})
+
+    def rows(options=""):
+        return {row["name"]: row for row in json.loads(node.sh(f"aether ps {options} -o json"))["items"]}
+
+    expected = {
+        "box": "Running", "chores": "Running", "chores/once": "Completed", "chores/server": "Running", "dead": "Failed",
+        "loop": "BackOff", "shop": "Running", "web": "Running",
+    }  # fmt: skip
+    until(lambda: {name: row["state"] for name, row in rows().items()} == expected and "memoryBytes" in rows()["web"])
+    found = rows()
+    same([found["box"][key] for key in ["images", "ports", "health"]], [["box"], [f"127.0.0.1:{port}->8000/tcp"], "healthy"])
+    same([found["dead"][key] for key in ["ready", "desired", "health"]], [0, 1, "failed"])
+    until(lambda: rows()["web"]["processes"] == sum(row.get("processes", 0) for row in rows("-a web").values() if row["kind"] == "Cell"))
+    same({row.get("partOf") for row in rows("-a shop").values()}, {None, "pod/shop"})
+    same(list(rows("pods jobs")), ["chores/once", "shop"])
+    assert re.search(r"(?m)^Pod +shop ", top := node.sh("aether top")) and "/v1-" not in top, top
+    node.sh("aether stop box")
+    same(rows()["box"]["state"], "Stopped")
+    node.sh("aether user add bob; aether user team bob ada; aether user allow bob --actions get,control --kinds deployments")
+    bob = f"AETHER_TOKEN={node.sh('aether user token bob')} aether"
+    same(node.sh(f"{bob} ps -a -o name").split(), ["deployment/loop", "deployment/web"])
+    node.refuses(f"{bob} scale web 1", "may not apply")
+
+    watcher = node.spawn("aether get web -w -o custom-columns=N:.spec.replicas,PHASE:.status.phase", stdout=subprocess.PIPE)
+    changes = Collected(watcher.stdout)
+    changes.until(lambda line: line.split() == ["2", "Running"])
+    node.sh("aether scale web 3")
+    same(rows()["web"]["ready"], 3)
+    changes.until(lambda line: line.startswith("3"))
+    node.refuses("aether scale web 1000", "spec.replicas is 1000")
+    node.refuses("aether scale shop/api 2", "scale pod shop")
+    node.refuses("aether scale box 2", "declare a deployment or pod")
+    assert "shop/v1-1/api/main" in node.sh("aether events shop; aether events --cell shop >/dev/null")
+
+    # The editor is opened again with the error, and a change in the meantime is not overwritten.
+    write(node.folder + "/editor", 'grep -q "^# error: spec.replicas" "$1" && n=1 || n=many; sed -i "s/replicas: .*/replicas: $n/" "$1"')
+    same(node.sh("EDITOR='sh editor' aether edit web"), "deployment web edited")
+    same(node.get("web")["spec"]["replicas"], 1)
+    write(node.folder + "/editor", 'aether scale web 2 --no-wait; sed -i "s/replicas: .*/replicas: 5/" "$1"')
+    node.refuses("TMPDIR=$PWD EDITOR='sh editor' aether edit web", "was changed while you edited it")
+    same(node.get("web")["spec"]["replicas"], 2)
+    node.sh("grep -q 'replicas: 5' aether-*/web.yaml")
+    node.refuses("aether edit shop/v1-1", "use aether edit pod/shop")
+    node.refuses("aether delete web", "write deployment/web")
+    node.sh("aether delete deployment/web; aether wait web --for deleted")
+    changes.until(lambda line: "Deleted" in line)
+
+    node.apply("Job", "chores/long", command=["sleep", "999"], restart={"limit": 2})
+    node.sh("aether restart chores/long; aether stop chores/long")
+    job = node.get("chores/long")
+    same([job["spec"]["suspend"], [run["reason"] for run in job["status"]["runs"]]], [True, ["Cancelled"] * 2])
+    node.sh("aether start chores/long")
+    same(rows()["chores/long"]["state"], "Running")
+
+    token = node.sh("aether user add ci >/dev/null; aether user token ci")
+    node.sh(f"AETHER_SERVER=https://127.0.0.1:{node.port} AETHER_TOKEN={token} aether ps")
+
+
+@scenario
+def one_spelling_and_helpful_errors(node):
+    node.start(apps={"allowUnsigned": True})
+    import_box(node, 1)
+    limits = {"cpu": 1, "memory": "256Mi"}
+    module = {"data": base64.b64encode(wasmtime.wat2wasm(APP)).decode()}
+    declared = [
+        (document("Cell", "c", image="box"), {"root": {"image": "box"}}),
+        (
+            document("Deployment", "d", image="box", limits=limits, restart={"limit": 3}),
+            {"cell": {"root": {"image": "box"}, "limits": limits}, "process": {"restart": {"limit": 3}}},
+        ),
+        (document("Job", "c/j", command=["true"], restart={"limit": 3}, stopped=True), {"command": ["true"], "retries": 3, "suspend": True}),
+        (document("Machine", "m", limits={"cpu": "2000m", "memory": "256Mi"}, stopped=True), {"cpus": 2, "memory": "256Mi", "state": "stopped"}),
+        (document("Agent", "a", limits=limits, stopped=False), limits),
+        (document("App", "w", source=module, limits=limits), {"quotas": limits}),
+    ]
+    results = json.loads(node.sh("aether apply --dry-run -o json -f -", json.dumps([each for each, _ in declared])))["results"]
+    same([{key: value for key, value in each["resource"]["spec"].items() if key != "source"} for each in results], [each for _, each in declared])
+
+    container = {"name": "a", "command": ["env"]}
+    for manifest, message in [
+        (document("Machine", "m", limits={"cpu": 0.5}), "spec.limits.cpu is 0.5; accepted: a whole number of CPUs"),
+        (document("Machine", "m", stopped=False, state="stopped"), "spec.stopped contradicts spec.state"),
+        (document("Cell", "c", image="a", root={"image": "b"}), "spec.image contradicts spec.root.image"),
+        (document("Cell", "c", image="a", root=3), "spec.root is 3"),
+        (document("Agent", "a", limits={"cpus": 1}), "spec.limits.cpus is not a known field (did you mean cpu?)"),
+        (document("Pod", "p", containers=[container | {"environment": {"PORT": 80}}]), "so put it in quotes"),
+        (document("Pod", "p", containers=[container], ports=["8080:80"]), "such as {port: 80, hostPort: 8080}"),
+        (document("Pod", "p", containers=[container | {"env": {}}]), "did you mean environment?"),
+        (document("Pod", "p", containers=[container | {"command": "env"}]), 'such as ["sh", "-c", "echo hello"]'),
+        (document("Pod", "p"), 'such as [{name: "web", image: "nginx"}]'),
+        ({"services": {"web": {"image": "nginx"}}}, "is a Compose file"),
+        ({"metadata": {"name": "x"}}, "kind is missing; accepted: "),
+    ]:
+        node.refuses("aether apply --dry-run -f -", message, json.dumps(manifest))
+
+
 @scenario
 def machines_agents_apps_and_automata(node):
     ada = start(node)
@@ -164,7 +304,8 @@ def machines_agents_apps_and_automata(node):
     after = node.sh(boot).split()
     assert after[0] != before[0] and after[1] == "4711", (before, after)
 
-    node.refuses("aether exec ledger -- true", "exec is not possible for apps")
+    node.apply("Device", "pump", wait=None)
+    the_table_of_verbs_holds(node, ada)
     node.refuses("aether reload ledger", "cannot be reloaded")
     node.sh("aether agent create ledger --isolation cell")
     node.refuses("aether stop ledger", "app/ledger, agent/ledger")
@@ -175,7 +316,7 @@ def machines_agents_apps_and_automata(node):
     components = description["components"]["schemas"]
     for kind in ada.call("GET", "/v1/kinds")["items"]:
         for segment, verb in SEGMENTS.items():
-            is_own_route = not kind["verbs"] or (kind["kind"], verb) in [("Job", "start"), ("Device", "start")]
+            is_own_route = not kind["verbs"] or (kind["kind"], verb) == ("Device", "start")
             assert f"/v1/{kind['plural']}/{{name}}/{segment}" not in description["paths"] or verb in kind["verbs"] or is_own_route
         schema = closed(components.get(kind["kind"] + "ResourceStatus", components["ResourceStatus"]), components)
         for resource in ada.call("GET", kind["path"])["items"]:

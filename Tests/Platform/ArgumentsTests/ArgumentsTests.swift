@@ -81,6 +81,20 @@ import Testing
     #expect(root.contains("get") && root.contains("exec"))
   }
 
+  @Test func acceptsAliasesAndListsGroups() throws {
+    var remove = Command(
+      "delete", "Delete.", aliases: ["remove"], options: [.value("ttl", nil, "TIME", "Lifetime").aliased("for")]
+    ) { _ in 0 }
+    remove.group = "change"
+    let program = Command("tool", "A tool.", subcommands: [remove, Command("get", "Print.") { _ in 0 }])
+    guard case .run(let command, let parsed) = try program.parse(["remove", "--for", "1h"]),
+      case .help(let help) = try program.parse([])
+    else { throw UsageError("unexpected") }
+    #expect(command.name == "delete" && parsed.value("ttl") == "1h")
+    #expect(help.contains("change:\n  delete  Delete.\n\ncommands:\n  get  Print.\n"))
+    #expect(throws: UsageError.self) { try program.parse(["delete", "--for", "1h", "--ttl", "2h"]) }
+  }
+
   @Test func completes() async {
     func answer(_ source: String, _ operands: [String]) async -> [String] {
       source == "kinds" ? ["cells", "processes"] : []

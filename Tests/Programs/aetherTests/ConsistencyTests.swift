@@ -7,10 +7,10 @@ import Testing
   /// Commands of these names only confirm what they have done, write a file, or pass on a program's input and output.
   private static let withoutJSON: Set<String> = [
     "abort", "acp", "add", "api", "assemble", "compile", "completion", "cordon", "cp", "create", "decompile", "delete",
-    "delta", "demo", "disconnect", "down", "drain", "edit", "emulate", "enrol", "exec", "export", "flash", "graph",
+    "delta", "demo", "disconnect", "down", "drain", "emulate", "enrol", "exec", "export", "flash", "graph",
     "hibernate", "init", "join", "keygen", "label", "leave", "login", "mcp", "new", "pack", "pause", "port-forward",
-    "press", "purge", "rejoin", "reload", "remove", "resize", "restart", "restore", "resume", "revoke", "role",
-    "rollback", "rotate", "run", "scale", "screen", "screenshot", "send", "set", "sign", "snapshot", "spawn", "start",
+    "press", "purge", "rejoin", "remove", "resize", "restart", "restore", "resume", "revoke", "role",
+    "rollback", "rotate", "run", "screen", "screenshot", "send", "set", "sign", "snapshot", "spawn", "start",
     "stop", "suspect", "taint", "template", "uncordon", "undo", "up", "update", "use", "wait", "wake",
     // Where others of the same name print information.
     "backup verify", "compose build", "compose pull", "device simulate", "machine console", "swarm logs",
@@ -34,6 +34,10 @@ import Testing
       return !hasJSON && Self.withoutJSON.isDisjoint(with: [path, command.name])
     }
     #expect(lacking.map(\.path) == [], "add Option.json, or an exemption")
+  }
+
+  @Test func helpListsEveryCommandInAGroup() {
+    #expect(Program.root.subcommands.filter { !$0.isHidden && $0.group.isEmpty }.map(\.name) == [])
   }
 
   @Test func flagsHaveOneSpelling() {

@@ -3,33 +3,35 @@ import Client
 
 /// `aether compose`.
 public enum ComposeCommands {
-  public static let all = CommandSet([
-    Command(
-      "compose", "Run an application from its Compose file",
-      discussion: """
-        examples:
-          aether compose up -d                  use compose.yaml in this directory
-          aether compose up -f shop.yaml --wait
-          aether compose logs -f web
-          aether compose -p shop down           needs no Compose file
-        """,
-      options: [
-        .value(
-          "file", "f", "FILE", "Compose file; later files override earlier ones", isRepeatable: true, completion: .files
-        ),
-        .value("project-name", "p", "NAME", "Project name [default: the name in the file, or of its directory]"),
-        .value("profile", nil, "NAME", "Enable the services of this profile", isRepeatable: true),
-        .value(
-          "env-file", nil, "FILE", "Read variables from this file instead of .env", isRepeatable: true,
-          completion: .files),
-        .value("project-directory", nil, "DIR", "Base directory for relative paths", completion: .directories),
-      ],
-      subcommands: [
-        UpCommand.command, DownCommand.command, ServiceCommands.list, ServiceLogs.command, ExecCommands.exec,
-        ExecCommands.run, ServiceCommands.stop, ServiceCommands.start, ServiceCommands.restart, FileCommands.pull,
-        FileCommands.build, FileCommands.config, FileCommands.convert,
-      ])
-  ])
+  public static let all = CommandSet(
+    [
+      Command(
+        "compose", "Run an application from its Compose file",
+        discussion: """
+          examples:
+            aether compose up -d                  use compose.yaml in this directory
+            aether compose up -f shop.yaml --wait
+            aether compose logs -f web
+            aether compose -p shop down           needs no Compose file
+          """,
+        options: [
+          .value(
+            "file", "f", "FILE", "Compose file; later files override earlier ones", isRepeatable: true,
+            completion: .files
+          ),
+          .value("project-name", "p", "NAME", "Project name [default: the name in the file, or of its directory]"),
+          .value("profile", nil, "NAME", "Enable the services of this profile", isRepeatable: true),
+          .value(
+            "env-file", nil, "FILE", "Read variables from this file instead of .env", isRepeatable: true,
+            completion: .files),
+          .value("project-directory", nil, "DIR", "Base directory for relative paths", completion: .directories),
+        ],
+        subcommands: [
+          UpCommand.command, DownCommand.command, ServiceCommands.list, ServiceLogs.command, ExecCommands.exec,
+          ExecCommands.run, ServiceCommands.stop, ServiceCommands.start, ServiceCommands.restart, FileCommands.pull,
+          FileCommands.build, FileCommands.config, FileCommands.convert,
+        ])
+    ], manifests: MistakenFile())
 
   static let services = Operand("SERVICE", "services to act on [default: all]", .any)
 }

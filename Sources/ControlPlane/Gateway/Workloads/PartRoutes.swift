@@ -20,6 +20,7 @@ struct PartRoutes: Sendable {
       Route(.put, "/v1/{kinds}/{name}/files") { try await pass(.copy, $0, $1) },
       Route(.get, "/v1/{kinds}/{name}/port-forward") { try await pass(.ports, $0, $1) },
       Route(.post, "/v1/{kinds}/{name}/control", control),
+      Route(.post, "/v1/{kinds}/{name}/scale") { try await pass(.scale, $0, $1) },
       Route(.get, "/v1/{kinds}/{name}/usage", usage),
     ]
   }

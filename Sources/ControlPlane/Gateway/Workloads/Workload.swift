@@ -1,3 +1,4 @@
+import CommonSchema
 import HTTP
 import HTTPServer
 import Model
@@ -12,6 +13,8 @@ public struct Workload: Sendable {
     case fromStore(HTTPHandler.Asynchronous)
     /// Its ``Workload/parts`` answer, with the rights and approvals that they need. Their usage is added up.
     case parts
+    /// A route of its service answers, which has other actions too.
+    case service
   }
 
   /// The resources that stand for a workload.
@@ -39,19 +42,27 @@ public struct Workload: Sendable {
   public var isPreferred = false
   /// Applied to the routes of its handlers.
   public var wrap: @Sendable (Route) -> Route = { $0 }
-  private(set) var answers: [Verb: Answer] = [:]
+  /// Completes its row in the list of workloads; `nil`: it is not listed.
+  ///
+  /// The last parameter has the resources that it made, and those declared inside it.
+  public var describe: (@Sendable (inout V1.WorkloadRow, Resource, _ inside: [Resource]) -> Void)? = { _, _, _ in }
+  /// Whether its row also stands for the resources that are declared inside it.
+  public var includes: @Sendable (_ inside: [Resource]) -> Bool = { _ in false }
+  /// What to do instead of the verbs that it lacks.
+  public var alternatives: [Verb: String] = [:]
+  public var answers: [Verb: Answer] = [:]
 
   /// Every kind has events.
   ///
   /// - Parameter control: start, stop and restart, and further actions of the kind.
   public init(
     _ kind: String, logs: Answer? = nil, exec: Answer? = nil, copy: Answer? = nil, ports: Answer? = nil,
-    control: Answer? = nil, usage: Answer? = nil
+    control: Answer? = nil, scale: Answer? = nil, usage: Answer? = nil
   ) {
     self.kind = kind
     let given: [Verb: Answer?] = [
       .logs: logs, .exec: exec, .copy: copy, .ports: ports, .start: control, .stop: control, .restart: control,
-      .usage: usage,
+      .scale: scale, .usage: usage,
     ]
     answers = given.compactMapValues(\.self)
   }
@@ -64,7 +75,8 @@ public struct Workload: Sendable {
 
   func routes(_ plural: String) -> [Route] {
     let methods: KeyValuePairs<Verb, [HTTPMethod]> = [
-      .logs: [.get], .exec: [.get, .post], .copy: [.get, .put], .ports: [.get], .start: [.post], .usage: [.get],
+      .logs: [.get], .exec: [.get, .post], .copy: [.get, .put], .ports: [.get], .start: [.post], .scale: [.post],
+      .usage: [.get],
     ]
     return methods.flatMap { verb, methods in
       methods.compactMap { method -> Route? in
@@ -74,7 +86,7 @@ public struct Workload: Sendable {
           let route = Route(method, pattern, handler)
           return verb.action == .exec ? route.with(.streamsBody) : route
         case .fromStore(let handler): return Route(method, pattern, handler).with(.needsOnlyStore)
-        case .parts, nil: return nil
+        case .parts, .service, nil: return nil
         }
       }
     }.map(wrap)
@@ -91,12 +103,15 @@ extension Gateway {
     workloads.flatMap { workload in kinds[workload.kind].map { workload.routes($0.plural) } ?? [] }
   }
 
-  /// - Throws: an error that names the kinds which have the verb.
+  /// - Throws: an error that names the kinds which have the verb, and what works for this kind.
   func workload(_ kind: KindDefinition, for verb: Verb) throws(APIError) -> Workload {
     let able = workloads.filter { $0.verbs.contains(verb) }
     guard let workload = able.first(where: { $0.kind == kind.kind }) else {
       let plurals = able.compactMap { kinds[$0.kind]?.plural }.joined(separator: ", ")
-      throw APIError(.notFound, "\(verb) is not possible for \(kind.plural), only for \(plurals)")
+      let own = workloads.first { $0.kind == kind.kind }
+      let commands = ((own?.verbs ?? [.events]).map(\.command) + ["describe", "edit", "wait"]).joined(separator: ", ")
+      let instead = own?.alternatives[verb] ?? "\(kind.plural) support \(commands)"
+      throw APIError(.notFound, "\(verb.command) is not possible for \(kind.plural), only for \(plurals); \(instead)")
     }
     return workload
   }

@@ -7,7 +7,9 @@ import Model
 extension Gateway {
   private typealias Match = (workload: Workload, resource: Resource)
 
-  var workloadNameRoute: Route { Route(.get, "/v1/workloads/{name}", resolve) }
+  var workloadNameRoutes: [Route] {
+    [Route(.get, "/v1/workloads", listWorkloads), Route(.get, "/v1/workloads/{name}", resolve)]
+  }
 
   @Sendable private func resolve(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["verb", "kind"])
@@ -19,13 +21,18 @@ extension Gateway {
     guard ResourceName.isValid(word, allowsUnderscores: true) else {
       throw APIError.invalid("name", "is \"\(word.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    var readings = [(name: word, workloads: workloads)]
+    let workloads = self.workloads
+    // The other kinds have only events, and come last: `db` is the pod, even if there is a volume `db`.
+    let others = kinds.kinds.filter { kind in !workloads.contains { $0.kind == kind.kind } }.map { Workload($0.kind) }
+    var readings = [(name: word, workloads: workloads), (name: word, workloads: others)]
     var meant = readings[0]
     if let given = request.query("kind").first {
-      meant.workloads = [try workload(kinds.require(given), for: verb)]
+      let kind = try kinds.require(given)
+      if verb != .events { _ = try workload(kind, for: verb) }
+      meant.workloads = (workloads + others).filter { $0.kind == kind.kind }
       readings = [meant]
     } else if let slash = word.firstIndex(of: "/"), let kind = kinds[String(word[..<slash])] {
-      meant = (String(word[slash...].dropFirst()), workloads.filter { $0.kind == kind.kind })
+      meant = (String(word[slash...].dropFirst()), (workloads + others).filter { $0.kind == kind.kind })
       // `app/main` is a process of the cell `app` if there is one; `pod/main` is a pod, or for commands first a cell.
       readings.insert(meant, at: meant.workloads.contains(where: \.isPreferred) ? 0 : 1)
       if verb.action == .exec {
@@ -60,7 +67,9 @@ extension Gateway {
   {
     var found: [Match] = []
     for workload in candidates where knows(workload.kind, name, verb, caller) {
-      let key = ResourceKey(owner: caller.user, kind: workload.kind, name: name)
+      let kind = try kinds.require(workload.kind)
+      guard kind.fixedOwner == nil || caller.isAdministrator else { continue }
+      let key = ResourceKey(owner: caller.owner(of: kind), kind: kind.kind, name: name)
       if let resource = try await present(key) { found.append((workload, resource)) }
     }
     return found
@@ -76,7 +85,7 @@ extension Gateway {
       return preferred.first { $0.workload.answersItself(verb) } ?? preferred.first ?? matches.first
     }
     let names = matches.map { "\($0.resource.kind.lowercased())/\($0.resource.metadata.name)" }
-    throw .invalid("name", "matches several workloads", accepted: names.joined(separator: ", "))
+    throw .invalid("name", "is ambiguous", accepted: names.joined(separator: ", "))
   }
 
   private func answer(_ resource: Resource, _ parts: Workload.Parts, _ verb: Verb, _ caller: Caller) throws
@@ -108,6 +117,7 @@ extension Gateway {
     if let own = able.first(where: { $0.answersItself(verb) }), !knows(own.kind, reading.name, verb, caller) {
       try authorize(verb.action, kind: own.kind, name: reading.name, by: caller)
     }
+    if verb == .events, able.count > 1 { return APIError(.notFound, "there is no resource named \(word)") }
     let singulars = able.compactMap { kinds[$0.kind]?.singular }
     guard let last = singulars.last else { return APIError(.notFound, "there is no workload \(word)") }
     let others = singulars.dropLast().joined(separator: ", ")

@@ -1,5 +1,6 @@
 import AgentsSchema
 import Async
+import CommonSchema
 import Control
 import Egress
 import Gateway
@@ -20,6 +21,8 @@ extension AgentAPI {
       V1.Agent.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
       control: .own(control), usage: .own(usage))
     workload.wrap = relaying
+    workload.describe = { row, agent, _ in row.images = [agent.agentSpec.image].compactMap(\.self) }
+    workload.alternatives[.scale] = "make copies of an agent with aether agent fork"
     return workload
   }
 

@@ -3,6 +3,7 @@ import AppFormat
 import AppsSchema
 import Artifacts
 import Bytes
+import CommonSchema
 import Gateway
 import HTTP
 import HTTPServer
@@ -22,7 +23,11 @@ struct AppRoutes: Sendable {
 
   var all: [Route] { appRoutes + uploadRoutes + akiraRoutes }
 
-  var workload: Workload { Workload(V1.App.kind, logs: .own(appLogs), control: .own(controlApp), usage: .parts) }
+  var workload: Workload {
+    var workload = Workload(V1.App.kind, logs: .own(appLogs), control: .own(controlApp), usage: .parts)
+    workload.describe = { row, app, _ in row.restarts = app.appStatus.restarts }
+    return workload
+  }
 
   private var appRoutes: [Route] {
     [

@@ -131,7 +131,9 @@ struct DeviceRoutes: Sendable {
 
   @Sendable private func control(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
-    var reader = try FieldReader(try await request.document(), path: "")
+    var document = try await request.document()
+    if document["action"] == "restart" { document = document.with(["action": "reboot"]) }
+    var reader = try FieldReader(document, path: "")
     let action = try QueuedCommand.action(&reader, among: [.reboot, .rotateKey, .setTime])
     let isForced = try reader.optionalBool("force") ?? false
     try reader.refuseUnknown()

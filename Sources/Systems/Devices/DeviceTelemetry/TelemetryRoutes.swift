@@ -14,7 +14,14 @@ struct TelemetryRoutes: Sendable {
 
   private static let limits: ClosedRange<Int64> = 1...100_000
 
-  var workload: Workload { Workload(V1.Device.kind, logs: .own(logs)) }
+  var workload: Workload {
+    var workload = Workload(V1.Device.kind, logs: .own(logs))
+    workload.answers[.restart] = .service
+    // Workloads run on it.
+    workload.describe = nil
+    workload.alternatives[.exec] = "run a command on a device with aether device shell"
+    return workload
+  }
 
   var all: [Route] {
     [

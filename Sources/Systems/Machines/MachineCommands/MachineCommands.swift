@@ -166,11 +166,11 @@ public enum MachineCommands {
   }
 
   private static let top = Command(
-    "top", "Show the live resource usage of machines", options: TopCommand.top.options,
+    "top", "Show the live resource usage of machines", options: TopCommand.options,
     operands: [Operand("MACHINE", "only this machine", .optional, completion: .dynamic("kind:machines"))]
   ) { arguments in
     let name = arguments.operand("MACHINE")
     if name != nil { _ = try await APIClient(arguments).call("GET", path(arguments)) }
-    return try await TopCommand.run(arguments) { $0.kind == V1.Machine.kind && (name == nil || $0.name == name) }
+    return try await TopCommand.run(arguments, only: [name.map { "machine/" + $0 } ?? "machines"])
   }
 }

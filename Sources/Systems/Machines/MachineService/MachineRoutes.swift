@@ -36,9 +36,23 @@ struct MachineRoutes: Sendable {
   }
 
   var workload: Workload {
-    Workload(
+    var workload = Workload(
       V1.Machine.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
       control: .fromStore(control), usage: .parts)
+    workload.alternatives[.scale] = "change a machine's size with aether machine resize"
+    workload.describe = { row, machine, _ in
+      row.images = [machine.machineSpec.image].compactMap(\.self)
+      row.ports = machine.machineSpec.ports.map {
+        V1.WorkloadRow.port($0.port, $0.protocol.rawValue, at: $0.hostAddress, $0.hostPort)
+      }
+      row.restarts = machine.machineStatus.restarts
+      // A machine keeps running when its program has exited.
+      guard machine.phase == "Running", let process = machine.machineStatus.process, process.finishedAt != nil else {
+        return
+      }
+      if process.exitCode != 0 { row.setState("Degraded", message: "its program failed: \(process.message ?? "")") }
+    }
+    return workload
   }
 
   private func find(_ context: HTTPContext) async throws -> Resource {

@@ -154,12 +154,20 @@ package struct SwarmRoutes: Sendable {
     var reader = try FieldReader(await request.document(), path: "")
     let (action, name) = (try reader.string("action"), try reader.optionalString("member"))
     try reader.refuseUnknown()
+    if action == "start" || action == "stop" {
+      try request.checkQuery([])
+      guard name == nil else { throw APIError.invalid("member", "is only for suspect and rejoin") }
+      let key = try gateway.key(kind: V1.Swarm.kind, context)
+      return .resource(
+        try await gateway.change(key, by: try context.caller()) { $0.swarmSpec.stopped = action == "stop" ? true : nil }
+      )
+    }
     let swarm = try await find(request, context)
     switch action {
     case "suspect":
       for view in name == nil ? await swarm.views() : [try await swarm.member(name)] { view.host.suspect() }
     case "rejoin": try await swarm.rejoin(swarm.member(name))
-    default: throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "suspect, rejoin")
+    default: throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "start, stop, suspect, rejoin")
     }
     return .json(try await swarm.status())
   }

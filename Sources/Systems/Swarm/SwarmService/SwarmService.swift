@@ -1,3 +1,4 @@
+import CommonSchema
 import Control
 import Gateway
 import Governance
@@ -33,6 +34,15 @@ public struct SwarmService: Approver {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] { api(gateway).all }
+
+  public func workloads(_ gateway: Gateway) -> [Workload] {
+    var swarm = Workload(V1.Swarm.kind)
+    swarm.answers = [.start: .service, .stop: .service]
+    swarm.alternatives[.scale] = "change a swarm's members with aether swarm member"
+    swarm.alternatives[.logs] = "read a swarm's events with aether swarm logs"
+    swarm.describe = { row, swarm, _ in if swarm.swarmSpec.stopped == true { row.setState("Stopped") } }
+    return [swarm]
+  }
 
   /// Also for the API of Aether Swarm.
   package func api(_ gateway: Gateway) -> SwarmRoutes { SwarmRoutes(gateway: gateway, swarms: swarms) }

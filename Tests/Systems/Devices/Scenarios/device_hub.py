@@ -145,6 +145,7 @@ def life_of_an_enrolled_device(node):
     later = time.strftime("%H:%M", time.gmtime(time.time() + 6 * 3600))
     fleet.declare("m-pump", maintenance={"windows": [{"start": later, "duration": "1h"}]})
     node.refuses("aether device reboot m-pump", "next maintenance window")
+    node.refuses("aether restart m-pump", "next maintenance window")
     instance = fleet.status("m-pump")["instance"]
     node.sh("aether device reboot m-pump --queue; aether device shell m-pump help")
     same((commands()[4]["state"], fleet.status("m-pump")["instance"]), ("Queued", instance))

@@ -8,9 +8,9 @@ import Model
 /// `aether start`, `stop`, `restart` and `reload`.
 enum ControlCommands {
   static let all = [
-    command("start", "Start what was stopped, or has ended"),
-    command("stop", "Stop processes, deployments or pods, until start or the next apply of their file"),
-    command("restart", "Restart processes, or replace the replicas of deployments and pods one by one"),
+    command("start", "Start workloads that were stopped or have exited"),
+    command("stop", "Stop workloads, keeping their files"),
+    command("restart", "Restart workloads; replicas are replaced one at a time"),
     command("reload", "Send processes their reload.signal, SIGHUP by default"),
   ]
 
@@ -19,27 +19,37 @@ enum ControlCommands {
     .value("timeout", nil, "TIME", "How long to wait", default: "10m"),
   ]
 
+  static func report(_ target: V1.WorkloadPart, _ outcome: String, _ arguments: ParsedArguments, _ client: APIClient)
+    async throws
+  {
+    try Output.write(
+      (arguments.wantsJSON ? try await client.call("GET", target.path).text() : "\(target) \(outcome)") + "\n")
+  }
+
   private static func command(_ action: String, _ summary: String) -> Command {
-    Command(
+    let completion = Completion.dynamic("workloads:" + (action == "reload" ? "restart" : action))
+    return Command(
       action, summary,
       discussion: """
         examples:
-          aether \(action) web                  a deployment or pod; else all processes of that cell
+          aether \(action) web                  a workload of any kind; for a cell, all of its processes
           aether \(action) hello/web            a process, or a container in all replicas of a pod
           aether \(action) process hello/web    with the kind, where a name is not unique
-          aether \(action) \(action == "reload" ? "pod/shop             the same" : "agent/scout          also a machine, app or automaton")
+          aether \(action) \(action == "reload" ? "pod/shop             the same" : "agent/scout          the same")
         """,
-      options: action == "reload" ? [] : waitOptions,
+      options: [.json] + (action == "reload" ? [] : waitOptions),
       operands: [
-        Operand("NAME", "a deployment, pod, process or cell", completion: .dynamic("processes")),
-        Operand("MORE", "further names", .any, completion: .dynamic("processes")),
+        Operand("NAME", "NAME, KIND/NAME or POD/CONTAINER", completion: completion),
+        Operand("MORE", "further names", .any, completion: completion),
       ]
     ) { arguments in
       let waits = action != "reload" && !arguments.flag("no-wait")
       let deadline = waits ? try Waiting.deadline(arguments) : .now
       let client = try APIClient(arguments)
       var words = [arguments.operand("NAME") ?? ""] + arguments.allOperands("MORE")
-      if action == "start" { words = try await startStoppedCells(among: words, client, until: waits ? deadline : nil) }
+      if action == "start" {
+        words = try await startStoppedCells(among: words, arguments, client, until: waits ? deadline : nil)
+      }
       for target in try await targets(words, Verb(rawValue: action), client) {
         let before = V1.Resource(
           try await client.call("POST", target.route, body: ["action": .string(action)]))
@@ -49,25 +59,33 @@ enum ControlCommands {
           try await RolloutCommands.follow(target, after: isNew ? before : nil, client, deadline)
         } else if waits, target.kind == V1.Process.kind {
           try await wait(for: action, target, before, client, deadline)
+        } else if waits, target.kind == V1.Job.kind {
+          // A run may take hours; aether wait is for that.
+          try await Waiting.poll(deadline) {
+            let last = try await client.resource(target.path).jobStatus.runs.last
+            return (action != "stop" || last?.phase != .running, "\(target) is still running")
+          }
         } else if waits {
           let whole = Waiting.Target(try await client.kind(target.kind), target.name)
           try await Waiting.untilReady([whole], isIndirect: true, client, deadline) { _ in }
         }
         let done = action == "stop" ? "stopped" : action + "ed"
-        try Output.write(
-          "\(target) \(waits || action == "reload" ? done : "is asked to \(action)")\n")
+        try await report(target, waits || action == "reload" ? done : "is asked to \(action)", arguments, client)
       }
       return 0
     }
   }
 
   /// - Parameters:
-  ///   - words: names, or a kind of containers followed by names.
+  ///   - words: names, or a kind followed by names.
   ///   - verb: `nil` for `reload`, which only containers have.
   private static func targets(_ words: [String], _ verb: Verb?, _ client: APIClient) async throws -> [V1.WorkloadPart] {
     let kinds = [V1.Deployment.kind, V1.Pod.kind, V1.Process.kind, V1.Cell.kind]
-    let kind = kinds.first { kind in
-      words.count > 1 && [kind, kind + (kind.hasSuffix("s") ? "es" : "s")].contains { $0.lowercased() == words[0] }
+    let known = words.count > 1 ? try await client.kinds() : []
+    var kind = known.first { !$0.verbs.isEmpty && [$0.singular, $0.plural].contains(words[0]) }?.kind
+    // `stop app db` also names two workloads.
+    if let other = kind, !kinds.contains(other), (try? await client.workload(words[0], for: .events)) != nil {
+      kind = nil
     }
     var all: [V1.WorkloadPart] = []
     for word in words.dropFirst(kind == nil ? 0 : 1) {
@@ -84,7 +102,7 @@ enum ControlCommands {
   ///
   /// - Returns: the other words.
   private static func startStoppedCells(
-    among words: [String], _ client: APIClient, until deadline: ContinuousClock.Instant?
+    among words: [String], _ arguments: ParsedArguments, _ client: APIClient, until deadline: ContinuousClock.Instant?
   ) async throws -> [String] {
     var others: [String] = []
     for word in words {
@@ -104,7 +122,8 @@ enum ControlCommands {
           return (now.isObserved && phase == "Running", "cell \(name) is \(phase)")
         }
       }
-      try Output.write("cell \(name) \(deadline == nil ? "is asked to start" : "started")\n")
+      let part = V1.WorkloadPart(kind: V1.Cell.kind, name: name, path: path, route: path)
+      try await report(part, deadline == nil ? "is asked to start" : "started", arguments, client)
     }
     return others == ["cell"] && words.count > 1 ? [] : others
   }

@@ -12,7 +12,7 @@ import WebSocket
 /// `aether port-forward`
 enum PortForwardCommand {
   static let command = Command(
-    "port-forward", "Forward local TCP ports into a pod, deployment or cell",
+    "port-forward", "Forward local TCP ports into a workload",
     discussion: """
       examples:
         aether port-forward shop 8080
@@ -22,7 +22,7 @@ enum PortForwardCommand {
       .value("address", nil, "ADDRESS", "IP addresses to listen on, comma-separated [default: 127.0.0.1 and ::1]")
     ],
     operands: [
-      Operand("NAME", "a pod, deployment, cell, machine or agent", completion: .dynamic("cells")),
+      Operand("NAME", "NAME or KIND/NAME", completion: .dynamic("workloads:ports")),
       Operand("PORT", "PORT, LOCAL:REMOTE, or :REMOTE for any free local port", .atLeastOne),
     ]
   ) { arguments in

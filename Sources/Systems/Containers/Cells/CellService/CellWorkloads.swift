@@ -11,7 +11,9 @@ extension CellRoutes {
     func control(_ kind: String) -> Workload.Answer { .fromStore { try await self.control(kind, $0, $1) } }
     func replicated(_ kind: String) -> Workload {
       var workload = Workload(
-        kind, logs: .parts, exec: .parts, copy: .parts, ports: .parts, control: control(kind), usage: .parts)
+        kind, logs: .parts, exec: .parts, copy: .parts, ports: .parts, control: control(kind),
+        scale: .fromStore { try await scale(kind, $0, $1) }, usage: .parts)
+      workload.describe = WorkloadRows.replicated
       workload.parts = parts(ofReplicated:for:container:)
       workload.hasContainers = kind == V1.Pod.kind
       return workload
@@ -23,10 +25,16 @@ extension CellRoutes {
       guard verb.action == .exec, let cell = ResourceName.parent(process.metadata.name) else { return .one(process) }
       return .one(try await gateway.find(ResourceKey(owner: process.metadata.owner, kind: V1.Cell.kind, name: cell)))
     }
+    process.describe = WorkloadRows.process
+    process.alternatives[.scale] = "declare a deployment to run replicas of a process"
     var cell = Workload(
       V1.Cell.kind, logs: .parts, exec: .own(exec), copy: .own(copy), ports: .own(forwardPort), control: .parts,
       usage: .parts)
     cell.parts = { cell, verb, _ in try await parts(ofCell: cell, for: verb) }
+    cell.describe = WorkloadRows.cell
+    // What `aether run` declares.
+    cell.includes = { $0.count == 1 && $0[0].kind == V1.Process.kind && ResourceName.leaf($0[0].key.name) == "main" }
+    cell.alternatives[.scale] = "declare a deployment or pod to run replicas of a cell"
     return [replicated(V1.Deployment.kind), replicated(V1.Pod.kind), process, cell].map { workload in
       var workload = workload
       workload.isPreferred = true
@@ -83,7 +91,8 @@ extension CellRoutes {
     case .exec:
       guard let cell = try await liveliest(of: cells(container ?? containers.first)) else { throw none }
       return .one(cell)
-    case .control where container == nil: return .one(whole)
+    case .control where container == nil, .apply where container == nil: return .one(whole)
+    case .apply: throw APIError(.failedPrecondition, "containers have no replicas of their own; scale pod \(name)")
     case .logs, .control:
       let processes = try await processes(in: whole).filter {
         container == nil || $0.metadata.labels["aether/container"] == container

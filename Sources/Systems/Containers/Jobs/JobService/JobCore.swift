@@ -14,6 +14,9 @@ struct JobCore: Sendable {
   static let clockCorrection = Duration.seconds(3 * 3600)
   private static let messageLengthMax = 500
 
+  /// What a user asks for.
+  enum Request: Sendable { case run, cancel }
+
   /// What is stored together with the status.
   struct Step: Sendable, Equatable {
     var start: Run?
@@ -55,8 +58,7 @@ struct JobCore: Sendable {
   /// - Parameters:
   ///   - process: that of the last run; `nil` if there is none.
   ///   - number: for a new run.
-  ///   - isRequested: a user asks for a run now.
-  mutating func plan(process: Resource?, number: Int64, isRequested: Bool = false, at now: Timestamp) -> Step {
+  mutating func plan(process: Resource?, number: Int64, request: Request? = nil, at now: Timestamp) -> Step {
     // A new or resumed schedule counts from now: it has missed nothing.
     if timing != spec.timing { (timing, handledUntil) = (spec.timing, max(handledUntil, now)) }
     if handledUntil - now > JobCore.clockCorrection { handledUntil = now }
@@ -64,7 +66,8 @@ struct JobCore: Sendable {
     if spec.schedule != nil { work = spec.work }
     var step = Step()
     if runs.last?.phase == .running { follow(process, &step, at: now) }
-    if runs.last?.phase != .running, let run = nextRun(number, isRequested: isRequested, at: now) {
+    if request == .cancel { cancel(&step) }
+    if runs.last?.phase != .running, let run = nextRun(number, isRequested: request == .run, at: now) {
       runs.append(run)
       (step.start, work, obstacle) = (run, spec.work, nil)
     }
@@ -122,6 +125,15 @@ struct JobCore: Sendable {
       return
     }
     step.stop = runs[index]
+  }
+
+  /// No retry follows.
+  private mutating func cancel(_ step: inout Step) {
+    guard let run = runs.last, run.isActive else { return }
+    guard run.phase == .running else { return conclude() }
+    runs[runs.count - 1].reason = "Cancelled"
+    runs[runs.count - 1].message = "stopped on request"
+    step.stop = runs.last
   }
 
   private mutating func end(_ reason: String, _ message: String, at time: Timestamp) {

@@ -1,8 +1,7 @@
+import CommonSchema
 import ContainersSchema
 import Control
 import Gateway
-import HTTP
-import HTTPServer
 import JSON
 import Model
 import Net
@@ -46,28 +45,22 @@ public final class JobService<Processes: Service>: Service {
     return resource
   }
 
-  public func routes(_ gateway: Gateway) -> [Route] {
-    [
-      Route(.post, "/v1/jobs/{name}/control") { request, context in
-        let key = try gateway.key(kind: V1.Job.kind, context)
-        try request.checkQuery([])
-        try request.requireAccept("application/json")
-        var reader = try FieldReader(try await request.document(), path: "")
-        let action = try reader.string("action")
-        try reader.refuseUnknown()
-        guard action == "run" else { throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "run") }
-        guard let job = try await JobWriter(gateway: gateway).reconcile(key, isRequested: true).job else {
-          throw StoreError.notFound(key)
-        }
-        return .resource(job)
-      }
-    ]
-  }
-
   /// A job stands for its latest run.
   public func workloads(_ gateway: Gateway) -> [Workload] {
-    var job = Workload(V1.Job.kind, logs: .parts, usage: .parts)
+    var job = Workload(
+      V1.Job.kind, logs: .parts, control: .fromStore(JobControl(gateway: gateway).respond), usage: .parts)
+    for verb in [Verb.exec, .copy, .ports] { job.alternatives[verb] = "use the cell that the job runs in" }
+    job.describe = { row, job, _ in
+      let last = job.jobStatus.runs.last
+      guard last?.isActive != true else { return }
+      if job.jobSpec.suspend {
+        row.setState("Suspended")
+      } else if job.phase == "Scheduled", let last, last.phase == .failed {
+        row.setState("Degraded", message: "run \(last.number) failed: \(last.message ?? "")")
+      }
+    }
     job.parts = { job, verb, _ in
+      if verb.action == .control { return .one(job) }
       let latest = job.jobStatus.runs.last.map {
         ResourceKey(owner: job.key.owner, kind: V1.Process.kind, name: $0.process)
       }

@@ -16,13 +16,14 @@ struct JobWriter: Sendable {
   let gateway: Gateway
   private var store: ResourceStore { gateway.store }
 
-  /// - Parameter isRequested: a user asks for a run now.
   /// - Returns: the job afterwards, `nil` if it is gone; and when to call again at the latest.
-  func reconcile(_ key: ResourceKey, isRequested: Bool = false) async throws -> (job: Resource?, wakeAt: Timestamp?) {
+  func reconcile(_ key: ResourceKey, request: JobCore.Request? = nil) async throws -> (
+    job: Resource?, wakeAt: Timestamp?
+  ) {
     for _ in 0..<JobWriter.conflictsMax {
       guard let job = try await store.find(key) else { break }
       do {
-        return try await reconcile(job, isRequested: isRequested)
+        return try await reconcile(job, request: request)
       } catch let error as StoreError {
         switch error {
         case .conflict, .notFound, .replaced, .alreadyExists, .deleting: continue
@@ -34,17 +35,17 @@ struct JobWriter: Sendable {
     return (nil, nil)
   }
 
-  private func reconcile(_ job: Resource, isRequested: Bool) async throws -> (Resource?, Timestamp?) {
+  private func reconcile(_ job: Resource, request: JobCore.Request?) async throws -> (Resource?, Timestamp?) {
     let cell = try await store.find(
       ResourceKey(owner: job.metadata.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.metadata.name) ?? ""))
     let now = Timestamp.now()
     if job.isDeleting || cell?.isDeleting != false {
-      if isRequested { throw APIError(.failedPrecondition, "job \(job.metadata.name) is being deleted") }
+      if request == .run { throw APIError(.failedPrecondition, "job \(job.metadata.name) is being deleted") }
       return (try await remove(job, at: now), nil)
     }
     let spec: JobSpec
     do throws(APIError) { spec = try JobSpec(job.spec) } catch {
-      if isRequested { throw APIError(.failedPrecondition, error.message) }
+      if request == .run { throw APIError(.failedPrecondition, error.message) }
       let progress = Progress(phase: "Failed", reason: "InvalidSpec", message: error.message)
       return (try await write(job, JobCore.status(of: job, progress, at: now), []), now + .seconds(60))
     }
@@ -52,8 +53,8 @@ struct JobWriter: Sendable {
     let last = core.runs.last
     let step = core.plan(
       process: try await process(of: last, job), number: try await freeNumber(after: last?.number ?? 0, job),
-      isRequested: isRequested, at: now)
-    if isRequested, step.start == nil {
+      request: request, at: now)
+    if request == .run, step.start == nil {
       throw APIError(.conflict, "run \(last?.number ?? 0) of job \(job.metadata.name) has not ended")
     }
     var writes = try await deletions(step.discard, job)

@@ -10,13 +10,13 @@ import TarStreams
 /// `aether cp`: files between this machine and a cell.
 enum CopyCommand {
   static let command = Command(
-    "cp", "Copy files and directories into or out of a cell",
+    "cp", "Copy files and directories into or out of a workload",
     discussion: """
       examples:
         aether cp report.csv shop/api:/data/
         aether cp web:/var/log/. ./logs
         aether cp web:/etc - | tar t
-      One side is CELL:PATH, where CELL can also be a deployment, pod, POD/CONTAINER, machine or agent. If
+      One side is NAME:PATH, where NAME is that of a workload, KIND/NAME or POD/CONTAINER. If
       DESTINATION exists, a directory is copied into it; otherwise it is copied as DESTINATION. End SOURCE
       with /. to copy only its contents.
       Use - to read or write a tar archive. Write a local name that contains a colon as ./NAME.
@@ -24,18 +24,18 @@ enum CopyCommand {
     options: [
       .flag("archive", "a", "Preserve ownership and setuid and setgid bits"),
       .flag("follow-link", "L", "Follow SOURCE if it is a symbolic link"),
-      .value("user", "u", "USER", "User, or USER:GROUP, to read or write as in the cell [default: user 0]"),
+      .value("user", "u", "USER", "User, or USER:GROUP, to read or write as in the workload [default: user 0]"),
     ],
     operands: [
-      Operand("SOURCE", "PATH, CELL:PATH, or - for standard input", completion: .files),
-      Operand("DESTINATION", "PATH, CELL:PATH, or - for standard output", completion: .files),
+      Operand("SOURCE", "PATH, NAME:PATH, or - for standard input", completion: .files),
+      Operand("DESTINATION", "PATH, NAME:PATH, or - for standard output", completion: .files),
     ]
   ) { arguments in
     let (source, destination) = (
       Place(arguments.operand("SOURCE") ?? ""), Place(arguments.operand("DESTINATION") ?? "")
     )
     guard let name = source.cell ?? destination.cell, source.cell == nil || destination.cell == nil else {
-      throw UsageError("exactly one of SOURCE and DESTINATION must be CELL:PATH", path: arguments.path)
+      throw UsageError("exactly one of SOURCE and DESTINATION must be NAME:PATH", path: arguments.path)
     }
     if source.path.isEmpty || destination.path.isEmpty { throw UsageError("a PATH is empty", path: arguments.path) }
     let client = try APIClient(arguments)

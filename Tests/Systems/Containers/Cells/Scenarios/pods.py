@@ -116,7 +116,7 @@ def containers_start_and_end_in_order(node):
         node.refuses(f"aether exec shop/a -- dd if=/dev/zero of={place}/big bs=1M count=20", "No space left")
         node.sh(f"aether exec shop/c -- rm {place}/big")
     pid = status(node, "process shop/v1-1/b/main")["pid"]
-    assert re.search(r"shop/v1-1/b/main .* 16(\.0)? ?Mi", until(lambda: "b/main" in (top := node.sh("aether top")) and top))
+    assert re.search(r"shop/v1-1/b/main .* 16(\.0)? ?Mi", until(lambda: "b/main" in (top := node.sh("aether top --all")) and top))
 
     # Every user may write in them.
     node.sh("aether exec -u 1000 shop/a -- touch /tmp/disk/x /tmp/memory/x /dev/shm/x")

@@ -80,7 +80,7 @@ def once(node):
         ({"schedule": "0 25 * * *"}, '"25" as the hour'),
         ({"schedule": "@daily", "timeZone": "Mars/Base"}, "spec.timeZone"),
         ({"overlap": "queue"}, "needs spec.schedule"),
-        ({"restart": {}}, "spec.restart is not a known field"),
+        ({"restart": {"policy": "always"}}, "spec.restart.policy is not a known field"),
         ({"limits": {"swap": "1Gi"}}, "needs spec.limits.memory"),
     ]:
         node.refuses(APPLY, message, json.dumps(job("reports/bad", **spec)))
