@@ -86,6 +86,7 @@ func rocksDBLinker() -> [LinkerSetting] {
       .unsafeFlags(["-L\(folder)", "-Xlinker", "-rpath=$ORIGIN/../../wasmtime/lib"]),
       .unsafeFlags(["-Xlinker", "-rpath=\(folder)"], .when(configuration: .debug)),
     ]
+  case "CDispatchShim": return [.unsafeFlags(["-Xlinker", "--wrap=open"])]
   case "AgentRuntime": return [.linkedLibrary("crypto")]
   // Static, since it runs in any image.
   case "aether-agent": return isSanitized ? [] : [.unsafeFlags(["-static-executable"])]
@@ -225,7 +226,8 @@ func imports(ofFile path: String) -> [String] {
       let settings: [CSetting] = [
         .define("AETHER_RELEASE", .when(configuration: .release)), .unsafeFlags(["-O2"], .when(configuration: .debug)),
       ]
-      return .target(name: name, dependencies: dependencies, path: path, cSettings: settings)
+      return .target(
+        name: name, dependencies: dependencies, path: path, cSettings: settings, linkerSettings: linker(of: self))
     case .system:
       let library = systemLibraries[name]
       return .systemLibrary(

@@ -1,4 +1,5 @@
 import AgentRuntime
+import CDispatchShim
 import Glibc
 import JSON
 import System

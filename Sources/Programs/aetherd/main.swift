@@ -1,5 +1,6 @@
 import Arguments
 import AuraeAPI
+import CDispatchShim
 import Confinement
 import EtcdStore
 import Gateway

@@ -1,7 +1,11 @@
 """Every kind that holds data, through accidents of the store and the disk, and through careless commands."""
 
+import http.client
 import json
 import os
+import socket
+import time
+from concurrent.futures import ThreadPoolExecutor
 
 from cluster import clustered
 from holders import (
@@ -232,6 +236,34 @@ def a_deletion_hits_only_its_target(node):
     finally:
         staging.remove()
     node.sh("aether get volume data")
+
+
+@scenario
+def busy_without_descriptors(node):
+    """Once a second, libdispatch opens a file for each of its threads if tasks are waiting."""
+    node.start()
+    clients = [http.client.HTTPConnection("localhost") for _ in range(8)]
+    for client in clients:
+        client.sock = socket.socket(socket.AF_UNIX)
+        client.sock.connect(node.root + "/run/aetherd.sock")
+    descriptors = f"/proc/{node.daemon.pid}/fd"
+    limit = len(os.listdir(descriptors)) + 20
+    node.sh(f"prlimit --pid {node.daemon.pid} --nofile={limit}:")
+    strangers = [socket.create_connection(("127.0.0.1", node.port)) for _ in range(100)]
+    until(lambda: len(os.listdir(descriptors)) >= limit)
+
+    def keep_busy(client):
+        end = time.monotonic() + 4
+        while time.monotonic() < end:
+            cells = [document("Cell", f"c{client.sock.fileno()}-{number}", hostname=f"h{time.monotonic_ns()}") for number in range(20)]
+            client.request("POST", "/v1/apply", json.dumps(cells), {"Content-Type": "application/json"})
+            client.getresponse().read()
+
+    with ThreadPoolExecutor(len(clients)) as pool:
+        list(pool.map(keep_busy, clients))
+    for stranger in strangers:
+        stranger.close()
+    node.apply("Cell", "after")
 
 
 main()
