@@ -5,6 +5,7 @@ export * from "./Dialog";
 export * from "./files";
 export * from "./format";
 export * from "./keys";
+export * from "./Period";
 export * from "./ResourceTable";
 export * from "./selection";
 export * from "./sorting";

@@ -104,6 +104,7 @@ export const cells: System = {
       section: "Workloads",
       deletion: container,
       summary: lazy(() => import("./PodSummary")),
+      create: lazy(() => import("./RunContainer")),
       tabs: [logsOfMembers, shellInCell],
       actions: replicaActions,
     },
