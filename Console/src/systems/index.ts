@@ -6,10 +6,12 @@ import { automata } from "./automata";
 import { cells } from "./cells";
 import { compose } from "./compose";
 import { devices } from "./devices";
+import { history } from "./history";
 import { jobs } from "./jobs";
 import { machines } from "./machines";
 import { nodes } from "./nodes";
 import { overview } from "./overview";
+import { recovery } from "./recovery";
 import { resources } from "./resources";
 import { routes } from "./routes";
 import { secrets } from "./secrets";
@@ -18,9 +20,10 @@ import { swarms } from "./swarms";
 import { volumes } from "./volumes";
 import { wires } from "./wires";
 
-/** Every system's pages, in the order of the navigation. */
+/** Every system's pages, in the order of the tabs. */
 export const systems = [
   overview,
+  history,
   resources,
   cells,
   compose,
@@ -38,5 +41,6 @@ export const systems = [
   secrets,
   nodes,
   admin,
+  recovery,
   signin,
 ];

@@ -11,6 +11,7 @@ import BuildService
 import CRIService
 import CellService
 import ClusterService
+import ComposeService
 import Confinement
 import ConsoleService
 import DeviceService
@@ -21,6 +22,7 @@ import E2BService
 import Egress
 import Gateway
 import Guest
+import HistoryService
 import HostService
 import ImageService
 import Images
@@ -51,9 +53,10 @@ let systems: [any ServicePlan] = [
   Planned<E2BService>(), Planned<AgentService>(), Planned<OpenAIService>(),
   Planned<SwarmService>(), Planned<AetherSwarmService>(),
   Planned<JobService<CellService>>(), Planned<AlertService>(), Planned<ConsoleService>(),
-  Planned<AetheriumService>(), Planned<MCPService>(),
+  Planned<AetheriumService>(), Planned<MCPService>(), Planned<ComposeService>(),
   // Stopped before those above: wires deliver safe values to apps and cells that still run.
   Planned<WireService>(),
+  Planned<HistoryService>(),
   // After all that have data.
   Planned<TrashService>(), Planned<BackupService>(), Planned<DiskService>(),
   // Last: a node offers and mirrors the kinds of the systems before it.

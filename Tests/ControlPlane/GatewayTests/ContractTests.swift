@@ -15,6 +15,7 @@ import YAML
   @Test(arguments: [
     ("Compatibility/AetherSwarm/AetherSwarmAPI", "aether-swarm"),
     ("Compatibility/Aetherium/AetheriumAPI", "aetherium"),
+    ("Compatibility/Compose/ComposeService", "compose"),
     ("ControlPlane/Gateway", "openapi"),
     ("Systems/Agents/AgentService", "agents"),
     ("Systems/Apps/AppService", "apps"),
@@ -34,6 +35,7 @@ import YAML
     ("Systems/Machines/MachineService", "machines"),
     ("Systems/Operations/Alerts/AlertService", "alerts"),
     ("Systems/Operations/Console/ConsoleService", "console"),
+    ("Systems/Operations/History/HistoryService", "history"),
     ("Systems/Operations/Host/HostService", "host"),
     ("Systems/Operations/Recovery/BackupService", "backups"),
     ("Systems/Operations/Recovery/TrashService", "trash"),

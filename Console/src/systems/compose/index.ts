@@ -6,9 +6,9 @@ export const compose: System = {
   pages: [
     {
       path: "compose",
-      title: "Compose",
+      title: "Projects",
       icon: collection,
-      section: "Run",
+      section: "Projects",
       component: lazy(() => import("./Projects")),
     },
   ],

@@ -1,6 +1,7 @@
 import AgentsSchema
 import Arguments
 import Client
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -26,15 +27,22 @@ enum Creation {
       .value("isolation", nil, "KIND", "Where the agent runs [default: auto]", choices: ["auto", "machine", "cell"]),
       .value("image", nil, "IMAGE", "Container image, such as python:3.12 or app.tar", completion: .files),
       .value("memory", "m", "SIZE", "Memory [default: 512Mi]"),
-      .value("cpu", nil, "CORES", "CPU limit [default: 500m]"),
+      .value("cpu", nil, "CORES", "CPU limit [default: 500m]").aliased("cpus"),
       .value("disk", nil, "SIZE", "Writable disk space [default: 10Gi]"),
       .value(
         "model", nil, "PROVIDER/NAME", "Model: openai/NAME for any chat completions server, anthropic/NAME, or scripted"
       ),
       .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
       .value(
-        "secret", nil, "SECRET", "Secret with the model's API key, which never enters the sandbox",
-        completion: .dynamic("secrets")),
+        "secret", nil, "SECRET",
+        "Secret with the model's API key, which never enters the sandbox; VARIABLE=NAME:KEY instead sets an "
+          + "environment variable, which the agent can read",
+        isRepeatable: true, completion: .dynamic("kind:secrets")),
+      .value(
+        "mount-secret", nil, "NAME", "Mount a secret at /run/secrets/NAME, where the agent can read it",
+        isRepeatable: true, completion: .dynamic("kind:secrets")),
+      .value("volume", "v", "VOLUME:TARGET", "Mount a named volume; add :ro for read-only", isRepeatable: true),
+      .value("network", nil, "NAME", "Join a private network shared with cells, machines and other agents"),
       .value("instructions", nil, "TEXT", "System prompt"),
       .value(
         "egress", nil, "HOST",
@@ -55,7 +63,8 @@ enum Creation {
         choices: ["allow", "ask"]),
       .value("env", "e", "NAME=VALUE", "Environment variable", isRepeatable: true),
       .value("sleep-after", nil, "TIME", "Idle time before the agent hibernates; 0s for never [default: 30m]"),
-    ] + ToolServerOptions.all, operands: [Operand("AGENT", "name of the new agent")]
+    ] + RunOptions.all.filter { $0.name == "env-file" } + ToolServerOptions.all,
+    operands: [Operand("AGENT", "name of the new agent")]
   ) { arguments in
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
     let fields = V1.Agent.Spec(object: spec)
@@ -82,6 +91,7 @@ enum Creation {
       }
     }
     if !servers.isEmpty { spec["tools"] = ["servers": .array(servers)] }
+    try await NamedVolume.prepare(fields.mounts.compactMap(\.volume), client)
     try await make([arguments.operand("AGENT") ?? ""], .object(spec), client)
     return 0
   }
@@ -95,7 +105,7 @@ enum Creation {
       """,
     options: [
       .value("count", "n", "COUNT", "Number of forks, named AGENT-1 and so on [default: 1]"),
-      .value("checkpoint", nil, "NAME", "Start from this checkpoint"),
+      .value("checkpoint", nil, "NAME", "Start from this checkpoint"), .json,
     ],
     operands: [AgentCommands.operand, Operand("FORK", "names for the new agents", .any)]
   ) { arguments in
@@ -122,7 +132,7 @@ enum Creation {
     }
     try await make(
       names, ["from": ["agent": .string(source), "checkpoint": .string(arguments.value("checkpoint") ?? "fork")]],
-      client)
+      client, printsJSON: arguments.wantsJSON)
     return 0
   }
 
@@ -131,8 +141,10 @@ enum Creation {
   }
 
   /// All of them, or none.
-  private static func make(_ names: [String], _ spec: JSON, _ client: APIClient) async throws {
+  private static func make(_ names: [String], _ spec: JSON, _ client: APIClient, printsJSON: Bool = false) async throws
+  {
     var (made, report) = ([String](), "")
+    var items: [JSON] = []
     do {
       for name in names {
         _ = try await client.call("POST", AgentCommands.resources, body: resource(name, spec))
@@ -140,6 +152,7 @@ enum Creation {
       }
       for name in names {
         let status = V1.Agent.Status(try await AgentCommands.settle(name, client).json)
+        items.append(status.json.with(["name": .string(name)]))
         report +=
           "agent \(name) runs in a \(status.isolation?.rawValue ?? "")"
           + (status.isolationReason.map { ", since " + $0 } ?? "") + "\n"
@@ -149,13 +162,34 @@ enum Creation {
       for name in made { _ = try? await client.call("DELETE", AgentCommands.path(name) + "?force=true") }
       throw error
     }
-    try Output.write(report)
+    try Output.write(printsJSON ? JSON.object(["items": .array(items)]).text(.pretty) + "\n" : report)
   }
 
   private static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {
     let host = authority.prefix { $0 != ":" && $0 != "/" }
     return arguments.flag("private") || host == "localhost" || host.hasPrefix("[") || inet_addr(String(host)) != .max
       ? true : .none
+  }
+
+  /// The variables, the mounts and the network.
+  private static func dependencies(_ arguments: ParsedArguments) throws -> V1.Agent.Spec {
+    var spec = V1.Agent.Spec()
+    for (name, value) in try RunOptions.variables(arguments) { spec.environment[name] = .text(value) }
+    for (name, reference) in try arguments.secretVariables() { spec.environment[name] = .value(.init(reference.json)) }
+    let volumes = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: false) }
+    if let path = volumes.compactMap(\.source).first {
+      throw UsageError(
+        "--volume has \(path), but an agent cannot mount files of the node; accepted: VOLUME:TARGET",
+        path: arguments.path)
+    }
+    let mounts = volumes + arguments.all("mount-secret").map(V1.Cell.Spec.Mount.init(secretInRun:))
+    spec[.mounts] = mounts.nonEmpty?.json
+    switch arguments.value("network") {
+    case nil, "none": break
+    case "host": throw UsageError("an agent cannot share the node's network; use --egress", path: arguments.path)
+    case let name?: spec.network = .init(name: name)
+    }
+    return spec
   }
 
   private static func spec(_ arguments: ParsedArguments) throws -> JSONObject {
@@ -169,8 +203,10 @@ enum Creation {
     if !arguments.rest.isEmpty {
       (spec["command"], spec["speaks"]) = (.array(arguments.rest.map(JSON.string)), text("speaks") ?? "text")
     }
-    if arguments.isGiven("env") {
-      spec["environment"] = .object(JSONObject(try RunOptions.variables(arguments).map { ($0, .string($1)) }))
+    for member in try dependencies(arguments).object.members { spec[member.name] = member.value }
+    let keys = arguments.all("secret").filter { !$0.contains("=") }
+    guard keys.count <= 1 else {
+      throw UsageError("--secret names the model's API key twice; --mount-secret mounts a secret", path: arguments.path)
     }
     let hosts = arguments.all("egress").flatMap { $0.split(separator: ",") }.map {
       $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
@@ -190,7 +226,12 @@ enum Creation {
     guard let model = arguments.value("model")?.split(separator: "/", maxSplits: 1).map({ JSON.string(String($0)) })
     else {
       let hasHosts = !hosts.isEmpty || ["mcp", "mcp-config"].contains(where: arguments.isGiven)
-      if let option = (["model-url", "secret", "instructions"] + (hasHosts ? [] : ["private"])).first(
+      guard keys.isEmpty else {
+        throw UsageError(
+          "--secret needs --model; to let the agent read a secret, use --secret VARIABLE=NAME:KEY or --mount-secret",
+          path: arguments.path)
+      }
+      if let option = (["model-url", "instructions"] + (hasHosts ? [] : ["private"])).first(
         where: arguments.isGiven)
       {
         throw UsageError("--\(option) needs --model", path: arguments.path)
@@ -202,7 +243,8 @@ enum Creation {
         "--model is \"\(text("model").text)\"; accepted: openai/NAME, anthropic/NAME, scripted", path: arguments.path)
     }
     spec["model"] = JSON.null.with([
-      "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"), "secret": text("secret"),
+      "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"),
+      "secret": keys.first.map(JSON.string),
       "instructions": text("instructions"),
       "private": arguments.value("model-url").flatMap { isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
     ])

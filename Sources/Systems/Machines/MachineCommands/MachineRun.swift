@@ -9,17 +9,19 @@ import NodeClient
 /// `aether machine run`
 enum MachineRun {
   static let sizeOptions: [Option] = [
-    .value("memory", "m", "SIZE", "Memory, such as 512Mi"), .value("cpus", nil, "COUNT", "Number of virtual CPUs"),
+    .value("memory", "m", "SIZE", "Memory, such as 512Mi"),
+    .value("cpu", nil, "COUNT", "Number of virtual CPUs").aliased("cpus"),
   ]
   private static let sharedWithCells = [
-    "env-file", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress", "pull",
+    "env-file", "secret", "publish", "publish-all", "publish-loopback", "volume", "tmpfs", "entrypoint", "egress",
+    "pull",
   ]
 
   static let command = Command(
     "run", "Boot a new machine, or clone a snapshot",
     discussion: """
       examples:
-        aether machine run --name dev --memory 512Mi --cpus 2 --image debian:12 -- bash
+        aether machine run --name dev --memory 512Mi --cpu 2 --image debian:12 -- bash
         aether machine run -d --image nginx -p 8080:80
         aether machine run --rm --from base -- make test
 
@@ -31,12 +33,12 @@ enum MachineRun {
       .value("name", nil, "NAME", "Name of the machine"),
       .value(
         "image", nil, "IMAGE", "Container image, such as debian:12 or app.tar [default: BusyBox]", completion: .files),
-      .value("from", nil, "SNAPSHOT", "Clone this snapshot", completion: .dynamic("machinesnapshots")),
+      .value("from", nil, "SNAPSHOT", "Clone this snapshot", completion: .dynamic("kind:machinesnapshots")),
       .value("disk", nil, "SIZE", "Writable disk space [default: 16Gi]"),
       .value("driver", nil, "NAME", "Hypervisor", choices: ["qemu", "firecracker", "cloud-hypervisor"]),
       .flag("detach", "d", "Run the command in the background, at each boot; print the machine's name"),
       .flag("rm", nil, "Delete the machine when the command exits"),
-      .value("network", nil, "NAME", "Join a private network shared with cells and other machines"),
+      .value("network", nil, "NAME", "Join a private network shared with cells, agents and other machines"),
     ] + sizeOptions + Attachment.options + RunOptions.all.filter { sharedWithCells.contains($0.name) }
   ) { arguments in
     let client = try APIClient(arguments)
@@ -47,6 +49,7 @@ enum MachineRun {
     try check(arguments, hasCommand: hasCommand)
     if arguments.isGiven("image") { try await options.fetchImage(client, isWaitedFor: true) }
     let spec = try spec(arguments, options, hasProcess: hasCommand && arguments.flag("detach"))
+    try await options.createVolumes(client)
     if arguments.flag("detach") || !hasCommand {
       try await MachineCommands.create(V1.Machine.kind, options.name, spec, client) { path in
         // With --rm a short command may be over already.
@@ -84,6 +87,10 @@ enum MachineRun {
         throw UsageError("--\(option) needs \(needed)", path: arguments.path)
       }
     }
+    if try !arguments.secretVariables().isEmpty, !hasCommand || !arguments.flag("detach") {
+      throw UsageError(
+        "--secret VARIABLE=NAME:KEY needs -d and a command; --secret NAME mounts the secret", path: arguments.path)
+    }
     if arguments.value("network") == "host" {
       throw UsageError("a machine cannot share the node's network; use -p and --egress", path: arguments.path)
     }
@@ -113,9 +120,9 @@ enum MachineRun {
     for field in [V1.Machine.Spec.Field.memory, .disk] {
       spec[field] = try arguments.value("\(field)").map { try RunOptions.size($0, option: "\(field)", arguments) }
     }
-    if let text = arguments.value("cpus") {
+    if let text = arguments.value("cpu") {
       guard let count = Int64(text) else {
-        throw UsageError("--cpus is \"\(text)\"; accepted: a whole number", path: arguments.path)
+        throw UsageError("--cpu is \"\(text)\"; accepted: a whole number", path: arguments.path)
       }
       spec.cpus = count
     }

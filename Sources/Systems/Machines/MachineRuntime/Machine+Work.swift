@@ -54,7 +54,11 @@ extension Machine {
       // The request that has woken it needs the guest's processor first.
       if record.isSandbox, (try? await Task.sleep(for: .seconds(2))) == nil { return }
       repeat {
-        guard record.state == .running else { continue }
+        // Whoever lets it run again calls this again. After a cancellation, `watching` may be another task.
+        guard record.state == .running else {
+          if !Task.isCancelled { watching = nil }
+          return
+        }
         // A broken connection is made again, and begins with a full report.
         let reports = try? await up.calls.watch(.init())
         while let report = try? await reports?.next() {
@@ -158,6 +162,12 @@ extension Machine {
   func replaceFiles(_ files: [SecretFiles], in container: String) async throws(NodeError) {
     let request = Wire.Secrets(secrets: files.map(Wire.Secret.init), container: container)
     try await demand { try await command { try await $0.replaceFiles(request, options: Self.patience) } }
+  }
+
+  /// Gives the secrets and configs that it has booted with other contents.
+  public func replaceFiles(_ files: [SecretFiles], labels: [String: String]) async throws {
+    try await replaceFiles(files, in: "")
+    try change { $0.labels.merge(labels) { $1 } }
   }
 
   func setCellPaused(_ isPaused: Bool, in container: String) async throws(NodeError) {
