@@ -33,8 +33,6 @@ export interface LogOptions extends Cancellable {
   console?: boolean;
   /** Of a pod: only this one. */
   container?: string;
-  /** The last run that has ended, or the revision that was rolled back or replaced. */
-  previous?: boolean;
 }
 
 export type RunOptions = Pick<ExecOptions, "user" | "directory" | "env" | "container" | "signal"> & {
