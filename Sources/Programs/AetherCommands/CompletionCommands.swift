@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import CommonSchema
+import ContainersSchema
 import JSON
 import Model
 
@@ -40,6 +41,7 @@ public enum CompletionCommands {
     case "users":
       return try await client.call("GET", "/v1/users")["items"]?.arrayValue?.compactMap { $0["name"]?.stringValue }
         ?? []
+    case "images": return V1.ListImagesAnswer(try await client.call("GET", "/v1/images")).items.flatMap(\.names)
     case "targets":
       return try await client.kinds().map(\.singular) + client.workloads().flatMap { [$0.name, $0.reference] }
     case "workloads": return try await workloads(Verb(rawValue: words.last ?? "") ?? .events, client)

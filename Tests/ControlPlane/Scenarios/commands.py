@@ -43,7 +43,7 @@ OUTPUTS = {
     "agent e2b-env": "E2B_API_KEY",
     "agent openai-env scout --ttl 1h": "OPENAI_BASE_URL",
     "automaton trace thermostat --runs": "items",
-    "automaton schema": "properties",
+    "automaton schema": "$defs",
     f"automaton validate {THERMOSTAT}": "files",
     "device token --ttl 1h": "token",
     "device ddi-token pump": "token",

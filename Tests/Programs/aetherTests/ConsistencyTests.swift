@@ -6,14 +6,14 @@ import Testing
 @Suite struct ConsistencyTests {
   /// Commands of these names only confirm what they have done, write a file, or pass on a program's input and output.
   private static let withoutJSON: Set<String> = [
-    "abort", "acp", "add", "api", "assemble", "compile", "completion", "cordon", "cp", "create", "decompile", "delete",
+    "acp", "add", "api", "assemble", "compile", "completion", "cordon", "cp", "create", "decompile", "delete",
     "delta", "demo", "disconnect", "down", "drain", "emulate", "enrol", "exec", "export", "flash", "graph",
     "hibernate", "init", "join", "keygen", "label", "leave", "login", "mcp", "new", "pack", "pause", "port-forward",
     "press", "purge", "rejoin", "remove", "resize", "restart", "restore", "resume", "revoke", "role",
     "rollback", "rotate", "run", "screen", "screenshot", "send", "set", "sign", "snapshot", "spawn", "start",
     "stop", "suspect", "taint", "template", "uncordon", "undo", "up", "update", "use", "wait", "wake",
     // Where others of the same name print information.
-    "backup verify", "compose build", "compose pull", "device simulate", "machine console", "swarm logs",
+    "backup verify", "compose build", "compose pull", "device simulate", "machine console",
     "volume backup",
   ]
 

@@ -99,7 +99,7 @@ public enum AetherSwarmCommands {
 
   private static let logs = Command(
     "logs", "Print the swarm's audit log, one event per line",
-    options: [.flag("follow", "f", "Keep printing new events")], operands: [SwarmClient.operand]
+    options: [.flag("follow", "f", "Keep printing new events"), .json], operands: [SwarmClient.operand]
   ) { arguments in
     let (swarm, follows) = (try SwarmClient(arguments), arguments.flag("follow"))
     var last: Int64 = 0
@@ -107,7 +107,8 @@ public enum AetherSwarmCommands {
     while true {
       for event in V1.SwarmAuditAnswer(try await swarm.call("GET", "audit?after=\(last)")).items {
         let subject = event.initiative.map { "initiative \($0) " } ?? ""
-        try Output.write(Readable.whole("\(event[.time].text) \(subject)\(event.kind): \(event.text)") + "\n")
+        let line = Readable.whole("\(event[.time].text) \(subject)\(event.kind): \(event.text)")
+        try Output.write((arguments.wantsJSON ? event.json.text() : line) + "\n")
         last = event.number
       }
       guard follows else { return 0 }

@@ -140,7 +140,8 @@ enum UpdateCommands {
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(
       action, summary,
-      options: action == "pause" ? [] : [.flag("wait", nil, "Follow the rollout until it finishes"), timeout],
+      options: action == "pause"
+        ? [.json] : [.flag("wait", nil, "Follow the rollout until it finishes"), timeout, .json],
       operands: [Operand("NAME", "a firmware rollout", completion: .dynamic("kind:rollouts"))]
     ) { arguments in
       let client = try APIClient(arguments)

@@ -65,7 +65,7 @@ public enum ConsoleCommands {
   }
 
   private static let end = Command(
-    "end", "End sessions, closing their streams and terminals",
+    "end", "End sessions, closing their streams and terminals", options: [.json],
     operands: [Operand("ID", "session ID from `aether console sessions`", .atLeastOne)]
   ) { arguments in
     let client = try APIClient(arguments)
