@@ -186,7 +186,12 @@ class Python(Language):
         self.definitions["Manifest"] = "Manifest: TypeAlias = " + union(
             [name + "Manifest" for name in self.contract.kinds]
         )
-        self.definitions["Manifests"] = self.definitions.pop("Manifests")
+        # Python evaluates the definitions in order, so those that use a manifest move behind it.
+        late = {"Manifest"}
+        for name, definition in list(self.definitions.items()):
+            if name != "Manifest" and late & set(re.findall(r'(?<!")\b\w+', definition)):
+                late.add(name)
+                self.definitions[name] = self.definitions.pop(name)
         lines = [
             f'"""Types of the API. {NOTICE}"""',
             "# fmt: off\n# ruff: noqa",

@@ -239,8 +239,6 @@ ComposeRequestFilesItem = TypedDict("ComposeRequestFilesItem", {"path": Required
 ComposeRequest = TypedDict("ComposeRequest", {"action": Required[Literal["up", "start", "stop", "restart", "down"]], "name": str, "files": list[ComposeRequestFilesItem], "variables": dict[str, str], "profiles": list[str], "removeOrphans": bool, "services": list[str], "volumes": bool}, total=False)
 ComposeFinding = TypedDict("ComposeFinding", {"severity": Required[Literal["error", "warning"]], "message": Required[str], "file": str, "line": int, "field": str}, total=False)
 Reference: TypeAlias = InitiativeSpecTasksItemDeleteItem
-ComposeStep = TypedDict("ComposeStep", {"action": Required[Literal["apply", "delete", "start", "stop", "restart", "wait"]], "resources": list[Manifest], "targets": list[Reference], "seconds": int, "service": str, "condition": str, "dependent": str, "optional": bool}, total=False)
-ComposePlan = TypedDict("ComposePlan", {"name": Required[str], "set": Required[str], "findings": Required[list[ComposeFinding]], "unsetVariables": Required[list[str]], "orphans": Required[list[str]], "pulls": Required[list[str]], "results": Required[list[dict[str, Any]]], "steps": Required[list[ComposeStep]]}, total=False)
 ComposeProgress = TypedDict("ComposeProgress", {"state": Required[Literal["reached", "waiting", "failed"]], "message": Required[str], "stage": Required[str]}, total=False)
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)
@@ -432,6 +430,8 @@ VolumeManifest = TypedDict("VolumeManifest", {"apiVersion": str, "kind": Require
 Wire: TypeAlias = ResourceWith[WireSpec, WireResourceStatus]
 WireManifest = TypedDict("WireManifest", {"apiVersion": str, "kind": Required[Literal["Wire"]], "metadata": Required[DeclaredMetadata], "spec": WireSpec}, total=False)
 Manifest: TypeAlias = AgentManifest | AlertManifest | AppManifest | AutomatonManifest | BackupManifest | CellManifest | ConfigManifest | DeploymentManifest | DeviceManifest | FirmwareManifest | JobManifest | MachineSnapshotManifest | MachineManifest | NetworkManifest | NodeManifest | PodManifest | ProcessManifest | RolloutManifest | RouteManifest | SecretManifest | SwarmManifest | VolumeManifest | WireManifest
+ComposeStep = TypedDict("ComposeStep", {"action": Required[Literal["apply", "delete", "start", "stop", "restart", "wait"]], "resources": list[Manifest], "targets": list[Reference], "seconds": int, "service": str, "condition": str, "dependent": str, "optional": bool}, total=False)
+ComposePlan = TypedDict("ComposePlan", {"name": Required[str], "set": Required[str], "findings": Required[list[ComposeFinding]], "unsetVariables": Required[list[str]], "orphans": Required[list[str]], "pulls": Required[list[str]], "results": Required[list[dict[str, Any]]], "steps": Required[list[ComposeStep]]}, total=False)
 Manifests: TypeAlias = list[Manifest]
 ListAgentsAnswer = TypedDict("ListAgentsAnswer", {"agents": Required[list[AgentView]]}, total=False)
 CreateAgentJson = TypedDict("CreateAgentJson", {"name": Required[str], "spec": AgentSize}, total=False)

@@ -135,7 +135,7 @@ async def files(ai, target=BOX, folder="d"):
 async def workloads(ai):
     """Any kind, by its name alone."""
     containers = [{"name": name, "command": ["sh", "-c", f"echo {name}; exec sleep 999"]} for name in ["api", "side"]]
-    await ai("apply", yaml=json.dumps({"kind": "Pod", "metadata": {"name": "shop"}, "spec": {"containers": containers}}))
+    await ai("apply", yaml=json.dumps({"kind": "Pod", "metadata": {"name": "shop"}, "spec": {"containers": containers, "rollout": {"minReady": "0s"}}}))
     same(await ai("control", name="shop", action="scale", replicas=2), {"kind": "pod", "name": "shop", "phase": "Running"})
     rows = {row["name"]: row for row in (await ai("get"))["items"]}
     same((rows["box"]["kind"], rows["shop"]["kind"], rows["shop"]["ready"]), ("Agent", "Pod", 2))

@@ -81,7 +81,7 @@ await assert.rejects(client.wait("deployments", "web", "Running"), {
 // Workloads by their names
 const containers = Object.entries({ api: "echo one", side: "echo two" })
   .map(([name, text]) => ({ name, command: ["/bin/sh", "-c", `${text}; exec sleep 600`] }));
-await client.apply({ kind: "Pod", metadata: { name: "shop", labels: { a: "b" } }, spec: { containers } });
+await client.apply({ kind: "Pod", metadata: { name: "shop", labels: { a: "b" } }, spec: { containers, rollout: { minReady: "0s" } } });
 const shop = client.workload("shop");
 assert.equal((await shop.wait()).status.phase, "Running");
 const rows = await client.workloads({ selector: "a=b" });

@@ -91,7 +91,7 @@ with refused("deployments/web is rolled back", code="FAILED_PRECONDITION"):
 # Workloads by their names
 texts = {"api": "echo one", "side": "echo two"}
 containers = [{"name": name, "command": ["/bin/sh", "-c", f"{text}; exec sleep 600"]} for name, text in texts.items()]
-client.apply({"kind": "Pod", "metadata": {"name": "shop", "labels": {"a": "b"}}, "spec": {"containers": containers}})
+client.apply({"kind": "Pod", "metadata": {"name": "shop", "labels": {"a": "b"}}, "spec": {"containers": containers, "rollout": {"minReady": "0s"}}})
 shop = client.workload("shop")
 same(shop.wait()["status"]["phase"], "Running")
 same([(row["kind"], row["name"], row["ready"]) for row in client.workloads(selector="a=b")], [("Pod", "shop", 1)])
