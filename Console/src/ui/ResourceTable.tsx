@@ -5,7 +5,7 @@ import { href, hrefOf } from "@/data/route";
 import { type KindColumn, kindOf, nodeLabel, session } from "@/data/session";
 import { phaseOf, representativeOf, toneOf, toneOrder, useRepresentatives, valueAt } from "@/data/status";
 import { Age, Phase } from "./basics";
-import { bytes, cpu, label, number } from "./format";
+import { bytes, cpu, label, number, time } from "./format";
 import type { Selection } from "./selection";
 import { ageOrder, type SortValue } from "./sorting";
 import { type Column, Table } from "./Table";
@@ -16,6 +16,7 @@ function Value({ value, format }: { value: unknown; format: string }) {
   if (typeof value === "number" && format !== "text") {
     return <>{format === "bytes" ? bytes(value) : format === "cpu" ? cpu(value) : number(value)}</>;
   }
+  if (typeof value === "string" && /^\d{4}-\d\d-\d\dT[\d:.]+Z$/.test(value)) return <>{time(value)}</>;
   const text = Array.isArray(value) ? value.join(" ") : typeof value === "object" ? JSON.stringify(value) : `${value}`;
   return <span title={text}>{text}</span>;
 }
@@ -80,7 +81,7 @@ const measuredRowsMax = 200;
 function textWidthOf({ path, format }: KindColumn, rows: readonly Resource[]): number {
   if (format !== "text" || ["metadata.name", "status.message"].includes(path)) return 0;
   const lengths = rows.slice(0, measuredRowsMax).map((row) => String(valueAt(row, path) ?? "").length);
-  return Math.min(420, Math.ceil((Math.max(12, ...lengths) * 7.5 + 28) / 60) * 60);
+  return Math.min(420, Math.ceil((Math.max(12, ...lengths) * 7 + 24) / 40) * 40);
 }
 
 function columnsOf(name: string, textWidths: number[]): Column<Resource>[] {

@@ -8,6 +8,7 @@ import { type Progress, pullImage } from "@/parts/images";
 import { RunContainer } from "@/systems/cells/RunContainer";
 import {
   Age,
+  ageOrder,
   Button,
   bytes,
   type Column,
@@ -59,11 +60,24 @@ export default function Images() {
       toast(`${counted(gone.images, "image")} deleted, ${bytes(gone.bytes)} freed`);
     });
   const columns: Column<Image>[] = [
-    { title: "Name", cell: ({ name }) => <span title={name}>{name}</span> },
+    { title: "Name", cell: ({ name }) => <span title={name}>{name}</span>, sortBy: ({ name }) => name },
     { title: "Digest", width: 130, from: 560, cell: ({ digest }) => <code title={digest}>{digest.slice(7, 19)}</code> },
-    { title: "Size", width: 80, align: "right", cell: ({ size }) => bytes(size) },
-    { title: "Layers", width: 70, align: "right", from: 700, cell: ({ layers }) => layers },
-    { title: "Age", width: 100, from: 700, cell: ({ createdAt }) => <Age of={createdAt} /> },
+    { title: "Size", width: 80, align: "right", cell: ({ size }) => bytes(size), sortBy: ({ size }) => size },
+    {
+      title: "Layers",
+      width: 70,
+      align: "right",
+      from: 700,
+      cell: ({ layers }) => layers,
+      sortBy: ({ layers }) => layers,
+    },
+    {
+      title: "Age",
+      width: 100,
+      from: 700,
+      cell: ({ createdAt }) => <Age of={createdAt} />,
+      sortBy: ({ createdAt }) => ageOrder(createdAt),
+    },
   ];
   const [mayRun, mayRemove] = [can("apply", "Pod"), can("delete", "Cell")];
   if (mayRun || mayRemove) {

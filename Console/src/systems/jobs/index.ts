@@ -48,6 +48,7 @@ export const jobs: System = {
       icon: calendarCheck,
       section: "Workloads",
       deletion: { erased: "its runs and their logs" },
+      summarized: ["nextRun"],
       summary: lazy(() => import("./JobSummary")),
       tabs: [{
         path: "logs",

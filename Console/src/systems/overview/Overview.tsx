@@ -8,7 +8,9 @@ import { useWorkloads, type Workload } from "@/data/workloads";
 import { targetName } from "@/shell/BulkActions";
 import { Filter } from "@/shell/KindList";
 import { readableKinds, viewOf } from "@/shell/places";
+import { HostMetrics } from "@/systems/history/HostMetrics";
 import { Badge, number, PageFrame, useCommand } from "@/ui";
+import { CreateButtons } from "./CreateButtons";
 import { WorkloadTable } from "./WorkloadTable";
 
 /** What is wrong with resources that are not workloads, such as routes, devices and alerts. */
@@ -47,11 +49,17 @@ export function Overview() {
     <PageFrame
       title="Overview"
       beside={rows && rows.length > 0 && <Verdict rows={rows} />}
-      actions={<Filter text={filter} onChange={setFilter} />}
+      actions={<CreateButtons />}
       fills
     >
-      {rows && <Kinds rows={rows} chosen={kind} onChoose={setKind} />}
-      <WorkloadTable rows={rows} error={error} filter={filter} kind={kind} />
+      <div className="fill overview">
+        <HostMetrics />
+        <div className="toolbar filters">
+          <Filter text={filter} onChange={setFilter} />
+          {rows && <Kinds rows={rows} chosen={kind} onChoose={setKind} />}
+        </div>
+        <WorkloadTable rows={rows} error={error} filter={filter} kind={kind} />
+      </div>
     </PageFrame>
   );
 }
@@ -87,8 +95,8 @@ function Kinds(props: { rows: readonly Workload[]; chosen: string; onChoose: (ki
         >
           {viewOf(kind).title} <strong>{number(size)}</strong>
           {failed > 0
-            ? <span className="bad">{number(failed)} failing</span>
-            : degraded > 0 && <span className="warn">{number(degraded)} degraded</span>}
+            ? <span className="bad">({number(failed)} failing)</span>
+            : degraded > 0 && <span className="warn">({number(degraded)} degraded)</span>}
         </button>
       ))}
     </div>

@@ -27,6 +27,8 @@ import {
 
 const healthRank = ({ health }: Workload) => Object.keys(healthTones).indexOf(health);
 const text = (value = "") => <span title={value}>{value}</span>;
+/** Without its registry, which would leave no room for its name and tag. */
+const shortImage = (image: string) => image.replace(/^[^/]*[.:][^/]*\/(library\/)?/, "");
 
 function Name({ kind, name, partOf }: Workload) {
   return <a className={partOf && "inner"} href={hrefOf({ kind, metadata: { name } })} title={name}>{name}</a>;
@@ -55,18 +57,23 @@ const columns: Column<Workload>[] = [
     ),
     sortBy: ({ kind }) => kind,
   },
-  { title: "State", width: 136, cell: State, sortBy: (row) => `${healthRank(row)} ${row.state}` },
-  { title: "Image", from: 800, cell: ({ images }) => text(images.join(", ")), sortBy: ({ images }) => images[0] },
+  { title: "State", width: 124, cell: State, sortBy: (row) => `${healthRank(row)} ${row.state}` },
+  {
+    title: "Image",
+    from: 800,
+    cell: ({ images }) => <span title={images.join(", ")}>{images.map(shortImage).join(", ")}</span>,
+    sortBy: ({ images }) => images.map(shortImage).join(),
+  },
   {
     title: "Ports",
-    width: 200,
+    width: 190,
     from: 1000,
     cell: ({ ports }) => text(ports.join(", ")),
     sortBy: ({ ports }) => ports[0],
   },
   {
     title: "CPU",
-    width: 68,
+    width: 64,
     align: "right",
     from: 640,
     cell: ({ cpuMillicores }) => cpuMillicores !== undefined && cpu(cpuMillicores),

@@ -3,6 +3,7 @@ import { useParameter } from "@/data/route";
 import { useWorkloads } from "@/data/workloads";
 import { Filter } from "@/shell/KindList";
 import { PageFrame, useCommand } from "@/ui";
+import { CreateButtons } from "./CreateButtons";
 import { WorkloadTable } from "./WorkloadTable";
 
 /** What `aether ps` prints. */
@@ -13,17 +14,15 @@ export function Workloads() {
   const { items, error } = useWorkloads(withInner);
   const rows = useMemo(() => withInner ? items : items?.filter(({ partOf }) => !partOf), [items, withInner]);
   useCommand(withInner ? ["ps", "--all"] : ["ps"]);
-  const actions = (
-    <>
-      <label className="check">
-        <input type="checkbox" checked={withInner} onChange={({ target }) => setAll(target.checked ? "true" : "")} />
-        Inner cells and processes
-      </label>
-      <Filter text={filter} onChange={setFilter} />
-    </>
-  );
   return (
-    <PageFrame title="Workloads" actions={actions} fills>
+    <PageFrame title="Workloads" actions={<CreateButtons />} fills>
+      <div className="toolbar filters">
+        <Filter text={filter} onChange={setFilter} />
+        <label className="check">
+          <input type="checkbox" checked={withInner} onChange={({ target }) => setAll(target.checked ? "true" : "")} />
+          Inner cells and processes
+        </label>
+      </div>
       <WorkloadTable rows={rows} error={error} filter={filter} />
     </PageFrame>
   );

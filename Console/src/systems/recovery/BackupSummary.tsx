@@ -2,8 +2,8 @@ import { useState } from "react";
 import type { BackupSpec, Schemas } from "aether";
 import { useFetch } from "@/data/fetch";
 import { href } from "@/data/route";
-import { routeOf, session } from "@/data/session";
-import { specOf, statusOf } from "@/data/status";
+import { kindOf, routeOf, session } from "@/data/session";
+import { messageOf, specOf, statusOf, valueAt } from "@/data/status";
 import type { ResourceProps } from "@/shell/registry";
 import {
   Age,
@@ -28,8 +28,13 @@ import RestoreBackup, { type Snapshot } from "./RestoreBackup";
 const startOf = ({ id }: Snapshot) => id.replace(/^(....)(..)(..)-(..)(..)(..).*/, "$1-$2-$3T$4:$5:$6Z");
 
 export default function BackupSummary({ resource }: ResourceProps) {
-  const { repository, secret = "", schedule, timeZone = "UTC", keep = {} } = specOf<BackupSpec>(resource);
+  const { repository, secret = "", schedule, timeZone = "UTC" } = specOf<BackupSpec>(resource);
+  const keep = resource.spec.keep ?? valueAt(kindOf(resource.kind)?.schema, "properties.keep.default") ?? {};
   const { lastRun, lastSuccessAt, nextRunAt } = statusOf<"backups">(resource);
+  // The status at the top of the page has some of them.
+  const unsaid = (texts: string[] = []) => texts.filter((text) => !messageOf(resource).includes(text)).join("\n");
+  const problems = unsaid(lastRun?.problems);
+  const warnings = unsaid(lastRun?.warnings);
   return (
     <>
       <div className="figures">
@@ -43,8 +48,8 @@ export default function BackupSummary({ resource }: ResourceProps) {
           </>
         )}
       </div>
-      {!!lastRun?.problems.length && <Notice tone="bad">{lastRun.problems.join("\n")}</Notice>}
-      {!!lastRun?.warnings.length && <Notice tone="warn">{lastRun.warnings.join("\n")}</Notice>}
+      {problems && <Notice tone="bad">{problems}</Notice>}
+      {warnings && <Notice tone="warn">{warnings}</Notice>}
       {session.isAdministrator && <Snapshots resource={resource} />}
       <Section title="Settings">
         <Facts
@@ -52,7 +57,7 @@ export default function BackupSummary({ resource }: ResourceProps) {
             ["Repository", repository],
             ["Secret", <a key="secret" href={href("secrets", secret)}>{secret}</a>],
             ["Schedule", schedule ? `${schedule} (${timeZone})` : "None"],
-            ["Retention", Object.entries(keep).map(([period, count]) => `${period} ${count}`).join(", ")],
+            ["Retention", Object.entries(keep as object).map(([period, count]) => `${period} ${count}`).join(", ")],
           ]}
         />
       </Section>
@@ -82,11 +87,21 @@ function Snapshots({ resource }: ResourceProps) {
       cell: (row) => <Button onClick={() => choose(row)}>Restore</Button>,
     },
   ];
+  const problems = data?.problems.join("\n");
+  const empty = (
+    <Empty title="No snapshots yet">
+      {!lastRun && problems && (
+        <details>
+          <summary>The repository cannot be read. If it does not exist, the first backup creates it.</summary>
+          {problems}
+        </details>
+      )}
+    </Empty>
+  );
   return (
     <Section title="Snapshots">
       <Problem error={error} />
-      {/* The first backup creates the repository, so until then it need not be readable. */}
-      {!!data?.problems.length && <Notice tone={lastRun ? "warn" : "idle"}>{data.problems.join("\n")}</Notice>}
+      {lastRun && problems && <Notice tone="warn">{problems}</Notice>}
       {!data ? !error && <Loading /> : (
         <Table
           label="Snapshots"
@@ -94,7 +109,7 @@ function Snapshots({ resource }: ResourceProps) {
           rows={[...data.items].reverse()}
           rowKey={({ id, node }) => `${id} ${node}`}
           rowsMax={12}
-          empty={<Empty title="No snapshots yet" />}
+          empty={empty}
         />
       )}
       {chosen && <RestoreBackup resource={resource} snapshot={chosen} onClose={() => choose(undefined)} />}

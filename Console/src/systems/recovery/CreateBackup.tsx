@@ -6,7 +6,7 @@ import { go } from "@/data/route";
 import { useResources } from "@/data/store";
 import { useForm } from "@/systems/admin/forms";
 import { valuesOf } from "@/systems/secrets/entries";
-import { Field, FormDialog } from "@/ui";
+import { errorText, Field, FormDialog } from "@/ui";
 
 export default function CreateBackup({ onClose }: { onClose: () => void }) {
   const secrets = useResources("Secret");
@@ -33,7 +33,10 @@ export default function CreateBackup({ onClose }: { onClose: () => void }) {
       documents.unshift({ kind: "Secret", metadata: { name: secret }, spec: valuesOf(entries) });
     }
     // Replacing the password of an existing repository would lock its snapshots away.
-    const { results } = await client.apply(documents, { dryRun: true });
+    const { results } = await client.apply(documents, { dryRun: true }).catch((error) => {
+      // Without the index of the document, which the form does not show.
+      throw new Error(errorText(error).replace(/^\[\d+\]: /, ""));
+    });
     const taken = results.filter(({ planned }) => planned !== "created").pop()?.resource;
     if (taken) throw new Error(`${taken.kind} ${taken.metadata.name} already exists. Choose another name.`);
     await client.apply(documents);

@@ -41,7 +41,7 @@ def declared_rows(node, user):
     # An automaton has no log page of its own; the tab comes from the verbs of its kind.
     user.go("automata/thermostat/logs")
     user.command("aether logs -f automaton/thermostat")
-    expect(page.locator(".log-status")).to_contain_text("Following")
+    expect(page.get_by_role("log")).to_contain_text("started in idle")
 
 
 def sorting(node, user):
@@ -61,8 +61,10 @@ def sorting(node, user):
     for direction in ["descending", "ascending"]:
         user.press("Memory")
         expect(page.get_by_role("columnheader", name="Memory")).to_have_attribute("aria-sort", direction)
-    user.go("cells?sort=-name&filter=running")
-    expect(names(page, "Cells")).to_have_text(["web/v1-1/api", "web/v1-1", "idle"])
+    user.go("cells?sort=-name")
+    expect(names(page, "Cells")).to_have_text(["web/v1-1/api", "web/v1-1", "idle", "dead"])
+    page.get_by_role("searchbox").fill("failed")
+    expect(names(page, "Cells")).to_have_text(["dead"])
 
 
 def bulk_actions(node, user):
@@ -107,7 +109,12 @@ def overview(node):
     with console(node) as user:
         page = user.page
         expect(page.get_by_text("Nothing runs yet")).to_be_visible()
+        expect(page.get_by_role("region", name="Host")).to_contain_text("Memory")
         user.check()
+        for button, text in [("Run a container", "aether apply -f container.yaml"), ("Deploy Compose", "compose.yaml")]:
+            user.press(button)
+            expect(page.get_by_role("dialog")).to_contain_text(text)
+            user.press("Close")
 
         node.apply("Cell", "shop")
         node.apply("Process", "shop/api", command=["sleep", "999"])
@@ -147,6 +154,8 @@ def overview(node):
         expect(page.get_by_text("No cells yet")).to_be_visible()
         same(node.get("processes")["items"], [])
         page.set_viewport_size({"width": 390, "height": 800})
+        user.check()
+        expect(user.go("").get_by_role("region", name="Host")).to_be_visible()
         user.check()
         page.set_viewport_size({"width": 1440, "height": 900})
         for task in [declared_rows, sorting, bulk_actions]:

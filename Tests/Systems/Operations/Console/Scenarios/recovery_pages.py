@@ -34,7 +34,7 @@ def back_up(node, user):
     user.press("Create")
     expect(page.get_by_text("No snapshots yet")).to_be_visible()
     user.press("Back up now")
-    user.press("Back up")
+    user.press("Back up", within=dialog)
     snapshots = page.get_by_role("table", name="Snapshots")
     expect(snapshots.locator("tbody tr")).to_have_text([re.compile("Complete")])
     expect(dialog).to_have_count(0)
