@@ -9,7 +9,10 @@ import Synchronization
 /// Workloads of any kind, by their names.
 extension API {
   private static let controlTime = Duration.seconds(120)
-  private static let busyPhases = ["Pending", "Creating", "Starting", "Stopping", "Updating", "Progressing"]
+  /// A deployment is degraded while further replicas start.
+  private static let busyPhases = [
+    "Pending", "Creating", "Starting", "Stopping", "Updating", "Progressing", "Degraded",
+  ]
 
   /// What the arguments stand for. Without `kind`, the API finds the name among the kinds that have the verb.
   func target(_ arguments: JSON, for verb: Verb) async throws -> Target {
