@@ -119,6 +119,7 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
         <Ports {...lists} />
         <Variables {...lists} />
         <Volumes {...lists} />
+        <h3>Limits and network</h3>
         <div className="run-fields">
           <Field label="CPU limit" hint={hint("cpu", "In cores, such as 0.5")}>
             <input placeholder="None" {...bind("cpu")} />

@@ -176,5 +176,8 @@ export function atInput(error: unknown, form: Form, manifests: Manifest[]): unkn
   const [, index = 0, field = ""] = /^(?:\[(\d+)\])?\.?(.*)$/s.exec(error.field) ?? [];
   const manifest = manifests.at(Number(index));
   const input = manifest && inputOf(form, manifest, field);
-  return input ? new FieldError(input, error.message.replace(/^\[\d+\]: /, "")) : error;
+  if (!input) return error;
+  const message = error.message.replace(/^\[\d+\]: /, "");
+  // In a row, the field's path tells which of the inputs is meant.
+  return new FieldError(input, input.includes(".") ? message : message.replace(`${field} is `, "The value is "));
 }

@@ -137,7 +137,7 @@ export function Variables({ form, problem, onChange }: ListProps) {
           </Field>
           <Field label="Source">
             <select {...bind("source")}>
-              <option value="plain">Plain value</option>
+              <option value="plain">Plain text</option>
               <option value="secret">New secret</option>
               {stored.map(([secret, key]) => (
                 <option key={`${secret} ${key}`} value={`${secret} ${key}`}>Secret {secret}: {key}</option>

@@ -88,7 +88,9 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     if (dropped) open(dropped);
     return () => void (isOpen.current = false);
   }, []);
-  useEffect(() => outcome.current?.scrollIntoView({ block: "nearest" }), [plan, error]);
+  useEffect(() => {
+    if (error || plan && !isReviewing) outcome.current?.scrollIntoView({ block: "nearest" });
+  }, [plan, error]);
 
   async function review(wanted = form) {
     if (work) return;

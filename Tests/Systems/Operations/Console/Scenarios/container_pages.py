@@ -97,6 +97,7 @@ def deploy(node, user, port):
     paste(page, "YAML of", COMPOSE.replace("init:", "innit:"))
     user.press("Deploy as a project")
     dialog = page.get_by_role("dialog")
+    expect(dialog).to_contain_text("innit")
     user.press("Review")
     findings = dialog.get_by_role("group", name="Findings")
     expect(findings).to_contain_text(re.compile("compose.yaml:6: services.web.innit: .*did you mean init"))
