@@ -301,10 +301,12 @@ struct CellCore: WorkloadCore {
   private mutating func status(_ progress: Progress, _ cell: CellObservation?, _ view: WorkloadView) -> JSONObject {
     let processes = view.children.filter { !$0.isHost }
     let running = processes.count { $0.isRunning }
+    // The processes of a pod are in the cells of its containers.
+    let counts = declared.spec?.isPod == true ? nil : "\(running)/\(processes.count)"
     let members = V1.Cell.Status(
       readyAt: cell?.createdAt, addresses: cell?.addresses.nonEmpty,
       processes: .init(
-        total: Int64(processes.count), running: Int64(running), summary: "\(running)/\(processes.count)"),
+        total: Int64(processes.count), running: Int64(running), summary: counts),
       backups: cell?.isPaused == true && view.inFlight == nil ? declared.spec?.backups(view).nonEmpty : nil,
       layer: layer, ports: ports.status, restarts: view.children.reduce(0) { $0 + $1.restarts }
     ).object

@@ -33,30 +33,30 @@ def start(node):
 @scenario
 def a_rollback_keeps_the_output(node):
     ada = start(node)
-    good = {"app": "echo good; exec sleep 999", "side": "echo beside; exec sleep 999"}
+    good = {"side": "echo beside; exec sleep 999", "app": "echo good; exec sleep 999"}
     node.sh("aether apply --wait -f -", pod(good))
     node.refuses("aether logs -p api", "pod api has no previous log")
-    bad = json.loads(pod(good | {"app": "seq 100000; sleep 0.1; echo FATAL >&2; exit 1"}))
-    bad["spec"]["containers"][0] |= {"restart": {"policy": "never"}, "probes": {"readiness": {"exec": ["false"]}}}
+    bad = json.loads(pod(good | {"app": "seq -f %01000g 1000; seq 20; sleep 0.1; echo FATAL >&2; exit 1"}))
+    bad["spec"]["containers"][1] |= {"restart": {"policy": "never"}, "probes": {"readiness": {"exec": ["false"]}}}
     result = node.result("aether apply --wait -f -", json.dumps(bad))
     assert result.returncode == 1 and "rolled back" in result.stderr, result
-    assert "api/v2-1/app/main:\n  | 99992\n" in result.stderr and "  | FATAL\n" in result.stderr, result
+    assert "api/v2-1/app/main:\n  | 12\n" in result.stderr and "  | FATAL\n" in result.stderr, result
     assert "good" not in result.stderr, result
 
     until(lambda: len(kept(node)) == 2)
-    assert max(map(os.path.getsize, kept(node))) <= 512 << 10
+    assert 500 << 10 < max(map(os.path.getsize, kept(node))) <= 512 << 10
     node.kill()
     node.start(rate=FAST)
     same(node.sh("aether logs -p api -c app --stream stderr"), "api/v2-1/app/main | FATAL")
     same(node.sh("aether logs -pf pod/api/side"), "api/v2-1/side/main | beside")
-    same(ada.send("GET", "/v1/processes/api%2Fv2-1%2Fapp%2Fmain/logs?previous=true&tail=2").text, "100000\nFATAL\n")
+    same(ada.send("GET", "/v1/processes/api%2Fv2-1%2Fapp%2Fmain/logs?previous=true&tail=2").text, "20\nFATAL\n")
     node.refuses("aether logs -p api -c db", "has no container db")
 
     node.sh("aether user add eve; aether user add bob; aether user team bob ada; aether user allow bob --actions get")
     for name, status in [("bob", 403), ("eve", 404)]:
         user = User(node, token=node.sh(f"aether user token {name}"))
         for path in ["pods/api", "processes/api%2Fv2-1%2Fapp%2Fmain"]:
-            same(user.send("GET", f"/v1/{path}/logs?previous=true", headers={"aether-owner": "ada"} if name == "bob" else {}).status_code, status)
+            same(user.send("GET", f"/v1/{path}/logs?previous=true").status_code, status)
 
     node.sh("aether delete pod api; aether apply --wait -f -", pod(good))
     node.refuses("aether logs -p api", "has no previous log")

@@ -29,13 +29,18 @@ extension LogHolder {
 /// The end of the log that a process had when it was removed from the node.
 struct KeptLog: Sendable {
   let process: String
+  /// Identifies the last run in it.
+  let run: String
   let keptAt: Timestamp
 
-  var json: JSON { ["process": .string(process), "keptAt": .integer(keptAt.milliseconds)] }
+  var json: JSON { ["process": .string(process), "run": .string(run), "keptAt": .integer(keptAt.milliseconds)] }
 }
 
 extension KeptLog {
-  init(_ json: JSON) { self.init(process: json["process"].text, keptAt: Timestamp(milliseconds: json["keptAt"].whole)) }
+  init(_ json: JSON) {
+    self.init(
+      process: json["process"].text, run: json["run"].text, keptAt: Timestamp(milliseconds: json["keptAt"].whole))
+  }
 }
 
 /// The kept logs of this node: a folder for each holder, with `index.json` and a file for each name of a process.
@@ -78,16 +83,16 @@ final class KeptLogFiles: Sendable {
   private static func digest(_ text: String) -> String { Hex.encode(Digest.sha256(text.utf8).prefix(16)) }
 
   /// Replaces the log that was kept under that name.
-  func write(_ bytes: [UInt8], of process: String, _ holder: LogHolder) async throws {
+  func write(_ bytes: [UInt8], _ log: KeptLog, _ holder: LogHolder) async throws {
     await changing.enter()
     defer { changing.leave() }
-    let all = logs(of: holder).filter { $0.process != process } + [KeptLog(process: process, keptAt: .now())]
+    let all = logs(of: holder).filter { $0.process != log.process } + [log]
     let kept = Array(all.suffix(Self.countMax))
     // Known before it is written, so that what a full disk leaves is removed with its holder.
     index.withLock { $0[holder] = $0[holder] ?? [] }
     try await Thread.attempt(name: "kept-log") { [self] in
       try Files.makeDirectories(folder(holder))
-      try Files.replace(path(process, holder), with: bytes, durable: false)
+      try Files.replace(path(log.process, holder), with: bytes, durable: false)
       let record: JSON = ["holder": holder.json, "logs": .array(kept.map(\.json))]
       try Files.replace(folder(holder) + "/index.json", with: record.bytes(), durable: false)
       for old in all.dropLast(Self.countMax) { try Files.removeTree(path(old.process, holder)) }

@@ -12,15 +12,17 @@ import Store
 /// Keeps the end of a log when its process is removed from the node while its workload goes on, and removes it with that
 /// workload.
 final class KeptLogs: Sendable {
-  private static let linesMax = 10_000
+  private static let linesMax = 5000
   private static let lineBytesMax = 16 << 10
-  /// A machine that does not answer must not hold up its own removal.
-  private static let patience = Duration.seconds(5)
+  /// A machine that does not answer must not hold up its own removal for ever.
+  private static let patience = Duration.seconds(30)
 
   let calls: KeptLogCalls
   private let files: KeptLogFiles
   private let store: ResourceStore
   private let logger = Logger("cells")
+  /// The processes whose logs are being read.
+  private let busy = Monitor<Set<WorkloadID>>([])
 
   init(_ context: ServiceContext) {
     files = KeptLogFiles(directory: context.folders.state + "/node/previous")
@@ -42,28 +44,35 @@ final class KeptLogs: Sendable {
   /// Before a cell is removed with its processes.
   func keepAll(in id: WorkloadID, of host: any CellHost) async {
     guard let cell = try? await host.status(cell: id) else { return }
-    for process in cell.processes { await keep(process.configuration, in: cell.configuration, host) }
+    for process in cell.processes { await keep(process, in: cell.configuration, host) }
   }
 
   /// Before a process is removed. Only the workload of a replica goes on without it.
   func keep(process id: WorkloadID, in cell: WorkloadID, of host: any CellHost) async {
-    guard let process = try? await host.status(cell: cell, process: id).configuration,
-      ResourceName.leaf(process.name) == Replica.processName, let cell = try? await host.status(cell: cell)
+    guard let process = try? await host.status(cell: cell, process: id),
+      ResourceName.leaf(process.configuration.name) == Replica.processName,
+      let cell = try? await host.status(cell: cell)
     else { return }
     await keep(process, in: cell.configuration, host)
   }
 
-  private func keep(_ process: ProcessConfiguration, in cell: CellConfiguration, _ host: any CellHost) async {
+  private func keep(_ status: ProcessStatus, in cell: CellConfiguration, _ host: any CellHost) async {
+    let process = status.configuration
     do {
+      // A process and its cell may be removed at the same time. The later one must neither remove the log while it is
+      // read, nor replace what was kept by the rest of it.
+      try await busy.when { $0.insert(process.id).inserted ? true : nil }
+      defer { busy.update { _ = $0.remove(process.id) } }
       let key = ResourceKey(owner: cell.owner, kind: V1.Process.kind, name: process.name)
       guard let resource = try await store.find(key), resource.metadata.uid == process.id,
-        let holder = try await holder(of: resource), try await store.find(holder.key)?.isDeleting != true
+        let holder = try await holder(of: resource), try await store.find(holder.key)?.isDeleting != true,
+        !files.logs(of: holder).contains(where: { $0.run == status.run })
       else { return }
       let bytes = try await atMost(Self.patience) {
         try await Self.end(of: host.readLog(cell: cell.id, process: process.id, LogQuery(tail: Self.linesMax)))
       }
       guard let bytes else { throw APIError(.unavailable, "reading it takes too long") }
-      try await files.write(bytes, of: process.name, holder)
+      try await files.write(bytes, KeptLog(process: process.name, run: status.run, keptAt: .now()), holder)
       // It may have been deleted meanwhile.
       if !holder.isReplicated, try await isGone(holder) { try await files.remove(holder) }
     } catch {
@@ -154,6 +163,16 @@ final class KeptLogs: Sendable {
       } catch { isDone = false }
     }
     return isDone
+  }
+}
+
+extension ProcessStatus {
+  /// Identifies its last run.
+  fileprivate var run: String {
+    switch state {
+    case .starting: configuration.id
+    case .running(_, let startedAt), .exited(_, let startedAt, _): "\(configuration.id)/\(startedAt)"
+    }
   }
 }
 
