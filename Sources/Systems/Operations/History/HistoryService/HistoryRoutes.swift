@@ -1,6 +1,7 @@
 import Async
 import ClusterAPI
 import CommonSchema
+import Control
 import Gateway
 import HTTP
 import HTTPServer
@@ -44,9 +45,12 @@ struct HistoryRoutes: Sendable {
     query.createdAt = metadata.createdAt.milliseconds
     // It may have run on any node before.
     let nodes = try await gateway.daemons().compactMap(\.name).filter { $0 != gateway.membership.node }
-    let own = try await answer(query)
-    let others = await withTaskGroup(of: Answer?.self) { [query] group in
-      for node in nodes { group.addTask { try? await answer(query, on: node) } }
+    var asked = query
+    // Nodes read their usage at different moments, so the newest sum would lack some of them.
+    if !nodes.isEmpty { asked.until = min(query.until, (Timestamp.now() + Controller.usageInterval * -2).milliseconds) }
+    let own = try await answer(asked)
+    let others = await withTaskGroup(of: Answer?.self) { [asked] group in
+      for node in nodes { group.addTask { try? await answer(asked, on: node) } }
       return await group.reduce(into: [Answer]()) { if let answer = $1 { $0.append(answer) } }
     }
     return try response(query, [own] + others, isComplete: others.count == nodes.count)

@@ -57,7 +57,7 @@ def of_workloads_and_the_host(node):
     declare(root, "Cell", "web", ports=[{"port": 8000, "hostPort": port}])
     declare(root, "Process", "web/main", command=["busybox", "httpd", "-f", "-p", "8000", "-h", "/etc"])
     declare(root, "Cell", "batch")
-    declare(root, "Job", "batch/spin", process={"command": ["sh", "-c", "while :; do sleep 0.01; done"]})
+    declare(root, "Job", "batch/spin", command=["sh", "-c", "while :; do sleep 0.01; done"])
 
     until(lambda: holds(ada, "pods/shop", 2))
     until(lambda: any(mean > 0 for _, mean, _ in series(root, "jobs/batch%2Fspin", "cpu")))
