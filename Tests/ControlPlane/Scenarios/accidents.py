@@ -261,9 +261,10 @@ def busy_without_descriptors(node):
 
     with ThreadPoolExecutor(len(clients)) as pool:
         list(pool.map(keep_busy, clients))
+    clients[0].request("GET", "/v1/cells")
+    same(len(json.load(clients[0].getresponse())["items"]), 160)
     for stranger in strangers:
         stranger.close()
-    node.apply("Cell", "after")
 
 
 main()

@@ -134,7 +134,7 @@ def parts_decide_about_rights(node):
 
 def the_table_of_verbs_holds(node, ada):
     """Runs every cell of the manual's table, but for those that the scenarios here check more closely."""
-    section = read(PROJECT + "/docs/reference/cli.md").split("## Verbs")[1]
+    section = read(PROJECT + "/docs/reference/cli.md").split("## Verbs")[1].split("\n## ")[0]
     head, _, *rows = [[cell.strip() for cell in line.split("|")[1:-1]] for line in section.splitlines() if line.startswith("|")]
     names = {
         "cell": "chores", "process": "chores/server", "deployment": "web", "pod": "shop", "job": "chores/once", "machine": "dev",
