@@ -3,6 +3,7 @@ import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
+import JSON
 import MachinesSchema
 import Model
 import OperationsSchema
@@ -63,12 +64,25 @@ extension V1.Resource {
     let spec = podSpec
     let containers = spec.containers + spec.initContainers.map { V1.Pod.Spec.Container($0.json) }
     let mounts = containers.flatMap(\.mounts) + cellSpec.mounts
-    let variables = containers.flatMap { $0.environment.compactMap(\.value.value) }
+    let environments =
+      containers.map { $0[.environment] } + [agentSpec[.environment], machineSpec.process?[.environment]]
+    let variables = environments.flatMap {
+      V1.Process.Spec(fields: [.environment: $0]).environment.compactMap(\.value.value)
+    }
+    let credentials = kind == V1.Agent.kind ? self.spec.secretNames : []
     let names = [
-      "volume": mounts.map(\.volume), "secret": mounts.map(\.secret) + variables.map(\.secret),
+      "volume": mounts.map(\.volume), "secret": mounts.map(\.secret) + variables.map(\.secret) + credentials,
       "config": mounts.map(\.config) + variables.map(\.config),
       "network": [spec.network?.name] + (spec.network?.others ?? []).map(\.name),
     ]
     return names.flatMap { kind, names in names.compactMap(\.self).map { "\(kind) \($0)" } }
+  }
+}
+
+extension JSON {
+  /// An agent names secrets for its model, its egress and its tools.
+  fileprivate var secretNames: [String?] {
+    let inner = objectValue?.members.map(\.value) ?? arrayValue ?? []
+    return [self["secret"]?.stringValue] + inner.flatMap(\.secretNames)
   }
 }

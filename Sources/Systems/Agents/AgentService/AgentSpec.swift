@@ -28,6 +28,12 @@ package struct AgentSpec: WorkloadSpec {
     size = Sandbox.Size(memoryBytes: (fields.memory >> 20) << 20, millicores: fields.cpu)
     diskBytes = (fields.disk >> 20) << 20
     dependencies = fields.dependencies
+    // Such a program takes chats from whoever can connect to it.
+    guard fields.network == nil || fields.speaks != .websocket else {
+      throw .invalid(
+        "spec.network", "would let its members chat with a program that speaks websocket",
+        accepted: "no network, or another value of spec.speaks")
+    }
     network = try fields.network.map { network throws(APIError) in
       try CellNetworkSpec(.init(network.json), path: "spec.network")
     }

@@ -257,6 +257,7 @@ extension Machine {
   public func stop() async throws {
     try await enqueue { machine in
       guard machine.record.state != .stopped else { return }
+      await machine.waitForBackup()
       do {
         // Its memory has data that is not on its disk yet.
         if machine.record.state == .hibernated { try await machine.restore() }

@@ -38,8 +38,16 @@ extension Machine {
     take(report)
   }
 
+  /// The backup of a volume freezes the machine for as long as its client reads, and a guest that does not answer is
+  /// killed.
+  func waitForBackup() async {
+    guard !record.isCell, (try? sharesFiles) == true else { return }
+    while await node.isFrozen(cell: id), (try? await Task.sleep(for: .milliseconds(200))) != nil {}
+  }
+
   /// For what a deletion waits for: a guest that does not do it is ended.
   func demand(_ body: () async throws -> Void) async throws(NodeError) {
+    await waitForBackup()
     let jail = try running().jail
     do { try await body() } catch {
       if record.state == .running, !Task.isCancelled { lose(jail, "the guest did not stop its workload: \(error)") }

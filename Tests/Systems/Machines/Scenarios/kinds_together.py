@@ -211,6 +211,8 @@ def agent_has_secrets_a_route_and_a_network(node, isolation):
     assert "Connection refused" in node.result("aether exec shop -- wget -qO- scout:7079").stderr
     egress = {"kind": "Agent", "metadata": {"name": "a"}, "spec": {"network": {"name": "lab", "egress": "all"}}}
     node.refuses("aether apply -f -", "spec.network.egress", json.dumps(egress))
+    egress["spec"] = {"network": {"name": "lab"}, "speaks": "websocket", "command": ["serve"]}
+    node.refuses("aether apply -f -", "would let its members chat", json.dumps(egress))
 
     route = {"kind": "Route", "metadata": {"name": "a"}, "spec": {"host": "a.test"}}
     route["spec"]["paths"] = [{"agent": "scout", "port": 7079}]
@@ -230,8 +232,11 @@ def agent_has_secrets_a_route_and_a_network(node, isolation):
     node.kill()
     node.start()
     until(lambda: node.succeeds(f"aether agent exec scout -- {get} shop"))
+    # Without its secret it goes on, and still follows its network's policy.
+    node.sh("aether delete secret db")
     change(node, "agent scout", labels={"trust": "low"})
     until(lambda: "Connection refused" in node.result(f"aether agent exec scout -- {get} shop").stderr)
+    same(inside(node, "agent scout", values), f"{SECOND} {SECOND}")
     node.sh("aether delete cell shop; aether delete network lab --no-wait")
     until(lambda: status(node, "network lab").get("message") == "is in use by agent scout")
     change(node, "agent scout", network=None)

@@ -8,7 +8,10 @@ extension AgentService: PortProvider {
   /// The agent stays awake while the connection is open.
   public func connect(toPort port: UInt16, of uid: String, on loop: EventLoop) async throws -> Int32? {
     guard let agent = fleet.agent(uid: uid) else { return nil }
-    guard port != RuntimeLink.port else { throw APIError(.forbidden, "port \(port) is used by the runtime") }
+    let servesItself = await agent.spec.servesItself
+    guard port != RuntimeLink.port, !servesItself || port != RuntimeLink.foreignPort else {
+      throw APIError(.forbidden, "port \(port) is used by the runtime")
+    }
     let ends = try Descriptor.pair()
     let client = try await ByteStream(adopting: ends.1.duplicate(), on: loop)
     Task(executorPreference: loop) {

@@ -70,9 +70,19 @@ extension Agent {
     return all
   }
 
-  func configure(_ spec: AgentSpec) async throws {
+  /// - Parameter isUp: it goes on if the secret of a variable has been deleted.
+  func configure(_ spec: AgentSpec, isUp: Bool = false) async throws {
     let (link, lineage, tools) = (link, record.lineage ?? .init(), spec.fields.tools ?? .empty)
-    secretVariables = try await ValueSupply(fleet.secrets).variables(spec.dependencies.variables, owner: key.owner)
+    var supplied: [String: String] = [:]
+    for (name, reference) in spec.dependencies.variables {
+      do {
+        supplied[name] = try await ValueSupply(fleet.secrets).variables([name: reference], owner: key.owner)[name]
+      } catch  where isUp {
+        supplied[name] = secretVariables[name]
+        journal.add("cannot update the variable \(name): \(error.message)", level: "warn")
+      }
+    }
+    secretVariables = supplied
     let variables = try environment(spec).merging(secretVariables) { $1 }
     let configuration = JSON.null.with([
       "agentId": .string(id), "proxy": .string(EgressProxy.address), "ownsDisk": .bool(lineage.isMachine),

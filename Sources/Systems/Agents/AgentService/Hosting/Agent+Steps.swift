@@ -190,12 +190,15 @@ extension Agent {
         $0.restartedAt = spec.wish.restartedAt
       }
     }
+    var isUp = false
+    if remote == nil, case .up(main: .running)? = await localHost.state(link.sandbox) { isUp = true }
     // A cell that is made again has another network.
     if before != .ready { await disconnect(.restart) }
     if let remote {
       try await startRemotely(on: remote)
     } else {
-      try await localHost.start(link.sandbox, spec.size, main: RuntimeLink.main, supplies(spec, labels: supply.labels))
+      try await localHost.start(
+        link.sandbox, spec.size, main: RuntimeLink.main, supplies(spec, labels: supply.labels, isUp: isUp))
     }
     if before != .ready { facts.presence = .started }
     try await openProxy()
@@ -203,7 +206,7 @@ extension Agent {
     defer { if remote != nil, record.recordSeq < recorded { journal.add(Self.volumeLoss, level: "error") } }
     // A runtime that wakes still knows its configuration.
     if before != .asleep || facts.configuration != spec.wish.configuration || facts.supplied != supply.version {
-      try await configure(spec)
+      try await configure(spec, isUp: isUp)
     }
     facts.supplied = supply.version
     (facts.presence, facts.configuration, facts.activeAt, facts.isLeft) = (
@@ -213,11 +216,16 @@ extension Agent {
     journal.add(before == .ready ? "configured" : before == .asleep ? "woke" : "started")
   }
 
-  private func supplies(_ spec: AgentSpec, labels: [String: String]) async throws -> Sandbox.Supplies {
+  /// - Parameter isUp: it keeps the files of a secret that has been deleted, and still follows its network.
+  private func supplies(_ spec: AgentSpec, labels: [String: String], isUp: Bool) async throws -> Sandbox.Supplies {
     var supplies = Sandbox.Supplies()
     supplies.user = VolumeUser(key)
     supplies.volumes = spec.dependencies.volumes
-    supplies.files = try await ValueSupply(fleet.secrets).files(spec.dependencies.files, owner: key.owner)
+    for mount in spec.dependencies.files {
+      do { supplies.files += try await ValueSupply(fleet.secrets).files([mount], owner: key.owner) } catch  where isUp {
+        journal.add("keeps its mounted files: \(error.message)", level: "warn")
+      }
+    }
     supplies.network = spec.network?.network(of: key)
     supplies.network?.labels = labels
     return supplies

@@ -111,7 +111,9 @@ struct JobCore: Sendable {
       let own = (exit?.reason.rawValue ?? "Stopped", exit?.message ?? "")
       // It may have ended by itself before the request to stop it, such as while no daemon ran.
       let (reason, message) = own.0 == "Stopped" ? stopping ?? ("Cancelled", "its process was stopped") : own
-      return end(reason, message, at: exit?.finishedAt ?? now)
+      end(reason, message, at: exit?.finishedAt ?? now)
+      if stopping?.0 == "Cancelled", runs[index].retryAt != nil { conclude() }
+      return
     }
     if process.phase == "Pending" || process.phase == "Unknown" {
       obstacle = (status.reason ?? "", status.message ?? "")

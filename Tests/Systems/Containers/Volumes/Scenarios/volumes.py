@@ -432,7 +432,7 @@ def copies_as_docker_does(node):
         ),
         "new",
     )
-    node.refuses("aether cp page other", "CELL:PATH")
+    node.refuses("aether cp page other", "NAME:PATH")
     # An image without any program.
     node.sh("aether image import --name bare more")
     node.apply("Cell", "bare", root={"image": "bare", "pull": "never"})

@@ -136,8 +136,18 @@ final class KeptLogs: Sendable {
           }
         }
       }
+      group.addTask { [self] in await followStrays(sweeps.wake) }
       group.addTask { [self] in await followConnections(sweeps.wake) }
       await sweeps.run(pause: .seconds(1)) { _ in await sweep(gateway) ? nil : .seconds(60) }
+    }
+  }
+
+  /// Owners can give any process the marks of a replica, and so name holders that never existed.
+  private func followStrays(_ found: () -> Void) async {
+    await store.follow(ChangeFilter(kind: V1.Process.kind), logger: logger, list: found) { changes in
+      for change in changes where change.resource.replicated != nil {
+        if let holder = try await holder(of: change.resource), holder.isReplicated, try await isGone(holder) { found() }
+      }
     }
   }
 
