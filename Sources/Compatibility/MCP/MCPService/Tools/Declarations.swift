@@ -3,6 +3,7 @@ import CommonSchema
 import HTTPServer
 import JSON
 import Model
+import Store
 import Synchronization
 
 /// The tools for resources of every kind.
@@ -43,17 +44,17 @@ extension API {
 
   /// - Returns: whether the resource was seen to be gone.
   func remove(_ target: Target) async throws -> Bool {
-    let uid = V1.Resource(try await call(.delete, target.resource)).metadata.uid
+    let deleted = V1.Resource(try await call(.delete, target.resource))
     progress.set("deleting \(target)")
-    var backoff = Backoff(first: .milliseconds(10), last: .seconds(1))
-    let deadline = ContinuousClock.now + API.removalTime
-    while .now < deadline {
-      do {
-        if V1.Resource(try await call(.get, target.resource)).metadata.uid != uid { return true }
-      } catch let error as APIError { return error.code == .notFound }
-      try await Task.sleep(for: backoff.next())
-    }
-    return false
+    let filter = ChangeFilter(kind: deleted.kind, owner: deleted.metadata.owner, name: deleted.metadata.name)
+    do {
+      let replaced: Void? = try await atMost(API.removalTime) {
+        try await store.wait(on: filter) {
+          V1.Resource(try await call(.get, target.resource)).metadata.uid != deleted.metadata.uid
+        }
+      }
+      return replaced != nil
+    } catch let error as APIError { return error.code == .notFound }
   }
 
   func apply(_ arguments: JSON) async throws -> JSON {

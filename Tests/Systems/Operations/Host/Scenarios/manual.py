@@ -29,8 +29,9 @@ def quick_start(node):
     write(node.folder + "/Examples/hello.yaml", page("Examples/hello.yaml", port))
     node.sh("aether apply -f Examples/hello.yaml --wait")
     until(lambda: "hello from" in node.sh("aether logs hello/worker"))
-    # Process ids and ages.
-    follow(node, page("README.md", port), varying=r"\d\w*")
+    until(lambda: node.sh("aether ps -o json").count("cpuMillicores") == 3)
+    # Process ids, usage and ages.
+    follow(node, page("README.md", port), varying=r"\d+(\.\d(?=[KM]i))?\w*")
     same(node.get("process hello/web")["status"]["phase"], "Running")
     node.sh("aether delete -f Examples/hello.yaml")
 
