@@ -117,7 +117,7 @@ def routes(node, user):
     user.go("routes/odd")
     expect(page.get_by_role("region", name="Certificate")).to_contain_text(re.compile("Problem.*missing"))
     check(user, "route-trouble")
-    url = user.go("routes").get_by_role("cell", name=re.compile("^https://shop.example.com"))
+    url = user.go("routes").get_by_role("cell", name="https://shop.example.com")
     assert url.evaluate("(cell) => cell.scrollWidth <= cell.clientWidth")
 
 
@@ -169,9 +169,9 @@ def applications(node):
 # The addresses of released versions, and those added since.
 PAGES = [
     "apply", "cells", "processes", "deployments", "pods", "compose", "jobs", "machines", "agents", "automata", "studio",
-    "apps", "wires", "swarms", "devices", "rollouts", "firmware", "fleet", "networks", "configs", "volumes", "routes",
+    "apps", "wires", "swarms", "devices", "rollouts", "firmwares", "fleet", "networks", "configs", "volumes", "routes",
     "machinesnapshots", "alerts", "secrets", "backups", "images", "receipts", "nodes", "users", "certificates", "audit",
-    "update", "settings", "sessions", "new-swarm", "workloads", "trash", "host", "host",
+    "update", "settings", "sessions", "new-swarm", "workloads", "trash", "host",
 ]
 
 
