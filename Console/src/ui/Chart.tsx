@@ -84,7 +84,7 @@ export function Chart(props: ChartProps) {
       </figcaption>
       <div className={axes ? "chart-area with-axes" : "chart-area"} aria-hidden>
         <div className="chart-values">
-          {values.map((y) => <small key={y} style={{ top: `${down(y)}%` }}>{format(y)}</small>)}
+          {values.map((y) => <small key={y} style={{ top: `${down(y)}%` }}>{format(y).replace(".0 ", " ")}</small>)}
         </div>
         <div
           className="chart-plot"
@@ -99,11 +99,12 @@ export function Chart(props: ChartProps) {
               d={[...values.map((y) => `M0 ${down(y)}H100`), ...times.map(([x]) => `M${across(x)} 0V100`)].join("")}
             />
             {lines.map(({ points }, index) => {
-              const { line, area } = outline(runsOf(points, step), across, down, props.stepped);
+              const { line, area, dots } = outline(runsOf(points, step), across, down, props.stepped);
               return (
                 <g key={index} className={`line-${index}`}>
                   <path className="chart-fill" d={area} />
                   <path className="chart-line" d={line} />
+                  <path className="chart-line chart-dots" d={dots} />
                 </g>
               );
             })}
@@ -166,18 +167,20 @@ function runsOf(points: readonly Point[], step = Infinity): Point[][] {
   return runs;
 }
 
-/** SVG paths: the line through the values, and the area below their peaks. */
+/** SVG paths: the line through the values, the area below their peaks, and the points that stand alone. */
 function outline(runs: Point[][], across: (x: number) => number, down: (y: number) => number, stepped?: boolean) {
   let line = "";
   let area = "";
+  let dots = "";
   for (const run of runs) {
     const path = (value: (point: Point) => number) =>
       run.map((point, index) => {
         const [x, y] = [across(point[0]).toFixed(2), down(value(point)).toFixed(2)];
-        return index === 0 ? `M${x} ${y}h0` : stepped ? `H${x}V${y}` : `L${x} ${y}`;
+        return index === 0 ? `M${x} ${y}` : stepped ? `H${x}V${y}` : `L${x} ${y}`;
       }).join("") + (stepped ? "H100" : "");
     line += path(([, y]) => y);
+    if (run.length === 1 && !stepped) dots += `${path(([, y]) => y)}h0`;
     area += `${path(([, y, peak]) => peak ?? y)}V100H${across(run[0][0])}Z`;
   }
-  return { line, area };
+  return { line, area, dots };
 }
