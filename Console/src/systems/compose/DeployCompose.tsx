@@ -196,7 +196,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
                 <Variables values={form.variables} onChange={(variables) => change({ variables })} />
               </>
             )}
-          <div className="stack" ref={outcome}>
+          <div className="stack compose-outcome" ref={outcome}>
             {work && <Notice tone="busy">{work.text}…</Notice>}
             {awaitsApproval(error)
               ? <Notice tone="warn">Waiting for approval: {errorText(error)}. Deploy again once it is approved.</Notice>

@@ -33,8 +33,8 @@ export function FilesEditor({ files, spot: { index, line }, findings, onChange, 
     onChange(files.filter((each) => each !== file));
     onSpot({ index: index - 1 });
   }
-  const problems = findings.flatMap(({ file: path, line, severity, message }) =>
-    path === file.path && line ? [{ line, column: 1, severity, message }] : []
+  const problems = findings.flatMap(({ file: path, line, field, severity, message }) =>
+    path === file.path && line ? [{ line, column: 1, severity, message: field ? `${field}: ${message}` : message }] : []
   );
   return (
     <div className="section">

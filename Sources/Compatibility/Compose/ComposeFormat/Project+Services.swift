@@ -30,6 +30,8 @@ extension Project {
       service.fill("networks", ["default": .null])
     }
     var dependencies = service["depends_on"] ?? service.made([:])
+    var all = dependencies.members
+    var names = Set(all.map(\.name))
     // Services that it shares something with must be there first.
     let shared = ["network_mode", "ipc", "pid"].compactMap { service[$0] }.filter {
       $0.text?.hasPrefix("service:") == true
@@ -37,9 +39,9 @@ extension Project {
     for item in shared + (service["links"]?.items ?? []) + (service["volumes_from"]?.items ?? []) {
       guard let text = item.text, !text.hasPrefix("container:") else { continue }
       let name = String(text.trimmingPrefix("service:").prefix { $0 != ":" })
-      if dependencies[name] == nil { dependencies[name] = item.made([:]) }
+      if names.insert(name).inserted { all.append((name, item.made([:]))) }
     }
-    dependencies = dependencies.mapMembers { _, given in
+    dependencies = dependencies.with(.map(all)).mapMembers { _, given in
       var dependency = given.isMap ? given : given.made([:])
       dependency.fill("condition", "service_started")
       dependency.fill("required", true)
