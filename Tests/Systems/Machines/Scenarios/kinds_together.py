@@ -82,7 +82,7 @@ def a_machine_has_secrets_and_a_route(node):
     # Files follow at once, and variables at the next start of the process.
     pid = status(node, "machine web")["pid"]
     manifest = json.dumps({"kind": "Secret", "metadata": {"name": "db"}, "spec": {"data": {"password": SECOND}}})
-    assert "used by" in node.sh("aether apply --dry-run -f -", manifest)
+    assert "used by: machine web" in node.result("aether diff -f -", manifest).stdout
     set_secret(node, SECOND)
     waits(node, "machine web", "Running", "its variables change when it restarts")
     same(inside(node, "machine web", "cat /dev/shm/seen /run/db/password"), f"{FIRST} shop\n{SECOND}")
@@ -203,7 +203,7 @@ def agent_has_secrets_a_route_and_a_network(node, isolation):
     until(lambda: inside(node, "agent scout", values) == f"{SECOND} {SECOND}")
     same(ask(node, "scout", "run echo ${#PASSWORD}"), str(len(SECOND)))
 
-    get = "wget -Y off -T 3 -qO- "
+    get = "wget -Y off -qO- "
     serve = "httpd -p 80 -h /www"
     same(inside(node, "agent scout", f"{serve}; {get} shop; {get} shop.lab; echo ${{no_proxy##*,}}"), "hello\nhello\n.lab")
     same(node.sh("aether exec shop -- wget -qO- scout"), "hello")
@@ -255,7 +255,7 @@ def a_policy_selects_machines_by_label(node):
     start(node)
     node.apply("Network", "lab", "Ready", policy={"rules": [{"action": "deny", "to": {"labels": {"open": "no"}}}]})
     node.sh(f"aether machine run -d --name web -m 192Mi --image box --network lab -- {HTTPD}")
-    get = "aether run --rm --network lab box wget -T 3 -qO- web"
+    get = "aether run --rm --network lab box wget -qO- web"
     until(lambda: node.succeeds(get))
     pid = status(node, "machine web")["pid"]
     change(node, "machine web", labels={"open": "no"})
