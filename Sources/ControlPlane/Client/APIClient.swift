@@ -165,7 +165,10 @@ public struct APIClient: Sendable {
         "\(server): the daemon's certificate is not signed by \(signer ?? "a CA that this host trusts"); "
           + "copy pki/bundle.pem from the daemon's state directory and pass it with --ca FILE")
     case .badCredentials:
-      return APIError(.invalid, "--ca \(context.authority ?? ""): the file cannot be read, or contains no certificate")
+      return APIError(
+        .invalid,
+        "the CA file \(context.authority ?? "") cannot be read, or contains no certificate; pass pki/bundle.pem of the daemon's state directory with --ca"
+      )
     default:
       var problem = error.message
       // For a Unix socket, libcurl names the host and port of the placeholder URL.

@@ -48,6 +48,9 @@ final class GetWatch {
         switch form {
         case .plain(.json): try Output.write(item.text() + "\n")
         case .plain(.yaml): try Output.write("---\n" + YAML.text(item))
+        case .template:
+          try Output.write(
+            form.text(of: [.init(kind: kind, items: [item])], asList: targets.count != 1, hasTitles: false))
         default: try Output.write(form.text(of: [.init(kind: kind, items: [item])], asList: false, hasTitles: false))
         }
       }

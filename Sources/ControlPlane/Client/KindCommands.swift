@@ -8,7 +8,7 @@ public enum KindCommands {
 
   public static func list(_ plural: String) -> Command {
     let general = GetCommand.command
-    return Command("list", "List \(plural)", options: general.options, operands: [names(plural)]) {
+    return Command("list", "List \(plural)", aliases: ["ls"], options: general.options, operands: [names(plural)]) {
       try await run(general, plural, $0)
     }
   }
@@ -16,7 +16,7 @@ public enum KindCommands {
   public static func delete(_ plural: String, aliases: [String] = []) -> Command {
     let general = ResourceCommands.delete([])
     return Command(
-      "delete", "Delete \(plural)", aliases: aliases,
+      "delete", "Delete \(plural)", aliases: aliases + ["rm"],
       options: general.options.filter { !fileOptions.contains($0.name) }, operands: [names(plural)]
     ) { arguments in
       guard arguments.operand("NAME") != nil || arguments.flag("all") || arguments.isGiven("selector") else {

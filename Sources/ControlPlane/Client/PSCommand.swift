@@ -30,7 +30,9 @@ enum PSCommand {
     switch arguments.value("output") {
     case "json": try Output.write(V1.WorkloadList(items: rows).json.text(.pretty) + "\n")
     case "name": try Output.write(rows.map { $0.reference + "\n" }.joined())
-    case _ where rows.isEmpty: Output.error("no workloads; start one with aether run or aether apply")
+    case _ where rows.isEmpty:
+      let isFiltered = arguments.isGiven("selector") || arguments.operand("NAME") != nil
+      Output.error(isFiltered ? "no workloads match" : "no workloads; start one with aether run or aether apply")
     case let form:
       try Output.write(table(rows, isWide: form == "wide").text(hasTitles: !arguments.flag("no-headers")))
     }

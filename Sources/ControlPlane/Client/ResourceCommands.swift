@@ -24,7 +24,7 @@ public enum ResourceCommands {
     "selector", "l", "LABELS", "Only resources with labels such as tier=web,env!=test,cache,!old")
 
   public static let describe = Command(
-    "describe", "Show a resource in detail, with its conditions and events",
+    "describe", "Show a resource in detail, with its conditions and events", aliases: ["inspect"],
     discussion: """
       examples:
         aether describe shop
@@ -48,7 +48,7 @@ public enum ResourceCommands {
 
   public static func delete(_ readers: [any ManifestReader]) -> Command {
     Command(
-      "delete", "Delete resources and the resources inside them",
+      "delete", "Delete resources and the resources inside them", aliases: ["rm"],
       discussion: """
         examples:
           aether delete -f Examples/hello.yaml

@@ -212,7 +212,7 @@ def one_row_for_each_workload(node):
     write(node.folder + "/editor", 'grep -q "^# error: spec.replicas" "$1" && n=1 || n=many; sed -i "s/replicas: .*/replicas: $n/" "$1"')
     same(node.sh("EDITOR='sh editor' aether edit web"), "deployment web edited")
     same(node.get("web")["spec"]["replicas"], 1)
-    write(node.folder + "/editor", 'aether scale web 2 --no-wait; sed -i "s/replicas: .*/replicas: 5/" "$1"')
+    write(node.folder + "/editor", 'aether scale deployment web --replicas 2 --no-wait; sed -i "s/replicas: .*/replicas: 5/" "$1"')
     node.refuses("TMPDIR=$PWD EDITOR='sh editor' aether edit web", "was changed while you edited it")
     same(node.get("web")["spec"]["replicas"], 2)
     node.sh("grep -q 'replicas: 5' aether-*/web.yaml")

@@ -22,11 +22,12 @@ struct ServiceLogs: Sendable {
     if arguments.flag("follow") {
       try await logs.follow {}
     } else {
-      for pod in pods {
-        for process in pod.processes(of: logs.services) {
-          try await logs.print(process, of: pod, follows: false, since: nil)
+      let all = pods.flatMap { pod in
+        pod.processes(of: logs.services).map {
+          MergedOutput.Log(name: pod.title(of: $0), route: Application.path(V1.Process.kind, $0.name) + "/logs")
         }
       }
+      try await MergedOutput(arguments, application.client).print(all) { all }
     }
     return 0
   }
@@ -43,11 +44,10 @@ struct ServiceLogs: Sendable {
   }
 
   /// - Returns: false if it has no log, or no longer.
-  @discardableResult
-  private func print(_ process: V1.Resource, of pod: Pod, follows: Bool, since: Timestamp?) async throws -> Bool {
+  private func follow(_ process: V1.Resource, of pod: Pod, since: Timestamp?) async throws -> Bool {
     let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
-      _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: follows, since: since) { _ in route }
+      _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: true, since: since) { _ in route }
       return true
     } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
       return false
@@ -87,7 +87,7 @@ struct ServiceLogs: Sendable {
               let begin = printed[uid]?.until ?? since ?? (isFirst ? nil : Timestamp(milliseconds: 0))
               printed[uid] = (run, begin)
               group.addTask {
-                .ended(uid: uid, at: try await print(process, of: pod, follows: true, since: begin) ? .now() : nil)
+                .ended(uid: uid, at: try await follow(process, of: pod, since: begin) ? .now() : nil)
               }
             }
           }

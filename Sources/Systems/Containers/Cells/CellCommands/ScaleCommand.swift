@@ -13,23 +13,27 @@ enum ScaleCommand {
       The next apply of its file sets the number in that file again.
       examples:
         aether scale web 3
-        aether scale pod/shop --replicas 0
+        aether scale pod shop --replicas 0
       """,
     options: [.value("replicas", nil, "COUNT", "Number of replicas, instead of COUNT"), .json]
       + ControlCommands.waitOptions,
     operands: [
       Operand("NAME", "NAME or KIND/NAME", completion: .dynamic("workloads:scale")),
-      Operand("COUNT", "number of replicas", .optional),
+      Operand("COUNT", "number of replicas", .any),
     ]
   ) { arguments in
-    let counts = arguments.allOperands("COUNT") + arguments.all("replicas")
+    var name = arguments.operand("NAME") ?? ""
+    var counts = arguments.allOperands("COUNT") + arguments.all("replicas")
+    if counts.count == 2, ["deployment", "deployments", "pod", "pods"].contains(name) {
+      name += "/" + counts.removeFirst()
+    }
     guard counts.count == 1 else { throw UsageError("give either COUNT or --replicas", path: arguments.path) }
     guard let count = Int64(counts[0]), count >= 0 else {
       throw UsageError("COUNT is \"\(counts[0])\"; accepted: a number such as 3", path: arguments.path)
     }
     let deadline = try Waiting.deadline(arguments)
     let client = try APIClient(arguments)
-    let target = try await client.part(of: arguments.operand("NAME") ?? "", for: .scale)
+    let target = try await client.part(of: name, for: .scale)
     _ = try await client.call("POST", target.route, body: ["replicas": .integer(count)])
     let waits = !arguments.flag("no-wait")
     if waits { try await RolloutCommands.follow(target, after: nil, client, deadline) }

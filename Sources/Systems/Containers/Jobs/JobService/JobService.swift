@@ -55,7 +55,7 @@ public final class JobService<Processes: Service>: Service {
       guard last?.isActive != true else { return }
       if job.jobSpec.suspend {
         row.setState("Suspended")
-      } else if job.phase == "Scheduled", let last, last.phase == .failed {
+      } else if job.phase == "Scheduled", let last, last.phase == .failed, last.reason != "Cancelled" {
         row.setState("Degraded", message: "run \(last.number) failed: \(last.message ?? "")")
       }
     }

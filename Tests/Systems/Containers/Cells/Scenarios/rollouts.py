@@ -218,7 +218,7 @@ while True:
     node.sh("aether restart shop")
     assert not {status(node, f"process shop/{name}")["pid"] for name in ["web", "worker"]} & set(before)
     same(node.sh("aether run --rm --name once -- sh -c 'hostname; exit 3'", status=3), "once")
-    node.refuses("aether restart nothing", "there is no deployment, pod, process, cell, machine, automaton, app or agent nothing")
+    node.refuses("aether restart nothing", "there is no deployment, pod, process, cell, machine, device, automaton, app, agent or job nothing")
 
     (named,) = glob.glob(node.root + "/**/logs/*_shop_worker.log", recursive=True)
     assert "stdout F started second" in read(named)
