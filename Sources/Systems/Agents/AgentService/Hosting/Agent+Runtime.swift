@@ -77,7 +77,8 @@ extension Agent {
     for (name, reference) in spec.dependencies.variables {
       do {
         supplied[name] = try await ValueSupply(fleet.secrets).variables([name: reference], owner: key.owner)[name]
-      } catch  where isUp {
+      } catch {
+        guard isUp else { throw error }
         supplied[name] = secretVariables[name]
         journal.add("cannot update the variable \(name): \(error.message)", level: "warn")
       }

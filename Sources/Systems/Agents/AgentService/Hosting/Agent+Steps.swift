@@ -222,7 +222,8 @@ extension Agent {
     supplies.user = VolumeUser(key)
     supplies.volumes = spec.dependencies.volumes
     for mount in spec.dependencies.files {
-      do { supplies.files += try await ValueSupply(fleet.secrets).files([mount], owner: key.owner) } catch  where isUp {
+      do { supplies.files += try await ValueSupply(fleet.secrets).files([mount], owner: key.owner) } catch {
+        guard isUp else { throw error }
         journal.add("keeps its mounted files: \(error.message)", level: "warn")
       }
     }
