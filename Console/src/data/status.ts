@@ -67,8 +67,9 @@ export const toneOrder: Tone[] = ["bad", "warn", "busy", "good", "idle"];
 export function representativeOf(resource: Resource): Resource {
   const isRunning = (each: Resource) => each.status?.phase === "Running";
   if (resource.kind !== "Cell" || !isRunning(resource)) return resource;
-  const processes = resourcesInside("Process", resource.metadata.name)
-    .filter(({ metadata }) => !metadata.labels?.["aether/job"]);
+  const { name, owner } = resource.metadata;
+  const processes = resourcesInside("Process", name)
+    .filter(({ metadata }) => metadata.owner === owner && !metadata.labels?.["aether/job"]);
   if (processes.some(isRunning)) return resource;
   const rank = (process: Resource) => toneOrder.indexOf(toneOfPhase(process.status?.phase ?? "Pending"));
   return processes.sort((left, right) => rank(left) - rank(right)).at(0) ?? resource;

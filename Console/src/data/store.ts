@@ -1,7 +1,7 @@
 // Every resource that the caller may read, kept current by one watch.
 import { ApiError, type Resource } from "aether";
 import { client } from "./client";
-import { can, hasVerb, kindOf, session } from "./session";
+import { can, isWorkload, kindOf, session } from "./session";
 import { Signal, useSignal } from "./signal";
 
 /** Pages are drawn at most this often, however many changes arrive. */
@@ -54,11 +54,16 @@ export const connection = new Signal<"loading" | "live" | "lost" | "signedOut">(
 const isListed = new Signal(false);
 /** Counts the publications. */
 export const changes = new Signal(0);
-/** Changes when a workload is written to the store, but not with its usage. */
+/** Changes when the list of workloads may have changed, other than in usage. */
 export const workloadsVersion = new Signal("");
 
-function noteVersion(version: string): void {
-  if (version !== workloadsVersion.get()) workloadsVersion.set(version);
+/** What the row of a workload depends on. Other parts of a status, such as counters, are written all the time. */
+function rowText(resource: Resource | undefined): string {
+  if (!resource) return "";
+  const { uid, generation, labels, deletedAt } = resource.metadata;
+  const { phase, message, restarts, replicas, lastRun, conditions } = resource.status ?? {};
+  const holding = conditions?.map(({ status }) => status);
+  return JSON.stringify([uid, generation, labels, deletedAt, phase, message, restarts, replicas, lastRun, holding]);
 }
 
 let timer: number | undefined;
@@ -85,8 +90,8 @@ function replaceAll(resources: Resource[]): void {
   publish();
   isListed.set(true);
   connection.set("live");
-  const workloads = resources.filter(({ kind }) => hasVerb(kind, "events"));
-  noteVersion(`${workloads.length} ${workloads.reduce((sum, { metadata }) => sum + metadata.revision, 0)}`);
+  const version = `[${resources.filter(({ kind }) => isWorkload(kind)).map(rowText)}]`;
+  if (version !== workloadsVersion.get()) workloadsVersion.set(version);
 }
 
 /** An item of `/v1/live`. */
@@ -120,8 +125,9 @@ async function watch(): Promise<void> {
       const { kind, metadata: { name } } = event.resource;
       const resource = event.type === "deleted" ? undefined : withUsage(event.resource);
       if (!listing) {
+        const changesRow = isWorkload(kind) && rowText(resource) !== rowText(shelf(kind).find(name));
         change(kind, name, resource);
-        if (hasVerb(kind, "events")) noteVersion(`${event.type} ${kind}/${name} ${event.resource.metadata.revision}`);
+        if (changesRow) workloadsVersion.set(`${event.type} ${kind}/${name} ${event.resource.metadata.revision}`);
       } else if (resource) listing.set(`${kind}/${name}`, resource);
       else listing.delete(`${kind}/${name}`);
     } else if (event.type === "reset") {

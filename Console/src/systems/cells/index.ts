@@ -78,7 +78,7 @@ export const cells: System = {
       icon: box,
       section: "Workloads",
       deletion: container,
-      summarized: ["readyAt"],
+      summarized: ["readyAt", "layer"],
       summary: lazy(() => import("./CellSummary")),
       tabs: [logsOfMembers, { ...shell, needs: "exec" }],
       actions: [...controlActions(true), ...pausing],

@@ -62,7 +62,9 @@ export default function RouteSummary({ resource }: ResourceProps) {
   const link = url && !url.includes("*") && <a href={url} target="_blank" rel="noreferrer">{url}</a>;
   const serves = !tls ? "HTTP" : tls.redirect === false ? "HTTP and HTTPS" : "HTTPS; HTTP is redirected";
   const authority = certificate?.authority;
-  const save = authority && <Button onClick={() => download("authority.pem", authority)}>Save authority.pem</Button>;
+  const save = authority && (
+    <Button onClick={() => download("authority.pem", authority)}>Download the CA certificate</Button>
+  );
   return (
     <>
       <div className="columns">
