@@ -26,15 +26,15 @@ public enum CompletionCommands {
   /// none.
   public static func answer(_ words: [String]) async -> Int32 {
     let candidates = await Program.root.completions(for: words) { source, operands in
-      (try? await Self.words(source, operands)) ?? []
+      (try? await Self.words(source, operands, typed: words)) ?? []
     }
     do { try Output.write(candidates.map { $0 + "\n" }.joined()) } catch { return 1 }
     return 0
   }
 
-  private static func words(_ source: String, _ operands: [String]) async throws -> [String] {
+  private static func words(_ source: String, _ operands: [String], typed: [String]) async throws -> [String] {
     if source == "contexts" { return try ContextFile.load().contexts.map(\.name) }
-    let client = try APIClient(try APIClient.context(server: nil, name: nil))
+    let client = try client(for: typed)
     let words = source.split(separator: ":").map(String.init)
     switch words.first {
     case "kinds": return try await client.kinds().flatMap { [$0.singular, $0.plural] }
@@ -49,6 +49,16 @@ public enum CompletionCommands {
       let kind = try await client.kind(source == "names" ? operands.first ?? "" : words.last ?? "")
       return try await client.list(kind, selector: nil).items.map(\.metadata.name)
     }
+  }
+
+  /// For the daemon and the user that the command would have.
+  private static func client(for typed: [String]) throws -> APIClient {
+    let names = Program.root.options.map { "--" + $0.name }
+    let options = zip(typed, typed.dropFirst().dropLast()).filter { names.contains($0.0) }.flatMap { [$0.0, $0.1] }
+    guard case .run(_, let arguments) = try Program.root.parse(["version"] + options) else {
+      throw UsageError("the options select no daemon")
+    }
+    return try APIClient(arguments)
   }
 
   /// Those that have the verb, with and without their kind.
