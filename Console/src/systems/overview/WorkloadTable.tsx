@@ -29,6 +29,7 @@ const healthRank = ({ health }: Workload) => Object.keys(healthTones).indexOf(he
 const text = (value = "") => <span title={value}>{value}</span>;
 /** Without its registry, which would leave no room for its name and tag. */
 const shortImage = (image: string) => image.replace(/^[^/]*[.:][^/]*\/(library\/)?/, "");
+const shortPort = (port: string) => port.replace("->", " → ").replace(/\/tcp$/, "");
 
 function Name({ kind, name, partOf }: Workload) {
   return <a className={partOf && "inner"} href={hrefOf({ kind, metadata: { name } })} title={name}>{name}</a>;
@@ -68,7 +69,7 @@ const columns: Column<Workload>[] = [
     title: "Ports",
     width: 190,
     from: 1000,
-    cell: ({ ports }) => text(ports.join(", ")),
+    cell: ({ ports }) => text(ports.map(shortPort).join(", ")),
     sortBy: ({ ports }) => ports[0],
   },
   {

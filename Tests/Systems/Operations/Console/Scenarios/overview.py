@@ -23,7 +23,7 @@ def declared_rows(node, user):
         node.apply("Process", f"{name}/main", wait=None, command=command, restart={"policy": "never"})
     page = user.go("workloads")
     rows = page.get_by_role("table", name="Workloads").locator("tbody tr")
-    shown = ["deadCellFailed", "idleCellRunning.*iB", "thermostatAutomatonRunning", f"webPod.*:{port}->80/tcp.*iB"]
+    shown = ["deadCellFailed", "idleCellRunning.*iB", "thermostatAutomatonRunning", f"webPod.*:{port} → 80.*iB"]
     expect(rows).to_have_text([re.compile(f"^{row}") for row in shown])
     expect(entry(page, "Workloads")).to_have_text("Workloads1 failing")
     user.command("aether ps")
