@@ -376,7 +376,7 @@ def reader(node, user):
     user.open(node.sh("aether user token ada"))
     page = user.go("deployments/web")
     expect(page.get_by_role("table", name="Rollouts")).to_contain_text("Complete")
-    expect(page.get_by_role("navigation", name="Views").get_by_role("link")).to_have_text(["Status", "Logs", "YAML"])
+    expect(page.get_by_role("navigation", name="Views").get_by_role("link")).to_have_text(["Status", "Logs", "Metrics", "YAML"])
     user.press("YAML", "link")
     expect(page.get_by_text("Read-only")).to_be_visible()
     expect(page.get_by_role("button", name=re.compile("Stop|Scale|apply"))).to_have_count(0)

@@ -272,7 +272,7 @@ def only_view(user):
     node = user.node
     owner = node.get("swarm club")["metadata"]["owner"]
     page = user.open(node.sh(f"aether user add vic --role viewer --team {owner} >&2; aether user token vic"))
-    buttons = page.get_by_role("main").get_by_role("button", name=re.compile("^(?!Copy)"))
+    buttons = page.get_by_role("main").get_by_role("button", name=re.compile("^(?!Copy)")).and_(page.locator(":not(.sort)"))
     for path, text, expected in [
         ("swarms", "grants", []),
         ("swarms/club", "Fingerprint", []),
