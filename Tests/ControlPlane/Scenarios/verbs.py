@@ -188,6 +188,7 @@ def one_row_for_each_workload(node):
     same([found["dead"][key] for key in ["ready", "desired", "health"]], [0, 1, "failed"])
     until(lambda: rows()["web"]["processes"] == sum(row.get("processes", 0) for row in rows("-a web").values() if row["kind"] == "Cell"))
     same({row.get("partOf") for row in rows("-a shop").values()}, {None, "pod/shop"})
+    until(lambda: {row["health"] for row in rows("-a loop").values()} == {"failed"})
     same(list(rows("pods jobs")), ["chores/once", "shop"])
     assert re.search(r"(?m)^Pod +shop ", top := node.sh("aether top")) and "/v1-" not in top, top
     node.sh("aether stop box")

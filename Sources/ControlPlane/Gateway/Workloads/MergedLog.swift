@@ -51,9 +51,11 @@ struct MergedLog: Sendable {
     let parts = try await PreviousLog.$isWanted.withValue(true) { try await list() }
     let logs = try await logs(of: parts, request)
     guard logs.isEmpty else { return logs }
+    let container = request.query("container").first.map { "container \($0) of " } ?? ""
     throw APIError(
       .failedPrecondition,
-      "\(whole.kind.lowercased()) \(whole.metadata.name) has no previous log: nothing in it has ended or been replaced")
+      "\(container)\(whole.kind.lowercased()) \(whole.metadata.name) has no previous log: nothing in it has ended or been replaced"
+    )
   }
 
   /// Without the parts that have no log yet, or no longer.

@@ -38,6 +38,8 @@ private struct WorkloadList {
   /// The workload that made a resource, and the reverse.
   private var makers: [ResourceKey: ResourceKey] = [:]
   private var made: [ResourceKey: [Resource]] = [:]
+  /// What was made inside another resource that was made, at every depth.
+  private var madeInside: [ResourceKey: [Resource]] = [:]
   /// The resources that users declared inside another.
   private var children: [ResourceKey: [Resource]] = [:]
 
@@ -55,6 +57,11 @@ private struct WorkloadList {
       {
         makers[key] = maker
         made[maker, default: []].append(resource)
+        guard let parentKind = kinds[key.kind]?.parentKind else { continue }
+        for name in sequence(first: key.name, next: ResourceName.parent).dropFirst()
+        where name.hasPrefix(maker.name + "/") {
+          madeInside[ResourceKey(owner: key.owner, kind: parentKind, name: name), default: []].append(resource)
+        }
       } else if let kind = kinds[key.kind]?.parentKind, let parent = ResourceName.parent(key.name) {
         children[ResourceKey(owner: key.owner, kind: kind, name: parent), default: []].append(resource)
       }
@@ -79,7 +86,8 @@ private struct WorkloadList {
       partOf: whole.map { "\($0.kind.lowercased())/\($0.name)" })
     row.takeState(of: resource)
     let parts = made[resource.key] ?? []
-    workloads[resource.kind]?.describe?(&row, resource, parts + (children[resource.key] ?? []))
+    let inside = [parts, madeInside[resource.key] ?? [], children[resource.key] ?? []].flatMap(\.self)
+    workloads[resource.kind]?.describe?(&row, resource, inside)
     if resource.isDeleting { row.setState("Terminating") }
 
     // The usage of a cell includes what runs inside it.

@@ -16,7 +16,10 @@ enum WorkloadRows {
     row.images = [cell.cellSpec.root.image].compactMap(\.self)
     row.ports = cell.cellSpec.ports.map(text)
     row.restarts = cell.cellStatus.restarts
-    let processes = inside.filter { $0.kind == V1.Process.kind }
+    let initial = cell.cellSpec.initContainers.map { "\(cell.key.name)/\($0)/\(Replica.processName)" }
+    let processes = inside.filter {
+      $0.kind == V1.Process.kind && !(initial.contains($0.key.name) && $0.phase == "Completed")
+    }
     guard !processes.isEmpty else { return }
     let running = processes.count { health(of: $0) == .healthy }
     row.ready = Int64(running)
