@@ -26,7 +26,7 @@ import Testing
     #expect(registry.kinds.map(\.kind) == ["Cell", "Process", "Automaton", "App"])
     #expect(
       registry["cells"]?.columns.filter { !$0.isWide }.map(\.title)
-        == ["NAME", "PHASE", "CPU", "MEMORY", "RESTARTS", "AGE"])
+        == ["NAME", "PHASE", "PROCESSES", "CPU", "MEMORY", "RESTARTS", "AGE"])
     #expect(
       registry["process"]?.columns.filter { !$0.isWide }.map(\.title)
         == ["NAME", "PHASE", "PID", "RESTARTS", "EXIT", "AGE"])

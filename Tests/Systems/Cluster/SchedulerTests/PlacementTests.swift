@@ -26,7 +26,7 @@ import Testing
     bench.apply("Cell/two", ["memory": 600])
     bench.run()
     #expect(
-      bench["Cell/two"]?.status["message"] == "no node fits: cordoned (c), taint gpu (b), insufficient memory (a)")
+      bench["Cell/two"]?.status["message"] == "no node fits: cordoned (c), insufficient memory (a), taint gpu (b)")
     bench.delete(Bench.key("Cell/one"))
     bench.run()
     #expect(bench.node(of: "Cell/two") == "a")
