@@ -46,6 +46,9 @@ public actor SeriesStore {
     return cursorAtOpening
   }
 
+  /// Creates the database without waiting for the first record.
+  public func create() throws { _ = try open() }
+
   private func readSizes(_ store: Opened) throws -> Int64 {
     var cursor = try Cursor(store.database, store.sizes)
     var last: Int64 = 0

@@ -47,7 +47,7 @@ export default function Resize({ resource, onClose }: ResourceProps & { onClose:
       </div>
       <label className="check">
         <input type="checkbox" checked={mayReboot} onChange={({ target }) => setMayReboot(target.checked)} />
-        Allow a reboot, which is needed for more memory or CPUs than at boot
+        Allow a reboot, which is needed to grow beyond the size at boot
       </label>
     </FormDialog>
   );

@@ -63,6 +63,8 @@ actor Recorder {
   func open() async {
     await attempt {
       try await store.load()
+      // From the start, so that a daemon that is short of descriptors later still has its history.
+      if DiskSpace(at: stateFolder)?.isUnderPressure != true { try await store.create() }
       let subjects = await storedSubjects()
       unmerged = tiers.map { _ in subjects }
     }
