@@ -6,6 +6,7 @@ import hashlib
 import json
 import os
 import time
+from pathlib import Path
 
 import wasmtime
 from fleet import Fleet
@@ -416,16 +417,22 @@ def a_stopped_automaton_never_starts(node):
     here = Work(fleet, "here", source=heater(), stopped=True)
     there = Work(fleet, "there", source=heater(), stopped=True, device={"name": "one"})
 
+    here_uid = fleet.call("GET", here.path)["metadata"]["uid"]
+
     def expect(work, phase, starts, **changes):
         state = work.reach(phase, **changes)
-        same((state["outputs"], state["variables"]), ({"heat": phase != "Stopped"}, {"starts": starts}))
+        same((work.name, state["outputs"], state["variables"]), (work.name, {"heat": phase != "Stopped"}, {"starts": starts}))
 
     for work in [here, there]:
         expect(work, "Stopped", 0)
         expect(work, "Stopped", 0, source=heater("local a"))
         expect(work, "Running", 1, stopped=False)
         expect(work, "Stopped", 1, stopped=True, source=heater("local b"))
+        if work is here:
+            counted = time.time()
         expect(work, "Stopped", 1, source=heater("local c"), onChange="restart")
+    # A crash loses the changes of the last second.
+    until(lambda: any(file.stat().st_mtime > counted for file in Path(node.root, "automata/snapshots").glob(here_uid + "*")))
     fleet.restart()
     for work in [here, there]:
         work.wait(outputs={"heat": False})

@@ -146,7 +146,7 @@ def keys_stay_outside_and_mistakes_are_named(node):
             assert "no RuntimeClass kata-fc" in node.get("agent missing")["status"]["isolationReason"]
         node.result("aether agent exec a -- sh -c 'kill -9 $(cat /proc/1/task/1/children)'")
         replaced(cluster, pod)
-        until(lambda: "the runtime exited with code 137" in node.sh("aether agent logs a"))
+        until(lambda: "the runtime has ended with exit code 137" in node.sh("aether agent logs a"))
         server.shutdown()
 
 

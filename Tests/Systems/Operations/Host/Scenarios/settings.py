@@ -104,9 +104,9 @@ def refusal(node, path, value):
 
 def listed(message):
     """The names that a message gives as accepted, without remarks on them."""
-    names = re.search(r"accepted(?::| are) (.*)", message)
+    names = re.search(r"(?:accepted:|expected) (.*)", message)
     assert names, message
-    return set(re.split(r", or |, | and ", re.sub(r", which [^,]*", "", names[1])))
+    return set(re.split(r", or |, | and | or ", re.sub(r", which [^,]*", "", names[1])))
 
 
 def beyond(schema, bound, step):
