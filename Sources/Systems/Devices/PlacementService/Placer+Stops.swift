@@ -45,8 +45,15 @@ extension Placer {
     _ = try await exchange(.stop(run: instance.run, savesState: false), with: site)
     // After a reset, a device starts one that has ended by itself or failed, unless it was restored in that state.
     let run = DataItem.integer(Int64(instance.run))
-    guard let snapshot = try? await call(.saveAutomaton, ["run": run], on: site)["snapshot"] else { return }
-    _ = try? await call(.restoreAutomaton, ["run": run, "snapshot": snapshot], on: site)
+    do {
+      let snapshot = try await call(.saveAutomaton, ["run": run], on: site)["snapshot"]
+      _ = try await call(.restoreAutomaton, ["run": run, "snapshot": snapshot], on: site)
+    } catch {
+      // The next pass tries again, which is of no use after a refusal.
+      guard case .refused(let reason) = error.cause else { throw error }
+      let message = "the device may start it after a reset, until it reconnects: \(reason.prefix(400))"
+      record(["type": "refused", "message": .string(message)], of: instance.work.name, on: site)
+    }
   }
 
   /// Starts work whose `spec.stopped` was removed, as a user would.
