@@ -17,8 +17,11 @@ step "a clone has its own name" 'aether machine snapshot dev base; aether machin
 step "both outlive the daemon, one of them asleep" 'aether machine hibernate one; systemctl restart aetherd; aether machine wake one
   aether machine exec one -- nslookup -type=a one; aether machine exec dev -- pidof httpd'
 step "nothing is left" 'aether machine stop dev; aether delete machines --all; aether delete snapshot base; ! pgrep qemu'
+# In a nested, emulated machine, filling the memory takes about as long as the default timeout of a tool.
+export EDITOR="sed -i 's/^spec:/&\\n  tools: {timeout: 10m}/'"
 for isolation in machine cell; do
   step "an agent in a $isolation sleeps through a restart, and is forked" "aether agent create scout -m 256Mi --isolation $isolation"'
+    aether edit agent/scout
     aether agent chat scout -m "run echo kept >file"; aether agent hibernate scout; systemctl restart aetherd; aether agent fork scout twin
     aether agent chat twin -m "read file" | grep -x kept; aether agent chat twin -m "fetch http://closed.test" | grep "not in spec.egress"
     aether agent chat twin -m "run tail /dev/zero" | grep "exit status"; aether agent delete scout twin'
