@@ -12,6 +12,7 @@ public struct CopyStep: Sendable, Equatable {
   public var from: String?
   /// Paths there, with wildcards.
   public var sources: [String] = []
+  public var remoteSources: [RemoteSource] = []
   public var texts: [Text] = []
   /// Absolute.
   public var destination: String
@@ -20,6 +21,7 @@ public struct CopyStep: Sendable, Equatable {
   /// `USER` or `USER:GROUP`
   public var owner: String?
   public var mode: ModeChange?
+  /// Archives among `sources`.
   public var unpacks = false
   /// `--parents`
   public var keepsParents = false
@@ -39,7 +41,7 @@ public struct CopyStep: Sendable, Equatable {
     [
       "copy": JSON(sources), "texts": JSON(texts.flatMap { [$0.name, $0.contents] }), "excluded": JSON(excluded),
       "to": JSON([destination, owner ?? "", mode?.text ?? ""]),
-      "options": [.bool(isIntoFolder), .bool(unpacks), .bool(keepsParents)],
+      "options": .array([.bool(isIntoFolder), .bool(unpacks), .bool(keepsParents)] + remoteSources.map(\.description)),
     ]
   }
 
@@ -53,22 +55,17 @@ public struct CopyStep: Sendable, Equatable {
     let markers = Set(instruction.documents.flatMap { $0.marker.split(separator: " ") })
     for word in words where !markers.contains(word[...]) {
       let source = try expansion.word(word)
-      if instruction.keyword == .add { try Self.refuseAddress(source) }
-      sources.append(source)
+      if instruction.keyword == .add, let remote = try RemoteSource(source) {
+        remoteSources.append(remote)
+      } else {
+        sources.append(source)
+      }
     }
     for document in instruction.documents {
       texts.append(
         Text(name: document.name, contents: document.expands ? try expansion.document(document.text) : document.text))
     }
     for option in instruction.options { try read(option.name, try expansion.word(option.value)) }
-  }
-
-  private static func refuseAddress(_ source: String) throws(ContainerfileError) {
-    guard ["http://", "https://", "git://", "ssh://", "git@"].contains(where: source.hasPrefix) else { return }
-    let isGit = !source.hasPrefix("http") || source.hasSuffix(".git") || source.contains(".git#")
-    throw ContainerfileError(
-      "ADD does not download, since only steps have the network; write RUN "
-        + (isGit ? "git clone URL FOLDER" : "curl -fsSL -o FILE URL, or RUN wget -O FILE URL"))
   }
 
   private mutating func read(_ option: String, _ value: String) throws(ContainerfileError) {
@@ -90,10 +87,23 @@ public struct CopyStep: Sendable, Equatable {
       }
     case "exclude": excluded.append(value)
     case "parents": keepsParents = try flag()
-    case "unpack": unpacks = try flag()
-    // It asks for another way of caching, not for other files.
-    case "link": _ = try flag()
-    default: throw ContainerfileError("--\(option) is for downloads, which ADD does not do; use RUN")
+    case "unpack":
+      unpacks = try flag()
+      for index in remoteSources.indices { remoteSources[index].unpacks = unpacks }
+    case "checksum":
+      guard !value.isEmpty else { return }
+      guard remoteSources.count == 1, sources.isEmpty, texts.isEmpty else {
+        throw ContainerfileError("--checksum needs exactly one source, which is a URL or a repository")
+      }
+      try remoteSources[0].require(checksum: value)
+    case "keep-git-dir":
+      guard try flag() else { return }
+      guard remoteSources.contains(where: { $0.repository != nil }) else {
+        throw ContainerfileError("--keep-git-dir needs a repository, whose URL ends with .git")
+      }
+      for index in remoteSources.indices { remoteSources[index].keepGitFolder() }
+    // `--link` asks for another way of caching, not for other files.
+    default: _ = try flag()
     }
   }
 }

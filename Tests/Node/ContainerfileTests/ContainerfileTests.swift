@@ -68,10 +68,33 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
     #expect(commands == ["[ -f x ] && echo $((1 << 4))", "a\n"])
   }
 
+  private static let fileNames: [(String, String)] = [
+    ("https://a/b/c.tar?d=/e#f", "c.tar"), ("http://a/b%20c/", "b c"), ("http://a/b%2F..", "__unnamed__"),
+    ("http://a.git", "__unnamed__"), ("http://u:p@a/b@c", "b@c"), ("http://a/%00", "__unnamed__"),
+  ]
+
+  @Test(arguments: fileNames) func namesDownloads(_ url: String, _ name: String) throws {
+    let source = try #require(try RemoteSource(url))
+    #expect(source.name == Array(name.utf8) && source.repository == nil)
+  }
+
+  @Test func readsRepositories() throws {
+    let commit = String(repeating: "a", count: 40)
+    let pinned = try #require(try RemoteSource("https://u:p%40@a/b.git#\(commit):c/d"))
+    #expect(pinned.url == "https://a/b.git" && pinned.login == Array("u:p@".utf8))
+    #expect(pinned.pinnedVersion == commit && pinned.repository?.folder == "c/d")
+    let tagged = try #require(try RemoteSource("https://a/b.git?tag=v1&checksum=aa&keep-git-dir&submodules=false"))
+    #expect(tagged.repository == .init(ref: "refs/tags/v1", keepsGitFolder: true, hasSubmodules: false))
+    #expect(tagged.checksum == "aa" && tagged.pinnedVersion == nil)
+  }
+
   private static let mistakes: [(String, String)] = [
     ("RUN a", "f:1: only ARG"), ("FROM a\nRUN a\n && b", "f:3: \"&&\" is not an instruction; does the line before"),
     ("FROM a\n\nRUN \\\n <<E\nx", "f:3: no line \"E\""), ("FROM a\nCOPY --form=b c d", "accepted: --from"),
-    ("FROM a\nADD https://example.com/x /", "f:2: ADD does not download"), ("FROM $X", "f:1: \"$X\" is empty"),
+    ("FROM a\nADD git@example.com:x.git /", "f:2: repositories are fetched"), ("FROM $X", "f:1: \"$X\" is empty"),
+    ("FROM a\nADD --checksum=md5:00 https://a/x /", "sha256: and 64"), ("FROM a\nADD --checksum=0 x /", "one source"),
+    ("FROM a\nADD https://a/x.git#--all /", "not a branch"), ("FROM a\nADD https://a/x.git?tag=a#b /", "more than one"),
+    ("FROM a\nADD https://a/x.git?depth=1 /", "accepted: ref"), ("FROM a\nADD --keep-git-dir https://a/x /", ".git"),
     ("FROM --platform=linux/s390x a", "linux/amd64 only"), ("FROM a\nENV a=b c", "needs quotes"),
     ("FROM a\nENV a=\"${b:?set b}\"", "f:2: b: set b"), ("FROM a\nEXPOSE 70000", "not a port"), ("F\0R\0", "UTF-16"),
     ("FROM a AS b\nFROM a AS B", "in line 1"), ("# syntax=other/frontend\nFROM a", "f:1: the frontend"),
@@ -119,6 +142,7 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
       ENV A="x ${V:-'y'}" \
         B=${PATH//[u-x]?/z}
       COPY --from=b --chmod=u+x,go=r --exclude=**/*.c ["a*", "./b/"]
+      ADD --checksum=ab --keep-git-dir https://u:p@a/b.git?tag=%41#:c /d
       ADD <<-"E" /c
       $A
       E

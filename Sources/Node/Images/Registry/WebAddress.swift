@@ -1,8 +1,8 @@
 /// An address with `http` or `https`, as far as redirects need it (RFC 3986, section 5.2).
-struct WebAddress: Sendable, Hashable, CustomStringConvertible {
-  var scheme: String
+package struct WebAddress: Sendable, Hashable, CustomStringConvertible {
+  package var scheme: String
   /// Host, with a port unless it is the usual one.
-  var host: String
+  package var host: String
   /// Path and query, from the slash on.
   var target: String
 
@@ -14,7 +14,7 @@ struct WebAddress: Sendable, Hashable, CustomStringConvertible {
 
   /// - Parameter base: where a text without a scheme or host starts.
   /// - Returns: `nil` for other schemes, and for addresses with a user or without a host.
-  init?(_ text: String, from base: WebAddress? = nil) {
+  package init?(_ text: String, from base: WebAddress? = nil) {
     let text = text.prefix { $0 != "#" }
     let colon = text.firstRange(of: "://")
     if let colon, text[..<colon.lowerBound].allSatisfy({ $0.isLetter }) {
@@ -45,10 +45,10 @@ struct WebAddress: Sendable, Hashable, CustomStringConvertible {
     self.init(scheme: scheme, host: host, target: target.hasPrefix("/") ? String(target) : "/" + target)
   }
 
-  var isEncrypted: Bool { scheme == "https" }
-  var description: String { "\(scheme)://\(host)\(target)" }
+  package var isEncrypted: Bool { scheme == "https" }
+  package var description: String { "\(scheme)://\(host)\(target)" }
 
-  func hasSameOrigin(as other: WebAddress) -> Bool { scheme == other.scheme && host == other.host }
+  package func hasSameOrigin(as other: WebAddress) -> Bool { scheme == other.scheme && host == other.host }
 
   /// Whether a host, with or without a port, is this machine by its name alone.
   static func isLoopback(_ host: String) -> Bool {

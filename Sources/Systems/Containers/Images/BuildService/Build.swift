@@ -4,6 +4,7 @@ import Containerfile
 import Crypto
 import Gateway
 import Glibc
+import HTTPClient
 import ImageService
 import Images
 import JSON
@@ -167,15 +168,7 @@ actor Build {
     switch try stage.state.apply(instruction, request.arguments) {
     case nil: break
     case .run(let step): layer = try await run(step, on: stage)
-    case .copy(let step):
-      let (sources, fingerprint) = try await sources(of: step)
-      layer = try await self.layer([step.description, .string(fingerprint)], on: stage) {
-        try await Cancellation.run { cancellation in
-          var plan = try CopyPlan(over: root, owner: step.owner, mode: step.mode, cancellation)
-          try plan.add(step, sources, workspace)
-          return try workspace.unpack(write: plan.write)
-        }
-      }
+    case .copy(let step): layer = try await copy(step, on: stage)
     case .folder(let path, let owner):
       if try await Cancellation.run({ _ in try root.file(following: path.utf8)?.kind == .folder }) { break }
       layer = try await self.layer(["folder", .string(path), .string(owner)], on: stage) {
@@ -217,6 +210,7 @@ extension APIError {
     case let error as ContainerfileError: self.init(.invalid, error.message)
     case let error as ImageError: self.init(image: error)
     case let error as NodeError: self.init(node: error)
+    case let error as HTTPClientError: self.init(.unavailable, error.message)
     case let error as TarError: self.init(.failedPrecondition, error.description)
     case let error as SystemError: self.init(error.errno == ENOSPC ? .storageFull : .unavailable, error.description)
     default: self.init(wrapping: error)

@@ -3,6 +3,7 @@ import HTTPServer
 import ImageService
 import JSON
 import Model
+import Net
 import Node
 import System
 
@@ -49,6 +50,8 @@ public struct BuildService: Service {
   let images: ImageService
   let cells: StepCells
   let queue: BuildQueue
+  /// For the connections of Git.
+  let loop: EventLoop
 
   public init(_ settings: BuildSettings, _ context: ServiceContext) async throws {
     guard let images = context.service(ImageService.self), let node = context.service((any NodeProvider).self)?.node
@@ -57,6 +60,7 @@ public struct BuildService: Service {
     self.images = images
     cells = StepCells(node: node, settings: settings, secrets: context.folders.runtime + "/builds")
     queue = BuildQueue(concurrency: settings.concurrency)
+    loop = try EventLoop(name: "builds")
     await cells.removeAll()
   }
 

@@ -14,7 +14,7 @@ import NodeAPI
 import Store
 import System
 
-/// The cells in which `RUN` executes, one for each step. They are not resources, but pass the checks of one.
+/// The cells in which `RUN` and Git execute, one for each step. They are not resources, but pass the checks of one.
 struct StepCells: Sendable {
   static let memoryBytesMin: Int64 = 16 << 20
   static let cpuMillicoresMin: Int64 = 10
@@ -22,6 +22,8 @@ struct StepCells: Sendable {
 
   /// The command of a step, with the files that must not reach the disk.
   struct Process: Sendable {
+    /// For messages.
+    fileprivate var name = "RUN"
     fileprivate var configuration: ProcessConfiguration
     fileprivate var secrets: [(path: String, value: [UInt8], mount: RunStep.Mount)] = []
 
@@ -32,6 +34,15 @@ struct StepCells: Sendable {
       configuration.directory = step.directory
       configuration.userName = step.user.isEmpty ? nil : step.user
       configuration.inherited = [.capabilities]
+      configuration.keepsDescendants = false
+    }
+
+    /// A script of the daemon's own, without capabilities.
+    init(_ name: String, script: String, directory: String, secrets: [String: String]) {
+      self.name = name
+      configuration = ProcessConfiguration(id: name, arguments: ["/bin/sh", "-ec", script])
+      configuration.secrets = secrets
+      configuration.directory = directory
       configuration.keepsDescendants = false
     }
   }
@@ -158,9 +169,9 @@ struct StepCells: Sendable {
         }
         let exit = await session.waitForExit()
         guard exit.isSuccess else {
-          let isCutOff = !hasNetwork && cell.namespaces.contains(.network)
+          let isCutOff = !hasNetwork && cell.root.isImage && cell.namespaces.contains(.network)
           let hint = isCutOff ? " (cells of this daemon have no network; --network host uses the node's)" : ""
-          throw APIError(.failedPrecondition, "RUN failed: \(exit)\(hint)")
+          throw APIError(.failedPrecondition, "\(process.name) failed: \(exit)\(hint)")
         }
       } onCancel: {
         Task { await remove(cell.id) }

@@ -63,7 +63,7 @@ struct CopyPlan {
       Array(step.destination.utf8) + (isIntoFolder || count > 1 ? [0x2F] + name : [])
     }
     for source in sources.all {
-      if step.unpacks, source.file.kind == .file,
+      if source.unpacks, source.file.kind == .file,
         let archive = try workspace.unpack(
           try source.file.open(), size: source.file.size, proceeds: { [cancellation] in cancellation.proceeds })
       {

@@ -9,6 +9,8 @@ struct CopySources: Sendable {
     var path: TreePath
     /// What that leads to.
     var file: LayerFile
+    /// If it is an archive.
+    var unpacks: Bool
   }
 
   private static let countMax = 200_000
@@ -34,7 +36,7 @@ struct CopySources: Sendable {
       for path in paths {
         guard let file = try root.file(following: path.bytes) else { continue }
         let kept = path.bytes.split(separator: 0x2F).dropFirst(skipped).joined(separator: [0x2F])
-        all.append(Source(path: TreePath(Array(kept)) ?? .top, file: file))
+        all.append(Source(path: TreePath(Array(kept)) ?? .top, file: file, unpacks: step.unpacks))
       }
       guard all.count <= Self.countMax else { throw Self.tooMany }
       // A pattern may match nothing, which is how files are made optional.
@@ -43,6 +45,13 @@ struct CopySources: Sendable {
       throw APIError(.invalid, "\(String(showing: source.utf8)) is not in \(place)")
     }
     all.removeAll { $0.file.kind != .folder && exclusions.top.entering(Array($0.path.name)).isIgnored }
+  }
+
+  /// Adds what was fetched for a remote source.
+  mutating func add(_ file: LayerFile, of source: RemoteSource) {
+    let name = source.repository == nil ? source.name : []
+    guard name.isEmpty || !exclusions.top.entering(name).isIgnored else { return }
+    all.append(Source(path: TreePath(name) ?? .top, file: file, unpacks: source.unpacks))
   }
 
   private static let tooMany = APIError(.invalid, "the sources match more than \(countMax) files; name their folder")

@@ -1,0 +1,130 @@
+import HTTP
+import JSON
+
+/// A source of `ADD` that is a file on a web server, or a Git repository.
+public struct RemoteSource: Sendable, Equatable {
+  public struct Repository: Sendable, Equatable {
+    /// A branch, tag, commit or other reference.
+    public var ref = "HEAD"
+    /// The part that is wanted; empty: all.
+    public var folder = ""
+    public var keepsGitFolder = false
+    public var hasSubmodules = true
+  }
+
+  private static let commitDigits = 40
+
+  /// Without login and fragment, and for a repository without query.
+  public private(set) var url: String
+  /// `USER:PASSWORD`
+  public private(set) var login: [UInt8]?
+  /// `nil`: a file.
+  public private(set) var repository: Repository?
+  /// Of a file, `sha256:` and its digits; of a repository, the start of its commit.
+  public private(set) var checksum: String?
+  public var unpacks = false
+
+  /// - Returns: `nil` for a path.
+  public init?(_ text: String) throws(ContainerfileError) {
+    if ["git://", "ssh://", "git@"].contains(where: text.hasPrefix) {
+      throw ContainerfileError(
+        "repositories are fetched over HTTP only; write https://HOST/PATH.git, and for a private one pass "
+          + "--secret id=GIT_AUTH_TOKEN")
+    }
+    guard let scheme = ["http://", "https://"].first(where: text.hasPrefix) else { return nil }
+    let (address, fragment) = String(text.dropFirst(scheme.count)).divided(at: "#")
+    var rest = address.scalars
+    if let at = rest.prefix(while: { $0 != "/" && $0 != "?" }).lastIndex(of: "@") {
+      let (user, password) = String(rest[..<at]).divided(at: ":")
+      login = Self.decoded(user) + ":".utf8 + Self.decoded(password ?? "")
+      rest = rest[(at + 1)...]
+    }
+    let (place, query) = String(rest).divided(at: "?")
+    url = scheme + String(rest)
+    guard place.divided(at: "/").value?.hasSuffix(".git") == true else { return }
+    url = scheme + place
+    try readRepository(fragment: fragment ?? "", query: query ?? "")
+  }
+
+  /// For messages: a query may have a token.
+  public var shown: String { String(url.divided(at: "?").name.scalars.prefix(200)) }
+
+  /// What the file is called in a folder. URLs without a name get the one that Docker gives them.
+  public var name: [UInt8] {
+    let path = url.divided(at: "?").name.scalars.split(separator: "/").dropFirst(2).last ?? []
+    let last = Self.decoded(String(path)).split(separator: 0x2F).last ?? []
+    let isName = !last.contains(0) && ![[], [0x2E], [0x2E, 0x2E]].contains(last)
+    return isName ? Array(last) : Array("__unnamed__".utf8)
+  }
+
+  /// The digest or commit of the contents, if that is known without asking the server.
+  public var pinnedVersion: String? {
+    guard let repository else { return checksum }
+    if let checksum, checksum.utf8.count == Self.commitDigits { return checksum }
+    let isCommit = repository.ref.utf8.count == Self.commitDigits && Self.isHex(repository.ref)
+    return isCommit && repository.ref.hasPrefix(checksum ?? "") ? repository.ref : nil
+  }
+
+  /// For the key of the cache, besides the version of the contents.
+  var description: JSON {
+    guard let repository else { return [.string(String(decoding: name, as: UTF8.self)), .bool(unpacks)] }
+    return [
+      .string(url), .string(repository.ref), .string(repository.folder), .bool(repository.keepsGitFolder),
+      .bool(repository.hasSubmodules),
+    ]
+  }
+
+  mutating func require(checksum text: String) throws(ContainerfileError) {
+    let digits = text.trimmingPrefix("sha256:")
+    if repository == nil {
+      guard text.hasPrefix("sha256:"), digits.utf8.count == 64, Self.isHex(digits) else {
+        throw ContainerfileError("--checksum is \(text.quoted); accepted: sha256: and 64 digits from 0-9 and a-f")
+      }
+    } else if !(1...Self.commitDigits).contains(text.utf8.count) || !Self.isHex(text) {
+      throw ContainerfileError("the checksum is \(text.quoted); accepted: the hash of a commit, or its start")
+    }
+    guard checksum ?? text == text else { throw ContainerfileError("there are two different checksums") }
+    checksum = text
+  }
+
+  mutating func keepGitFolder() { repository?.keepsGitFolder = true }
+
+  // MARK: Repositories
+
+  /// `#REF:FOLDER`, or `?branch=NAME&subdir=FOLDER` (https://docs.docker.com/build/concepts/context/).
+  private mutating func readRepository(fragment: String, query: String) throws(ContainerfileError) {
+    let (first, folder) = fragment.divided(at: ":")
+    var refs = first.isEmpty ? [] : [first]
+    repository = Repository(folder: folder ?? "")
+    for field in query.scalars.split(separator: "&") {
+      let (name, written) = String(field).divided(at: "=")
+      let value = String(decoding: Self.decoded(written ?? ""), as: UTF8.self)
+      switch (name, written == nil ? true : Bool(value)) {
+      case ("ref", _): refs.append(value)
+      case ("branch", _): refs.append("refs/heads/" + value.trimmingPrefix("refs/heads/"))
+      case ("tag", _): refs.append("refs/tags/" + value.trimmingPrefix("refs/tags/"))
+      case ("subdir", _): repository?.folder = value
+      case ("checksum", _), ("commit", _): try require(checksum: value)
+      case ("keep-git-dir", let flag?): repository?.keepsGitFolder = flag
+      case ("submodules", let flag?): repository?.hasSubmodules = flag
+      default:
+        throw ContainerfileError(
+          "the URL of a repository has \(name.quoted) in its query; accepted: ref, branch, tag, subdir, checksum, "
+            + "and keep-git-dir and submodules with true or false")
+      }
+    }
+    guard Set(refs).count <= 1 else { throw ContainerfileError("the URL names more than one branch, tag or commit") }
+    guard let ref = refs.first else { return }
+    // Git would read these as an option, or as a pattern for several.
+    guard let start = ref.utf8.first, !"-+".utf8.contains(start),
+      ref.utf8.allSatisfy({ $0 > 0x20 && !"~^:?*[\\".utf8.contains($0) })
+    else { throw ContainerfileError("\(ref.quoted) is not a branch, tag or commit") }
+    repository?.ref = ref
+  }
+
+  private static func decoded(_ text: String) -> [UInt8] { PercentCoding.bytes(of: text.utf8) ?? Array(text.utf8) }
+
+  private static func isHex(_ text: some StringProtocol) -> Bool {
+    text.utf8.allSatisfy("0123456789abcdef".utf8.contains)
+  }
+}

@@ -1,0 +1,108 @@
+import Archive
+import Bytes
+import Crypto
+import Dialer
+import Glibc
+import HTTP
+import HTTPClient
+import Images
+import Model
+import System
+
+/// Fetches the file of a URL.
+struct FileDownload: Sendable {
+  private static let redirectsMax = 10
+
+  let address: WebAddress
+  /// The value of the header `Authorization`, for that server only.
+  let authorization: String?
+  /// A checksum vouches for the contents, so a redirect may leave HTTPS.
+  let isVerified: Bool
+  let bytesMax: Int
+  let policy: DownloadPolicy
+
+  /// Creates the file with mode 600, and the time of `Last-Modified` or else of 1970.
+  ///
+  /// - Returns: its digest.
+  func save(as path: String) async throws -> String {
+    let client = try HTTPClient()
+    defer { client.close() }
+    let response = try await response(client)
+    let tooLarge = APIError(.tooLarge, "it is larger than \(bytesMax >> 30) GiB")
+    guard response.headers["Content-Length"].flatMap({ Int($0) }) ?? 0 <= bytesMax else { throw tooLarge }
+    let file = try HashedFile(path)
+    var count = 0
+    for try await piece in response.body {
+      count += piece.count
+      guard count <= bytesMax else { throw tooLarge }
+      try await file.write(piece)
+    }
+    return try await file.finish(seconds: response.headers["Last-Modified"].flatMap(HTTPDate.parse) ?? 0)
+  }
+
+  /// Follows redirects itself, since each target has to pass the policy.
+  private func response(_ client: HTTPClient) async throws -> HTTPClient.Response {
+    var current = address
+    for _ in 0...Self.redirectsMax {
+      let response = try await client.send(try await request(current))
+      if response.isSuccess { return response }
+      guard [301, 302, 303, 307, 308].contains(response.status), let location = response.headers["Location"] else {
+        throw APIError(.failedPrecondition, "\(current.host) answers with status \(response.status)")
+      }
+      guard let next = WebAddress(location, from: current) else {
+        throw APIError(.failedPrecondition, "\(current.host) redirects to something other than an HTTP or HTTPS URL")
+      }
+      guard next.isEncrypted || !current.isEncrypted || isVerified else {
+        throw APIError(.failedPrecondition, "\(current.host) redirects from HTTPS to HTTP, which needs --checksum")
+      }
+      current = next
+    }
+    throw APIError(.failedPrecondition, "there are more than \(Self.redirectsMax) redirects")
+  }
+
+  private func request(_ target: WebAddress) async throws(APIError) -> HTTPClient.Request {
+    guard let (host, port) = Dialer.split(target.host, standard: target.isEncrypted ? 443 : 80) else {
+      throw APIError(.invalid, "\(String(showing: target.host.utf8)) is not a host with an optional port")
+    }
+    // With HTTP/2, libcurl would keep in memory what a slow disk has not taken yet.
+    var options = HTTPClient.Options(
+      tls: HTTPClient.TLS(authority: Dialer.shared.authorities.map(HTTPClient.PEM.file)), version: .http1,
+      minimumRate: HTTPClient.Rate(bytesPerSecond: 1, over: .seconds(60)))
+    try await policy.route(to: host, port: port).lead(&options, to: host, port: port)
+    var headers = HTTPClient.Headers()
+    if let authorization, target.hasSameOrigin(as: address) { headers.add("Authorization", authorization) }
+    return HTTPClient.Request("GET", target.encoded, headers: headers, options: options)
+  }
+}
+
+extension WebAddress {
+  /// With blanks and characters beyond ASCII in percent-encoding.
+  var encoded: String {
+    description.utf8.map { (0x21...0x7E).contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]) }.joined()
+  }
+}
+
+/// Writes a file on a queue of its own, which may wait for the disk.
+private actor HashedFile {
+  private let path: String
+  private let file: FileDescriptor
+  private var digest: Digest? = Digest()
+  private nonisolated let executor = QueueExecutor("aether.download")
+  nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
+
+  init(_ path: String) throws(SystemError) {
+    file = try FileDescriptor.open(path, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
+    self.path = path
+  }
+
+  func write(_ bytes: [UInt8]) throws(SystemError) {
+    try bytes.withUnsafeBytes { bytes throws(SystemError) in try file.writeAll(bytes) }
+    digest?.update(bytes)
+  }
+
+  func finish(seconds: Int) throws(SystemError) -> String {
+    let time = timespec(tv_sec: max(0, seconds), tv_nsec: 0)
+    guard futimens(file.raw, [time, time]) == 0 else { throw SystemError("set the time of", path, errno: errno) }
+    return "sha256:" + Hex.encode(digest.take()?.finish() ?? [])
+  }
+}
