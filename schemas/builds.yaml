@@ -7,7 +7,7 @@ paths:
       description: >-
         The body is one line of JSON, and then the context as a tar archive, optionally compressed with gzip or zstd. The line
         has `containerfile` (its text), and optionally `file` (its name for messages), `tags`, `arguments`, `labels`,
-        `secrets` (Base64 by id), `target`, `cache`, `pull`, `network` (`default`, `none`, `host`) and `egress` (as for
+        `secrets` (Base64 by id), `target`, `platform`, `cache`, `pull`, `network` (`default`, `none`, `host`) and `egress` (as for
         cells). Closing the connection cancels the build.
       requestBody:
         required: true

@@ -4,18 +4,24 @@ public struct BuildArguments: Sendable {
     ["http_proxy", "https_proxy", "ftp_proxy", "no_proxy", "all_proxy"].flatMap { [$0, $0.uppercased()] })
 
   let given: [String: String]
-  let architecture: String
+  /// Where steps run.
+  public let node: BuildPlatform
+  /// `nil`: none is asked for.
+  public let target: BuildPlatform?
   /// Those declared before the first stage, and those that describe the platform.
   private(set) var global: [String: String] = [:]
 
-  /// - Parameter architecture: of this machine, in the words of Go.
-  public init(_ file: Containerfile, given: [String: String], architecture: String) throws(ContainerfileError) {
+  public init(_ file: Containerfile, given: [String: String], node: BuildPlatform, target: BuildPlatform? = nil)
+    throws(ContainerfileError)
+  {
     self.given = given
-    self.architecture = architecture
-    for side in ["BUILD", "TARGET"] {
-      for (name, value) in ["PLATFORM": "linux/\(architecture)", "OS": "linux", "ARCH": architecture, "VARIANT": ""] {
-        global[side + name] = given[side + name] ?? value
-      }
+    self.node = node
+    self.target = target
+    for (side, platform) in ["BUILD": node, "TARGET": target ?? node] {
+      let values = [
+        "PLATFORM": platform.description, "OS": platform.os, "ARCH": platform.architecture, "VARIANT": platform.variant,
+      ]
+      for (name, value) in values { global[side + name] = given[side + name] ?? value }
     }
     var size = 0
     for instruction in file.arguments {
@@ -37,21 +43,19 @@ public struct BuildArguments: Sendable {
       .subtracting(Self.proxyNames).sorted()
   }
 
-  /// The image or stage that a stage starts from.
-  public func base(of stage: Containerfile.Stage) throws(ContainerfileError) -> String {
+  /// The image or stage that a stage starts from, and the platform that is asked for.
+  public func base(of stage: Containerfile.Stage) throws(ContainerfileError) -> (name: String, platform: BuildPlatform?) {
     try stage.from.expanding(global) { expansion throws(ContainerfileError) in
-      let platform = try expansion.word(stage.from.option("platform") ?? "")
-      let aliases = ["x86_64": "amd64", "aarch64": "arm64"]
-      let parts = parts(ofPath: platform.lowercased()).map { aliases[$0] ?? $0 }
-      guard parts.allSatisfy(["linux", architecture, architecture == "arm64" ? "v8" : "v1"].contains) else {
-        throw ContainerfileError(
-          "--platform is \(platform.quoted), but this node builds for linux/\(architecture) only")
+      let text = try expansion.word(stage.from.option("platform") ?? "")
+      let platform = BuildPlatform(text, on: node)
+      guard text.isEmpty || platform != nil else {
+        throw ContainerfileError("--platform is \(text.quoted); accepted: \(BuildPlatform.accepted)")
       }
       let base = try expansion.word(stage.base)
       guard !base.isEmpty else {
         throw ContainerfileError("\(stage.base.quoted) is empty; FROM sees only the ARG before the first FROM")
       }
-      return base
+      return (base, platform ?? target)
     }
   }
 }

@@ -31,10 +31,13 @@ public struct StageState: Sendable {
   private var size = 0
 
   /// - Parameter base: the configuration of an image; empty for `scratch`.
-  public init(base: JSON, architecture: String) {
+  public init(base: JSON, platform: BuildPlatform) {
     for name in ["created", "author", "architecture", "variant", "os"] { image[name] = base[name] }
-    if image["architecture"].text.isEmpty { image["architecture"] = .string(architecture) }
-    image["os"] = "linux"
+    if image["architecture"].text.isEmpty {
+      image["architecture"] = .string(platform.architecture)
+      if !platform.variant.isEmpty { image["variant"] = .string(platform.variant) }
+    }
+    image["os"] = .string(platform.os)
     config = base["config"]?.objectValue ?? [:]
     layers = (base["rootfs"]?["diff_ids"]).words
     history = base["history"].items

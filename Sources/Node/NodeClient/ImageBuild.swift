@@ -20,6 +20,8 @@ public struct ImageBuild: Sendable {
   public var arguments: [String: String]
   /// The stage to build; `nil`: the last one.
   public var target: String?
+  /// Such as `linux/arm64`; `nil`: that of the node.
+  public var platform: String?
   public var labels: [String: String] = [:]
   /// For `RUN --mount=type=secret`, by id.
   public var secrets: [String: [UInt8]] = [:]
@@ -117,6 +119,7 @@ public struct ImageBuild: Sendable {
       "secrets": object(secrets.mapValues { Base64.encode($0) }), "cache": .bool(usesCache), "pull": .bool(pulls),
     ]
     request["target"] = target.map { .string($0) }
+    request["platform"] = platform.map { .string($0) }
     request["network"] = network.map { .string($0) }
     request["egress"] = egress
     return .object(request)

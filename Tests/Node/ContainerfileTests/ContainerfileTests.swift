@@ -5,16 +5,18 @@ import Testing
 
 @testable import Containerfile
 
+private let node = BuildPlatform(architecture: "amd64")
+
 /// Goes through all stages, each from nothing, as a build would.
 private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(ContainerfileError) -> (
   config: JSON, steps: [Step]
 ) {
   let file = try Containerfile(text)
-  let arguments = try BuildArguments(file, given: given, architecture: "amd64")
+  let arguments = try BuildArguments(file, given: given, node: node)
   var (document, steps) = (JSON.null, [Step]())
   for stage in file.stages {
     _ = try arguments.base(of: stage)
-    var state = StageState(base: [:], architecture: "amd64")
+    var state = StageState(base: [:], platform: node)
     for instruction in stage.instructions {
       if let step = try state.apply(instruction, arguments) { steps.append(step) }
       state.record(instruction, layer: nil)
@@ -68,6 +70,17 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
     #expect(commands == ["[ -f x ] && echo $((1 << 4))", "a\n"])
   }
 
+  private static let platforms: [(String, String?)] = [
+    ("Linux/x86_64", "linux/amd64"), ("linux/amd64/v1", "linux/amd64"), ("linux", "linux/amd64"),
+    ("local", "linux/amd64"), ("amd64/v3", "linux/amd64/v3"), ("aarch64", "linux/arm64"),
+    ("linux/arm64/8", "linux/arm64"), ("linux/arm", "linux/arm/v7"), ("armel", "linux/arm/v6"), ("linux/", nil),
+    ("", nil), ("linux/arm/new", nil), ("linux/arm/v7/1", nil),
+  ]
+
+  @Test(arguments: platforms) func readsPlatforms(_ text: String, _ expected: String?) {
+    #expect(BuildPlatform(text, on: node)?.description == expected)
+  }
+
   private static let fileNames: [(String, String)] = [
     ("https://a/b/c.tar?d=/e#f", "c.tar"), ("http://a/b%20c/", "b c"), ("http://a/b%2F..", "__unnamed__"),
     ("http://a.git", "__unnamed__"), ("http://u:p@a/b@c", "b@c"), ("http://a/%00", "__unnamed__"),
@@ -95,7 +108,7 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
     ("FROM a\nADD --checksum=md5:00 https://a/x /", "sha256: and 64"), ("FROM a\nADD --checksum=0 x /", "one source"),
     ("FROM a\nADD https://a/x.git#--all /", "not a branch"), ("FROM a\nADD https://a/x.git?tag=a#b /", "more than one"),
     ("FROM a\nADD https://a/x.git?depth=1 /", "accepted: ref"), ("FROM a\nADD --keep-git-dir https://a/x /", ".git"),
-    ("FROM --platform=linux/s390x a", "linux/amd64 only"), ("FROM a\nENV a=b c", "needs quotes"),
+    ("FROM --platform=linux/z80 a", "accepted: OS/"), ("FROM a\nENV a=b c", "needs quotes"),
     ("FROM a\nENV a=\"${b:?set b}\"", "f:2: b: set b"), ("FROM a\nEXPOSE 70000", "not a port"), ("F\0R\0", "UTF-16"),
     ("FROM a AS b\nFROM a AS B", "in line 1"), ("# syntax=other/frontend\nFROM a", "f:1: the frontend"),
     ("FROM a\nRUN --mount=type=ssh x", "--secret"), ("FROM a\nHEALTHCHECK --interval=5 CMD x", "such as 30s"),

@@ -11,6 +11,12 @@ import System
 /// `RUN` and its mounts.
 extension Build {
   func run(_ step: RunStep, on stage: Stage) async throws -> BuiltLayer {
+    guard stage.platform.isSameKind(as: request.arguments.node) else {
+      throw APIError(
+        .failedPrecondition,
+        "RUN cannot execute programs for \(stage.platform) on this \(request.arguments.node) node; run it in a stage "
+          + "with FROM --platform=$BUILDPLATFORM and copy the result, or build on a node of that platform")
+    }
     var bound: [Int: (step: CopyStep, sources: CopySources)] = [:]
     var key = [step.description]
     for (index, mount) in step.mounts.enumerated() where mount.kind == .bind {

@@ -17,6 +17,7 @@ import System
 actor Build {
   struct Stage: Sendable {
     var state: StageState
+    var platform: BuildPlatform
     /// Names in the store, topmost first.
     var layers: [String] = []
   }
@@ -31,7 +32,7 @@ actor Build {
   private let context: LayerFile
   /// By position; `nil` while it is being built.
   private var stages: [Int: Stage?] = [:]
-  private var images: [String: Stage] = [:]
+  var images: [ImageKey: Stage] = [:]
   var hasMountedCaches = false
 
   init(
@@ -100,11 +101,11 @@ actor Build {
       try await report(["step": .string("\(request.fileName):\(instruction.line): \(String(showing: text.utf8))")])
     }
     var (result, triggers) = try await located(written.from) {
-      let name = try request.arguments.base(of: written)
+      let (name, platform) = try request.arguments.base(of: written)
       var base: Stage?
       if let earlier = request.file.stage(named: name), earlier < index { base = try await stage(earlier) }
       try await announce(written.from)
-      var result = if let base { base } else { try await image(name) }
+      var result = if let base { base } else { try await image(name, for: platform) }
       let triggers = try result.state.begin(written.from)
       return (result, triggers)
     }
@@ -121,36 +122,15 @@ actor Build {
     request.file.stage(named: origin) ?? Int(origin).flatMap { request.file.stages.indices.contains($0) ? $0 : nil }
   }
 
-  private func image(_ name: String) async throws -> Stage {
-    if name == "scratch" { return Stage(state: StageState(base: [:], architecture: Workspace.architecture)) }
-    if let known = images[name] { return known }
-    let image: StoredImage
-    if name.hasPrefix("sha256:") {
-      image = try workspace.images.image(name, owner: caller.user)
-    } else {
-      // In full, since a word such as `cafe` could also be the start of a digest.
-      let reference = try ImageReference(name)
-      if !request.pulls, let present = try? workspace.images.image(reference.description, owner: caller.user) {
-        image = present
-      } else {
-        try await say("pulling \(name)")
-        image = try await service.images.pull(reference, for: caller)
-      }
-    }
-    let (configuration, layers) = try workspace.keep(image)
-    let stage = Stage(state: StageState(base: configuration, architecture: Workspace.architecture), layers: layers)
-    images[name] = stage
-    return stage
-  }
-
   func root(of stage: Stage) -> LayerFile { LayerFile(layers: stage.layers.map(workspace.files)) }
 
   /// The files that a step reads, and a digest of them.
   func sources(of step: CopyStep) async throws -> (CopySources, fingerprint: String) {
     var origin = context
     if let from = step.from {
-      origin =
-        if let index = position(of: from) { root(of: try await stage(index)) } else { root(of: try await image(from)) }
+      let target = request.arguments.target
+      let other = if let index = position(of: from) { try await stage(index) } else { try await image(from, for: target) }
+      origin = root(of: other)
     }
     return try await Cancellation.run { [origin] cancellation in
       let sources = try CopySources(step, in: origin, cancellation)

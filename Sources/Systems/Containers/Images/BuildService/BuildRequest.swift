@@ -33,9 +33,11 @@ struct BuildRequest: Sendable {
     var reader = try FieldReader(json, path: "")
     fileName = String(showing: (try reader.optionalString("file") ?? "Containerfile").utf8)
     let (text, given) = (try reader.string("containerfile"), try reader.stringMap("arguments"))
+    let node = BuildPlatform(architecture: Workspace.architecture)
+    let platform = try Self.platform(try reader.optionalString("platform"), on: node)
     do throws(ContainerfileError) {
       file = try Containerfile(text)
-      arguments = try BuildArguments(file, given: given, architecture: Workspace.architecture)
+      arguments = try BuildArguments(file, given: given, node: node, target: platform)
     } catch { throw APIError(.invalid, error.description(in: fileName)) }
     for tag in try reader.stringArray("tags") {
       do throws(ImageError) { names.append(try ImageReference(tag)) } catch { throw APIError(.invalid, error.message) }
@@ -71,5 +73,17 @@ struct BuildRequest: Sendable {
       _ = try CellNetworkSpec(.init(object: ["egress": egress]), path: "build")
     }
     try reader.refuseUnknown()
+  }
+
+  private static func platform(_ text: String?, on node: BuildPlatform) throws(APIError) -> BuildPlatform? {
+    guard let text, !text.isEmpty else { return nil }
+    let all = Set(text.split(separator: ",").map { BuildPlatform(String($0), on: node) })
+    guard let first = all.first, !all.contains(nil) else {
+      throw .invalid("platform", "is \"\(text.prefix(80))\"", accepted: BuildPlatform.accepted)
+    }
+    guard all.count == 1 else {
+      throw .invalid("platform", "names \(all.count) platforms", accepted: "one; build each under a tag of its own")
+    }
+    return first
   }
 }

@@ -21,6 +21,7 @@ extension ImageCommands {
         "build-arg", nil, "NAME[=VALUE]", "Set a build argument; without VALUE, it is taken from the environment",
         isRepeatable: true),
       .value("target", nil, "STAGE", "Build this stage instead of the last"),
+      .value("platform", nil, "PLATFORM", "Build for this platform, such as linux/arm64", isRepeatable: true),
       .value("label", nil, "NAME=VALUE", "Add a label to the image", isRepeatable: true),
       .value(
         "secret", nil, "id=ID,src=FILE", "Secret for RUN --mount=type=secret; env=VARIABLE can replace src",
@@ -44,6 +45,7 @@ extension ImageCommands {
     }
     (build.usesCache, build.pulls) = (!arguments.flag("no-cache"), arguments.flag("pull"))
     (build.egress, build.network) = (try arguments.egress(), arguments.value("network"))
+    if arguments.isGiven("platform") { build.platform = arguments.all("platform").joined(separator: ",") }
     build.isQuiet = arguments.flag("quiet")
     try print(try await build.run(APIClient(arguments)), arguments)
     return 0

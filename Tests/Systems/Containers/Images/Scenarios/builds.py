@@ -144,6 +144,31 @@ HEALTHCHECK --interval=1m30s --retries=2 CMD true
 
 
 @scenario
+def platforms(node):
+    start(node)
+    own = json.loads(node.sh("aether image list -o json"))["items"][0]["configuration"]["architecture"]
+    text = """FROM --platform=$BUILDPLATFORM box AS tools
+ARG BUILDARCH TARGETPLATFORM TARGETOS TARGETARCH TARGETVARIANT
+RUN echo $BUILDARCH $TARGETPLATFORM $TARGETOS $TARGETARCH $TARGETVARIANT >/said
+FROM scratch
+COPY --from=tools /said /
+"""
+    spellings = ["", "--platform linux", f"--platform linux/{os.uname().machine} --platform {own}"]
+    same(len({build(node, text, options).stdout for options in spellings}), 1)
+    build(node, text, "--platform linux/arm -t base")
+    build(node, "FROM base\nWORKDIR /srv", "--platform linux/armhf")
+    node.sh("aether image export app -o app.tar")
+    unpacked(node, "oci-archive:app.tar", "ours")
+    same(node.sh("cat ours/rootfs/said"), f"{own} linux/arm/v7 linux arm v7")
+    configuration = json.loads(node.sh("skopeo inspect --config oci-archive:app.tar"))
+    same((configuration["architecture"], configuration["variant"]), ("arm", "v7"))
+    assert f"base is for linux/arm/v7, not for linux/{own}" in build(node, "FROM base").stderr
+    fails(node, "FROM base\nRUN true", "-:2: RUN cannot execute programs for linux/arm/v7", "--platform arm")
+    fails(node, text, "each under a tag of its own", "--platform linux/amd64,linux/arm64")
+    fails(node, text, "accepted: OS/ARCHITECTURE", "--platform linux/z80")
+
+
+@scenario
 def cache_and_interruptions(node):
     start(node)
     put(node, {"a": "1", "b": "1"})
