@@ -8,7 +8,8 @@ paths:
         The body is one line of JSON, and then the context as a tar archive, optionally compressed with gzip or zstd. The line
         has `containerfile` (its text), and optionally `file` (its name for messages), `tags`, `arguments`, `labels`,
         `secrets` (Base64 by id), `target`, `platform`, `cache`, `pull`, `network` (`default`, `none`, `host`) and `egress` (as for
-        cells). Closing the connection cancels the build.
+        cells). `contexts` has named contexts: `docker-image://IMAGE`, a URL, or the path of a folder in the archive. `context`
+        is the folder of the main context, by default the top. Closing the connection cancels the build.
       requestBody:
         required: true
         content: {application/octet-stream: {schema: {type: string, format: binary}}}

@@ -86,12 +86,12 @@ public struct StageState: Sendable {
   ///
   /// - Parameter time: when the layer was made, in RFC 3339. Only layers change the time of the image, so that a build
   ///   from the cache gives the same digest.
-  public mutating func record(_ instruction: Instruction, layer: (digest: String, time: String)?) {
+  public mutating func record(_ instruction: String, layer: (digest: String, time: String)?) {
     if let layer {
       layers.append(layer.digest)
       image["created"] = .string(layer.time)
     }
-    let entry: JSON = ["created_by": .string(instruction.text)]
+    let entry: JSON = ["created_by": .string(instruction)]
     history.append(entry.with(["created": image["created"], "empty_layer": layer == nil ? .bool(true) : nil]))
   }
 

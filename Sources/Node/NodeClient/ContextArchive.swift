@@ -6,11 +6,17 @@ import Synchronization
 import System
 import TarStreams
 
-/// The context of a build as a tar archive piece by piece. Symbolic links are sent as links, and
+/// The contexts of a build as a tar archive piece by piece. Symbolic links are sent as links, and
 /// everything belongs to user 0.
 struct ContextArchive: Sendable {
-  let folder: String
-  let rules: IgnoreRules
+  struct Folder: Sendable {
+    var path: String
+    var rules: IgnoreRules
+    /// Its path in the archive.
+    var place: String
+  }
+
+  let folders: [Folder]
 
   /// Keeps the reason why a file could not be sent, which the HTTP client reports only as a broken upload.
   final class Failure: Sendable {
@@ -29,23 +35,29 @@ struct ContextArchive: Sendable {
   func write(_ send: @escaping @Sendable ([UInt8]) async throws -> Void) async throws {
     try await TarStream.write(
       { output in
-        let writer = Writer(top: Array(folder.utf8), archive: try TarWriter(output))
-        // Also keeps the name of a first file from being taken for the signature of a compressed archive.
-        try writer.archive.add(TarEntry(name: Array("./".utf8), kind: .folder, attributes: FileAttributes(mode: 0o755)))
-        try writer.add(contentsOf: [], rules.top)
-        try writer.archive.finish()
+        let archive = try TarWriter(output)
+        for folder in folders {
+          // Also keeps the name of a first file from being taken for the signature of a compressed archive.
+          let name = Array("\(folder.place)/".utf8)
+          try archive.add(TarEntry(name: name, kind: .folder, attributes: FileAttributes(mode: 0o755)))
+          try Writer(folder, archive: archive).add(contentsOf: [], folder.rules.top)
+        }
+        try archive.finish()
       }, to: send)
   }
 
   private final class Writer {
     let top: [UInt8]
+    /// Goes in front of the names in the archive.
+    let prefix: [UInt8]
     let archive: TarWriter
     private var piece = [UInt8](repeating: 0, count: 256 << 10)
     /// Ignored folders above the present file; they are sent only if an exception applies to something in them.
     private var withheld: [(path: [UInt8], status: stat)] = []
 
-    init(top: [UInt8], archive: TarWriter) {
-      self.top = top
+    init(_ folder: Folder, archive: TarWriter) {
+      top = Array(folder.path.utf8)
+      prefix = folder.place == "." ? [] : Array("\(folder.place)/".utf8)
       self.archive = archive
     }
 
@@ -121,7 +133,7 @@ struct ContextArchive: Sendable {
 
     private func addEntry(_ path: [UInt8], _ kind: TarEntry.Kind, _ status: stat, size: Int64 = 0) throws {
       let attributes = FileAttributes(mode: status.st_mode & 0o7777, seconds: Int64(max(0, status.st_mtim.tv_sec)))
-      try archive.add(TarEntry(name: path, kind: kind, size: size, attributes: attributes))
+      try archive.add(TarEntry(name: prefix + path, kind: kind, size: size, attributes: attributes))
     }
   }
 }

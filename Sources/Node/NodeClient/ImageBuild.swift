@@ -10,6 +10,8 @@ import System
 public struct ImageBuild: Sendable {
   /// The folder whose files `COPY` reads.
   public var context: String
+  /// What stands for images and stages, by name: a folder, `docker-image://IMAGE`, or a URL.
+  public var contexts: [String: String] = [:]
   /// Path of the Containerfile, or `-` for standard input; `nil`: `Containerfile` or `Dockerfile` in the context.
   public var file: String?
   /// The Containerfile itself, instead of `file`.
@@ -52,7 +54,7 @@ public struct ImageBuild: Sendable {
       throw APIError(.invalid, "\(context) is not a folder; the context of a build is a folder on this host")
     }
     let (name, source) = try containerfile()
-    let archive = ContextArchive(folder: context, rules: try ignoreRules(for: name))
+    let archive = try archive(for: name)
     let head = request(name, source).bytes() + [0x0A]
     let failure = ContextArchive.Failure()
     var report = Report(isQuiet: isQuiet)
@@ -92,9 +94,31 @@ public struct ImageBuild: Sendable {
     } catch { throw APIError(.invalid, error.description(in: name)) }
   }
 
-  private func ignoreRules(for file: String) throws(APIError) -> IgnoreRules {
+  /// The paths in the archive of the named contexts that are folders.
+  private var places: [String: String] {
+    let names = contexts.filter { !$1.contains("://") && !$1.hasPrefix("git@") }.keys.sorted()
+    return Dictionary(uniqueKeysWithValues: names.enumerated().map { ($1, "named-\($0)") })
+  }
+
+  private var contextPlace: String { places.isEmpty ? "." : "context" }
+
+  private func archive(for file: String) throws(APIError) -> ContextArchive {
+    let rules = try Self.ignoreRules(in: context, for: text == nil ? file : nil)
+    var folders = [ContextArchive.Folder(path: context, rules: rules, place: contextPlace)]
+    for (name, place) in places {
+      let path = contexts[name] ?? ""
+      guard Files.isDirectory(path) else {
+        throw APIError(
+          .invalid, "the context \(name) is \"\(path)\"; accepted: a folder, docker-image://IMAGE, or an HTTP URL")
+      }
+      folders.append(ContextArchive.Folder(path: path, rules: try Self.ignoreRules(in: path, for: nil), place: place))
+    }
+    return ContextArchive(folders: folders)
+  }
+
+  private static func ignoreRules(in folder: String, for file: String?) throws(APIError) -> IgnoreRules {
     let endings = [".containerignore", ".dockerignore"]
-    let candidates = (text == nil ? endings.map { file + $0 } : []) + endings.map { "\(context)/\($0)" }
+    let candidates = (file.map { file in endings.map { file + $0 } } ?? []) + endings.map { "\(folder)/\($0)" }
     guard let path = candidates.first(where: Files.exists) else { return IgnoreRules() }
     let bytes = try Self.read(path)
     do throws(ContainerfileError) { return try IgnoreRules(Containerfile.text(of: bytes)) } catch {
@@ -118,6 +142,10 @@ public struct ImageBuild: Sendable {
       "arguments": object(arguments), "labels": object(labels),
       "secrets": object(secrets.mapValues { Base64.encode($0) }), "cache": .bool(usesCache), "pull": .bool(pulls),
     ]
+    if !contexts.isEmpty {
+      request["context"] = .string(contextPlace)
+      request["contexts"] = object(contexts.merging(places) { $1 })
+    }
     request["target"] = target.map { .string($0) }
     request["platform"] = platform.map { .string($0) }
     request["network"] = network.map { .string($0) }

@@ -19,7 +19,7 @@ private func evaluate(_ text: String, _ given: [String: String] = [:]) throws(Co
     var state = StageState(base: [:], platform: node)
     for instruction in stage.instructions {
       if let step = try state.apply(instruction, arguments) { steps.append(step) }
-      state.record(instruction, layer: nil)
+      state.record(instruction.text, layer: nil)
     }
     document = state.document
     _ = try state.begin(stage.from)

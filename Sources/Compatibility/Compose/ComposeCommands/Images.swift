@@ -12,6 +12,7 @@ import NodeClient
 struct Images {
   let project: Project
   let client: APIClient
+  let built = BuiltImages()
 
   /// - Parameters:
   ///   - present: those that the node has.
@@ -43,7 +44,7 @@ struct Images {
   }
 
   func build(_ service: Value.Member, usesCache: Bool = true, pulls: Bool = false) async throws {
-    guard let section = service.value["build"] else { return }
+    guard let section = service.value["build"], built.states.withLock({ $0[service.name] == nil }) else { return }
     func texts(_ field: String) -> [String: String] {
       Dictionary((section[field]?.members ?? []).compactMap { name, value in value.text.map { (name, $0) } }) { $1 }
     }
@@ -56,6 +57,9 @@ struct Images {
     (build.text, build.labels, build.network) = (given("dockerfile_inline"), texts("labels"), given("network"))
     build.usesCache = usesCache && section["no_cache"]?.flag != true
     build.pulls = pulls || section["pull"]?.flag == true
+    let platforms = section["platforms"]?.words ?? []
+    build.platform = service.value["platform"]?.text.flatMap(\.nonEmpty) ?? (platforms.count == 1 ? platforms[0] : nil)
+    build.contexts = try await contexts(of: service) { try await self.build($0, usesCache: usesCache, pulls: pulls) }
     var findings = Findings()
     for item in section["secrets"]?.items ?? [] {
       guard let key = item["source"]?.text, let secret = project.declarations["secrets"]?[key] else { continue }
@@ -63,7 +67,10 @@ struct Images {
     }
     try findings.check()
     Progress.print("building \(service.name)")
-    do { try await build.run(client) } catch let error as APIError {
+    do {
+      let image = V1.Image(try await build.run(client))
+      built.states.withLock { $0[service.name] = .built(digest: image.digest) }
+    } catch let error as APIError {
       throw APIError(error.code, "\(section.place): \(error.message)")
     }
   }

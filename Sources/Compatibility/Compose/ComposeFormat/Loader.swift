@@ -237,6 +237,11 @@ extension Normalizer {
       if let context = build["context"], let path = context.text, !path.contains("://"), !path.hasPrefix("git@") {
         build["context"] = context.made(.string(absolute(path)))
       }
+      build["additional_contexts"] = build["additional_contexts"]?.mapMembers { _, context in
+        guard let path = context.text, !path.contains("://"), !["git@", "service:"].contains(where: path.hasPrefix)
+        else { return context }
+        return context.made(.string(absolute(path)))
+      }
       service["build"] = build
     }
     return service

@@ -125,6 +125,9 @@ extension Project {
         }
       }
     }
+    for item in buildDependencies.flatMap({ $0.value.at("build.secrets")?.items ?? [] }) {
+      used["secrets", default: [:]][item["source"]?.text ?? ""] = item.place
+    }
     for section in Loader.sections.dropFirst() {
       guard let uses = used[section] else { continue }
       var declared = model[section] ?? model.made([:])

@@ -64,8 +64,6 @@ struct Unsupported: Sendable {
   ]
 
   static let ofBuilds = [
-    refused(
-      "build.additional_contexts", "is not supported; write COPY --from=IMAGE, or move the files into the context"),
     refused("build.ssh", "is not supported; pass a key with build.secrets"),
     refused(
       "build.extra_hosts build.privileged build.entitlements build.ulimits build.shm_size",
@@ -73,7 +71,6 @@ struct Unsupported: Sendable {
     refused("build.isolation", "is for Windows; remove it", unless: ["default"]),
     ignored("build.cache_from build.cache_to", "the node has its own build cache"),
     ignored("build.provenance build.sbom", "images get no attestations", unless: ["false"]),
-    ignored("build.platforms", "the image is built for the node"),
   ]
 
   static let ofAttachments = [
@@ -111,6 +108,10 @@ extension Translation {
   /// Reports what cannot be done of a service's `build`.
   public static func check(build service: Value, _ findings: inout Findings) {
     Unsupported.report(service, Unsupported.ofBuilds, &findings)
+    if let platforms = service.at("build.platforms"), platforms.words.count > 1 {
+      let chosen = service["platform"]?.filled?.text ?? "the node's platform"
+      findings.warn(platforms.place, "an image has one platform here, so it is built for \(chosen) only")
+    }
     if let context = service.at("build.context"), context.text?.hasPrefix("/") == false {
       findings.error(context.place, "is not a folder on this host; clone the repository, and write its path")
     }

@@ -20,6 +20,17 @@ actor Build {
     var platform: BuildPlatform
     /// Names in the store, topmost first.
     var layers: [String] = []
+
+    /// - Parameter instruction: for the history.
+    fileprivate mutating func add(_ layer: BuiltLayer?, by instruction: String) throws(APIError) {
+      guard let layer, let name = layer.name else { return state.record(instruction, layer: nil) }
+      guard state.layers.count < Workspace.layersMax else {
+        throw APIError(.invalid, "an image has at most \(Workspace.layersMax) layers; combine some steps")
+      }
+      // Overlayfs refuses a layer that occurs twice. The lower one never shows.
+      layers = [name] + layers.filter { $0 != name }
+      state.record(instruction, layer: ("sha256:\(name)", layer.createdAt.description))
+    }
   }
 
   let request: BuildRequest
@@ -29,18 +40,20 @@ actor Build {
   let caller: Caller
   /// Sends a line to the client.
   let report: @Sendable (JSON) async throws -> Void
-  private let context: LayerFile
+  /// What the client has sent: the context, and the folders of named contexts.
+  private let upload: LayerFile
   /// By position; `nil` while it is being built.
   private var stages: [Int: Stage?] = [:]
   var images: [ImageKey: Stage] = [:]
+  private var contextStages: [ImageKey: Stage] = [:]
   var hasMountedCaches = false
 
   init(
-    _ request: BuildRequest, context: String, _ workspace: Workspace, _ service: BuildService, _ gateway: Gateway,
+    _ request: BuildRequest, upload: String, _ workspace: Workspace, _ service: BuildService, _ gateway: Gateway,
     _ caller: Caller, report: @escaping @Sendable (JSON) async throws -> Void
   ) {
     self.request = request
-    self.context = LayerFile(layers: [context])
+    self.upload = LayerFile(layers: [upload])
     self.workspace = workspace
     self.service = service
     self.gateway = gateway
@@ -90,6 +103,13 @@ actor Build {
       return known
     }
     stages[index] = .some(nil)
+    if let name = written.name, request.contexts[name] != nil {
+      let replacement = try await located(written.from) {
+        try await base(name, for: try request.arguments.base(of: written).platform)
+      }
+      stages[index] = replacement
+      return replacement
+    }
     // First, so that the lines of stages do not mix.
     for instruction in written.instructions {
       for other in instruction.origins.compactMap(position) {
@@ -102,10 +122,10 @@ actor Build {
     }
     var (result, triggers) = try await located(written.from) {
       let (name, platform) = try request.arguments.base(of: written)
-      var base: Stage?
-      if let earlier = request.file.stage(named: name), earlier < index { base = try await stage(earlier) }
+      var earlier: Stage?
+      if let other = request.file.stage(named: name), other < index { earlier = try await stage(other) }
       try await announce(written.from)
-      var result = if let base { base } else { try await image(name, for: platform) }
+      var result = if let earlier { earlier } else { try await base(name, for: platform) }
       let triggers = try result.state.begin(written.from)
       return (result, triggers)
     }
@@ -119,20 +139,51 @@ actor Build {
   }
 
   private func position(of origin: String) -> Int? {
-    request.file.stage(named: origin) ?? Int(origin).flatMap { request.file.stages.indices.contains($0) ? $0 : nil }
+    guard request.contexts[origin] == nil else { return nil }
+    return request.file.stage(named: origin) ?? Int(origin).flatMap { request.file.stages.indices.contains($0) ? $0 : nil }
+  }
+
+  /// A named context, or else an image.
+  private func base(_ name: String, for platform: BuildPlatform?) async throws -> Stage {
+    var step = CopyStep(sources: [], destination: "/", isIntoFolder: true)
+    switch request.contexts[name] {
+    case nil: return try await image(name, for: platform)
+    case .image(let other): return try await image(other, for: platform)
+    case .remote(let source): step.remoteSources = [source]
+    case .folder:
+      step.from = name
+      step.sources = ["/"]
+    }
+    let key = ImageKey(name: name, platform: platform)
+    if let known = contextStages[key] { return known }
+    var stage = try await image("scratch", for: platform)
+    try stage.add(try await copy(step, on: stage), by: "CONTEXT \(name)")
+    contextStages[key] = stage
+    return stage
+  }
+
+  /// A folder of the upload, as a root that no link leaves.
+  private func uploaded(_ path: String) throws(APIError) -> LayerFile {
+    guard let folder = try upload.file(following: path.utf8), folder.kind == .folder,
+      let place = String(validating: folder.paths[0], as: UTF8.self)
+    else { throw APIError(.invalid, "the archive has no folder \(String(showing: path.utf8))") }
+    return LayerFile(layers: [place])
+  }
+
+  /// - Parameter origin: a named context, a stage or an image; `nil`: the context.
+  private func root(named origin: String?) async throws -> LayerFile {
+    guard let origin else { return try uploaded(request.context) }
+    if case .folder(let path) = request.contexts[origin] { return try uploaded(path) }
+    if let index = position(of: origin) { return root(of: try await stage(index)) }
+    return root(of: try await base(origin, for: request.arguments.target))
   }
 
   func root(of stage: Stage) -> LayerFile { LayerFile(layers: stage.layers.map(workspace.files)) }
 
   /// The files that a step reads, and a digest of them.
   func sources(of step: CopyStep) async throws -> (CopySources, fingerprint: String) {
-    var origin = context
-    if let from = step.from {
-      let target = request.arguments.target
-      let other = if let index = position(of: from) { try await stage(index) } else { try await image(from, for: target) }
-      origin = root(of: other)
-    }
-    return try await Cancellation.run { [origin] cancellation in
+    let origin = try await root(named: step.from)
+    return try await Cancellation.run { cancellation in
       let sources = try CopySources(step, in: origin, cancellation)
       return (sources, try sources.fingerprint(cancellation))
     }
@@ -159,16 +210,7 @@ actor Build {
         }
       }
     }
-    guard let layer, let name = layer.name else {
-      stage.state.record(instruction, layer: nil)
-      return stage
-    }
-    guard stage.state.layers.count < Workspace.layersMax else {
-      throw APIError(.invalid, "an image has at most \(Workspace.layersMax) layers; combine some steps")
-    }
-    // Overlayfs refuses a layer that occurs twice. The lower one never shows.
-    stage.layers = [name] + stage.layers.filter { $0 != name }
-    stage.state.record(instruction, layer: ("sha256:\(name)", layer.createdAt.description))
+    try stage.add(layer, by: instruction.text)
     return stage
   }
 

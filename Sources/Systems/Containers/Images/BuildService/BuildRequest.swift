@@ -15,6 +15,9 @@ struct BuildRequest: Sendable {
   var fileName: String
   var names: [ImageReference] = []
   var arguments: BuildArguments
+  /// The folder of the archive that is the context.
+  var context: String
+  var contexts: NamedContexts
   var labels: [String: String]
   var secrets: [String: [UInt8]] = [:]
   /// The stage to build.
@@ -45,6 +48,8 @@ struct BuildRequest: Sendable {
         throw .invalid("tags", "has \"\(tag)\"", accepted: "up to 64 names without a digest")
       }
     }
+    context = try reader.optionalString("context") ?? ""
+    contexts = try NamedContexts(try reader.stringMap("contexts"))
     labels = try reader.stringMap("labels")
     for (id, text) in try reader.stringMap("secrets") {
       guard let value = try? Base64.decode(text) else { throw .invalid("secrets.\(id)", "is not valid Base64") }

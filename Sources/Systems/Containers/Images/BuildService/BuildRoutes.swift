@@ -52,7 +52,7 @@ struct BuildRoutes: Sendable {
       }
     } catch { throw APIError(image: ImageError(error.kind, "context: \(error.message)")) }
     let body = HTTPResponse.Body.stream(length: nil) { [self] writer in
-      let build = Build(options, context: files, workspace, service, gateway, caller) {
+      let build = Build(options, upload: files, workspace, service, gateway, caller) {
         try await writer.write($0.bytes() + [0x0A])
       }
       var last: JSON

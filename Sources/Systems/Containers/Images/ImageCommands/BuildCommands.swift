@@ -20,6 +20,9 @@ extension ImageCommands {
       .value(
         "build-arg", nil, "NAME[=VALUE]", "Set a build argument; without VALUE, it is taken from the environment",
         isRepeatable: true),
+      .value(
+        "build-context", nil, "NAME=SOURCE",
+        "Use a directory, docker-image://IMAGE or URL for FROM NAME and --from=NAME", isRepeatable: true),
       .value("target", nil, "STAGE", "Build this stage instead of the last"),
       .value("platform", nil, "PLATFORM", "Build for this platform, such as linux/arm64", isRepeatable: true),
       .value("label", nil, "NAME=VALUE", "Add a label to the image", isRepeatable: true),
@@ -39,6 +42,10 @@ extension ImageCommands {
       target: arguments.value("target"))
     for (name, value) in arguments.all("build-arg").map(assignment) { build.arguments[name] = value ?? variable(name) }
     for (name, value) in arguments.all("label").map(assignment) { build.labels[name] = value ?? "" }
+    for (name, value) in arguments.all("build-context").map(assignment) {
+      guard let value else { throw UsageError("--build-context accepts NAME=SOURCE", path: arguments.path) }
+      build.contexts[name] = value
+    }
     for text in arguments.all("secret") {
       let (id, value) = try secret(text, arguments)
       build.secrets[id] = value

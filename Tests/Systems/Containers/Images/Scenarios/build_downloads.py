@@ -128,6 +128,10 @@ ADD --chown=33 --exclude=run {WEB}/shop.git?ref={first}&submodules=false /pinned
     same({line.split()[0] for line in listed} & {"./head/.git", "./head/lib/.git", "./pinned/run", "./pinned/lib/lib"}, set())
     same(node.sh("cd ours/rootfs/tagged; git describe; git status --short; git remote get-url origin"), f"v1\n{WEB}/shop.git")
 
+    options = f"--build-context shop={WEB}/shop.git#v1:docs --build-context packed={WEB}/files/packed.tgz"
+    _, contents = files(node, "COPY --from=shop page /\nCOPY --from=packed tool /", options)
+    same(contents("page", "tool"), ["1", "one"])
+
     # Contents decide, not times. What is pinned needs no network.
     text = f"FROM scratch\nADD {WEB}/shop.git /a\nADD {WEB}/files/tool /b\n"
     pinned = f"FROM scratch\nADD --checksum={digest} {WEB}/files/tool /\nADD {WEB}/shop.git#{first} /\n"

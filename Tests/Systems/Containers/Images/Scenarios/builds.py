@@ -144,6 +144,51 @@ HEALTHCHECK --interval=1m30s --retries=2 CMD true
 
 
 @scenario
+def named_contexts(node):
+    start(node)
+    put(node, {"main": "main"})
+    node.sh("""mkdir extra; echo extra >extra/file; touch extra/skipped; echo skipped >extra/.dockerignore
+        ln -s ../context/main extra/up""")
+    text = """FROM box AS replaced
+RUN false
+FROM extra AS copied
+FROM docker.io/library/alpine:latest
+COPY . /main/
+COPY --from=Extra . /extra/
+COPY --from=replaced file /replaced
+COPY --from=copied file /copied
+RUN --mount=from=extra,target=/m cat /main/* /extra/file /replaced /copied /m/file >/seen; test ! -e /extra/skipped
+"""
+    options = "--build-context extra=extra --build-context replaced=./extra --build-context alpine=docker-image://box"
+    build(node, text, options)
+    same(node.sh("aether run --rm app cat /seen"), "mainextra\nextra\nextra\nextra")
+    fails(node, "FROM box\nCOPY --from=extra up /", "up is not in extra", options)
+    fails(node, "FROM box", 'the context a is "missing"', "--build-context a=missing")
+    fails(node, "FROM box", "aether image import", "--build-context a=oci-layout://layout")
+    compose = """name: shop
+services:
+  web:
+    build:
+      context: app
+      dockerfile_inline: "FROM base\\nCOPY --from=extra file /"
+      additional_contexts: [base=service:base, extra=../extra]
+      platforms: [linux/amd64, linux/arm64]
+  base:
+    profiles: [never]
+    build:
+      dockerfile_inline: "FROM box\\nRUN --mount=type=secret,id=key,required cp /run/secrets/key /key"
+      secrets: [key]
+secrets: {key: {file: app/main}}
+"""
+    node.sh("mkdir project; mv app project; cat >project/compose.yaml", compose)
+    result = node.result("aether compose -f project/compose.yaml build")
+    assert result.returncode == 0 and "built for the node's platform only" in result.stderr, result
+    same(node.sh("aether run --rm shop-web cat /key /file"), "mainextra")
+    node.sh("sed -i s/service:base/service:web/ project/compose.yaml")
+    node.refuses("aether compose -f project/compose.yaml build", "built from each other")
+
+
+@scenario
 def platforms(node):
     start(node)
     own = json.loads(node.sh("aether image list -o json"))["items"][0]["configuration"]["architecture"]
