@@ -22,12 +22,14 @@ paths:
   /v1/images/{name}/archive:
     get:
       operationId: exportImage
-      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      parameters:
+        - {name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}
+        - {name: files, in: query, schema: {type: boolean}, description: "Export the merged files instead of the layers"}
       tags: [images]
       summary: "Export an image as an archive"
       responses:
         "200":
-          description: "An OCI image layout that `docker load` reads as well"
+          description: "An OCI image layout that `docker load` reads as well, or the files"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/x-tar: {schema: {type: string, format: binary}}}
         "507": {$ref: "#/components/responses/StorageFull"}

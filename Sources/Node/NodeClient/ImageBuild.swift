@@ -16,8 +16,10 @@ public struct ImageBuild: Sendable {
   public var file: String?
   /// The Containerfile itself, instead of `file`.
   public var text: String?
-  /// Names of the image; none: that of the folder.
+  /// Names of the image.
   public var tags: [String]
+  /// Without tags, the image gets the name of the folder instead of none.
+  public var isNamedAfterFolder = true
   /// Values for `ARG`.
   public var arguments: [String: String]
   /// The stage to build; `nil`: the last one.
@@ -136,7 +138,7 @@ public struct ImageBuild: Sendable {
     func object(_ values: [String: String]) -> JSON { .object(JSONObject(values.map { ($0, .string($1)) })) }
     let folder = Files.resolved(context).split(separator: "/").last ?? ""
     let words = folder.lowercased().split { !$0.isASCII || !($0.isLetter || $0.isNumber) }
-    let names = tags.isEmpty ? [words.isEmpty ? "image" : words.joined(separator: "-")] : tags
+    let names = tags.isEmpty && isNamedAfterFolder ? [words.isEmpty ? "image" : words.joined(separator: "-")] : tags
     var request: JSONObject = [
       "containerfile": .string(source), "file": .string(name), "tags": .array(names.map { .string($0) }),
       "arguments": object(arguments), "labels": object(labels),

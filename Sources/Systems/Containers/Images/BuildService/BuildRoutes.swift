@@ -69,14 +69,18 @@ struct BuildRoutes: Sendable {
 
   /// Who may run commands in a cell can read the files of its image anyway.
   @Sendable private func export(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try request.checkQuery([])
+    try request.checkQuery(["files"])
     try request.requireAccept("application/x-tar")
     let (name, owner) = (context.parameter("name"), try caller(context, to: .exec).user)
-    let archive: ImageArchive
-    do { archive = try await ImageArchive(name, in: try Workspace(in: service.images.store, owner: owner)) } catch {
-      throw APIError(building: error)
-    }
-    return HTTPResponse(
-      headers: ["content-type": "application/x-tar"], body: .stream(length: nil) { try await archive.write(to: $0) })
+    let write: @Sendable (HTTPBodyWriter) async throws -> Void
+    do {
+      let workspace = try Workspace(in: service.images.store, owner: owner)
+      if try request.queryFlag("files") {
+        write = try RootArchive(name, in: workspace).write
+      } else {
+        write = try await ImageArchive(name, in: workspace).write
+      }
+    } catch { throw APIError(building: error) }
+    return HTTPResponse(headers: ["content-type": "application/x-tar"], body: .stream(length: nil, write))
   }
 }

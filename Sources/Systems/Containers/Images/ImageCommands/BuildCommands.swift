@@ -1,5 +1,6 @@
 import Arguments
 import Client
+import ContainersSchema
 import Glibc
 import JSON
 import Model
@@ -33,10 +34,19 @@ extension ImageCommands {
       .flag("pull", nil, "Always pull the base images"),
       .value("egress", nil, "HOST", "Allow connections only to this host or HOST:PORT", isRepeatable: true),
       .value("network", nil, "MODE", "Network mode of the build steps", choices: ["default", "none", "host"]),
-      .flag("quiet", "q", "Print only the image's name and digest"), .json,
+      .flag("quiet", "q", "Print only the image's name and digest"),
+      .value("progress", nil, "STYLE", "auto and plain print every line; quiet is -q", choices: ["auto", "plain", "quiet"]),
+      .value("cache-from", nil, "IMAGE", "Not supported: the node keeps its own build cache", isRepeatable: true),
+      BuildOutput.option,
     ],
     operands: [Operand("FOLDER", "build context: the directory that COPY reads from", completion: .files)]
   ) { arguments in
+    guard !arguments.isGiven("cache-from") else {
+      throw UsageError(
+        "--cache-from is not supported; leave it out, since the node keeps the steps of earlier builds",
+        path: arguments.path)
+    }
+    let output = try BuildOutput(arguments)
     var build = ImageBuild(
       context: arguments.operand("FOLDER") ?? ".", file: arguments.value("file"), tags: arguments.all("tag"),
       target: arguments.value("target"))
@@ -53,8 +63,13 @@ extension ImageCommands {
     (build.usesCache, build.pulls) = (!arguments.flag("no-cache"), arguments.flag("pull"))
     (build.egress, build.network) = (try arguments.egress(), arguments.value("network"))
     if arguments.isGiven("platform") { build.platform = arguments.all("platform").joined(separator: ",") }
-    build.isQuiet = arguments.flag("quiet")
-    try print(try await build.run(APIClient(arguments)), arguments)
+    build.isQuiet = arguments.flag("quiet") || arguments.value("progress") == "quiet"
+    if let name = output.name { build.tags.append(name) }
+    build.isNamedAfterFolder = output.export == nil
+    let client = try APIClient(arguments)
+    let image = try await build.run(client)
+    try await output.export?.save(build.tags.isEmpty ? V1.Image(image).digest : V1.Image(image).name, client)
+    if output.export?.isToStandardOutput != true { try print(image, arguments) }
     return 0
   }
 
@@ -64,10 +79,15 @@ extension ImageCommands {
     return (parts[0], parts.dropFirst().first)
   }
 
+  /// Of `NAME=VALUE,NAME=VALUE`.
+  static func fields(_ text: String) -> [String: String] {
+    Dictionary(text.split(separator: ",").map { assignment(String($0)) }.map { ($0, $1 ?? "") }) { $1 }
+  }
+
   private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
   private static func secret(_ text: String, _ arguments: ParsedArguments) throws -> (id: String, value: [UInt8]) {
-    let fields = Dictionary(text.split(separator: ",").map { assignment(String($0)) }.map { ($0, $1 ?? "") }) { $1 }
+    let fields = fields(text)
     guard let id = fields["id"], Set(fields.keys).isSubset(of: ["id", "src", "source", "env", "type"]) else {
       throw UsageError("--secret accepts id=ID,src=FILE or id=ID,env=VARIABLE", path: arguments.path)
     }
@@ -89,30 +109,8 @@ extension ImageCommands {
     options: [.value("output", "o", "FILE", "Output file [default: standard output]", completion: .files)],
     operands: [nameOperand]
   ) { arguments in
-    let path = arguments.value("output").flatMap { $0 == "-" ? nil : $0 }
-    guard path != nil || isatty(STDOUT_FILENO) == 0 else {
-      throw UsageError("name the archive with -o, or redirect the output", path: arguments.path)
-    }
-    let archive = try await APIClient(arguments).open(
-      "GET", "/v1/images/\(APIClient.segment(arguments.operand("IMAGE") ?? ""))/archive",
-      headers: ["accept": "application/x-tar"]
-    ).body
-    guard let path else {
-      try await Output.write(archive, nil)
-      return 0
-    }
-    // A file gets its name when it is complete; a pipe or a device must not be replaced.
-    var status = stat()
-    let isFile = lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
-    let partial = isFile ? "\(path).\(getpid()).part" : path
-    defer { if isFile { unlink(partial) } }
-    do {
-      let file = try FileDescriptor.open(partial, O_WRONLY | O_CREAT | (isFile ? O_EXCL : O_TRUNC), mode: 0o600)
-      for try await piece in archive { try file.writeAll(piece) }
-      if isFile, rename(partial, path) != 0 { throw SystemError("rename", path, errno: errno) }
-    } catch let error as SystemError {
-      throw APIError(.failedPrecondition, "\(path): \(SystemError.message(errno: error.errno))")
-    }
+    try await ImageExport(.image, to: arguments.value("output") ?? "-", arguments)
+      .save(arguments.operand("IMAGE") ?? "", APIClient(arguments))
     return 0
   }
 }

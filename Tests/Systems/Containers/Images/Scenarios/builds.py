@@ -189,6 +189,25 @@ secrets: {key: {file: app/main}}
 
 
 @scenario
+def outputs(node):
+    start(node)
+    text = "FROM box\nRUN mkdir /out; echo made >/out/file; chown 33 /out/file; rm /etc/group"
+    assert "RUN" in build(node, text, "-o out/all --progress plain").stderr
+    same(node.sh("cd out/all; cat out/file; readlink bin; stat -c %u out/file; ls etc"), "made\nusr/bin\n0\npasswd\nresolv.conf")
+    listed = node.sh("aether image build -f - -o - --progress quiet app 2>&1 | tar -tv --numeric-owner out/file", text)
+    same(listed.split()[:2], ["-rw-r--r--", "33/0"])
+    # Such a build does not take the name of the folder from another image.
+    node.refuses("aether image export app -o app.tar", "no image")
+    build(node, text, "-o type=oci,dest=shop.tar,name=shop")
+    same(json.loads(node.sh("tar -xOf shop.tar manifest.json"))[0]["RepoTags"], ["docker.io/library/shop:latest"])
+    same(json.loads(build(node, text, "-o json").stdout)["name"], "app:latest")
+    fails(node, text, "aether image push", "-o type=registry")
+    fails(node, text, "type=local,dest=DIRECTORY", "-o type=local")
+    fails(node, text, "keeps the steps of earlier builds", "--cache-from shop")
+    nothing_is_left(node)
+
+
+@scenario
 def platforms(node):
     start(node)
     own = json.loads(node.sh("aether image list -o json"))["items"][0]["configuration"]["architecture"]

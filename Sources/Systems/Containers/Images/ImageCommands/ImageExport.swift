@@ -1,0 +1,57 @@
+import Archive
+import Arguments
+import Client
+import Glibc
+import HTTPClient
+import Model
+import System
+import TarStreams
+
+/// A copy of an image, or of its files, on this host.
+struct ImageExport {
+  enum Form { case image, files, folder }
+
+  private let form: Form
+  /// `nil`: standard output.
+  private let path: String?
+
+  var isToStandardOutput: Bool { path == nil }
+
+  /// - Parameter path: `-` is standard output.
+  init(_ form: Form, to path: String, _ arguments: ParsedArguments) throws(UsageError) {
+    self.form = form
+    self.path = path == "-" ? nil : path
+    guard self.path != nil || isatty(STDOUT_FILENO) == 0 else {
+      throw UsageError("name the archive with -o, or redirect the output", path: arguments.path)
+    }
+  }
+
+  func save(_ image: String, _ client: APIClient) async throws {
+    let archive = try await client.open(
+      "GET", "/v1/images/\(APIClient.segment(image))/archive" + (form == .image ? "" : "?files=true"),
+      headers: ["accept": "application/x-tar"]
+    ).body
+    guard let path else { return try await Output.write(archive, nil) }
+    do {
+      guard form == .folder else { return try await Self.write(archive, to: path) }
+      try Files.makeDirectories(path, mode: 0o755)
+      try await TarStream.read(archive) { try Extraction(into: path, isExact: false).unpack($0) }
+    } catch let error as SystemError {
+      let reason = form == .folder ? error.description : SystemError.message(errno: error.errno)
+      throw APIError(.failedPrecondition, "\(path): \(reason)")
+    } catch let error as TarError {
+      throw APIError(.failedPrecondition, "\(path): \(error)")
+    }
+  }
+
+  /// A file gets its name when it is complete; a pipe or a device must not be replaced.
+  private static func write(_ archive: HTTPClient.ResponseBody, to path: String) async throws {
+    var status = stat()
+    let isFile = lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG
+    let partial = isFile ? "\(path).\(getpid()).part" : path
+    defer { if isFile { unlink(partial) } }
+    let file = try FileDescriptor.open(partial, O_WRONLY | O_CREAT | (isFile ? O_EXCL : O_TRUNC), mode: 0o600)
+    for try await piece in archive { try file.writeAll(piece) }
+    if isFile, rename(partial, path) != 0 { throw SystemError("rename", path, errno: errno) }
+  }
+}
