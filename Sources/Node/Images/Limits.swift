@@ -10,6 +10,12 @@ enum Limits {
   static let entryBytes = 2560
   /// Folders above a file. Dependencies of JavaScript, the deepest in practice, nest to about 60.
   static let depthMax = 256
+  /// Symbolic links in one path: as many as Linux follows (path_resolution(7)).
+  static let linksMax = 40
+  /// Files that are looked up to stack the layers of an image: some seconds of work.
+  static let lookUpsMax = 1_000_000
+  /// Indexes that are read to find an image. Some tools put one inside another.
+  static let indexesMax = 16
   /// Layers of an image: as many as overlayfs stacks.
   static let layersMax = 500
   /// A manifest; registries take 4 MiB.

@@ -214,6 +214,60 @@ import Testing
     }
   }
 
+  /// As in a cell, absolute links start at the root of the image, and `..` ends there.
+  @Test func keepsPathsThroughLinksInsideOfTheImage() async throws {
+    let outside = scratch("outside")
+    try shell("mkdir -p \(outside)/sub; touch \(outside)/kept \(outside)/sub/kept")
+    let layer = TarBytes.make { tar in
+      tar.add("absolute", type: "2", link: outside)
+      tar.add("relative", type: "2", link: String(repeating: "../", count: 20) + outside)
+      tar.add("absolute/a", [1])
+      tar.add("relative/b", [1])
+      tar.add("absolute/.wh.kept")
+      tar.add("absolute/sub/.wh..wh..opq")
+      tar.add("other/../c", type: "1", link: "absolute/a")
+    }
+    try await mounted([TarBytes.make { $0.add(outside + "/kept") }, layer]) { root throws in
+      #expect(try shell("ls \(root)\(outside); stat -c %h \(root)/c") == "a\nb\nsub\n2\n")
+    }
+    #expect(try shell("cd \(outside); find . -type f | sort") == "./kept\n./sub/kept\n")
+  }
+
+  @Test func leavesOutDevices() async throws {
+    let layer = TarBytes.make { tar in
+      tar.add("sda", type: "4", mode: 0o666, device: (8, 0))
+      tar.add("again", type: "1", link: "sda")
+      tar.add("file")
+    }
+    try await mounted([layer]) { root throws in #expect(try shell("ls \(root)") == "file\n") }
+  }
+
+  @Test func linksToFilesOfLowerLayers() async throws {
+    let links = TarBytes.make { tar in
+      tar.add("home/a", type: "1", link: "lib/file")
+      tar.add("home/b", type: "1", link: "home/a")
+      tar.add("replaced", type: "1", link: "lib/file")
+      tar.add("replaced", Array("own".utf8))
+      tar.add("hidden", type: "1", link: "lib/file")
+    }
+    let top = TarBytes.make { tar in
+      tar.add("c", type: "1", link: "hidden")
+      tar.add(".wh.hidden")
+    }
+    // Both images share the upper layers.
+    for text in ["one", "two"] {
+      let lower = TarBytes.make { tar in
+        tar.add("home/", type: "5", mode: 0o700, user: 7)
+        tar.add("lib", type: "2", link: "/usr/lib")
+        tar.add("usr/lib/file", Array(text.utf8), mode: 0o4755, user: 5)
+      }
+      try await mounted([lower, links, top]) { root throws in
+        #expect(try shell("cd \(root); cat home/a home/b c replaced") == text + text + text + "own")
+        #expect(try shell("cd \(root); stat -c '%a %u' home c; test ! -e hidden") == "700 7\n4755 5\n")
+      }
+    }
+  }
+
   /// Docker kept such files in its layers until 2017.
   @Test func readsLayersOfAUFS() async throws {
     let layer = TarBytes.make { tar in
@@ -232,35 +286,22 @@ import Testing
     ("whiteout of the parent", TarBytes.make { $0.add(".wh...") }, "names no file"),
     ("whiteout of itself", TarBytes.make { $0.add("a/.wh..") }, "names no file"),
     ("whiteout of nothing", TarBytes.make { $0.add(".wh.") }, "names no file"),
-    ("absolute link", linked("/tmp"), "a/x points outside the layer, through a link to /tmp"),
-    ("relative link", linked("b/../../tmp"), "a/x points outside the layer"), ("link to itself", linked("a"), "links"),
+    ("link to itself", linked("a"), "links"),
     (
       "hard link to the parent", TarBytes.make { $0.add("a", type: "1", link: "../etc/passwd") },
       "points outside the layer"
     ),
-    ("hard link to nothing", TarBytes.make { $0.add("a", type: "1", link: "/etc/passwd") }, "is not in the layer"),
+    (
+      "hard link to nothing", TarBytes.make { $0.add("a", type: "1", link: "/etc/passwd") },
+      "is not a file of the image"
+    ),
     (
       "hard link through a link",
       TarBytes.make { tar in
         tar.add("a", type: "2", link: "/etc")
         tar.add("b", type: "1", link: "a/passwd")
-      }, "points outside the layer"
+      }, "points to etc/passwd, which is not a file of the image"
     ),
-    (
-      "whiteout through a link",
-      TarBytes.make { tar in
-        tar.add("a", type: "2", link: "/tmp")
-        tar.add("a/.wh.x")
-      }, "points outside the layer"
-    ),
-    (
-      "opaque marker through a link",
-      TarBytes.make { tar in
-        tar.add("a", type: "2", link: "/tmp")
-        tar.add("a/b/.wh..wh..opq")
-      }, "points outside the layer"
-    ),
-    ("disk", TarBytes.make { $0.add("sda", type: "4", mode: 0o666, device: (8, 0)) }, "sda is a block device (8:0)"),
     (
       "file as a folder",
       TarBytes.make { tar in

@@ -140,8 +140,8 @@ struct ArchiveLoader {
     let target = isKnown(digits) ? nil : "\(place.folder)/\(fileCount)"
     if let target { try withDisk { () throws(SystemError) in try Files.makeDirectory(target, mode: 0o700) } }
     let stream = try DecodingStream("image-layer", isHashed: true) { [place] content throws(ImageError) in
-      if let target { return try LayerWriter.unpack(content, into: LayerPlace(folder: target, reserve: place.reserve)) }
-      return LayerContents(digest: content.finish())
+      guard let target else { return LayerContents(digest: content.finish()) }
+      return try LayerWriter.unpack(content, into: LayerPlace(folder: target, isStacked: true, reserve: place.reserve))
     }
     defer { stream.cancel() }
     if let first { try stream.write(first) }

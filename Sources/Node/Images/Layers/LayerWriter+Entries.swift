@@ -6,12 +6,10 @@ extension LayerWriter {
   private static let whiteoutPrefix = Array(".wh.".utf8)[...]
   private static let opaqueMarker = Array(".wh..wh..opq".utf8)[...]
   private static let metadataPrefix = Array(".wh..wh.".utf8)[...]
-  private static let devices = Array("dev".utf8)[...]
-  /// As many as Linux follows in one path (path_resolution(7)).
-  private static let linksMax = 40
+  private static let deviceFolder = Array("dev".utf8)[...]
 
   func add(_ entry: TarEntry, _ archive: TarReader) throws(ImageError) {
-    guard let path = TreePath(entry.name) else {
+    guard let path = TreePath(cleaning: entry.name) else {
       throw refused("\(String(showing: entry.name)) points outside the layer")
     }
     guard path.depth <= Limits.depthMax else {
@@ -27,7 +25,7 @@ extension LayerWriter {
       throw refused("it has more than \(Limits.entriesMax) entries")
     }
     try reserve()
-    if path.name == Self.opaqueMarker { return try hideLower(path.parent) }
+    if path.name == Self.opaqueMarker { return try hideLower(withoutLinks(path).parent) }
     if path.firstPart.starts(with: Self.metadataPrefix) {
       if let top = TreePath.top.appending(path.firstPart) { foreignMetadata.insert(top) }
     } else if path.name.starts(with: Self.whiteoutPrefix) {
@@ -46,12 +44,7 @@ extension LayerWriter {
       guard !target.isEmpty else { throw refused("the link \(path) is empty") }
       try place(path) { path throws(SystemError) in try tree.makeSymbolicLink(path, to: target, attributes) }
     case .fifo: try place(path) { path throws(SystemError) in try tree.makeFIFO(path, attributes) }
-    case .device(let type, let major, let minor):
-      // Cells have devices of their own.
-      guard path.firstPart == Self.devices else {
-        throw refused(
-          "\(path) is a \(type) device (\(major):\(minor)); devices are accepted below dev only, and left out")
-      }
+    case .device: devices.insert(try withoutLinks(path))
     }
   }
 
@@ -95,19 +88,24 @@ extension LayerWriter {
   }
 
   private func addHardLink(_ path: TreePath, _ name: [UInt8]) throws(ImageError) {
-    guard let named = TreePath(name), !named.isTop else {
+    guard let named = TreePath(cleaning: name), !named.isTop else {
       throw refused("the hard link \(path) points outside the layer, to \(String(showing: name))")
     }
-    let target = try withoutLinks(named)
+    let (path, target) = (try withoutLinks(path), try withoutLinks(named))
     if target == path { return }
-    switch try Self.onDisk({ () throws(SystemError) in try tree.kind(of: target) }) {
-    case .other, .symbolicLink: break
-    // Devices there were left out.
-    case nil where path.firstPart == Self.devices: return
-    case nil, .whiteout: throw refused("the hard link \(path) points to \(target), which is not in the layer")
+    switch try kind(of: target) {
+    case .other, .symbolicLink:
+      try place(path) { path throws(SystemError) in try tree.makeHardLink(path, to: target) }
+      lowerLinks[path] = lowerLinks[target]
     case .folder: throw refused("the hard link \(path) points to the folder \(target)")
+    case nil where devices.contains(target) || path.firstPart == Self.deviceFolder: devices.insert(path)
+    case nil, .whiteout:
+      guard destination.isStacked else {
+        throw refused("the hard link \(path) points to \(target), which is not in the layer")
+      }
+      _ = try place(path) { path throws(SystemError) in try tree.makeFile(path, mode: 0o600) }
+      lowerLinks[path] = target
     }
-    try place(path) { path throws(SystemError) in try tree.makeHardLink(path, to: target) }
   }
 
   private func addFolder(_ path: TreePath, _ attributes: FileAttributes, isImplied: Bool = false) throws(ImageError) {
@@ -158,15 +156,15 @@ extension LayerWriter {
     }
   }
 
+  /// - Parameter folder: without links.
   private func hideLower(_ folder: TreePath) throws(ImageError) {
     if folder.isTop {
       // overlayfs has no mark for this: the layers below are not mounted.
       contents.hidesLower = true
       return
     }
-    let path = try withoutLinks(folder)
-    if folders[path] == nil { try addFolder(path, FileAttributes(mode: 0o755), isImplied: true) }
-    folders[path]?.isOpaque = true
+    if folders[folder] == nil { try addFolder(folder, FileAttributes(mode: 0o755), isImplied: true) }
+    folders[folder]?.isOpaque = true
   }
 
   // MARK: Places
@@ -195,31 +193,20 @@ extension LayerWriter {
     throw Self.fault(error)
   }
 
-  /// The same place without symbolic links above it, so that the kernel accepts it. Links that stay in the layer are
-  /// followed: some tools put the files of `lib` behind a link from `lib` to `usr/lib`.
+  /// What this layer has at a path without links.
+  private func kind(of path: TreePath) throws(ImageError) -> FileTree.Kind? {
+    if folders[path] != nil { return .folder }
+    guard folders[path.parent] != nil else { return nil }
+    return try Self.onDisk { () throws(SystemError) in try tree.kind(of: path) }
+  }
+
+  /// The same place without symbolic links above it, so that the kernel accepts it. Some tools put the files of `lib`
+  /// behind a link from `lib` to `usr/lib`. As in Docker, links of lower layers are not followed, but covered by a folder.
   private func withoutLinks(_ path: TreePath) throws(ImageError) -> TreePath {
-    var path = path
-    for _ in 0..<Self.linksMax {
-      var found: (link: TreePath, target: [UInt8])?
-      try Self.onDisk { () throws(SystemError) in
-        for folder in path.parent.lineage where folders[folder] == nil {
-          guard try tree.kind(of: folder) == .symbolicLink else { continue }
-          found = (folder, try tree.target(of: folder))
-          return
-        }
-      }
-      guard let (link, target) = found else { return path }
-      let slash = UInt8(ascii: "/")
-      var parts = target.first == slash ? nil : link.parent.bytes.split(separator: slash)
-      for part in target.split(separator: slash) where part != [0x2E] {
-        if part != [0x2E, 0x2E] { parts?.append(part) } else if parts?.popLast() == nil { parts = nil }
-      }
-      let rest = path.bytes.dropFirst(link.bytes.count + 1)
-      guard let parts, let next = TreePath(Array((parts + [rest]).joined(separator: [slash]))) else {
-        throw refused("\(path) points outside the layer, through a link to \(String(showing: target))")
-      }
-      path = next
+    if folders[path.parent] != nil { return path }
+    return try path.withoutLinks { path throws(ImageError) in
+      guard try kind(of: path) == .symbolicLink else { return nil }
+      return try Self.onDisk { () throws(SystemError) in try tree.target(of: path) }
     }
-    throw refused("\(path) passes through more than \(Self.linksMax) links")
   }
 }

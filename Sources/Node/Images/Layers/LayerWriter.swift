@@ -19,6 +19,8 @@ struct LayerContents: Codable, Sendable, Equatable {
 struct LayerPlace: Sendable {
   /// An empty one. After an error the caller removes it.
   var folder: String
+  /// Whether it is one of several layers, whose hard links may point to files of those below.
+  var isStacked = false
   /// Asked before bytes are written.
   var reserve: @Sendable (Int) throws(ImageError) -> Void
 }
@@ -32,6 +34,8 @@ final class LayerWriter {
   static let filesName = "files"
   /// The list of folders that the archive needs but does not describe, each ending with a zero byte.
   static let impliedName = "implied"
+  /// The list of hard links to files of lower layers, if there are any: path and target, each ending with a zero byte.
+  static let linksName = "links"
 
   struct Folder {
     var attributes: FileAttributes
@@ -48,8 +52,13 @@ final class LayerWriter {
   var foldersInOrder: [TreePath]
   /// What Docker's former storage driver (AUFS) kept in layers. Hard links may lead there.
   var foreignMetadata: Set<TreePath> = []
+  /// Left out, since cells have devices of their own.
+  var devices: Set<TreePath> = []
+  /// Hard links to files of lower layers, with their targets. Images that share this layer may have different files
+  /// there, so an empty file keeps the place, and ``LayerStack`` covers it.
+  var lowerLinks: [TreePath: TreePath] = [:]
   var contents = LayerContents()
-  private let destination: LayerPlace
+  let destination: LayerPlace
   private var reservedBytes = 0
 
   private init(_ place: LayerPlace) throws(SystemError) {
@@ -103,9 +112,18 @@ final class LayerWriter {
         guard let entry = folders.removeValue(forKey: path), try apply(entry, path) else { continue }
         if entry.isImplied { implied += path.bytes + [0] }
       }
-      let list = try FileDescriptor.open("\(folder)/\(Self.impliedName)", O_WRONLY | O_CREAT | O_EXCL, mode: 0o600)
-      try list.writeAll(implied)
+      try Self.write(implied, to: "\(folder)/\(Self.impliedName)")
+      var links: [UInt8] = []
+      for (path, target) in lowerLinks {
+        links += path.bytes + [0]
+        links += target.bytes + [0]
+      }
+      if !links.isEmpty { try Self.write(links, to: "\(folder)/\(Self.linksName)") }
     }
+  }
+
+  private static func write(_ list: [UInt8], to path: String) throws(SystemError) {
+    try FileDescriptor.open(path, O_WRONLY | O_CREAT | O_EXCL, mode: 0o600).writeAll(list)
   }
 
   /// - Returns: false if something else took the folder's place.
@@ -129,7 +147,10 @@ final class LayerWriter {
   /// Removes a file, or a folder with its contents.
   func remove(_ path: TreePath) throws(SystemError) {
     try tree.remove(path)
-    if folders[path] != nil { folders = folders.filter { !$0.key.isWithin(path) } }
+    lowerLinks[path] = nil
+    guard folders[path] != nil else { return }
+    folders = folders.filter { !$0.key.isWithin(path) }
+    lowerLinks = lowerLinks.filter { !$0.key.isWithin(path) }
   }
 
   // MARK: Errors

@@ -55,7 +55,7 @@ struct UnpackJob: Codable, Sendable {
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: BytePipe.bufferSize, alignment: 4096)
     defer { buffer.deallocate() }
     let next = { input.read(into: buffer).map { UnsafeRawBufferPointer(rebasing: buffer[..<$0]) } }
-    let place = LayerPlace(folder: folder ?? "") { bytes throws(ImageError) in
+    let place = LayerPlace(folder: folder ?? "", isStacked: kind == .layer) { bytes throws(ImageError) in
       guard isMetered else { return }
       let asked = daemon.begin(Question.reserve(bytes: UInt32(clamping: bytes)), for: Outcome<Bool, ImageError>.self)
       _ = try ((try? asked.wait()) ?? .failure(.cancelled)).get()

@@ -15,7 +15,7 @@ struct ImportedImage: Sendable {
 }
 
 extension ImageStore {
-  /// Runs a pull or load, whose layers are safe from deletion meanwhile.
+  /// Runs a pull, load or push, whose layers are safe from deletion meanwhile.
   ///
   /// - Parameter work: gets the number of the import.
   func importing<Value: Sendable>(
@@ -103,7 +103,10 @@ extension ImageStore {
       } catch { return .failure(error) }
     }
     let (names, added) = (try stack.get().layers, try stack.get().added)
-    if let added { try await writer.adopt(added.folder, as: added.name, LayerContents(entryCount: 1), id) }
+    if let added {
+      try await writer.adopt(added.folder, as: added.name, added.contents, id)
+      if added.contents.byteCount > 0 { try await store.reserve(0, id) }
+    }
     let entry = ImageCatalog.Image(
       digest: image.digest, names: image.names, configurationDigest: image.configurationDigest,
       configuration: image.document.configuration, layers: names, createdAt: .now())
