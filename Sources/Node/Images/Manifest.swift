@@ -40,6 +40,9 @@ struct Descriptor: Sendable, Equatable {
   var isAttestation: Bool {
     annotations["vnd.docker.reference.type"] != nil || platform?.os == "unknown"
   }
+
+  /// An index in an index, whose platforms are known only once it is read.
+  fileprivate var isNestedIndex: Bool { platform == nil && Manifest.indexTypes.contains(mediaType) }
 }
 
 /// An image of one platform, or a list of such images
@@ -48,11 +51,12 @@ enum Manifest: Sendable, Equatable {
   case image(configuration: Descriptor, layers: [Descriptor])
   case index([Descriptor])
 
-  /// The types that a registry is asked for.
-  static let mediaTypes = [
+  static let imageType = "application/vnd.oci.image.manifest.v1+json"
+  fileprivate static let indexTypes = [
     "application/vnd.oci.image.index.v1+json", "application/vnd.docker.distribution.manifest.list.v2+json",
-    "application/vnd.oci.image.manifest.v1+json", "application/vnd.docker.distribution.manifest.v2+json",
   ]
+  /// The types that a registry is asked for.
+  static let mediaTypes = indexTypes + [imageType, "application/vnd.docker.distribution.manifest.v2+json"]
 
   init(_ bytes: [UInt8]) throws(ImageError) {
     let json = try JSON.document(bytes, "manifest", sizeMax: Limits.manifestBytesMax)
@@ -101,6 +105,30 @@ enum Manifest: Sendable, Equatable {
     throw ImageError(
       .unsupported,
       "there is no image for \(platform)" + (present.isEmpty ? "" : ", only for \(present.joined(separator: ", "))"))
+  }
+}
+
+/// Finds the image for this machine in an index, and in the indexes that it lists. A value without I/O.
+struct IndexSearch {
+  private var waiting: [Descriptor] = []
+  /// For other platforms.
+  private var passed: [Descriptor] = []
+  private var indexCount = 0
+
+  /// The manifest to read next.
+  ///
+  /// - Parameter entries: of the index that was read last.
+  mutating func next(after entries: [Descriptor]) throws(ImageError) -> Descriptor {
+    indexCount += 1
+    guard indexCount <= Limits.indexesMax else {
+      throw ImageError(.refused, "manifest: there is no image in the first \(Limits.indexesMax) indexes")
+    }
+    let images = entries.filter { !$0.isNestedIndex }
+    waiting += entries.filter(\.isNestedIndex).reversed()
+    if let image = try? Manifest.choose(images) { return image }
+    passed += images
+    if let index = waiting.popLast() { return index }
+    return try Manifest.choose(passed)
   }
 }
 

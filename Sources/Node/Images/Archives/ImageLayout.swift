@@ -62,13 +62,12 @@ struct ImageLayout {
   private func image(_ entry: Descriptor, names: [String]) throws(ImageError) -> Image {
     var entry = entry
     var manifest = try Manifest(try blob(entry.digest))
-    if case .index(let entries) = manifest {
-      entry = try Manifest.choose(entries)
+    var search = IndexSearch()
+    while case .index(let entries) = manifest {
+      entry = try search.next(after: entries)
       manifest = try Manifest(try blob(entry.digest))
     }
-    guard case .image(let configuration, let layers) = manifest else {
-      throw ImageError(.unsupported, "the index points to another index instead of an image")
-    }
+    guard case .image(let configuration, let layers) = manifest else { preconditionFailure("it is an index") }
     let bytes = try blob(configuration.digest)
     return Image(
       names: names, digest: entry.digest, configurationDigest: configuration.digest, configurationBytes: bytes,

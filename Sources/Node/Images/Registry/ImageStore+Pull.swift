@@ -4,9 +4,6 @@ import Model
 import System
 
 extension ImageStore {
-  /// Layers that are downloaded at the same time.
-  private static let parallelMax = 3
-
   /// Fetches an image from its registry. If a tag still stands for the same image, that costs one small request.
   ///
   /// - Parameter progress: called about once for each megabyte.
@@ -34,7 +31,7 @@ extension ImageStore {
     }
   }
 
-  private func sharedClient() throws(ImageError) -> HTTPClient {
+  func sharedClient() throws(ImageError) -> HTTPClient {
     let made = client.withLock { client -> Result<HTTPClient, HTTPClientError> in
       if let client { return .success(client) }
       do throws(HTTPClientError) {
@@ -59,20 +56,21 @@ extension ImageStore {
     var (bytes, digest) = try await repository.manifest(reference.digest ?? reference.tag ?? "latest")
     let source = digest
     var manifest = try Manifest(bytes)
-    if case .index(let entries) = manifest {
-      (bytes, digest) = try await repository.manifest(try Manifest.choose(entries).digest)
+    var search = IndexSearch()
+    while case .index(let entries) = manifest {
+      (bytes, digest) = try await repository.manifest(try search.next(after: entries).digest)
       manifest = try Manifest(bytes)
     }
-    guard case .image(let configuration, let layers) = manifest else {
-      throw ImageError(.unsupported, "the index points to another index instead of an image")
-    }
+    guard case .image(let configuration, let layers) = manifest else { preconditionFailure("it is an index") }
     let document = try await repository.document(configuration)
     let image = ImportedImage(
       digest: digest, names: [name: source], configurationDigest: configuration.digest, configurationBytes: document,
       document: try ImageDocument(document, layerCount: layers.count))
     let tally = ProgressTally(layers: layers.count, bytesTotal: layers.reduce(0) { $0 + $1.size }, progress)
     return try await importing(owner) { id throws(ImageError) in
-      try await self.fetch(Array(zip(layers, image.document.layers)), repository, id, tally)
+      _ = try await Self.transfer(Array(zip(layers, image.document.layers))) { layer throws(ImageError) in
+        try await self.fetch(layer, repository, id, tally)
+      }
       return try await self.register(image, owner, id)
     }
   }
@@ -86,33 +84,41 @@ extension ImageStore {
 
   // MARK: Layers
 
+  private static let parallelMax = 3
+
   private typealias RemoteLayer = (blob: Descriptor, digest: String)
 
-  private func fetch(
-    _ layers: [RemoteLayer], _ repository: Repository, _ id: Int, _ tally: ProgressTally
-  ) async throws(ImageError) {
-    let failure = await withTaskGroup(of: ImageError?.self) { group -> ImageError? in
-      var waiting = layers[...]
+  /// Runs `work` for a few layers at a time, until one fails.
+  ///
+  /// - Returns: the results in the order of the layers.
+  static func transfer<Layer: Sendable, Value: Sendable>(
+    _ layers: [Layer], _ work: @escaping @Sendable (Layer) async throws(ImageError) -> Value
+  ) async throws(ImageError) -> [Value] {
+    let outcome = await withTaskGroup(of: (Int, Result<Value, ImageError>).self) {
+      group -> Result<[Value], ImageError> in
+      var waiting = layers.indices[...]
       func startNext() {
-        guard let layer = waiting.popFirst() else { return }
+        guard let index = waiting.popFirst() else { return }
         group.addTask {
-          do throws(ImageError) {
-            try await self.fetch(layer, repository, id, tally)
-            return nil
-          } catch { return error }
+          do throws(ImageError) { return (index, .success(try await work(layers[index]))) } catch {
+            return (index, .failure(error))
+          }
         }
       }
-      for _ in 0..<Self.parallelMax { startNext() }
-      for await failure in group {
-        if let failure {
+      for _ in 0..<parallelMax { startNext() }
+      var values: [Int: Value] = [:]
+      for await (index, result) in group {
+        switch result {
+        case .success(let value): values[index] = value
+        case .failure(let error):
           group.cancelAll()
-          return failure
+          return .failure(error)
         }
         startNext()
       }
-      return nil
+      return .success(layers.indices.compactMap { values[$0] })
     }
-    if let failure { throw failure }
+    return try outcome.get()
   }
 
   private func fetch(

@@ -5,10 +5,13 @@ public struct PullOptions: Sendable {
   public struct Credentials: Sendable {
     public var user: String
     public var password: String
+    /// A refresh token of OAuth 2, which `docker login` keeps for some registries instead of the password.
+    public var identityToken: String?
 
-    public init(user: String, password: String) {
+    public init(user: String, password: String, identityToken: String? = nil) {
       self.user = user
       self.password = password
+      self.identityToken = identityToken
     }
   }
 
@@ -31,11 +34,11 @@ public struct PullOptions: Sendable {
   public init() {}
 }
 
-/// How far an image has arrived.
+/// How far the transfer of an image is.
 public struct ImageProgress: Sendable, Equatable {
   public var layersDone: Int
   public var layers: Int
-  /// Received so far, as it is transferred.
+  /// Transferred so far, or found to be there already.
   public var bytes: Int
   /// `nil` if it is not known in advance.
   public var bytesTotal: Int?

@@ -1,0 +1,82 @@
+import Bytes
+import HTTPClient
+import JSON
+
+extension Repository {
+  /// - Parameter headers: `WWW-Authenticate` of the registry.
+  /// - Returns: a value for the header `Authorization`.
+  func logIn(_ headers: [String]) async throws(Fault) -> String {
+    let challenges = headers.flatMap(AuthenticationChallenge.all)
+    if let challenge = challenges.first(where: { $0.scheme == "bearer" }) {
+      return "Bearer " + (try await token(for: challenge))
+    }
+    guard challenges.contains(where: { $0.scheme == "basic" }), let basic else { throw unauthorized() }
+    return basic
+  }
+
+  private var basic: String? {
+    credentials.map { "Basic " + Base64.encode(Array("\($0.user):\($0.password)".utf8)) }
+  }
+
+  /// The protocols of token servers: https://distribution.github.io/distribution/spec/auth/token/ and, for identity
+  /// tokens, https://distribution.github.io/distribution/spec/auth/oauth/
+  private func token(for challenge: AuthenticationChallenge) async throws(Fault) -> String {
+    guard var address = WebAddress(challenge.parameters["realm"] ?? ""), address.isEncrypted || !origin.isEncrypted
+    else {
+      throw Fault(ImageError(.unavailable, "the registry names no token server with https"))
+    }
+    var fields = challenge.parameters["service"].map { [("service", $0)] } ?? []
+    var headers = HTTPClient.Headers()
+    var body = HTTPClient.RequestBody.none
+    let identityToken = credentials?.identityToken
+    if let identityToken {
+      fields += [("grant_type", "refresh_token"), ("refresh_token", identityToken), ("client_id", "aether")]
+      fields.append(("scope", scopes(for: challenge).joined(separator: " ")))
+      headers.add("Content-Type", "application/x-www-form-urlencoded")
+      body = .bytes(Array(Self.form(fields).utf8))
+    } else {
+      fields += scopes(for: challenge).map { ("scope", $0) }
+      if let credentials { fields.append(("account", credentials.user)) }
+      if let basic { headers.add("Authorization", basic) }
+      address.target += (address.target.contains("?") ? "&" : "?") + Self.form(fields)
+    }
+    let response: HTTPClient.Response
+    let text: [UInt8]
+    do throws(HTTPClientError) {
+      response = try await exchange(identityToken == nil ? "GET" : "POST", address, headers, body)
+      text = try await response.body.collect(sizeMax: 1 << 20)
+    } catch {
+      throw Fault(error).about("token server")
+    }
+    let status = response.status
+    // OAuth 2 answers 400 to a token that has expired.
+    if status == 401 || status == 403 || (status == 400 && identityToken != nil) { throw unauthorized(text) }
+    if status == 429 || status >= 500 { throw fault(response, address, text).about("token server") }
+    let json = status == 200 ? try? JSON.parse(text) : nil
+    guard let token = json?["token"]?.stringValue ?? json?["access_token"]?.stringValue else {
+      throw Fault(
+        ImageError(.unavailable, "the token server \(address.host) responded with status \(status), without a token"))
+    }
+    return token
+  }
+
+  /// A push asks for both rights at once, so that one token serves all of its requests.
+  private func scopes(for challenge: AuthenticationChallenge) -> [String] {
+    let own = "repository:\(path):"
+    let named = (challenge.parameters["scope"] ?? "").split(separator: " ").map(String.init)
+    if isForPush { return [own + "pull,push"] + named.filter { !$0.hasPrefix(own) } }
+    return named.isEmpty ? [own + "pull"] : named
+  }
+
+  private static func form(_ fields: [(String, String)]) -> String {
+    fields.map { "\($0)=\(escaped($1))" }.joined(separator: "&")
+  }
+
+  private static func escaped(_ text: String) -> String {
+    text.utf8.map { byte in
+      let character = Character(UnicodeScalar(byte))
+      let isPlain = character.isASCII && (character.isLetter || character.isNumber || "-._~".contains(character))
+      return isPlain ? String(character) : "%" + Hex.encode([byte]).uppercased()
+    }.joined()
+  }
+}
