@@ -30,3 +30,32 @@ paths:
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/x-tar: {schema: {type: string, format: binary}}}
         "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/image-pushes:
+    post:
+      operationId: pushImage
+      tags: [images]
+      summary: "Push an image to a registry"
+      description: >-
+        Uses the login in `credentials`. Without one, or if it is refused, uses the owner's Secret for this registry, which the
+        caller must be allowed to read. Layers are packed again, so the digest in the registry differs from that on the node.
+        Closing the connection cancels the push.
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string, description: "Name or digest of the image on the node"}
+                destination: {type: string, description: "Such as `ghcr.io/ada/shop:1.0`; default is `name`"}
+                credentials:
+                  type: object
+                  description: "Logins by registry, such as `docker.io` or `localhost:5000`, for this request only"
+                  additionalProperties: {$ref: "#/components/schemas/RegistryLogin"}
+      responses:
+        "200":
+          description: "JSON Lines: `PullProgress`, then `PushedImage`, or an error if the push fails"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/x-ndjson: {schema: {type: string}}}
+        "507": {$ref: "#/components/responses/StorageFull"}

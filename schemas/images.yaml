@@ -62,12 +62,56 @@ paths:
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
         "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/images/{name}/tags:
+    post:
+      operationId: tagImage
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      tags: [images]
+      summary: "Give an image another name"
+      description: "An image that has this name loses it."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              required: [name]
+              properties:
+                name: {type: string, description: "Such as `ghcr.io/ada/shop:1.0`; without a digest"}
+      responses:
+        "200":
+          description: "The image"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/Image"}}}
+        "507": {$ref: "#/components/responses/StorageFull"}
+  /v1/images/{name}/configuration:
+    get:
+      operationId: getImageConfiguration
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      tags: [images]
+      summary: "The OCI configuration of an image"
+      responses:
+        "200":
+          description: "The configuration as the image has it"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {type: object}}}
+  /v1/images/{name}/history:
+    get:
+      operationId: getImageHistory
+      parameters: [{name: name, in: path, required: true, schema: {type: string}, description: "A name or digest, percent-encoded"}]
+      tags: [images]
+      summary: "The steps that made an image"
+      responses:
+        "200":
+          description: "The steps"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ImageHistory"}}}
   /v1/image-pulls:
     post:
       operationId: pullImage
       tags: [images]
       summary: "Pull an image from its registry"
-      description: "Uses the credentials that the user declared as a Secret for this registry."
+      description: "Uses the login in `credentials`. Without one, or if it is refused, uses the owner's Secret for this registry."
       requestBody:
         required: true
         content:
@@ -77,6 +121,10 @@ paths:
               required: [name]
               properties:
                 name: {type: string, description: "Such as `debian:12` or `ghcr.io/ada/shop@sha256:...`"}
+                credentials:
+                  type: object
+                  description: "Logins by registry, such as `docker.io` or `localhost:5000`, for this request only"
+                  additionalProperties: {$ref: "#/components/schemas/RegistryLogin"}
       responses:
         "200":
           description: "JSON Lines: download progress, then the image, or an error if the pull fails"
@@ -97,6 +145,13 @@ paths:
         "507": {$ref: "#/components/responses/StorageFull"}
 components:
   schemas:
+    RegistryLogin:
+      description: "A user name and password, or an identity token"
+      type: object
+      properties:
+        username: {type: string}
+        password: {type: string}
+        identityToken: {type: string, description: "An OAuth 2 refresh token for the registry's token server"}
     Image:
       type: object
       required: [name, names, digest, owner, size, layers, createdAt, configuration]
@@ -133,6 +188,26 @@ components:
                 timeoutMilliseconds: {type: integer}
                 startPeriodMilliseconds: {type: integer}
                 startIntervalMilliseconds: {type: integer}
+    ImageHistory:
+      type: object
+      required: [items]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/ImageStep"}, description: "The latest first"}
+    ImageStep:
+      type: object
+      required: [createdBy, comment, size]
+      properties:
+        createdAt: {type: string, format: date-time}
+        createdBy: {type: string, description: "The instruction or command"}
+        comment: {type: string}
+        size: {type: integer, description: "Bytes of the files in its layer"}
+    PushedImage:
+      description: "The last line of POST /v1/image-pushes"
+      type: object
+      required: [name, digest]
+      properties:
+        name: {type: string}
+        digest: {type: string, description: "Digest of the manifest in the registry"}
     ImagePrune:
       type: object
       required: [images, layers, bytes]
@@ -141,7 +216,7 @@ components:
         layers: {type: integer}
         bytes: {type: integer}
     PullProgress:
-      description: "A line of POST /v1/image-pulls"
+      description: "A line of POST /v1/image-pulls or /v1/image-pushes"
       type: object
       required: [layers, layersDone, bytes]
       properties:

@@ -1796,7 +1796,11 @@ export interface Schemas {
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
+  RegistryLogin: { username?: string; password?: string; identityToken?: string };
   Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string; healthCheck?: { test?: Array<string>; retries?: number; intervalMilliseconds?: number; timeoutMilliseconds?: number; startPeriodMilliseconds?: number; startIntervalMilliseconds?: number } | null } };
+  ImageHistory: { items: Array<Schemas["ImageStep"]> };
+  ImageStep: { createdAt?: string; createdBy: string; comment: string; size: number };
+  PushedImage: { name: string; digest: string };
   ImagePrune: { images: number; layers: number; bytes: number };
   PullProgress: { layers: number; layersDone: number; bytes: number; bytesTotal?: number };
   JobRun: { number: number; process: string; trigger: "apply" | "schedule" | "manual"; attempt: number; first: number; firstAt: string; dueAt: string; createdAt: string; phase: "Running" | "Completed" | "Failed"; startedAt?: string; finishedAt?: string; exitCode?: number; reason?: string; message?: string; retryAt?: string };
@@ -1991,6 +1995,9 @@ export interface Operations {
   "POST /v1/images": { query?: { name?: string; file?: string; path?: string }; body?: Body; answer: Schemas["Image"] };
   "GET /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
   "DELETE /v1/images/{name}": { params: { name: string }; query?: { purge?: boolean }; answer: Schemas["Image"] };
+  "POST /v1/images/{name}/tags": { params: { name: string }; json: { name: string }; answer: Schemas["Image"] };
+  "GET /v1/images/{name}/configuration": { params: { name: string }; answer: Record<string, unknown> };
+  "GET /v1/images/{name}/history": { params: { name: string }; answer: Schemas["ImageHistory"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
   "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" | "start" | "stop" | "restart" }; answer: Resource };
   "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };

@@ -22,24 +22,40 @@ public struct ImageSource: Sendable {
       || Self.endings.contains { text.hasSuffix($0) }
   }
 
-  /// Has the daemon fetch the image from its registry, and shows the progress on a terminal.
+  /// Has the daemon fetch the image from its registry, with Docker's login for that.
   ///
   /// - Returns: the image as the daemon describes it.
   public func pull(_ client: APIClient) async throws -> JSON {
+    try await transfer("/v1/image-pulls", destination: nil, client)
+  }
+
+  /// The same in the other direction.
+  ///
+  /// - Parameter destination: `nil`: the name of the image.
+  public func push(to destination: String?, _ client: APIClient) async throws -> V1.PushedImage {
+    V1.PushedImage(try await transfer("/v1/image-pushes", destination: destination, client))
+  }
+
+  /// Shows the progress on a terminal, and returns the last line.
+  private func transfer(_ path: String, destination: String?, _ client: APIClient) async throws -> JSON {
+    let credentials = await DockerLogins().credentials(for: [destination ?? text])
+    let request: JSON = ["name": .string(text)]
     defer { Self.show(progress: "") }
-    var image = JSON.null
-    try await client.lines("POST", "/v1/image-pulls", body: ["name": .string(text)]) { line in
-      image = line
+    var last = JSON.null
+    try await client.lines(
+      "POST", path, body: request.with(["destination": destination?.json, "credentials": credentials])
+    ) { line in
+      last = line
       let progress = V1.PullProgress(line)
       guard progress.has(.bytes) else { return }
       let total = progress.bytesTotal.map { " of \(Readable.bytes($0))" } ?? ""
       Self.show(
         progress: "\(Readable.bytes(progress.bytes))\(total), \(progress.layersDone) of \(progress.layers) layers")
     }
-    guard V1.Image(image).has(.digest) else {
+    guard V1.Image(last).has(.digest) else {
       throw APIError(.unavailable, "the connection ended before the image was complete; try again")
     }
-    return image
+    return last
   }
 
   private static func show(progress text: String) {

@@ -31,6 +31,8 @@ enum RouteAccess: Sendable, Equatable {
     "GET /v1/quota": .free, "GET /v1/identities/daemon": .free, "GET /v1/identities/certificates/{name}": .free,
     "GET /v1/images": .free, "POST /v1/images": .free, "GET /v1/images/{name}": .free,
     "DELETE /v1/images/{name}": .free, "GET /v1/images/{name}/archive": .free,
+    "GET /v1/images/{name}/configuration": .free, "GET /v1/images/{name}/history": .free,
+    "POST /v1/images/{name}/tags": .free, "POST /v1/image-pushes": .free,
     "POST /v1/image-pulls": .free, "POST /v1/image-builds": .free, "GET /v1/runs": .free, "GET /v1/events": .free,
     "GET /v1/workloads": .free, "GET /v1/workloads/{name}": .free, "GET /v1/services": .free, "GET /v1/cluster": .free,
     "GET /v1/connections": .free, "DELETE /v1/connections/{id}": .free,

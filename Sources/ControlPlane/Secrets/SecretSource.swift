@@ -16,12 +16,12 @@ public protocol SecretSource: Sendable {
   func config(_ name: String, owner: String) async throws(APIError) -> [String: Secret]
 
   /// The credentials that the owner declared for a container registry, from the first secret by name with that
-  /// `spec.registry`; `nil` if there is none.
+  /// `spec.registry`, and the name of that secret; `nil` if there is none.
   ///
   /// - Parameter registry: its host, with the port if it is not the usual one, such as `ghcr.io`.
   func credentials(
     registry: String, owner: String
-  ) async throws(APIError) -> (username: String, password: Secret)?
+  ) async throws(APIError) -> (name: String, username: String, password: Secret)?
 }
 
 /// The service that has the daemon's keys.

@@ -51,7 +51,7 @@ public struct ImageBuild: Sendable {
     }
     let (name, source) = try containerfile()
     let archive = ContextArchive(folder: context, rules: try ignoreRules(for: name))
-    let head = request(name, source).bytes() + [0x0A]
+    let head = request(name, source).with(["credentials": await credentials(for: source, client)]).bytes() + [0x0A]
     let failure = ContextArchive.Failure()
     var report = Report(isQuiet: isQuiet)
     do {

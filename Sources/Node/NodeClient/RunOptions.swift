@@ -91,7 +91,8 @@ public struct RunOptions {
     let source = ImageSource(image)
     if source.isPath { return try await source.load(nil, client) }
     if arguments.value("pull") == "always" { return try await source.pull(client) }
-    guard isWaitedFor || arguments.flag("publish-all") else { return nil }
+    // The daemon would pull it without Docker's login.
+    guard isWaitedFor || arguments.flag("publish-all") || DockerLogins().mayHaveLogin(for: image) else { return nil }
     do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error
       as APIError
       where error.code == .notFound && arguments.value("pull") != "never"

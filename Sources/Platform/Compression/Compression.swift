@@ -10,7 +10,7 @@ public enum Compression {
     case gzip
 
     /// The window size of 32 KiB, and zlib's mark for the frame.
-    fileprivate var windowBits: Int32 { self == .zlib ? 15 : 15 + 16 }
+    var windowBits: Int32 { self == .zlib ? 15 : 15 + 16 }
   }
 
   public struct Failure: Error, Equatable, CustomStringConvertible {

@@ -89,6 +89,7 @@ def every_route_that_streams_or_upgrades(node):
         "/v1/cells/{name}/port-forward": {"query": "port=8000"},
         "/v1/image-builds": {"body": b'{"containerfile": "FROM box\\nRUN sleep 999"}\n' + bytes(1024), "kind": "application/octet-stream"},
         "/v1/image-pulls": {"body": json.dumps({"name": address + "/none"}).encode()},
+        "/v1/image-pushes": {"body": json.dumps({"name": "box", "destination": address + "/none"}).encode()},
         "/v1/machines/{name}/exec": sleep,
         "/v1/{kinds}/{name}/exec": sleep,
         "/v1/{kinds}/{name}/files": {"query": "path=/large"},

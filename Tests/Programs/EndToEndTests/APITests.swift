@@ -92,6 +92,8 @@ import Testing
         "--exclude-path", "/v1/live", "--exclude-path", "/v1/cells/{name}/port-forward",
         // One more, a stream without an end, and one that needs a registry; NodeScenarioTests cover them.
         "--exclude-path", "/v1/runs", "--exclude-path", "/v1/events", "--exclude-path", "/v1/image-pulls",
+        // It needs a registry, too; registries.py covers it.
+        "--exclude-path", "/v1/image-pushes",
         // Follows a device that the test has made, without an end; device_telemetry.py covers it.
         "--exclude-path", "/v1/devices/{name}/logs",
         // The same for an automaton; automata.py covers it.

@@ -5,6 +5,22 @@ import JSON
 import Model
 
 extension V1 {
+  /// A user name and password, or an identity token
+  public struct RegistryLogin: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(username: String? = nil, password: String? = nil, identityToken: String? = nil) {
+      object = [:]
+      object.add("username", username)
+      object.add("password", password)
+      object.add("identityToken", identityToken)
+    }
+    public enum Field: String, CaseIterable, Sendable { case username, password, identityToken }
+    public var username: String? { get { object.value("username") } set { object.set("username", newValue) } }
+    public var password: String? { get { object.value("password") } set { object.set("password", newValue) } }
+    /// An OAuth 2 refresh token for the registry's token server
+    public var identityToken: String? { get { object.value("identityToken") } set { object.set("identityToken", newValue) } }
+  }
   public struct Image: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -85,6 +101,49 @@ extension V1 {
       }
     }
   }
+  public struct ImageHistory: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.ImageStep]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    /// The latest first
+    public var items: [V1.ImageStep] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+  }
+  public struct ImageStep: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(createdAt: Timestamp? = nil, createdBy: String, comment: String, size: Int64) {
+      object = [:]
+      object.add("createdAt", createdAt)
+      object.add("createdBy", createdBy)
+      object.add("comment", comment)
+      object.add("size", size)
+    }
+    public enum Field: String, CaseIterable, Sendable { case createdAt, createdBy, comment, size }
+    public var createdAt: Timestamp? { get { object.value("createdAt") } set { object.set("createdAt", newValue) } }
+    /// The instruction or command
+    public var createdBy: String { get { object.value("createdBy", or: nil) } set { object.set("createdBy", newValue) } }
+    public var comment: String { get { object.value("comment", or: nil) } set { object.set("comment", newValue) } }
+    /// Bytes of the files in its layer
+    public var size: Int64 { get { object.value("size", or: nil) } set { object.set("size", newValue) } }
+  }
+  /// The last line of POST /v1/image-pushes
+  public struct PushedImage: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(name: String, digest: String) {
+      object = [:]
+      object.add("name", name)
+      object.add("digest", digest)
+    }
+    public enum Field: String, CaseIterable, Sendable { case name, digest }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Digest of the manifest in the registry
+    public var digest: String { get { object.value("digest", or: nil) } set { object.set("digest", newValue) } }
+  }
   public struct ImagePrune: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -99,7 +158,7 @@ extension V1 {
     public var layers: Int64 { get { object.value("layers", or: nil) } set { object.set("layers", newValue) } }
     public var bytes: Int64 { get { object.value("bytes", or: nil) } set { object.set("bytes", newValue) } }
   }
-  /// A line of POST /v1/image-pulls
+  /// A line of POST /v1/image-pulls or /v1/image-pushes
   public struct PullProgress: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }

@@ -29,8 +29,10 @@ public struct StoredImage: Sendable, Equatable {
 public final class ImageStore: Sendable {
   let store: StoreReader
   let writer: StoreWriter
-  /// Created by the first pull.
+  /// Created by the first pull or push.
   let client = Mutex<HTTPClient?>(nil)
+  /// What layers were packed to, by their names, so that one that a registry has is not packed again to find that out.
+  let packedLayers = Mutex<[String: PackedLayer]>([:])
   /// Steps lock their cache folders inside it, and wait on it for a release.
   let cacheLocks = Monitor(())
   private let lock: FileDescriptor

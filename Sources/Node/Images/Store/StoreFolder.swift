@@ -12,6 +12,7 @@ import System
 /// | `index` | images, names, layers |
 /// | `configurations/DIGITS` | configurations by their SHA-256 |
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
+/// | `layers/NAME/implied`, `links` | what only the layers below can complete; see ``LayerWriter`` |
 /// | `holders/DIGITS` | who holds an image |
 /// | `snapshots/DIGITS` | what a holder has written over its image |
 /// | `caches/DIGITS/DIGITS` | what builds mount as caches, by owner and id |
@@ -77,6 +78,13 @@ struct StoreFolder: Sendable {
       let json = try? JSON.document(bytes, "configuration", sizeMax: bytes.count)
     else { return nil }
     return try? ImageConfiguration(image: json)
+  }
+
+  /// A configuration as it is written.
+  func document(_ digest: String) throws(ImageError) -> JSON {
+    let file = "\(configurations)/\(Self.digits(digest))"
+    let bytes = try withDisk { () throws(SystemError) in try Files.read(file, limit: Limits.configurationBytesMax) }
+    return try JSON.document(bytes, "configuration", sizeMax: bytes.count)
   }
 
   func removeConfigurations(except digests: Set<String>) {

@@ -1,3 +1,4 @@
+import JSON
 import Model
 import Synchronization
 import System
@@ -11,6 +12,19 @@ final class StoreReader: Sendable {
   init(_ folder: StoreFolder, _ state: StoreState) {
     self.folder = folder
     self.state = Mutex(state)
+  }
+
+  /// Keeps the layers of an image until an import of its owner ends.
+  ///
+  /// - Returns: its configuration, and the names of its layers, topmost first.
+  func keep(_ image: StoredImage, _ id: Int) throws(ImageError) -> (configuration: JSON, layers: [String]) {
+    let entry = state.withLock { state in
+      let entry = state.owner(of: id).flatMap { state.catalog.images[ExactString($0)]?[image.digest] }
+      for layer in entry?.layers ?? [] { state.show(layer, id) }
+      return entry
+    }
+    guard let entry else { throw ImageError(.notFound, "the image \(image.digest) was removed") }
+    return (try folder.document(entry.configurationDigest), entry.layers)
   }
 }
 

@@ -65,15 +65,7 @@ public final class Workspace: Sendable {
   ///
   /// - Returns: its configuration, and the names of its layers, topmost first.
   public func keep(_ image: StoredImage) throws(ImageError) -> (configuration: JSON, layers: [String]) {
-    let entry = store.state.withLock { state in
-      let entry = state.catalog.images[ExactString(owner)]?[image.digest]
-      for layer in entry?.layers ?? [] { state.show(layer, id) }
-      return entry
-    }
-    guard let entry else { throw ImageError(.notFound, "the image \(image.digest) was removed") }
-    let file = "\(store.folder.configurations)/\(StoreFolder.digits(entry.configurationDigest))"
-    let bytes = try withDisk { () throws(SystemError) in try Files.read(file, limit: Limits.configurationBytesMax) }
-    return (try JSON.document(bytes, "configuration", sizeMax: bytes.count), entry.layers)
+    try store.keep(image, id)
   }
 
   // MARK: Archives

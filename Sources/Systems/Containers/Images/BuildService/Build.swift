@@ -133,7 +133,7 @@ actor Build {
         image = present
       } else {
         try await say("pulling \(name)")
-        image = try await service.images.pull(reference, for: caller)
+        image = try await service.images.pull(reference, for: caller, logins: request.logins)
       }
     }
     let (configuration, layers) = try workspace.keep(image)

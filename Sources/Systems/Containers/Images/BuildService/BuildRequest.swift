@@ -1,5 +1,6 @@
 import Bytes
 import Containerfile
+import ImageService
 import Images
 import JSON
 import Model
@@ -21,6 +22,7 @@ struct BuildRequest: Sendable {
   var target: Int
   var usesCache: Bool
   var pulls: Bool
+  var logins: GivenLogins
   /// For steps that do not choose.
   var network: RunStep.Network
   /// `nil`: as the node can.
@@ -60,6 +62,7 @@ struct BuildRequest: Sendable {
     }
     usesCache = try reader.optionalBool("cache") ?? true
     pulls = try reader.optionalBool("pull") ?? false
+    logins = try GivenLogins(&reader)
     let mode = try reader.optionalString("network") ?? "default"
     guard let network = RunStep.Network(rawValue: mode) else {
       throw .invalid("network", "is \"\(mode.prefix(80))\"", accepted: "default, none, host")

@@ -11,10 +11,15 @@ struct BuildRoutes: Sendable {
   let service: BuildService
   let gateway: Gateway
 
-  var all: [Route] { [Route(.post, "/v1/image-builds", build), Route(.get, "/v1/images/{name}/archive", export)] }
+  var all: [Route] {
+    [
+      Route(.post, "/v1/image-builds", build), Route(.get, "/v1/images/{name}/archive", export),
+      Route(.post, "/v1/image-pushes", push),
+    ]
+  }
 
   /// As for other routes of images: those of somebody else need the right to all cells, since any may use them.
-  private func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
+  func caller(_ context: HTTPContext, to action: AccessAction) throws(APIError) -> Caller {
     let caller = try context.caller()
     try gateway.authorize(
       action, kind: V1.Cell.kind, caller.user.isExactly(caller.account) ? .some : .every, by: caller)

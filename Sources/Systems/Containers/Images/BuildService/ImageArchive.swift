@@ -29,16 +29,16 @@ struct ImageArchive: Sendable {
     }
     let asked = try? ImageReference(name)
     let tags = asked.flatMap { image.names.contains($0.description) ? [$0.description] : nil } ?? image.names
-    describe(configuration, tags: tags.filter { !$0.contains("@") })
+    describe(ImageHistory(configuration, layers: names), tags: tags.filter { !$0.contains("@") })
   }
 
-  private static func pack(_ folder: String, _ archive: LayerArchive) throws {
+  static func pack(_ folder: String, _ archive: LayerArchive) throws {
     try LayerChanges.write(LayerFile(layers: [folder]), over: nil, to: archive)
   }
 
   private static func path(_ digits: String) -> String { "blobs/sha256/\(digits)" }
 
-  private mutating func describe(_ configuration: JSON, tags: [String]) {
+  private mutating func describe(_ history: ImageHistory, tags: [String]) {
     func descriptor(_ type: String, _ digits: String, _ size: Int) -> JSON {
       [
         "mediaType": .string("application/vnd.oci.image.\(type)"), "digest": .string("sha256:\(digits)"),
@@ -51,14 +51,7 @@ struct ImageArchive: Sendable {
       documents.append((Self.path(digits), bytes))
       return (Self.path(digits), descriptor(type, digits, bytes.count))
     }
-    // The store leaves out layers that change nothing, and Buildah needs an entry for each of the others.
-    let fits = configuration["history"].items.count { $0["empty_layer"] != true } == layers.count
-    let config = blob(
-      "config.v1+json",
-      configuration.with([
-        "rootfs": ["type": "layers", "diff_ids": .array(layers.map { .string("sha256:\($0.digits)") })],
-        "history": fits ? configuration["history"] : .array(layers.map { _ in .object([:]) }),
-      ]))
+    let config = blob("config.v1+json", history.configuration(with: layers.map { "sha256:\($0.digits)" }))
     let manifest = blob(
       "manifest.v1+json",
       [

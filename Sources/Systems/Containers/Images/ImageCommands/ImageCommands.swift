@@ -8,20 +8,51 @@ import Model
 public enum ImageCommands {
   public static let all = CommandSet([
     Command(
-      "image", "Manage container images", subcommands: [build, pull, importArchive, export, list, delete, prune])
+      "image", "Manage container images",
+      subcommands: [build, pull, push, tag, importArchive, export, list, inspect, history, delete, prune])
   ])
 
   static let nameOperand = Operand("IMAGE", "such as debian:12 or ghcr.io/ada/shop:1.0", completion: .dynamic("images"))
 
+  static func path(of image: String) -> String { "/v1/images/" + APIClient.segment(image) }
+
+  private static let logins = """
+    If the registry requires a login, that of `docker login` is used. Otherwise, create a secret for it:
+      aether secret create ghcr --registry ghcr.io --username ada
+    """
+
   private static let pull = Command(
     "pull", "Pull an image from its registry",
-    discussion: """
-      If the registry requires a login, create a secret for it first:
-        aether secret create ghcr --registry ghcr.io --username ada
-      """,
+    discussion: logins,
     options: [.json], operands: [nameOperand]
   ) { arguments in
     try print(try await ImageSource(arguments.operand("IMAGE") ?? "").pull(APIClient(arguments)), arguments)
+    return 0
+  }
+
+  private static let push = Command(
+    "push", "Push an image to a registry",
+    discussion: """
+      \(logins)
+      Layers are packed again, so the digest in the registry differs from that on the node.
+      """,
+    options: [.json],
+    operands: [nameOperand, Operand("DESTINATION", "name in the registry [default: IMAGE]", .optional)]
+  ) { arguments in
+    let pushed = try await ImageSource(arguments.operand("IMAGE") ?? "")
+      .push(to: arguments.operand("DESTINATION"), APIClient(arguments))
+    try Output.write(pushed.json, arguments, or: "\(pushed.name) \(pushed.digest)\n")
+    return 0
+  }
+
+  private static let tag = Command(
+    "tag", "Give an image another name", discussion: "An image that has this name loses it.", options: [.json],
+    operands: [nameOperand, Operand("NAME", "such as ghcr.io/ada/shop:1.0")]
+  ) { arguments in
+    let image = try await APIClient(arguments).call(
+      "POST", path(of: arguments.operand("IMAGE") ?? "") + "/tags",
+      body: ["name": .string(arguments.operand("NAME") ?? "")])
+    try print(image, arguments)
     return 0
   }
 
@@ -71,7 +102,7 @@ public enum ImageCommands {
     let client = try APIClient(arguments)
     for name in arguments.allOperands("IMAGE") {
       _ = try await client.call(
-        "DELETE", "/v1/images/\(APIClient.segment(name))" + (arguments.flag("purge") ? "?purge=true" : ""))
+        "DELETE", path(of: name) + (arguments.flag("purge") ? "?purge=true" : ""))
       try Output.write("image \(name) removed\n")
     }
     return 0

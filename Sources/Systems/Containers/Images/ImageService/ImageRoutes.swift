@@ -8,17 +8,22 @@ import JSON
 import Model
 import Store
 import Synchronization
+import System
 
 /// Routes for images. Each user sees their own.
 struct ImageRoutes: Sendable {
   let service: ImageService
   let gateway: Gateway
 
+  /// Of one image, since all owners share one index.
+  private static let namesMax = 1000
+
   var all: [Route] {
     [
       Route(.get, "/v1/images", list), Route(.post, "/v1/images", load), Route(.get, "/v1/images/{name}", show),
       Route(.delete, "/v1/images/{name}", remove), Route(.post, "/v1/image-pulls", pull),
-      Route(.post, "/v1/image-prunes", prune),
+      Route(.post, "/v1/image-prunes", prune), Route(.post, "/v1/images/{name}/tags", tag),
+      Route(.get, "/v1/images/{name}/configuration", configuration), Route(.get, "/v1/images/{name}/history", history),
     ]
   }
 
@@ -43,6 +48,47 @@ struct ImageRoutes: Sendable {
     try request.requireAccept("application/json")
     let (name, owner) = (context.parameter("name"), try caller(context, to: .get).user)
     return .json(try told { () throws(ImageError) in try service.store.image(name, owner: owner).json(asked: name) })
+  }
+
+  private func history(of request: HTTPRequest, _ context: HTTPContext) async throws -> ImageHistory {
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .get).user)
+    return try await Thread.attempt(name: "image-history") {
+      try told { () throws(ImageError) in try service.store.history(of: name, owner: owner) }
+    }
+  }
+
+  @Sendable private func configuration(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try .json(text: try await history(of: request, context).document.bytes())
+  }
+
+  @Sendable private func history(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let steps = try await history(of: request, context).steps.reversed().map { step in
+      V1.ImageStep(
+        createdAt: step.createdAt, createdBy: step.command, comment: step.comment,
+        size: Int64(step.layer.map(service.store.byteCount) ?? 0))
+    }
+    return try .json(text: V1.ImageHistory(items: steps).json.bytes())
+  }
+
+  @Sendable private func tag(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery([])
+    try request.requireAccept("application/json")
+    let (name, owner) = (context.parameter("name"), try caller(context, to: .apply).user)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let new = try ImageReference(tag: try reader.string("name"), field: "name")
+    try reader.refuseUnknown()
+    do throws(ImageError) {
+      let image = try service.store.image(name, owner: owner)
+      if !image.names.contains(new.description) {
+        guard image.names.count < Self.namesMax else {
+          throw ImageError(.unsupported, "an image has at most \(Self.namesMax) names; remove some")
+        }
+        try await service.store.name(image.digest, as: [new], owner: owner)
+      }
+      return .json(try service.store.image(image.digest, owner: owner).json(asked: new.description))
+    } catch { throw APIError(image: error) }
   }
 
   @Sendable private func remove(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -101,40 +147,17 @@ struct ImageRoutes: Sendable {
     } catch { throw APIError(image: error) }
   }
 
-  // MARK: Pull
-
-  /// Sends how far the image has arrived, a line for each megabyte, and at last the image or the error.
   @Sendable private func pull(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/x-ndjson")
     let caller = try caller(context, to: .apply)
     var reader = try FieldReader(try await request.document(), path: "")
     let name = try reader.string("name")
+    let logins = try GivenLogins(&reader)
     try reader.refuseUnknown()
-    let reference = try told { () throws(ImageError) in try ImageReference(name) }
-    let (lines, continuation) = AsyncThrowingStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(16))
-    let task = Task { [service] in
-      do throws(ImageError) {
-        let image = try await service.pull(reference, owner: caller.user, isAdministrator: caller.isAdministrator) {
-          continuation.yield($0.json)
-        }
-        continuation.yield(image.json(asked: name))
-        continuation.finish()
-      } catch { continuation.finish(throwing: APIError(image: error)) }
+    return try await .transfer { [service] progress in
+      try await service.pull(ImageReference(name), for: caller, logins: logins, progress: progress).json(asked: name)
     }
-    continuation.onTermination = { _ in task.cancel() }
-    // An error before the first byte has a status of its own.
-    var iterator = lines.makeAsyncIterator()
-    let first = try await iterator.next()
-    var headers = HTTPHeaders()
-    headers.add("content-type", "application/x-ndjson")
-    let body = HTTPResponse.Body.stream(length: nil) { writer in
-      if let first { try await writer.write(first.bytes() + [0x0A]) }
-      do { for try await line in lines { try await writer.write(line.bytes() + [0x0A]) } } catch let error as APIError {
-        try await writer.write(error.json(requestID: nil).bytes() + [0x0A])
-      }
-    }
-    return HTTPResponse(status: .ok, headers: headers, body: body)
   }
 
   private func told<Value>(_ body: () throws(ImageError) -> Value) throws(APIError) -> Value {
@@ -160,12 +183,13 @@ private actor Pieces {
   }
 }
 
-extension ImageProgress {
-  fileprivate var json: JSON {
-    V1.PullProgress(
-      layers: Int64(layers), layersDone: Int64(layersDone), bytes: Int64(bytes),
-      bytesTotal: bytesTotal.map { Int64($0) }
-    ).json
+extension ImageReference {
+  /// A name that can be given to an image.
+  package init(tag text: String, field: String) throws(APIError) {
+    do throws(ImageError) { try self.init(text) } catch { throw APIError(.invalid, error.message, field: field) }
+    guard digest == nil, !text.hasPrefix("sha256:") else {
+      throw .invalid(field, "is \"\(text)\"", accepted: "a name without a digest, such as ghcr.io/ada/shop:1.0")
+    }
   }
 }
 

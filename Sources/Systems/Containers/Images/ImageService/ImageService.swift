@@ -12,7 +12,7 @@ public struct ImageService: Service {
 
   public let store: ImageStore
   private let options: PullOptions
-  private let secrets: (any SecretSource)?
+  let secrets: (any SecretSource)?
   private let arriving = Arriving()
   let loaded = LoadedFiles()
 
@@ -34,14 +34,22 @@ public struct ImageService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { ImageRoutes(service: self, gateway: gateway).all }
   public func stop(endsWork: Bool) async {}
 
-  /// Fetches an image from its registry, with the credentials of its owner.
+  /// How registries are reached for an owner, still without credentials.
+  func options(for owner: String, isAdministrator: Bool) -> PullOptions {
+    var options = options
+    options.allowsPlainLoopback = isAdministrator || owner.isExactly(Access.ownAccount)
+    return options
+  }
+
+  /// Fetches an image from its registry.
+  ///
+  /// - Parameter credentials: `nil`: those of its owner.
   func pull(
     _ reference: ImageReference, owner: String, isAdministrator: Bool = false,
     credentials: PullOptions.Credentials? = nil,
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
-    var options = options
-    options.allowsPlainLoopback = isAdministrator || owner.isExactly(Access.ownAccount)
+    var options = options(for: owner, isAdministrator: isAdministrator)
     do throws(APIError) {
       if let credentials {
         options.credentials[reference.registry] = credentials

@@ -22,7 +22,7 @@ extension SecretService: SecretSource {
 
   public func credentials(
     registry: String, owner: String
-  ) async throws(APIError) -> (username: String, password: Secret)? {
+  ) async throws(APIError) -> (name: String, username: String, password: Secret)? {
     var next: String?
     repeat {
       let page: ResourcePage
@@ -32,7 +32,7 @@ extension SecretService: SecretSource {
       if let resource = page.items.first(where: { SecretSpec.isFor(registry, $0.spec) }) {
         let values = try await values(of: resource)
         guard let username = values["username"], let password = values["password"] else { return nil }
-        return (String(decoding: username.exposed(), as: UTF8.self), password)
+        return (resource.metadata.name, String(decoding: username.exposed(), as: UTF8.self), password)
       }
       next = page.continue
     } while next != nil

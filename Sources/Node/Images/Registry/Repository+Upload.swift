@@ -1,0 +1,51 @@
+import HTTPClient
+import JSON
+
+extension Repository {
+  /// Fails if the login may not write, before any layer is packed.
+  func requirePushAccess() async throws(ImageError) {
+    let upload = try await retrying { () throws(Fault) in try await beginUpload() }
+    // A registry that cannot cancel uploads lets them expire.
+    _ = try? await send("DELETE", upload)
+  }
+
+  private func beginUpload() async throws(Fault) -> WebAddress {
+    let (response, source) = try await send("POST", address("blobs/uploads/"))
+    _ = try? await response.body.collect(sizeMax: 64 << 10)
+    return try location(in: response, from: source)
+  }
+
+  private func has(blob digest: String) async throws(Fault) -> Bool {
+    do throws(Fault) {
+      _ = try await send("HEAD", address("blobs/\(digest)"))
+      return true
+    } catch {
+      // A login may be allowed to write but not to read. Other faults show in the upload, with their reason.
+      guard !error.isBrief, !error.isOutage, error.error.kind != .cancelled else { throw error }
+      return false
+    }
+  }
+
+  /// Uploads a part of an image unless the registry has it. It takes one request, since not all registries accept chunks,
+  /// and starts again after a broken connection.
+  ///
+  /// - Parameter position: the most that an attempt has sent.
+  func upload(
+    blob digest: String, _ body: HTTPClient.RequestBody, position: () -> Int = { 0 }
+  ) async throws(ImageError) {
+    try await retrying(position: position) { () throws(Fault) in
+      if try await has(blob: digest) { return }
+      var upload = try await beginUpload()
+      upload.target += (upload.target.contains("?") ? "&" : "?") + "digest=" + digest.replacing(":", with: "%3A")
+      _ = try await send("PUT", upload, headers: ["Content-Type": "application/octet-stream"], body: body)
+    }
+  }
+
+  /// Makes a tag stand for an image whose parts the registry has.
+  func upload(manifest bytes: [UInt8], tag: String) async throws(ImageError) {
+    try await retrying { () throws(Fault) in
+      _ = try await send(
+        "PUT", address("manifests/\(tag)"), headers: ["Content-Type": Manifest.imageType], body: .bytes(bytes))
+    }
+  }
+}

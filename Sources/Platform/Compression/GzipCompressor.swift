@@ -1,0 +1,51 @@
+import CZlib
+
+/// Compresses a stream piece by piece into one member of gzip (RFC 1952). Equal input gives equal bytes.
+public final class GzipCompressor {
+  /// zlib remembers the address of its stream.
+  private let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
+  private let buffer = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: 256 << 10)
+
+  /// - Parameter level: from 1, the fastest, to 9, the smallest.
+  public init(level: Int32) {
+    stream.initialize(to: z_stream())
+    let status = deflateInit2_(
+      stream, level, Z_DEFLATED, Compression.Frame.gzip.windowBits, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION,
+      Int32(MemoryLayout<z_stream>.size))
+    precondition(status == Z_OK, "zlib has no memory, or another version than its header")
+  }
+
+  deinit {
+    deflateEnd(stream)
+    stream.deallocate()
+    buffer.deallocate()
+  }
+
+  /// - Parameters:
+  ///   - bytes: less than 4 GiB.
+  ///   - output: takes the next compressed bytes; false gives up.
+  /// - Returns: false if `output` has given up.
+  public func compress(_ bytes: UnsafeRawBufferPointer, to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
+    stream.pointee.next_in = UnsafeMutablePointer(mutating: bytes.baseAddress?.assumingMemoryBound(to: UInt8.self))
+    stream.pointee.avail_in = UInt32(bytes.count)
+    return run(Z_NO_FLUSH, output)
+  }
+
+  /// Writes what is left, and the checksum.
+  public func finish(to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
+    stream.pointee.avail_in = 0
+    return run(Z_FINISH, output)
+  }
+
+  private func run(_ flush: Int32, _ output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
+    while true {
+      stream.pointee.next_out = buffer.baseAddress
+      stream.pointee.avail_out = UInt32(buffer.count)
+      let status = deflate(stream, flush)
+      precondition(status != Z_STREAM_ERROR, "the stream was used after its end")
+      let count = buffer.count - Int(stream.pointee.avail_out)
+      if count > 0, !output(UnsafeRawBufferPointer(start: buffer.baseAddress, count: count)) { return false }
+      if count < buffer.count { return true }
+    }
+  }
+}

@@ -1,0 +1,44 @@
+import Arguments
+import Client
+import ContainersSchema
+import JSON
+import Model
+
+extension ImageCommands {
+  static let inspect = Command(
+    "inspect", "Show the details of images as JSON",
+    discussion: """
+      `ociConfiguration` is the configuration as the image has it. Several images are printed as `items`.
+      """,
+    options: [.alwaysJSON], operands: [Operand("IMAGE", "name or digest", .atLeastOne, completion: .dynamic("images"))]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    var images: [JSON] = []
+    for name in arguments.allOperands("IMAGE") {
+      let image = try await client.call("GET", path(of: name))
+      // By digest, since the name may move meanwhile.
+      let configuration = try await client.call("GET", path(of: V1.Image(image).digest) + "/configuration")
+      images.append(image.with(["ociConfiguration": configuration]))
+    }
+    let all: JSON = images.count == 1 ? images[0] : ["items": .array(images)]
+    try Output.write(all.text(.pretty) + "\n")
+    return 0
+  }
+
+  static let history = Command(
+    "history", "List the steps that made an image, the latest first",
+    options: [.flag("no-trunc", nil, "Show long commands in full"), .json], operands: [nameOperand]
+  ) { arguments in
+    let answer = try await APIClient(arguments).call("GET", path(of: arguments.operand("IMAGE") ?? "") + "/history")
+    var table = Table(["AGE", "SIZE", "CREATED BY"])
+    for step in V1.ImageHistory(answer).items {
+      let words = (step.createdBy.nonEmpty ?? step.comment).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      table.add([
+        step.createdAt.map { Readable.age(.now() - $0) } ?? "", Readable.bytes(step.size),
+        arguments.flag("no-trunc") ? Readable.whole(words) : Readable.line(words),
+      ])
+    }
+    try Output.write(answer, arguments, or: table.text)
+    return 0
+  }
+}
