@@ -36,6 +36,8 @@ paths:
               required: [action]
               properties:
                 action: {type: string, enum: [start, stop, restart, reload]}
+                signal: {type: string, description: "With `reload`: the signal to send instead of `reload.signal`, such as `SIGUSR1`"}
+                graceSeconds: {type: integer, minimum: 0, maximum: 86400, description: "With `stop`: the time until SIGKILL, instead of `stop.gracePeriod`. It has no effect on Kubernetes."}
       responses:
         "200":
           description: "The resource, with its status from before the action"

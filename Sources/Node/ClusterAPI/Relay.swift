@@ -44,13 +44,16 @@ extension Gateway {
 
   /// Has the node of a workload carry out an action of `control`.
   ///
+  /// - Parameter signal: for `reload`.
   /// - Returns: false if it is on this node.
-  public func relay(action: String, of resource: Resource, _ context: HTTPContext) async throws -> Bool {
+  public func relay(action: String, signal: String? = nil, of resource: Resource, _ context: HTTPContext) async throws
+    -> Bool
+  {
     let plural = try kinds.require(resource.kind).plural
     let head = HTTPRequestHead(
       method: .post, path: "/v1/\(plural)/\(PercentCoding.encode(resource.metadata.name))/control",
       headers: ["content-type": "application/json"])
-    let content: JSON = ["action": .string(action)]
+    let content = JSON.object(["action": .string(action)]).with(["signal": signal.map { .string($0) }])
     // Its answer is of no use: it has the revision of that node's store.
     return try await relay?.respond(
       to: HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes())), context,

@@ -20,7 +20,16 @@ extension CellRoutes {
     try request.requireAccept("application/json")
     var reader = try FieldReader(try await request.document(), path: "")
     let word = try reader.string("action")
+    let isProcess = kind == V1.Process.kind
+    let signal = isProcess && word == Action.reload.rawValue ? try reader.optionalString("signal") : nil
+    let grace = isProcess && word == Action.stop.rawValue ? try reader.optionalInteger("graceSeconds") : nil
     try reader.refuseUnknown()
+    if let signal, SignalName.number(signal) == nil {
+      throw APIError.invalid("signal", "is \"\(signal.prefix(80))\"", accepted: "a name such as SIGUSR1")
+    }
+    if let grace, !StopRule.graceSeconds.contains(grace) {
+      throw APIError.invalid("graceSeconds", "is \(grace)", accepted: "0 to \(StopRule.graceSeconds.upperBound)")
+    }
     guard let action = Action(rawValue: word) else {
       throw APIError.invalid(
         "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
@@ -35,9 +44,12 @@ extension CellRoutes {
     // Deployments and pods have the same field.
     let wasStopped = resource.processSpec.stopped == true
     if action == .reload {
-      try await reload(resource, context)
+      try await reload(resource, signal: signal, context)
     } else if wasStopped != (action == .stop) {
-      return .resource(try await gateway.setStopped(action == .stop, resource))
+      return .resource(try await setStopped(action == .stop, resource, graceSeconds: grace))
+    } else if grace == 0, resource.processStatus.pid != nil {
+      // Cuts short the grace period of an earlier stop. It fails if the process has just ended.
+      try? await reload(resource, signal: "SIGKILL", context)
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
       if kind == V1.Process.kind, try await gateway.relay(action: "restart", of: resource, context) {
         return .resource(resource)
@@ -47,7 +59,26 @@ extension CellRoutes {
     return .resource(resource)
   }
 
-  private func reload(_ resource: Resource, _ context: HTTPContext) async throws {
+  /// The grace period is stored together with `stopped`, so that it reaches the node and outlasts the daemon.
+  private func setStopped(_ isStopped: Bool, _ given: Resource, graceSeconds: Int64?) async throws -> Resource {
+    guard graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil else {
+      return try await gateway.setStopped(isStopped, given)
+    }
+    var process = given
+    for attempt in 1... {
+      process.metadata.annotations[StopRule.graceAnnotation] = graceSeconds.map { String($0) }
+      process.processSpec.stopped = isStopped ? true : nil
+      do {
+        return try await gateway.declare(process, expected: process.metadata.revision, isControl: true)
+      } catch StoreError.conflict where attempt < 10 {
+        process = try await gateway.find(process.key)
+      }
+    }
+    return process
+  }
+
+  /// - Parameter name: of a signal, instead of `reload.signal`.
+  private func reload(_ resource: Resource, signal name: String?, _ context: HTTPContext) async throws {
     var processes = [resource]
     if resource.kind != V1.Process.kind {
       let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
@@ -58,8 +89,10 @@ extension CellRoutes {
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }
-    for process in processes where try await !gateway.relay(action: "reload", of: process, context) {
-      let (uid, signal) = (process.metadata.uid, PosixSignal(rawValue: try ProcessSpec(process.spec).reloadSignal))
+    for process in processes where try await !gateway.relay(action: "reload", signal: name, of: process, context) {
+      let uid = process.metadata.uid
+      let signal = PosixSignal(
+        rawValue: try name.flatMap { SignalName.number($0) } ?? ProcessSpec(process.spec).reloadSignal)
       guard let cell = await gateway.controller.host(of: uid) else { continue }
       do { try await node.host(of: cell).signal(cell: cell, process: uid, signal) } catch {
         throw APIError(node: error)

@@ -23,6 +23,9 @@ public struct StopRule: Sendable, Equatable {
 
   /// SIGTERM (signal(7)).
   public static let terminate: Int32 = 15
+  /// Of a stopped process: the seconds that its stop was asked to take, instead of `stop.gracePeriod`.
+  static let graceAnnotation = "aether/grace-seconds"
+  static let graceSeconds: ClosedRange<Int64> = 0...86_400
 }
 
 /// The specification of a process, validated and with every default filled in (schemas/process.json).
