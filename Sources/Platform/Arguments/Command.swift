@@ -79,6 +79,16 @@ public struct Option: Sendable {
     return option
   }
 
+  /// See ``beforeOperands``.
+  var isLeading = false
+
+  /// In a command that runs another, the same word after the operands belongs to that other command.
+  public var beforeOperands: Option {
+    var option = self
+    option.isLeading = true
+    return option
+  }
+
   var names: [String] { [name] + aliases }
 
   public static func flag(_ name: String, _ short: Character? = nil, _ summary: String) -> Option {
