@@ -13,6 +13,8 @@ public struct ImageSource: Sendable {
   private static let pieceBytes = 256 << 10
 
   public let text: String
+  /// Whether a pull draws its progress on a terminal.
+  public var showsProgress = true
 
   public init(_ text: String) { self.text = text }
 
@@ -26,12 +28,12 @@ public struct ImageSource: Sendable {
   ///
   /// - Returns: the image as the daemon describes it.
   public func pull(_ client: APIClient) async throws -> JSON {
-    defer { Self.show(progress: "") }
+    defer { if showsProgress { Self.show(progress: "") } }
     var image = JSON.null
     try await client.lines("POST", "/v1/image-pulls", body: ["name": .string(text)]) { line in
       image = line
       let progress = V1.PullProgress(line)
-      guard progress.has(.bytes) else { return }
+      guard showsProgress, progress.has(.bytes) else { return }
       let total = progress.bytesTotal.map { " of \(Readable.bytes($0))" } ?? ""
       Self.show(
         progress: "\(Readable.bytes(progress.bytes))\(total), \(progress.layersDone) of \(progress.layers) layers")

@@ -27,10 +27,11 @@ public enum LogOutput {
   ///   - since: from then on, whatever the options say.
   ///   - start: further parameters that say where it begins.
   ///   - isPlain: no escape sequence is printed, not even to a file.
+  ///   - drains: when its task is cancelled, it still prints what the log has by then.
   ///   - route: its path, up to where a parameter can follow.
   public static func run(
     _ arguments: ParsedArguments, of source: String? = nil, follows: Bool? = nil, since: Timestamp? = nil,
-    start: [String] = [], isPlain: Bool = false, route: (APIClient) async throws -> String
+    start: [String] = [], isPlain: Bool = false, drains: Bool = false, route: (APIClient) async throws -> String
   ) async throws -> Int32 {
     var options = try LogOptions(arguments)
     options.follows = follows ?? options.follows
@@ -44,7 +45,13 @@ public enum LogOutput {
       return 0
     }
     var log = FollowedLog(client: client, path: path, options: options, cursor: options.cursor(for: source))
-    try await log.run()
+    do { try await log.run() } catch  where drains && Task.isCancelled {}
+    guard drains, Task.isCancelled else { return 0 }
+    log.options.follows = false
+    try await Task { [log] in
+      var rest = log
+      try await rest.run()
+    }.value
     return 0
   }
 }
@@ -54,6 +61,7 @@ struct LogOptions: Sendable {
   let isJSON: Bool
   let hasTimes: Bool
   let isPrevious: Bool
+  private let hasPrefix: Bool
   var follows: Bool
   /// The parameters that say where the log begins.
   var start: [String] = []
@@ -66,8 +74,9 @@ struct LogOptions: Sendable {
     isJSON = arguments.value("output") == "json"
     hasTimes = arguments.flag("timestamps")
     isPrevious = arguments.flag("previous")
+    hasPrefix = isJSON || !arguments.flag("no-log-prefix")
     follows = arguments.flag("follow") && !arguments.flag("previous")
-    if let tail = arguments.value("tail") { start.append("tail=" + APIClient.segment(tail)) }
+    if let tail = arguments.value("tail"), tail != "all" { start.append("tail=" + APIClient.segment(tail)) }
     if let since = arguments.value("since") {
       guard let moment = Moment.parse(since) else {
         throw UsageError("--since is \"\(since)\"; accepted: \(Moment.accepted)", path: arguments.path)
@@ -82,7 +91,7 @@ struct LogOptions: Sendable {
 
   func cursor(for source: String?) -> LogCursor {
     let isTail = start.contains { $0.hasPrefix("tail=") && $0 != "tail=0" }
-    return LogCursor(isJSON: isJSON, hasTimes: hasTimes, source: source, isTail: isTail)
+    return LogCursor(isJSON: isJSON, hasTimes: hasTimes, source: hasPrefix ? source : nil, isTail: isTail)
   }
 
   /// - Parameter path: up to where a parameter can follow.

@@ -14,7 +14,7 @@ import Testing
     "stop", "suspect", "taint", "template", "uncordon", "undo", "up", "update", "use", "wait", "wake",
     // Where others of the same name print information.
     "backup verify", "compose build", "compose pull", "device simulate", "machine console",
-    "volume backup",
+    "compose kill", "compose rm", "compose scale", "compose watch", "volume backup",
   ]
 
   private static func commands(of parent: Command, _ path: [String] = []) -> [(path: String, command: Command)] {

@@ -1,4 +1,5 @@
 import Arguments
+import Bytes
 import Client
 import CommonSchema
 import ComposePlanning
@@ -42,14 +43,20 @@ struct Application: ProjectAPI {
   }
 
   /// Starts, stops or restarts processes where they are, so that their files and logs stay, and waits for it.
-  func control(_ action: String, _ processes: [V1.Resource], of pod: Pod) async throws {
+  ///
+  /// - Parameter grace: the seconds until SIGKILL, instead of the service's own.
+  func control(_ action: String, _ processes: [V1.Resource], of pod: Pod, grace: Int64? = nil) async throws {
+    if action == "restart", grace != nil {
+      try await control("stop", processes.filter { !$0.isAtRest }, of: pod, grace: grace)
+      return try await control("start", processes, of: pod)
+    }
+    let body = JSON.object(["action": .string(action)]).with(["graceSeconds": action == "stop" ? grace?.json : .none])
     for process in processes {
-      _ = try await client.call(
-        "POST", Self.path(V1.Process.kind, process.name) + "/control", body: ["action": .string(action)])
+      _ = try await client.call("POST", Self.path(V1.Process.kind, process.name) + "/control", body: body)
     }
     func run(_ process: V1.Resource) -> V1.Process.Status { process.processStatus.only(.startedAt, .finishedAt) }
     for process in processes {
-      try await Waiting.poll(pod.deadline) {
+      try await Waiting.poll(pod.deadline + Duration.seconds(grace ?? 0)) {
         guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
         let isDone = action == "stop" ? now.phase == "Stopped" : run(now) != run(process) && now.phase != "Stopped"
         return (
@@ -57,6 +64,62 @@ struct Application: ProjectAPI {
         )
       }
     }
+  }
+
+  /// Stops services in reverse dependency order.
+  ///
+  /// - Parameter services: empty: all of these pods.
+  func stop(_ pods: [Pod], services: [String] = [], grace: Int64?) async throws {
+    for wave in pods.waves {
+      try await withThrowingDiscardingTaskGroup { group in
+        for pod in wave {
+          group.addTask {
+            for service in pod.services.reversed() where services.isEmpty || services.contains(service) {
+              let active = pod.active(of: service)
+              try await control("stop", active, of: pod, grace: grace)
+              if !active.isEmpty { Progress.print("service \(service) stopped") }
+            }
+          }
+        }
+      }
+    }
+  }
+
+  /// The processes of a service in the order of their replicas, or the one that `--index` names. There is at least one.
+  func replicas(of service: String, _ arguments: ParsedArguments, mustRun: Bool = true) async throws -> [V1.Resource] {
+    let all = try await pods(of: [service]).flatMap { $0.processes(of: [service]) }.filter { $0.isRunning || !mustRun }
+      .sorted { Pod.number(of: $0) < Pod.number(of: $1) }
+    guard !all.isEmpty else {
+      throw APIError(
+        .failedPrecondition, "service \(service) " + (mustRun ? "is not running" : "has no container; start it first"))
+    }
+    guard let index = Int(arguments.value("index") ?? "0"), (0...all.count).contains(index) else {
+      throw APIError(.failedPrecondition, "--index accepts 1 to \(all.count)")
+    }
+    return index == 0 ? all : [all[index - 1]]
+  }
+
+  /// Runs a short command in the container of a process.
+  ///
+  /// - Returns: its standard output.
+  /// - Throws: ``APIError`` `failedPrecondition` if it fails.
+  @discardableResult
+  func output(of command: [String], beside process: V1.Resource) async throws -> [UInt8] {
+    let query = command.map { "command=" + APIClient.segment($0) }.joined(separator: "&")
+    var output: [UInt8] = []
+    var errors: [UInt8] = []
+    var last = JSON.null
+    try await client.lines("POST", Self.path(V1.Cell.kind, process.cell) + "/exec?" + query) { line in
+      output += try Base64.decode(line["stdout"].text)
+      errors = Array((errors + (try Base64.decode(line["stderr"].text))).suffix(400))
+      last = line
+      guard output.count <= 16 << 20 else { throw APIError(.tooLarge, "\(command[0]) has printed more than 16 MiB") }
+    }
+    guard last["code"] == 0 else {
+      let reason = last["message"]?.stringValue ?? String(decoding: errors, as: UTF8.self)
+      throw APIError(.failedPrecondition, "\(command[0]) has failed in \(process.cell): \(Readable.line(reason))")
+    }
+    return output
   }
 
   func text(at path: String) async throws -> String {

@@ -25,13 +25,22 @@ public enum ComposeCommands {
             "env-file", nil, "FILE", "Read variables from this file instead of .env", isRepeatable: true,
             completion: .files),
           .value("project-directory", nil, "DIR", "Base directory for relative paths", completion: .directories),
+        ] + Progress.options + [
+          Option.flag("compatibility", nil, "Accepted for compatibility; deploy always applies").beforeOperands
         ],
-        subcommands: [
-          UpCommand.command, DownCommand.command, ServiceCommands.list, ServiceLogs.command, ExecCommands.exec,
-          ExecCommands.run, ServiceCommands.stop, ServiceCommands.start, ServiceCommands.restart, FileCommands.pull,
-          FileCommands.build, FileCommands.config, FileCommands.convert,
-        ])
+        subcommands: subcommands.map(Progress.configuring))
     ], manifests: MistakenFile())
 
+  private static let subcommands: [Command] = [
+    UpCommand.command, DownCommand.command, ContainerList.command, ServiceLogs.command, ExecCommands.exec,
+    ExecCommands.run, ServiceCommands.stop, ServiceCommands.start, ServiceCommands.restart, ServiceCommands.kill,
+    ServiceCommands.wait, UpCommand.create, UpCommand.scale, RemoveCommand.command, ProjectWatch.command,
+    ServiceCopy.command, Inspection.port, ProcessTable.command, Inspection.images, Inspection.projects,
+    FileCommands.pull, FileCommands.build, FileCommands.config, FileCommands.convert, Inspection.version,
+  ]
+
   static let services = Operand("SERVICE", "services to act on [default: all]", .any)
+  static let timeout = Option.value(
+    "timeout", "t", "SECONDS", "Time to stop a container before it is killed [default: stop_grace_period]")
+  static let waitTimeout = Option.value("wait-timeout", nil, "SECONDS", "Maximum time to wait")
 }

@@ -15,23 +15,34 @@ enum DownCommand {
     options: [
       .flag("volumes", "v", "Also delete the volumes of these services, with their data"),
       .flag("remove-orphans", nil, "Also delete the project's services that are not in the Compose file"),
+      .value(
+        "rmi", nil, "WHICH", "Also delete the images of these services; local: those built without an image name",
+        choices: ["local", "all"]), ComposeCommands.timeout,
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    // Read only once, since it may be standard input.
-    let file = try file(arguments)
-    let application = try await Application(try file?.name ?? Project.name(arguments), arguments)
-    let named = arguments.allOperands("SERVICE")
-    var pods = try await application.pods(of: named)
+    let grace = try arguments.graceSeconds()
+    let scope = try await Scope(arguments, deletes: true)
+    try await run(scope, arguments, removesOrphans: arguments.flag("remove-orphans"), grace: grace)
+    return 0
+  }
+
+  static func run(_ scope: Scope, _ arguments: ParsedArguments, removesOrphans: Bool, grace: Int64?) async throws {
+    let application = scope.application
+    let file = scope.file
+    let named = scope.named
+    var pods = try await scope.pods()
     if !named.isEmpty, let host = pods.compactMap(\.services.first).first(where: { !named.contains($0) }) {
       throw APIError(
         .failedPrecondition, "service \(host) is in the same pod and would be deleted; name it too, or use stop")
     }
-    if let file, named.isEmpty, !arguments.flag("remove-orphans") {
+    if let file, named.isEmpty, !removesOrphans {
       for pod in pods where !file.declares(pod) {
         Progress.print("pod \(pod.name) is kept: the file does not have it; --remove-orphans deletes it")
       }
       pods.removeAll { !file.declares($0) }
     }
+    if named.isEmpty, file == nil || removesOrphans { try await application.delete(OneOff.cells(of: application)) }
+    if let grace { try await application.stop(pods, grace: grace) }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
     var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
     // With names, only what those services had.
@@ -50,26 +61,49 @@ enum DownCommand {
     }
     try await application.delete(declared.filter { users[$0.identity] == nil })
     if pods.isEmpty, declared.isEmpty { Progress.print("the project \(application.name) has nothing to delete") }
-    return 0
+    if let which = arguments.value("rmi") {
+      try await delete(images: images(of: scope, pods, onlyLocal: which == "local"), application.client)
+    }
   }
 
-  /// Several files can share the name of a project. `nil`: only that name is given, which means the whole project.
-  private static func file(_ arguments: ParsedArguments) throws -> Project? {
-    let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
-    let isChosen =
-      ["file", "project-directory"].contains(where: arguments.isGiven) || project.variables["COMPOSE_FILE"] != nil
-    guard isChosen || !arguments.isGiven("project-name") && !project.files.isEmpty else { return nil }
-    if !project.findings.errors.isEmpty, project.allServices.isEmpty || arguments.flag("volumes") {
-      Progress.print("note: `aether compose -p NAME down` deletes a whole project without a file")
-      try project.findings.check()
+  /// Those that the file names, or without a file, those of the pods.
+  private static func images(of scope: Scope, _ pods: [Pod], onlyLocal: Bool) -> [String] {
+    if let file = scope.file {
+      let services = file.services.filter { scope.includes($0.name) }
+      return services.filter { !onlyLocal || $0.value["image"]?.text ?? "" == "" }.map(file.image)
     }
-    return project
+    return pods.flatMap { pod in
+      pod.services.filter(scope.includes).compactMap { (service: String) -> String? in
+        let image = pod.container(of: service)?.image.map { String($0.prefix { $0 != "@" }) }
+        return !onlyLocal || image == Names.resource("\(scope.application.name)-\(service)").lowercased() ? image : nil
+      }
+    }
+  }
+
+  /// An image that any other workload names is kept, since its next start needs it.
+  private static func delete(images names: [String], _ client: APIClient) async throws {
+    var users: [String: String] = [:]
+    var seen = Set<String>()
+    for row in try await client.workloads() {
+      for name in row.images where seen.insert(name).inserted {
+        if let image = try await Images.find(name, client) {
+          users[image.digest] = "\(row.kind.lowercased()) \(row.name)"
+        }
+      }
+    }
+    for name in Set(names).sorted() {
+      guard let image = try await Images.find(name, client) else { continue }
+      if let user = users[image.digest] {
+        Progress.print("image \(name) is kept: \(user) uses it")
+      } else {
+        _ = try await client.call("DELETE", "/v1/images/" + APIClient.segment(name))
+        Progress.print("image \(name) deleted")
+      }
+    }
   }
 }
 
 extension Project {
-  fileprivate func declares(_ pod: Pod) -> Bool { allServices.contains { pod.services.contains($0.name) } }
-
   /// By name, or as an anonymous volume of one of the selected services.
   fileprivate func declares(volume: String) -> Bool {
     let named = (declarations["volumes"]?.members ?? []).map(\.value)

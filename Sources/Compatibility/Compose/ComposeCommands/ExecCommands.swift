@@ -13,7 +13,11 @@ import WebSocket
 
 /// `aether compose exec` and `run`.
 enum ExecCommands {
-  private static let options = Attachment.options + [.flag("no-tty", "T", "Do not allocate a terminal")]
+  private static let options =
+    Attachment.options + [
+      Option.flag("no-tty", "T", "Do not allocate a terminal").aliased("no-TTY"),
+      Option.flag("interactive", nil, "Accepted for compatibility; standard input is always passed").beforeOperands,
+    ]
   private static let operands = [Operand("SERVICE", "service name, such as web")]
 
   private static func wantsTerminal(_ arguments: ParsedArguments) -> Bool {
@@ -31,49 +35,65 @@ enum ExecCommands {
     }
     let application = try await Application(try Project.name(arguments), arguments)
     let service = arguments.operand("SERVICE") ?? ""
-    let running = try await application.pods(of: [service]).flatMap { $0.processes(of: [service]) }
-      .filter { ["Running", "Unready"].contains($0.phase) }
-    guard let index = Int(arguments.value("index") ?? ""), index > 0, index <= running.count else {
-      throw APIError(
-        .failedPrecondition,
-        running.isEmpty ? "service \(service) is not running" : "--index accepts 1 to \(running.count)")
-    }
-    let process = running[index - 1].name
+    let process = try await application.replicas(of: service, arguments)[0]
+    // Here --env-file is for interpolation, and not for the command.
+    let variables = try arguments.all("env").compactMap { try RunOptions.variable($0, arguments) }
     return try await Attachment(
-      Application.path(V1.Cell.kind, ResourceName.parent(process) ?? "") + "/exec",
-      query: try Attachment.query(ofCommand: arguments),
+      Application.path(V1.Cell.kind, process.cell) + "/exec",
+      query: query(arguments.rest, user: arguments.value("user"), directory: arguments.value("workdir"), variables),
       hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client
     ).run()
   }
 
+  static func query(_ command: [String], user: String?, directory: String?, _ variables: [(String, String)]) -> [String]
+  {
+    var parameters: [(name: String, value: String?)] = [("user", user), ("directory", directory)]
+    for word in command { parameters.append(("command", word)) }
+    for (name, value) in variables { parameters.append(("env", "\(name)=\(value)")) }
+    return parameters.compactMap { name, value in value.map { "\(name)=\(APIClient.segment($0))" } }
+  }
+
+  /// As in `compose run php -v`, programs have these too.
+  private static let leadingOptions: [Option] = [
+    Option.flag("detach", "d", "Run in the background and print the name of its cell"),
+    .value("name", nil, "NAME", "Name of its cell"),
+    .value("volume", "v", "SOURCE:TARGET", "Mount a directory or a volume", isRepeatable: true),
+    .value("publish", "p", "HOSTPORT:PORT", "Publish a port", isRepeatable: true),
+    .value("cap-add", nil, "NAME", "Add a capability", isRepeatable: true),
+    .value("cap-drop", nil, "NAME", "Drop a capability", isRepeatable: true),
+    .flag("quiet", "q", "Print no progress"), UpCommand.removeOrphans,
+  ].map(\.beforeOperands)
+
   static let run = Command(
     "run", "Run a one-off command in a new container of a service, after starting its dependencies",
     discussion: "examples:\n  aether compose run --rm web ./manage.py migrate",
-    options: options + UpCommand.preparationOptions + [
-      .flag("rm", nil, "Accepted for compatibility; the container is always deleted afterwards"),
+    options: options + UpCommand.imageOptions + leadingOptions + [
+      UpCommand.noDependencies,
+      .flag("rm", nil, "Delete the container when the command exits; without -d, it always is"),
       .value("entrypoint", nil, "COMMAND", "Override the entrypoint"),
       .flag("service-ports", "P", "Publish the ports of the service"),
       .flag("use-aliases", nil, "Make the container reachable under the service's network aliases"),
     ], operands: operands, runsCommand: true
   ) { arguments in
     let service = arguments.operand("SERVICE") ?? ""
-    let preparation = try await Preparation(try Project(arguments, services: [service]), arguments)
+    let run = try OneOff(service, arguments)
+    let preparation = try await Preparation(try await run.project(), arguments)
     let (application, workloads) = (preparation.application, preparation.translation.workloads)
     guard let workload = workloads.first(where: { $0.services.contains { $0.name == service } }) else { return 1 }
     guard workload.services[0].name == service else {
       throw APIError(.invalid, "\(service) has the network of \(workload.services[0].name); use up, then exec")
     }
     let volumes = RunVolumes(of: workload, in: application)
-    let message = try request(for: workload, mounts: volumes.mounts, arguments)
+    let name = run.name(beside: workload.name)
+    let (cell, process) = try specifications(for: workload, mounts: volumes.mounts, arguments)
+    if arguments.flag("remove-orphans") { try await preparation.treatOrphans(removes: true) }
     try await preparation.createShared()
     if !workload.values.isEmpty { _ = try await application.apply(workload.values) }
     if !arguments.flag("no-deps") {
       // What runs already stays as it is.
-      let running = try await application.pods().filter {
-        $0.processes(of: []).contains { ["Running", "Unready"].contains($0.phase) }
-      }
+      let running = try await application.pods().filter { $0.processes(of: []).contains(where: \.isRunning) }
       let steps = workloads.map { other in
-        var step = UpCommand.step(other, application)
+        var step = PodUpdate(other, preparation).step
         if other.name == workload.name { step.services = [] }
         if other.name == workload.name || running.contains(where: { $0.name == other.name }) {
           step.start = { _ in false }
@@ -83,7 +103,13 @@ enum ExecCommands {
       var startup = Startup(application)
       try await startup.run(steps, goal: .started)
     }
-    return try await volumes.provide {
+    return try await volumes.provide(keeps: arguments.flag("detach")) {
+      if arguments.flag("detach") {
+        try await run.detach(name, cell, process, like: workload.spec.containers.first ?? .empty, in: application)
+        try Output.write(name + "\n")
+        return 0
+      }
+      let message: JSON = ["name": .string(name), "cell": cell.json, "process": process.json]
       let attachment = try await Attachment(
         "/v1/runs", hasInput: true, wantsTerminal: wantsTerminal(arguments), arguments, application.client)
       try await attachment.socket.send(message.text())
@@ -93,10 +119,10 @@ enum ExecCommands {
   }
 
   /// The pod and its first container as a cell with one command.
-  private static func request(
+  private static func specifications(
     for workload: Translation.Workload, mounts: [V1.Cell.Spec.Mount], _ arguments: ParsedArguments
   ) throws
-    -> JSON
+    -> (cell: V1.Cell.Spec, process: V1.Process.Spec)
   {
     let spec = workload.spec
     let container = spec.containers.first ?? .empty
@@ -110,7 +136,7 @@ enum ExecCommands {
       image: container.image, pull: container.pull, mode: container.readOnly == true ? .readOnly : nil)
     let cell = V1.Cell.Spec(spec.without(.replicas, .rollout, .containers, .services).json).with([
       .autoRemove: true, .root: root.json, .mounts: mounts.json, .devices: container[.devices], .network: network?.json,
-      .ports: arguments.flag("service-ports") ? spec[.ports] : .none,
+      .ports: arguments.flag("service-ports") || !arguments.publishedPorts.isEmpty ? spec[.ports] : .none,
     ])
     var process = V1.Process.Spec(
       container.without(.name, .image, .pull, .readOnly, .mounts, .devices, .restart, .stop, .probes, .log, .tty).json)
@@ -128,7 +154,6 @@ enum ExecCommands {
     }
     if let user = arguments.value("user") { process.user = .text(user) }
     if let directory = arguments.value("workdir") { process.directory = directory }
-    let name = Names.resource("\(workload.name)-run-\(String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16))")
-    return ["name": .string(name), "cell": cell.json, "process": process.json]
+    return (cell, process)
   }
 }

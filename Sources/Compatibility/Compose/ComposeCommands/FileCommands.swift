@@ -7,6 +7,7 @@ import ComposeTranslation
 import ContainersSchema
 import JSON
 import Model
+import NodeClient
 import YAML
 
 /// `aether compose config`, `convert`, `pull` and `build`: what concerns the file, and starts nothing.
@@ -26,12 +27,19 @@ enum FileCommands {
     options: [
       format, .flag("quiet", "q", "Only validate the configuration"),
       .flag("services", nil, "Print only the service names"),
-      .flag("images", nil, "Print only the image names"),
+      .flag("images", nil, "Print only the image names"), .flag("volumes", nil, "Print only the volume names"),
+      .flag("networks", nil, "Print only the network names"), .flag("profiles", nil, "Print only the profile names"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let project = try checked(arguments)
-    if arguments.flag("services") || arguments.flag("images") {
-      let names = project.services.map { arguments.flag("images") ? project.image(of: $0) : $0.name }
+    if let list = ["images", "services", "volumes", "networks", "profiles"].first(where: arguments.flag) {
+      let names: [String] =
+        switch list {
+        case "images": project.services.map(project.image)
+        case "services": project.services.map(\.name)
+        case "profiles": Set(project.allServices.flatMap { $0.value["profiles"]?.words ?? [] }).sorted()
+        default: (project.declarations[list]?.members ?? []).map(\.name)
+        }
       try Output.write(arguments.wantsJSON ? names.json.text(.pretty) + "\n" : names.map { $0 + "\n" }.joined())
     } else if !arguments.flag("quiet") {
       let json = project.json
@@ -74,25 +82,42 @@ enum FileCommands {
     return 0
   }
 
-  /// Without what the named ones depend on.
+  /// Without what the named ones depend on, unless an option asks for that.
   private static func named(_ project: Project, _ arguments: ParsedArguments) -> [Value.Member] {
     let names = arguments.allOperands("SERVICE")
-    return project.services.filter { names.isEmpty || names.contains($0.name) }
+    return project.services.filter { names.isEmpty || arguments.flag("include-deps") || names.contains($0.name) }
   }
 
+  private static let dependencies = Option.flag("include-deps", nil, "Include the dependencies of the named services")
+    .aliased("with-dependencies")
+  private static let parallel = Option.flag("parallel", nil, "Accepted for compatibility; images come one at a time")
+
   static let pull = Command(
-    "pull", "Pull the images of the services; the next up rolls out new ones", operands: [ComposeCommands.services]
+    "pull", "Pull the images of the services; the next up rolls out new ones",
+    options: [
+      .flag("quiet", "q", "Print no progress"), dependencies,
+      .flag("ignore-pull-failures", nil, "Only warn about images that cannot be pulled"),
+      .flag("ignore-buildable", nil, "Skip images that can be built"),
+      .value("policy", nil, "WHEN", "When to pull an image", default: "always", choices: ["missing", "always"]),
+      parallel,
+    ], operands: [ComposeCommands.services]
   ) { arguments in
     let project = try checked(arguments)
-    let images = Images(project: project, client: try APIClient(arguments))
+    let images = try Images(project, arguments)
     let built = Set(project.services.filter { $0.value["build"] != nil }.map(project.image))
-    var (done, findings) = (Set<String>(), Findings())
+    var findings = Findings()
+    var done = arguments.flag("ignore-buildable") ? built : []
+    if arguments.value("policy") == "missing" {
+      done.formUnion(try await Application(project.name, arguments).images(of: project).keys)
+    }
     for service in named(project, arguments) where !["never", "build"].contains(service.value["pull_policy"]?.text) {
       guard let image = service.value["image"], let name = image.text, done.insert(name).inserted,
         let problem = await images.pull(name)
       else { continue }
       if built.contains(name) {
         findings.warn(image.place, "\(problem); it can be built")
+      } else if arguments.flag("ignore-pull-failures") {
+        findings.warn(image.place, problem)
       } else {
         findings.error(image.place, problem)
       }
@@ -103,14 +128,25 @@ enum FileCommands {
 
   static let build = Command(
     "build", "Build the images of the services; the next up rolls out new ones",
-    options: [.flag("no-cache", nil, "Do not use the build cache"), .flag("pull", nil, "Always pull the base images")],
-    operands: [ComposeCommands.services]
+    options: [
+      .flag("no-cache", nil, "Do not use the build cache"), .flag("pull", nil, "Always pull the base images"),
+      .value(
+        "build-arg", nil, "NAME=VALUE", "Value of an ARG; NAME alone passes its current value", isRepeatable: true),
+      .flag("quiet", "q", "Print only the output of a step that fails"), dependencies, parallel,
+      .flag("force-rm", nil, "Accepted for compatibility; builds leave no containers"),
+    ], operands: [ComposeCommands.services]
   ) { arguments in
-    let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
+    let values = try arguments.all("build-arg").map { (text: String) -> String in
+      try RunOptions.variable(text, arguments).map { "\($0)=\($1)" } ?? text
+    }
+    let project = try Project(arguments, services: arguments.allOperands("SERVICE")) { project in
+      let built = project.services.filter { !values.isEmpty && $0.value["build"] != nil }
+      return Project.override(built.map { ($0.name, ["build": ["args": values.json]]) })
+    }
     var findings = project.findings
     for service in named(project, arguments) { Translation.check(build: service.value, &findings) }
     try findings.check()
-    let images = Images(project: project, client: try APIClient(arguments))
+    let images = try Images(project, arguments)
     for service in named(project, arguments) {
       try await images.build(service, usesCache: !arguments.flag("no-cache"), pulls: arguments.flag("pull"))
     }

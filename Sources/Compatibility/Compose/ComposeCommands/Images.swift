@@ -1,3 +1,4 @@
+import Arguments
 import Client
 import CommonSchema
 import ComposeFormat
@@ -12,6 +13,24 @@ import NodeClient
 struct Images {
   let project: Project
   let client: APIClient
+  private let arguments: ParsedArguments
+
+  init(_ project: Project, _ arguments: ParsedArguments) throws {
+    self.project = project
+    self.arguments = arguments
+    client = try APIClient(arguments)
+  }
+
+  /// `nil` if the node does not have it.
+  static func find(_ name: String, _ client: APIClient) async throws -> V1.Image? {
+    do { return V1.Image(try await client.call("GET", "/v1/images/" + APIClient.segment(name))) } catch let error
+      as APIError where error.code == .notFound || error.code == .invalid
+    {
+      return .none
+    }
+  }
+
+  private func isQuiet(_ option: String) -> Bool { arguments.flag("quiet") || arguments.flag(option) }
 
   /// - Parameters:
   ///   - present: those that the node has.
@@ -26,7 +45,10 @@ struct Images {
         guard let failure = await pull(need.name) else { continue }
         problem = failure
       }
-      if need.canBuild {
+      if need.canBuild, arguments.flag("no-build") {
+        guard present[need.name] == nil else { continue }
+        findings.error(need.service.value["build"]?.place, "image \(need.name) is not on the node; remove --no-build")
+      } else if need.canBuild {
         try await build(need.service)
       } else {
         findings.error(need.service.value["image"]?.place, problem)
@@ -37,8 +59,10 @@ struct Images {
 
   /// - Returns: why it has failed.
   func pull(_ name: String) async -> String? {
-    Progress.print("pulling \(name)")
-    do { _ = try await ImageSource(name).pull(client) } catch { return (error as? APIError)?.message ?? "\(error)" }
+    var source = ImageSource(name)
+    source.showsProgress = !isQuiet("quiet-pull") && Progress.mayRedraw
+    if !isQuiet("quiet-pull") { Progress.print("pulling \(name)") }
+    do { _ = try await source.pull(client) } catch { return (error as? APIError)?.message ?? "\(error)" }
     return nil
   }
 
@@ -62,7 +86,8 @@ struct Images {
       build.secrets[item["target"]?.text ?? key] = project.content(of: secret, .local, &findings)
     }
     try findings.check()
-    Progress.print("building \(service.name)")
+    build.isQuiet = isQuiet("quiet-build") || !Progress.isText
+    if !isQuiet("quiet-build") { Progress.print("building \(service.name)") }
     do { try await build.run(client) } catch let error as APIError {
       throw APIError(error.code, "\(section.place): \(error.message)")
     }

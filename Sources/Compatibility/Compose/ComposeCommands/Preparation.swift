@@ -5,6 +5,7 @@ import ComposeFormat
 import ComposePlanning
 import ComposeTranslation
 import ContainersSchema
+import Glibc
 import JSON
 import Model
 import System
@@ -17,33 +18,65 @@ struct Preparation {
   /// Networks and volumes that are the project's own.
   private var declared: [V1.Manifest] = []
 
-  /// Changes nothing but the images, and those only when no fault has been found.
-  init(_ project: Project, _ arguments: ParsedArguments) async throws {
+  enum Fetching {
+    /// As the options and each `pull_policy` say.
+    case asked
+    /// Also builds what the node has already.
+    case building
+    /// The images are on the node.
+    case nothing
+  }
+
+  /// Changes nothing but the images and missing folders, and those only when no fault has been found.
+  init(_ project: Project, _ arguments: ParsedArguments, fetching: Fetching = .asked) async throws {
     self.project = project
     var surroundings = Surroundings.local
     translation = Translation(project, surroundings)
     if !translation.findings.errors.isEmpty { try translation.findings.check() }
     application = try await Application(project.name, arguments)
+    // The daemon decides by the real path whether a user may mount a folder, so it must exist for the checks.
+    var created: [String] = []
+    defer { for path in created.reversed() { rmdir(path) } }
+    try createFolders(noting: &created)
     _ = try await translation.check(with: application)
     if !translation.findings.errors.isEmpty { try translation.findings.check() }
-    let images = Images(project: project, client: application.client)
-    try await images.provide(
-      besides: application.images(of: project), builds: arguments.flag("build"), pull: arguments.value("pull"))
+    if fetching != .nothing {
+      try await Images(project, arguments).provide(
+        besides: application.images(of: project), builds: fetching == .building || arguments.flag("build"),
+        pull: arguments.value("pull").flatMap { $0 == "policy" ? nil : $0 })
+    }
     surroundings.images = try await application.images(of: project)
     try await surroundings.learn(from: application)
     translation = Translation(project, surroundings)
     declared = try await translation.check(with: application).declared
     try translation.findings.check()
+    created = []
   }
 
-  func createShared() async throws {
+  private func createFolders(noting created: inout [String]) throws {
     let server = application.client.context.server
     let isLocal = ["unix://", "://127.", "://localhost", "://[::1]"].contains { server.contains($0) }
     for (path, place) in translation.folders where isLocal {
-      do { try Files.makeDirectories(path, mode: 0o755) } catch {
-        throw APIError(.invalid, "\(place): \(error); create the folder")
+      let missing = sequence(first: path, next: Paths.parent).prefix { $0 != "/" && !Files.exists($0) }
+      for folder in missing.reversed() {
+        do { if try Files.makeDirectory(folder, mode: 0o755) { created.append(folder) } } catch {
+          throw APIError(.invalid, "\(place): \(error); create the folder")
+        }
       }
     }
+  }
+
+  /// Deletes or reports the services that the file no longer has.
+  func treatOrphans(removes: Bool) async throws {
+    let orphans = try await Orphans(of: translation, application, removes: removes)
+    for resources in orphans.deleted { try await application.delete(resources) }
+    if !removes, !orphans.services.isEmpty {
+      let names = orphans.services.joined(separator: ", ")
+      Progress.warn("the file no longer has \(names); --remove-orphans deletes them")
+    }
+  }
+
+  func createShared() async throws {
     guard !declared.isEmpty else { return }
     let created = try await application.apply(declared).filter { $0.action == "created" }.map(\.resource)
     for resource in created { Progress.print("\(resource.identity) created") }

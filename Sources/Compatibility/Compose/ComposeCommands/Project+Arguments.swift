@@ -4,15 +4,20 @@ import ComposeFormat
 import ComposePlanning
 import ComposeTranslation
 import Glibc
+import JSON
 import Model
 import System
 
 extension Project {
-  /// - Parameter services: only these, with what they depend on.
-  init(_ arguments: ParsedArguments, services: [String] = []) throws {
+  /// - Parameters:
+  ///   - services: only these, with what they depend on.
+  ///   - overrides: YAML documents for what options change in the project, which are merged like one more file.
+  init(_ arguments: ParsedArguments, services: [String] = [], overrides: (Project) throws -> [String] = { _ in [] })
+    throws
+  {
     var selection = Selection()
     (selection.files, selection.envFiles) = (arguments.all("file"), arguments.all("env-file"))
-    (selection.name, selection.directory) = (arguments.value("project-name"), arguments.value("project-directory"))
+    (selection.name, selection.directory) = (arguments.projectName, arguments.value("project-directory"))
     (selection.profiles, selection.services) = (arguments.all("profile"), services)
     var environment: [String: String] = [:]
     var entry = environ
@@ -31,18 +36,59 @@ extension Project {
       return files[path]
     }
     self.init(selection, in: workspace)
+    guard findings.errors.isEmpty, case let documents = try overrides(self), !documents.isEmpty else { return }
+    let path = Paths.resolved("command line", in: workspace.directory)
+    files[path] = Array(documents.joined(separator: "\n---\n").replacing("$", with: "$$").utf8)
+    selection.lastFile = path
+    self = Project(selection, in: workspace)
+  }
+
+  /// A document that gives services further fields.
+  static func override(_ fields: [(service: String, JSON)]) -> [String] {
+    guard !fields.isEmpty else { return [] }
+    return [JSON.object(["services": .object(JSONObject(fields.map { ($0.service, $0.1) }))]).text()]
   }
 
   /// For commands about what runs, which work although the file has a fault.
   static func name(_ arguments: ParsedArguments) throws -> String {
     if let name = arguments.value("project-name") { return name }
-    let project = try Project(arguments)
-    if project.allServices.isEmpty,
-      project.name.isEmpty || project.variables["COMPOSE_FILE"] != nil || arguments.isGiven("file")
-    {
-      try project.findings.check()
+    return try Project(arguments).checkedName(arguments)
+  }
+
+  /// - Throws: if the name may be in a file that cannot be read.
+  func checkedName(_ arguments: ParsedArguments) throws -> String {
+    if let name = arguments.value("project-name") { return name }
+    if allServices.isEmpty, name.isEmpty || variables["COMPOSE_FILE"] != nil || arguments.isGiven("file") {
+      try findings.check()
     }
-    return project.name
+    return name
+  }
+}
+
+extension ParsedArguments {
+  /// After `run`, `-p` stands for both a port and the project.
+  private static func isPort(_ text: String) -> Bool {
+    text.contains(":") || text.contains("/") || text.allSatisfy { $0.isNumber || $0 == "-" }
+  }
+
+  fileprivate var projectName: String? { value("project-name") ?? all("publish").last { !Self.isPort($0) } }
+  var publishedPorts: [String] { all("publish").filter(Self.isPort) }
+
+  func seconds(_ option: String, atMost limit: Int64 = .init(UInt32.max)) throws(UsageError) -> Int64? {
+    guard let text = value(option) else { return nil }
+    guard let seconds = Int64(text), (0...limit).contains(seconds) else {
+      throw UsageError("--\(option) is \"\(text)\"; accepted: a number of seconds up to \(limit)", path: path)
+    }
+    return seconds
+  }
+
+  /// `--timeout`; `nil`: each service has its `stop_grace_period`.
+  func graceSeconds() throws(UsageError) -> Int64? { try seconds("timeout", atMost: 86_400) }
+
+  /// Refuses the option together with any of the others.
+  func refuse(_ option: String, with others: String...) throws(UsageError) {
+    guard isGiven(option), let other = others.first(where: isGiven) else { return }
+    throw UsageError("--\(option) cannot be combined with --\(other)", path: path)
   }
 }
 
@@ -51,7 +97,7 @@ extension Findings {
   ///
   /// - Throws: ``APIError`` `invalid` with all errors.
   func check() throws(APIError) {
-    for warning in Self.lines(warnings) { Progress.print("warning: " + warning) }
+    for warning in Self.lines(warnings) { Progress.warn(warning) }
     let lines = Self.lines(errors)
     guard !lines.isEmpty else { return }
     throw APIError(.invalid, lines.count == 1 ? lines[0] : "\(lines.count) problems:\n" + lines.joined(separator: "\n"))
@@ -78,9 +124,4 @@ extension Surroundings {
     }
     return surroundings
   }
-}
-
-enum Progress {
-  /// On standard error. The work goes on if nobody reads it.
-  static func print(_ line: String) { try? Output.write(line + "\n", to: STDERR_FILENO) }
 }

@@ -29,7 +29,9 @@ struct RunVolumes {
   }
 
   /// Creates them for the time of `run`. If this process is killed, `down -v` deletes them.
-  func provide(to run: () async throws -> Int32) async throws -> Int32 {
+  ///
+  /// - Parameter keeps: they stay if `run` succeeds, since its container goes on.
+  func provide(keeps: Bool, to run: () async throws -> Int32) async throws -> Int32 {
     guard !volumes.isEmpty else { return try await run() }
     let created = try await application.apply(volumes).map(\.resource)
     let status: Result<Int32, any Error>
@@ -37,6 +39,7 @@ struct RunVolumes {
       for volume in created { try await NamedVolume(volume.name, application.client).untilReady() }
       status = .success(try await run())
     } catch { status = .failure(error) }
+    if keeps, case .success(let code) = status { return code }
     try await application.delete(created)
     return try status.get()
   }

@@ -1,122 +1,74 @@
 import Arguments
 import Client
 import CommonSchema
-import ComposeFormat
 import ComposePlanning
-import ComposeTranslation
 import ContainersSchema
 import JSON
 import Model
 
-/// `aether compose ps`, `stop`, `start` and `restart`.
+/// `aether compose stop`, `kill`, `start`, `restart` and `wait`.
 enum ServiceCommands {
-  static let list = Command(
-    "ps", "List the containers of the services, including exited ones",
+  static let stop = Command(
+    "stop", "Stop services, keeping their files and logs", options: [ComposeCommands.timeout],
+    operands: [ComposeCommands.services]
+  ) { arguments in
+    let grace = try arguments.graceSeconds()
+    let scope = try await Scope(arguments)
+    try await scope.application.stop(scope.ownPods(), services: scope.named, grace: grace)
+    return 0
+  }
+
+  static let kill = Command(
+    "kill", "Kill services, or send them a signal",
+    discussion: "After SIGKILL a service stays stopped, whatever its restart policy.",
     options: [
-      .json.aliased("format"),
-      .flag("quiet", "q", "Print only the cell names"),
-      .flag("all", "a", "Accepted for compatibility; all containers are always listed"),
+      .value("signal", "s", "SIGNAL", "Name or number of the signal", default: "SIGKILL"),
+      .flag("remove-orphans", nil, "Include the project's services that are not in the Compose file"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    let named = arguments.allOperands("SERVICE")
-    let pods = try await Application(try Project.name(arguments), arguments).pods(of: named)
-    let rows = pods.flatMap { (pod: Pod) -> [Row] in
-      pod.services.filter { named.isEmpty || named.contains($0) }.flatMap { (service: String) -> [Row] in
-        pod.processes(of: [service]).map { Row(service, $0, pod) }.nonEmpty ?? [Row(service, nil, pod)]
-      }
-    }.sorted { ($0.service, $0.cell ?? "") < ($1.service, $1.cell ?? "") }
-    var table = Table(["SERVICE", "CELL", "IMAGE", "STATUS", "RESTARTS", "PORTS"])
-    for row in rows {
-      let detail = row.health ?? row.exitCode.map { String($0) }
-      let status: String = row.state + (detail.map { " (\($0))" } ?? "")
-      table.add([
-        row.service, row.cell ?? "", row.image ?? "", status, String(row.restarts), row.ports.joined(separator: ", "),
-      ])
+    let text = arguments.value("signal") ?? ""
+    let word = Int32(text).map { SignalName.name($0) } ?? text.uppercased()
+    let signal = word.hasPrefix("SIG") ? word : "SIG" + word
+    guard SignalName.number(signal) != nil else {
+      throw UsageError("--signal is \"\(text)\"; accepted: a signal such as SIGHUP, HUP or 1", path: arguments.path)
     }
-    let cells = rows.compactMap(\.cell).map { $0 + "\n" }.joined()
-    if arguments.flag("quiet") {
-      try Output.write(rows.compactMap(\.cell).json, arguments, or: cells)
-    } else {
-      try Output.write(.array(rows.map(\.json)), arguments, or: table.text)
+    let scope = try await Scope(arguments)
+    let pods = try await arguments.flag("remove-orphans") ? scope.pods() : scope.ownPods()
+    let active = pods.flatMap { $0.processes(of: scope.named) }.filter { !$0.isAtRest }
+    if active.isEmpty { Progress.print("no container to kill") }
+    if signal == "SIGKILL" {
+      try await scope.application.stop(pods, services: scope.named, grace: 0)
+      return 0
+    }
+    for process in active where process.isRunning || process.processStatus.pid != nil {
+      _ = try await scope.application.client.call(
+        "POST", Application.path(V1.Process.kind, process.name) + "/control",
+        body: ["action": "reload", "signal": .string(signal)])
+      Progress.print("\(signal) sent to \(process.cell)")
     }
     return 0
   }
 
-  private struct Row {
-    static let states = [
-      "Running": "running", "Unready": "running", "BackOff": "restarting", "Completed": "exited", "Failed": "exited",
-      "Stopped": "stopped", "Stopping": "stopping", "Terminating": "stopping",
-    ]
+  static let start = starting(
+    "start", "Start stopped or exited services",
+    [.flag("wait", nil, "Wait until the services are healthy; fail if one is not"), ComposeCommands.waitTimeout])
+  static let restart = starting(
+    "restart", "Restart services; use up to apply changes to the Compose file",
+    [ComposeCommands.timeout, .flag("no-deps", nil, "Do not restart the services that depend on the named ones")])
 
-    let service, state: String
-    let cell, image, health: String?
-    let exitCode: Int64?
-    let restarts: Int64
-    let ports: [String]
-
-    init(_ service: String, _ process: V1.Resource?, _ pod: Pod) {
-      let container = pod.containers.first { $0.name == Names.resource(service) }
-      let phase = process?.phase ?? (pod.resource.phase == "Stopped" ? "Stopped" : "Pending")
-      self.service = service
-      state = Self.states[phase] ?? "starting"
-      cell = process.flatMap { ResourceName.parent($0.name) }
-      image = container?.image
-      let isChecked = state == "running" && container?.probes?.readiness != nil
-      health = isChecked ? phase == "Running" ? "healthy" : "unhealthy" : nil
-      exitCode = state == "exited" || state == "restarting" ? process?.processStatus.lastExit?.exitCode : nil
-      restarts = process?.processStatus.restarts ?? 0
-      ports = (service == pod.services.first ? pod.resource.podSpec.ports : []).map { port in
-        let address = port.hostAddress
-        let shown = address == "::" ? "*" : address.contains(":") ? "[\(address)]" : address
-        return "\(shown):\(port.hostPort)->\(port.port)/\(port.protocol)"
-      }
-    }
-
-    var json: JSON {
-      JSON.object([:]).with([
-        "service": service.json, "cell": cell?.json, "image": image?.json, "state": state.json, "health": health?.json,
-        "exitCode": exitCode?.json, "restarts": restarts.json, "ports": ports.json,
-      ])
-    }
-  }
-
-  static let stop = Command(
-    "stop", "Stop services, keeping their files and logs", operands: [ComposeCommands.services]
-  ) { arguments in
-    try await halt(arguments.allOperands("SERVICE"), Application(try Project.name(arguments), arguments))
-    return 0
-  }
-
-  /// - Parameter isLenient: some of the services may not be there.
-  static func halt(_ services: [String], _ application: Application, isLenient: Bool = false) async throws {
-    for wave in try await application.pods(of: isLenient ? [] : services).waves {
-      try await withThrowingDiscardingTaskGroup { group in
-        for pod in wave {
-          group.addTask {
-            for service in pod.services.reversed() where services.isEmpty || services.contains(service) {
-              let active = pod.active(of: service)
-              try await application.control("stop", active, of: pod)
-              if !active.isEmpty { Progress.print("service \(service) stopped") }
-            }
-          }
-        }
-      }
-    }
-  }
-
-  static let start = starting("start", "Start stopped or exited services")
-  static let restart = starting("restart", "Restart services; use up to apply changes to the Compose file")
-
-  private static func starting(_ action: String, _ summary: String) -> Command {
-    Command(action, summary, operands: [ComposeCommands.services]) { arguments in
-      let application = try await Application(try Project.name(arguments), arguments)
-      let named = arguments.allOperands("SERVICE")
-      let given = Set(try await application.pods(of: named).map(\.name))
-      let all = try await application.pods()
-      guard !all.isEmpty else {
+  private static func starting(_ action: String, _ summary: String, _ options: [Option]) -> Command {
+    Command(action, summary, options: options, operands: [ComposeCommands.services]) { arguments in
+      let grace = try arguments.graceSeconds()
+      let timeout = try arguments.seconds("wait-timeout")
+      let scope = try await Scope(arguments)
+      let application = scope.application
+      let named = scope.named
+      let given = Set(try await (named.isEmpty ? scope.ownPods() : application.pods(of: named)).map(\.name))
+      guard !given.isEmpty else {
         throw APIError(.notFound, "the project \(application.name) has no services; start it with aether compose up")
       }
-      let chosen = all.reached(from: given, byRestart: action == "restart")
+      let all = try await application.pods()
+      let chosen = arguments.flag("no-deps") ? given : all.reached(from: given, byRestart: action == "restart")
       let steps = all.map { pod in
         let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
         return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
@@ -126,13 +78,36 @@ enum ServiceCommands {
             return true
           }
           let processes = pod.processes(of: services, toRestart: action == "restart")
-          try await application.control(action, processes, of: pod)
+          try await application.control(action, processes, of: pod, grace: grace)
           return !processes.isEmpty
         }
       }
-      var startup = Startup(application)
-      try await startup.run(steps.only { chosen.contains($0.pod) }, goal: .started)
+      var startup = Startup(application, timeout: timeout)
+      try await startup.run(steps.only { chosen.contains($0.pod) }, goal: arguments.flag("wait") ? .healthy : .started)
       return 0
     }
+  }
+
+  static let wait = Command(
+    "wait", "Wait until services have exited, and exit with the status of the first that has failed",
+    options: [.flag("down-project", nil, "Afterwards, do what down --remove-orphans does")],
+    operands: [Operand("SERVICE", "services to wait for", .atLeastOne)]
+  ) { arguments in
+    var scope = try await Scope(arguments, deletes: arguments.flag("down-project"))
+    var processes: [V1.Resource] = []
+    try await Waiting.poll(.now + .seconds(UInt32.max)) {
+      let pods = try await scope.application.pods(of: scope.named)
+      processes = pods.flatMap { $0.processes(of: scope.named) }
+      let hasEnded = processes.allSatisfy { $0.isAtRest && $0.isObserved }
+      return (hasEnded && pods.allSatisfy(\.isSettled), "the services are still running")
+    }
+    let exits = processes.compactMap { process in process.processStatus.lastExit.map { (process.cell, $0.status) } }
+    guard !exits.isEmpty else { throw APIError(.failedPrecondition, "no container of these services has run") }
+    for (cell, status) in exits { try Output.write("container \"\(cell)\" exited with status code \(status)\n") }
+    if arguments.flag("down-project") {
+      scope.named = []
+      try await DownCommand.run(scope, arguments, removesOrphans: true, grace: nil)
+    }
+    return exits.map(\.1).first { $0 != 0 } ?? 0
   }
 }

@@ -10,15 +10,21 @@ import NodeClient
 
 /// The output of services, each line with the name of its service.
 struct ServiceLogs: Sendable {
+  static let styleOptions: [Option] = [
+    .flag("no-log-prefix", nil, "Print the lines without the name of their service"),
+    .flag("no-color", nil, "Accepted for compatibility; the names of services are never coloured"),
+  ]
+
   static let command = Command(
     "logs", "Print the logs of services",
     discussion: "Here -f means --follow. To name a Compose file, use --file, or put -f before logs.",
-    options: LogOutput.options, operands: [ComposeCommands.services]
+    options: LogOutput.options + styleOptions, operands: [ComposeCommands.services]
   ) { arguments in
     try LogOutput.check(arguments)
-    let application = try await Application(try Project.name(arguments), arguments)
-    let logs = ServiceLogs(application, arguments.allOperands("SERVICE"), arguments)
-    let pods = try await application.pods(of: logs.services)
+    let scope = try await Scope(arguments)
+    let application = scope.application
+    let logs = ServiceLogs(application, scope.named, arguments)
+    let pods = try await scope.pods()
     if arguments.flag("follow") {
       try await logs.follow {}
     } else {
@@ -38,6 +44,8 @@ struct ServiceLogs: Sendable {
   private let arguments: ParsedArguments
   /// `nil`: as the options say.
   private let since: Timestamp?
+  /// It only waits for the end of the services.
+  var isSilent = false
 
   init(_ application: Application, _ services: [String], _ arguments: ParsedArguments, since: Timestamp? = nil) {
     (self.application, self.services, self.arguments, self.since) = (application, services, arguments, since)
@@ -47,7 +55,9 @@ struct ServiceLogs: Sendable {
   private func follow(_ process: V1.Resource, of pod: Pod, since: Timestamp?) async throws -> Bool {
     let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
-      _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: true, since: since) { _ in route }
+      _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: true, since: since, drains: true) {
+        _ in route
+      }
       return true
     } catch let error as APIError where [.notFound, .failedPrecondition, .unavailable].contains(error.code) {
       return false
@@ -76,14 +86,18 @@ struct ServiceLogs: Sendable {
           // The daemon may be away.
           let pods = try? await application.pods()
           var isBusy = isWorking || pods == nil
+          // The log of a stopped process stays open for its next start.
+          var stopped = Set<String>()
           for pod in pods ?? [] where services.isEmpty || pod.services.contains(where: services.contains) {
             let processes = pod.processes(of: services)
             isBusy = isBusy || !pod.resource.isObserved || pod.resource.phase == "Progressing" && processes.isEmpty
             for process in processes {
               let uid = process.metadata.uid
-              let run = process.processStatus.startedAt
-              isBusy = isBusy || !["Stopped", "Completed", "Failed"].contains(process.phase)
-              guard run != nil, printed[uid]?.run != run, followed.insert(uid).inserted else { continue }
+              let status = process.processStatus
+              let run = process.phase == "Stopped" ? status.lastExit?.startedAt : status.startedAt
+              isBusy = isBusy || !process.isAtRest || !process.isObserved
+              if process.phase == "Stopped" { stopped.insert(uid) }
+              guard !isSilent, run != nil, printed[uid]?.run != run, followed.insert(uid).inserted else { continue }
               let begin = printed[uid]?.until ?? since ?? (isFirst ? nil : Timestamp(milliseconds: 0))
               printed[uid] = (run, begin)
               group.addTask {
@@ -92,7 +106,7 @@ struct ServiceLogs: Sendable {
             }
           }
           isFirst = false
-          guard isBusy || !followed.isEmpty else { return }
+          guard isBusy || !followed.isSubset(of: stopped) else { return group.cancelAll() }
           group.addTask {
             try await Task.sleep(for: .milliseconds(300))
             return .tick

@@ -18,17 +18,22 @@ struct Startup: Sendable {
   }
 
   let application: Application
-  /// `--wait-timeout`
-  var deadline: ContinuousClock.Instant?
+  private let timeout: Duration?
+  private var deadline: ContinuousClock.Instant?
   private var changed: Set<String> = []
   /// Since when something has been in the same kind of state, by service and condition.
   private var waits: [String: (state: String, since: ContinuousClock.Instant)] = [:]
   private var reached: Set<String> = []
 
-  init(_ application: Application) { self.application = application }
+  /// - Parameter timeout: the seconds that ``run(_:goal:)`` may take; 0 and `nil`: no limit.
+  init(_ application: Application, timeout: Int64? = nil) {
+    self.application = application
+    self.timeout = timeout.flatMap { $0 > 0 ? .seconds($0) : nil }
+  }
 
   /// - Parameter goal: of every service in the end.
   mutating func run(_ steps: [Step], goal: Dependency.Condition) async throws {
+    deadline = timeout.map { ContinuousClock.now + $0 }
     var open = steps
     var goals = steps.flatMap { step in step.services.map { Dependency(service: $0, pod: step.pod, condition: goal) } }
     var pause = Duration.milliseconds(20)
@@ -39,7 +44,7 @@ struct Startup: Sendable {
       for step in open {
         var isFree = !step.dependencies.contains { unstarted.contains($0.pod) }
         for dependency in step.dependencies where !unstarted.contains(dependency.pod) {
-          if try await !has(reached: dependency, pods, for: step.services.first) { isFree = false }
+          if try await !has(reached: dependency, pods, for: step) { isFree = false }
         }
         guard isFree else { continue }
         if try await step.start(step.dependencies.contains { $0.restarts && changed.contains($0.pod) }) {
@@ -56,11 +61,10 @@ struct Startup: Sendable {
     }
   }
 
-  /// - Parameter dependent: the service that waits; `nil`: only this command does.
+  /// - Parameter step: the one that waits; `nil`: only this command does.
   /// - Throws: if it will not be reached.
-  private mutating func has(reached goal: Dependency, _ pods: [String: Pod], for dependent: String?) async throws
-    -> Bool
-  {
+  private mutating func has(reached goal: Dependency, _ pods: [String: Pod], for step: Step?) async throws -> Bool {
+    let dependent = step?.services.first
     let key = "\(goal.service) \(goal.condition)"
     if reached.contains(key) { return true }
     var wait = Wait(for: goal.service, in: pods[goal.pod], toBe: goal.condition, mayEnd: dependent == nil)
@@ -83,13 +87,33 @@ struct Startup: Sendable {
       reached.insert(key)
     case .failed(let state, let process):
       var text = "service \(goal.service) \(Readable.whole(state))"
-      if let dependent {
-        text += goal.isRequired ? "; \(dependent) is not started" : "; \(dependent) starts without it"
+      if let dependent, let step {
+        let isRunning = pods[step.pod]?.processes(of: [dependent]).contains(where: \.isRunning) == true
+        let outcome =
+          switch (goal.isRequired, isRunning) {
+          case (true, true): "keeps running as it was"
+          case (true, false): "is not started"
+          case (false, true): "runs without it"
+          case (false, false): "starts without it"
+          }
+        text += "; \(dependent) \(outcome)"
       }
       if let process { text += await application.lastLines(of: process) }
       if goal.isRequired { throw APIError(.internal, text) }
-      if reached.insert("\(key) \(dependent ?? "")").inserted { Progress.print("warning: " + text) }
+      if reached.insert("\(key) \(dependent ?? "")").inserted { Progress.warn(text) }
     }
     return true
+  }
+}
+
+extension [Startup.Step] {
+  /// These steps, which no longer wait for the others.
+  func only(_ isKept: (Element) -> Bool) -> Self {
+    let pods = Set(filter(isKept).map(\.pod))
+    return filter(isKept).map { step in
+      var step = step
+      step.dependencies.removeAll { !pods.contains($0.pod) }
+      return step
+    }
   }
 }

@@ -5,6 +5,8 @@ public struct Project: Sendable {
   /// What the command line says.
   public struct Selection: Sendable {
     public var files: [String] = []
+    /// Merged after all others, whether those were named or found.
+    public var lastFile: String?
     public var name: String?
     public var directory: String?
     public var envFiles: [String] = []
@@ -31,6 +33,8 @@ public struct Project: Sendable {
   public var allServices: [Value.Member] = []
   /// `networks`, `volumes`, `secrets` and `configs`, as far as the selected services use them.
   public var declarations = Value(content: .map([]), place: Place(file: ""))
+  /// The keys of all volumes that the files declare, used or not.
+  public var volumeKeys: [String] = []
   /// See ``Workspace/isUpload``.
   public let isUpload: Bool
   /// With errors the project is incomplete.
@@ -59,6 +63,7 @@ public struct Project: Sendable {
       return
     }
     self.files = files
+    if let last = selection.lastFile { files.append(last) }
     name = given ?? Self.normalized(String(directory.split(separator: "/").last ?? ""))
     variables["COMPOSE_PROJECT_NAME"] = name
     let before = loader
@@ -89,6 +94,7 @@ public struct Project: Sendable {
       services = []
       return
     }
+    volumeKeys = (model["volumes"]?.members ?? []).map(\.name)
     declare(model)
   }
 

@@ -43,7 +43,7 @@ enum Specification {
   static let service = object(
     [
       "annotations": pairs, "blkio_config": .any, "build": abbreviated("context", build), "command": .command,
-      "configs": files, "cpus": .number, "credential_spec": .any, "deploy": deploy, "develop": .any,
+      "configs": files, "cpus": .number, "credential_spec": .any, "deploy": deploy, "develop": develop,
       "depends_on": .short(.map(dependency), ShortSyntax.names),
       "devices": .list(.short(object(texts: "source target permissions"), ShortSyntax.device)), "entrypoint": .command,
       "env_file": several(abbreviated("path", object(["path": .path, "format": .choice(["raw"])], flags: "required"))),
@@ -81,6 +81,14 @@ enum Specification {
   private static let healthcheck = object(
     ["test": .short(.list(.text)) { $0.scalar == nil ? $0 : $0.with(.list([$0.made("CMD-SHELL"), $0])) }],
     flags: "disable", integers: "retries", durations: "interval timeout start_period start_interval")
+
+  private static let develop = object(["watch": .list(watchRule)])
+
+  private static let watchRule = object(
+    [
+      "action": .choice(["sync", "rebuild", "restart", "sync+restart", "sync+exec"]), "path": .path,
+      "exec": object(["command": .command, "environment": pairs], texts: "user working_dir", flags: "privileged"),
+    ], texts: "target", flags: "initial_sync", lists: "ignore include")
 
   private static let resources = object(
     ["cpus": .number, "devices": .any, "generic_resources": .any], integers: "pids", sizes: "memory")

@@ -26,8 +26,14 @@ package struct Pod: Sendable {
     resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init)
   }
   package var dependencies: [Dependency] { Dependency.list(in: resource.metadata.annotations) }
-  var revision: Int64 { resource.podStatus.revision ?? 0 }
+  package var revision: Int64 { resource.podStatus.revision ?? 0 }
   package var containers: [V1.Pod.Spec.Container] { resource.podSpec.containers }
+
+  /// It has the replicas that its specification asks for, and no others, whether they run or not.
+  package var isSettled: Bool {
+    let replicas = resource.podStatus.replicas ?? .empty
+    return resource.isObserved && replicas.updated == replicas.wanted && replicas.cells.count == replicas.wanted
+  }
 
   /// How long its containers may take to end.
   var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
@@ -53,14 +59,22 @@ package struct Pod: Sendable {
     processes(of: services).filter { restarts || $0.isAtRest }
   }
 
-  func service(of process: V1.Resource) -> String {
+  package func service(of process: V1.Resource) -> String {
     services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
+  }
+
+  /// That of its replica, from 1.
+  package static func number(of process: V1.Resource) -> Int {
+    process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last.flatMap { Int($0) } ?? 1
   }
 
   /// `web`, or `web-2` for one of several replicas.
   package func title(of process: V1.Resource) -> String {
-    let number = process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last ?? ""
-    return service(of: process) + (resource.podSpec.replicas > 1 ? "-\(number)" : "")
+    service(of: process) + (resource.podSpec.replicas > 1 ? "-\(Self.number(of: process))" : "")
+  }
+
+  package func container(of service: String) -> V1.Pod.Spec.Container? {
+    containers.first { $0.name == Names.resource(service) }
   }
 
   /// - Parameter mayEnd: a service that has completed counts as healthy.

@@ -8,6 +8,8 @@ package enum PodChange: Sendable {
   case created
   /// The daemon acts on the new specification by itself.
   case updated
+  /// The same, but its cells stay as far as they are wanted: only their number or the way to replace them is new.
+  case scaled(Pod)
   /// It must be restarted, which begins a revision whose cells get the images and values that there are now.
   case replaced(Pod)
   /// It stays, but these processes must be started or restarted; there may be none.
@@ -32,9 +34,16 @@ package enum PodChange: Sendable {
     } else if recreates || hasNewValues || hasNewImages || before.resource.podStatus.reason == "RolledBack" {
       self = .replaced(before)
     } else if old != new {
-      self = .updated
+      self = .scaled(before)
     } else {
       self = .kept(before, starting: before.processes(of: [], toRestart: restarts))
+    }
+  }
+
+  package var replacesCells: Bool {
+    switch self {
+    case .updated, .replaced: true
+    case .created, .scaled, .kept: false
     }
   }
 

@@ -41,7 +41,7 @@ extension ProjectAPI {
   }
 
   /// Also those of no project, and of others.
-  func listAll(_ kind: String) async throws -> [V1.Resource] { try await list(kind, query: "") }
+  package func listAll(_ kind: String) async throws -> [V1.Resource] { try await list(kind, query: "") }
 
   private func list(_ kind: String, query: String) async throws -> [V1.Resource] {
     var items: [V1.Resource] = []
@@ -98,5 +98,16 @@ extension V1.Resource {
   package func label(_ name: String) -> String { metadata.labels[name] ?? "" }
   package func annotation(_ name: String) -> String { metadata.annotations[name] ?? "" }
   /// Of a process: it does not run, and is not about to.
-  var isAtRest: Bool { ["Stopped", "Completed", "Failed"].contains(phase) }
+  package var isAtRest: Bool { ["Stopped", "Completed", "Failed"].contains(phase) }
+  /// Of a process, whether it is healthy or not.
+  package var isRunning: Bool { ["Running", "Unready"].contains(phase) }
+  /// Of a process.
+  package var cell: String { ResourceName.parent(name) ?? "" }
+}
+
+extension V1.ProcessExit {
+  /// As a shell reports it.
+  package var status: Int32 {
+    exitCode.map { Int32(clamping: $0) } ?? signal.flatMap { SignalName.number($0) }.map { 128 + $0 } ?? 1
+  }
 }

@@ -41,6 +41,14 @@ extension ProjectAPI {
     return all
   }
 
+  /// The names of the anonymous volumes that are the service's own, and not those of `volumes_from`.
+  package func anonymousVolumes(of service: String, in spec: V1.Pod.Spec) -> [String] {
+    let pod = Names.resource("\(name)-\(service)")
+    return spec.containers.filter { $0.name == Names.resource(service) }.flatMap(\.mounts).compactMap { mount in
+      mount.volume == Names.anonymousVolume(of: pod, mount.target) ? mount.volume : nil
+    }
+  }
+
   /// For each resource that a workload refers to, one that does; both by their identity.
   ///
   /// - Parameter pods: these and their cells do not count.

@@ -59,7 +59,7 @@ struct Planner: Sendable {
       let restarts = workload.dependencies.contains { $0.restarts && changed.contains($0.pod) }
       let change = PodChange(pods[workload.name], results: own, restarts: restarts)
       switch change {
-      case .created, .updated: break
+      case .created, .updated, .scaled: break
       case .replaced(let pod): add("restart", [pod.resource], of: service)
       case .kept(let pod, let processes): add(restarts ? "restart" : "start", processes, of: service, in: pod)
       }

@@ -55,7 +55,6 @@ struct Unsupported: Sendable {
     refused(
       "deploy.mode", "is not supported; write replicated, with restart: \"no\" for a job",
       unless: ["replicated", "global"]),
-    ignored("develop", "there is no compose watch"),
     ignored("deploy.placement deploy.endpoint_mode", "there is one node, and a name has the addresses of all replicas"),
     ignored("deploy.resources.reservations.cpus deploy.resources.reservations.pids", "nothing is reserved"),
     ignored("deploy.rollback_config deploy.update_config.max_failure_ratio", "a rollback is a rollout like any other"),

@@ -43,7 +43,7 @@ import Testing
     "cpu_shares: 2",
     "cpus: 1", "cpuset: '0'", "deploy: {replicas: 2}", "deploy: {update_config: {order: start-first}}",
     "deploy: {mode: global-job}",
-    "deploy: {restart_policy: {delay: 1s}}", "deploy: {resources: {limits: {pids: 9}}}", "develop: {watch: [a]}",
+    "deploy: {restart_policy: {delay: 1s}}", "deploy: {resources: {limits: {pids: 9}}}",
     "device_cgroup_rules: [a]", "devices: [/dev/a]", "dns: 10.0.0.1", "dns_opt: [a]", "dns_search: a", "domainname: a",
     "external_links: [a]", "extra_hosts: [a=::1]", "gpus: all", "group_add: [1]", "hostname: b", "ipc: host",
     "isolation: hyperv",

@@ -8,8 +8,8 @@ import System
 import TarStreams
 
 /// `aether cp`: files between this machine and a cell.
-enum CopyCommand {
-  static let command = Command(
+package enum CopyCommand {
+  package static let command = Command(
     "cp", "Copy files and directories into or out of a workload",
     discussion: """
       examples:

@@ -8,8 +8,8 @@ import Synchronization
 import System
 
 /// Tar archives on their way to or from the daemon, with the progress on a terminal.
-final class Transfer: Sendable {
-  typealias Sink = @Sendable ([UInt8]) async throws -> Void
+package final class Transfer: Sendable {
+  package typealias Sink = @Sendable ([UInt8]) async throws -> Void
 
   private static let pieceBytes = 256 << 10
   private let client: APIClient
@@ -18,7 +18,7 @@ final class Transfer: Sendable {
   private let failure = Mutex<(any Error)?>(nil)
 
   /// - Parameter path: of the route, with the query.
-  init(_ path: String, _ client: APIClient) { (self.path, self.client) = (path, client) }
+  package init(_ path: String, _ client: APIClient) { (self.path, self.client) = (path, client) }
 
   deinit { show("") }
 
@@ -37,7 +37,8 @@ final class Transfer: Sendable {
   }
 
   /// - Parameter consume: gets a function that gives the next bytes, or `nil` at the end.
-  func download(_ consume: (@escaping @Sendable () async throws -> [UInt8]?) async throws -> Void) async throws {
+  package func download(_ consume: (@escaping @Sendable () async throws -> [UInt8]?) async throws -> Void) async throws
+  {
     let body = try await client.open("GET", path, headers: ["accept": "application/x-tar"]).body
     try await consume { [self] in
       var pieces = body.makeAsyncIterator()
@@ -51,7 +52,7 @@ final class Transfer: Sendable {
     }
   }
 
-  func upload(_ produce: @escaping @Sendable (@escaping Sink) async throws -> Void) async throws {
+  package func upload(_ produce: @escaping @Sendable (@escaping Sink) async throws -> Void) async throws {
     let body = HTTPClient.RequestBody.stream(length: nil) { [self] writer in
       do {
         try await produce { piece in

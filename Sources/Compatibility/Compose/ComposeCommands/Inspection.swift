@@ -1,0 +1,149 @@
+import Arguments
+import Client
+import CommonSchema
+import ComposeFormat
+import ComposePlanning
+import ComposeTranslation
+import ContainersSchema
+import JSON
+import Model
+import Version
+
+/// `aether compose version`, `ls`, `port` and `images`, in the forms that scripts expect of Docker Compose.
+enum Inspection {
+  /// The release of Docker Compose whose files and command line these commands follow. Scripts compare it with a minimum.
+  private static let followedVersion = "2.40.0"
+  private static let format = Option.json.aliased("format")
+
+  static let version = Command(
+    "version", "Print the version of Docker Compose that these commands follow, and that of Aether",
+    options: [
+      .flag("short", nil, "Print only the number"), .json,
+      .value("format", "f", "FORMAT", "Output format", choices: ["pretty", "json"]),
+    ]
+  ) { arguments in
+    let number = "\(followedVersion)+aether.\(Version.current)"
+    if arguments.flag("short") {
+      try Output.write(number + "\n")
+    } else if arguments.wantsJSON || arguments.value("format") == "json" {
+      try Output.write(JSON.object(["version": .string("v" + number)]).text() + "\n")
+    } else {
+      try Output.write("Aether Compose version v\(number)\n")
+    }
+    return 0
+  }
+
+  static let projects = Command(
+    "ls", "List the projects that have running containers",
+    options: [
+      format, .flag("all", "a", "Include stopped projects and containers"),
+      .flag("quiet", "q", "Print only the project names"),
+      .value("filter", nil, "name=PATTERN", "Only names that match a regular expression", isRepeatable: true),
+    ]
+  ) { arguments in
+    let patterns = try arguments.all("filter").map { (text: String) -> Regex<AnyRegexOutput> in
+      guard text.hasPrefix("name="), let pattern = try? Regex(String(text.dropFirst(5))) else {
+        throw UsageError("--filter is \"\(text)\"; accepted: name=PATTERN", path: arguments.path)
+      }
+      return pattern
+    }
+    let everything = try await Application("", arguments)
+    let resources = try await everything.listAll(V1.Pod.kind)
+    let processes = Dictionary(grouping: try await everything.listAll(V1.Process.kind)) { $0.label("aether/pod") }
+    let pods = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
+    let projects = Dictionary(grouping: pods) { $0.resource.label(Names.projectLabel) }
+    var table = Table(["NAME", "STATUS", "CONFIG FILES"])
+    var names = ""
+    var items: [JSON] = []
+    for (name, pods) in projects.sorted(by: { $0.key < $1.key }) where !name.isEmpty {
+      let states = pods.flatMap(ContainerList.Row.all).map(\.dockerState).filter {
+        arguments.flag("all") || $0 == "running" || $0 == "restarting"
+      }
+      guard !states.isEmpty, patterns.isEmpty || patterns.contains(where: { name.contains($0) }) else { continue }
+      let counts = Set(states).sorted().map { state in "\(state)(\(states.count { $0 == state }))" }
+      let status = counts.joined(separator: ", ")
+      var seen = Set<Substring>()
+      let paths = pods.flatMap { $0.resource.annotation(PodUpdate.filesAnnotation).split(separator: ",") }
+      let files = paths.filter { seen.insert($0).inserted }.joined(separator: ",").nonEmpty ?? "N/A"
+      table.add([name, status, files])
+      names += name + "\n"
+      items.append(["Name": .string(name), "Status": .string(status), "ConfigFiles": .string(files)])
+    }
+    try Output.write(
+      arguments.flag("quiet") ? names : arguments.wantsJSON ? JSON.array(items).text() + "\n" : table.text)
+    return 0
+  }
+
+  static let port = Command(
+    "port", "Print the address on the node at which a port of a service is published",
+    options: [
+      .value("protocol", nil, "NAME", "Protocol of the port", default: "tcp", choices: ["tcp", "udp"]),
+      .value("index", nil, "N", "Index of the replica; all replicas share their ports"), .json,
+    ],
+    operands: [Operand("SERVICE", "service name, such as web"), Operand("PORT", "port in the container, such as 80")]
+  ) { arguments in
+    let service = arguments.operand("SERVICE") ?? ""
+    let text = arguments.operand("PORT") ?? ""
+    guard let number = UInt16(text) else {
+      throw UsageError("PORT is \"\(text)\"; accepted: a number such as 80", path: arguments.path)
+    }
+    let application = try await Application(try Project.name(arguments), arguments)
+    _ = try await application.replicas(of: service, arguments)
+    let ports = try await application.pods(of: [service]).flatMap(\.resource.podSpec.ports)
+    let transport = arguments.value("protocol") ?? ""
+    guard let port = ports.first(where: { $0.port == Int64(number) && $0.transport == transport }) else {
+      let others = ports.map { "\($0.port)/\($0.transport)" }.joined(separator: ", ").nonEmpty ?? "none"
+      throw APIError(.notFound, "service \(service) does not publish \(number)/\(transport); it publishes \(others)")
+    }
+    let address = port.dockerAddress.contains(":") ? "[\(port.dockerAddress)]" : port.dockerAddress
+    try Output.write(
+      ["address": .string(port.dockerAddress), "port": .integer(port.hostPort)], arguments,
+      or: "\(address):\(port.hostPort)\n")
+    return 0
+  }
+
+  static let images = Command(
+    "images", "List the images of the services' containers",
+    options: [format, .flag("quiet", "q", "Print only the digests")], operands: [ComposeCommands.services]
+  ) { arguments in
+    let scope = try await Scope(arguments)
+    var table = Table(["CONTAINER", "REPOSITORY", "TAG", "PLATFORM", "IMAGE ID", "SIZE", "CREATED"])
+    var digests: [Substring] = []
+    var items: [JSON] = []
+    for pod in try await scope.pods().sorted(by: { $0.name < $1.name }) {
+      // The name may stand for a newer image by now.
+      let used = pod.resource.annotation(Names.imagesAnnotation).split(separator: " ").map(String.init)
+      for (index, service) in pod.services.enumerated() where scope.includes(service) {
+        let name = pod.container(of: service)?.image ?? ""
+        let known = used.count == pod.services.count ? used[index] : nil
+        let image = try await Images.find(known ?? name, scope.application.client)
+        let digest = image?.digest ?? known ?? ""
+        let id = digest.trimmingPrefix("sha256:")
+        if !id.isEmpty, !digests.contains(id) { digests.append(id) }
+        let (repository, tag) = parts(of: name)
+        let platform = [image?.configuration.os, image?.configuration.architecture].compactMap(\.self)
+          .joined(separator: "/")
+        let size = image.map { Readable.bytes($0.size) } ?? ""
+        let age = image.map { Readable.age(.now() - $0.createdAt) + " ago" } ?? ""
+        for container in pod.processes(of: [service]).map(\.cell).nonEmpty ?? [pod.name] {
+          table.add([container, repository, tag, platform, String(id.prefix(12)), size, age])
+          items.append(
+            JSON.object([:]).with([
+              "ID": digest.json, "ContainerName": container.json, "Repository": repository.json, "Tag": tag.json,
+              "Platform": platform.json, "Size": image?.size.json, "Created": image?.createdAt.description.json,
+            ]))
+        }
+      }
+    }
+    let ids = digests.map { "\($0)\n" }.joined()
+    try Output.write(arguments.flag("quiet") ? ids : arguments.wantsJSON ? JSON.array(items).text() + "\n" : table.text)
+    return 0
+  }
+
+  private static func parts(of image: String) -> (repository: String, tag: String) {
+    let name = image.prefix { $0 != "@" }
+    // The colon of a registry's port has a slash after it.
+    guard let colon = name.lastIndex(of: ":"), !name[colon...].contains("/") else { return (String(name), "latest") }
+    return (String(name[..<colon]), String(name[colon...].dropFirst()))
+  }
+}

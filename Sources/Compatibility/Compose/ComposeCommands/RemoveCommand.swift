@@ -1,0 +1,65 @@
+import Arguments
+import Client
+import CommonSchema
+import ComposeFormat
+import ComposePlanning
+import ComposeTranslation
+import ContainersSchema
+import Model
+
+/// `aether compose rm`
+enum RemoveCommand {
+  static let command = Command(
+    "rm", "Delete the containers of stopped services",
+    discussion: "Named volumes and networks stay. Here -f means --force. To name a Compose file, put -f before rm.",
+    options: [
+      .flag("force", "f", "Do not ask for confirmation"), .flag("stop", "s", "Stop the services first"),
+      .flag("volumes", "v", "Also delete their anonymous volumes, with their data"),
+    ], operands: [ComposeCommands.services]
+  ) { arguments in
+    var scope = try await Scope(arguments, deletes: true)
+    // Neither the services of other files, nor those of profiles that are not active.
+    if let file = scope.file, let other = scope.named.first(where: { file.service($0) == nil }) {
+      throw APIError(.notFound, "the Compose file has no service \(other)")
+    }
+    if scope.named.isEmpty, let file = scope.file {
+      scope.named = file.services.map(\.name)
+      guard !scope.named.isEmpty else { return 0 }
+    }
+    let application = scope.application
+    if arguments.flag("stop") { try await application.stop(scope.pods(), services: scope.named, grace: nil) }
+    let chosen = try await stopped(in: scope)
+    guard !chosen.isEmpty else {
+      Progress.print("No stopped containers")
+      return 0
+    }
+    let question = "Going to remove " + chosen.flatMap(\.services).sorted().joined(separator: ", ")
+    try Output.write(question + (arguments.flag("force") ? "\n" : "\nAre you sure? [y/N] "))
+    guard arguments.flag("force") || ["y", "yes"].contains(readLine()?.lowercased()) else { return 0 }
+    // One may have been started while the question was open.
+    let idle = Set(try await scope.pods().filter(isIdle).map(\.resource.metadata.uid))
+    let pods = chosen.filter { idle.contains($0.resource.metadata.uid) }
+    try await application.delete(pods.map(\.resource))
+    guard arguments.flag("volumes") else { return 0 }
+    let names = pods.flatMap { pod in
+      pod.services.flatMap { application.anonymousVolumes(of: $0, in: pod.resource.podSpec) }
+    }
+    try await application.delete(AnonymousVolumes.unused(names, besides: [], in: application))
+    return 0
+  }
+
+  private static func isIdle(_ pod: Pod) -> Bool {
+    pod.isSettled && pod.processes.allSatisfy { $0.isAtRest && $0.isObserved }
+  }
+
+  /// A pod is deleted as a whole, so all of its containers must be meant, and at rest.
+  private static func stopped(in scope: Scope) async throws -> [Pod] {
+    try await scope.pods().filter { pod in
+      if isIdle(pod), pod.services.allSatisfy(scope.includes) { return true }
+      if pod.processes(of: scope.named).contains(where: \.isAtRest) {
+        Progress.print("pod \(pod.name) is kept: it has other containers, which are running or were not named")
+      }
+      return false
+    }
+  }
+}

@@ -1,0 +1,134 @@
+import Arguments
+import Client
+import CommonSchema
+import ComposeFormat
+import ComposePlanning
+import ComposeTranslation
+import ContainersSchema
+import Model
+import NodeClient
+import WebSocket
+
+/// `aether compose watch` and `up --watch`: carries out the rules of `develop.watch` when files change.
+struct ProjectWatch: Sendable {
+  static let command = Command(
+    "watch", "Start the services, and update them when the files in develop.watch change",
+    discussion: "Ctrl-C leaves the services running. To see their logs as well, use up --watch.",
+    options: [
+      .flag("no-up", nil, "Do not build and start the services first"),
+      .flag("quiet", nil, "Print only the output of a build step that fails"),
+    ], operands: [ComposeCommands.services]
+  ) { arguments in
+    let named = arguments.allOperands("SERVICE")
+    let project = try Project(arguments, services: named)
+    let watch = try ProjectWatch(project, named, arguments)
+    if !arguments.flag("no-up") { try await UpCommand.start(project, named, arguments, fetching: .building) }
+    try await watch.run(in: Application(project.name, arguments))
+    return 0
+  }
+
+  private let project: Project
+  private let arguments: ParsedArguments
+  private let rules: [WatchRule]
+  private let changes: FileChanges
+
+  /// Notes changes from now on, so that none is missed while the services are built and started.
+  init(_ project: Project, _ named: [String], _ arguments: ParsedArguments) throws {
+    if !project.findings.errors.isEmpty { try project.findings.check() }
+    var findings = Findings()
+    let services = project.services.filter { !arguments.flag("no-deps") || named.isEmpty || named.contains($0.name) }
+    let rules = services.flatMap { service in
+      (service.value.at("develop.watch")?.items ?? []).map { WatchRule($0, of: service, &findings) }
+    }
+    if rules.isEmpty { findings.error(nil, "no service has rules to watch; write them below develop.watch") }
+    if arguments.flag("no-build"), let rule = rules.first(where: { $0.action == "rebuild" }) {
+      findings.error(nil, "--no-build cannot be combined with the action rebuild of \(rule.service.name)")
+    }
+    try findings.check()
+    self.project = project
+    self.arguments = arguments
+    self.rules = rules
+    changes = try FileChanges(
+      Set(rules.map(\.root)), enters: { folder in rules.contains { $0.enters(folder) } },
+      matters: { path in rules.contains { $0.matches(path) } })
+  }
+
+  /// Ends only when it is cancelled, or can watch no longer.
+  func run(in application: Application) async throws {
+    for rule in rules where rule.syncs && rule.syncsFirst {
+      try await attempt(rule.service.name) { try await sync(rule, nil, application) }
+    }
+    Progress.print("watching for changes")
+    while true {
+      let changed = try await changes.next()
+      for service in project.services {
+        let due = rules.filter { $0.service.name == service.name }.map { ($0, changed.filter($0.matches)) }.filter {
+          !$0.1.isEmpty
+        }
+        if !due.isEmpty { try await attempt(service.name) { try await update(service, due, application) } }
+      }
+    }
+  }
+
+  /// A build that fails is mended by the next change, so the watch goes on.
+  private func attempt(_ service: String, _ work: () async throws -> Void) async throws {
+    do { try await work() } catch {
+      try Task.checkCancellation()
+      Progress.warn("service \(service) is not updated: \((error as? APIError)?.message ?? "\(error)")")
+    }
+  }
+
+  private func update(_ service: Value.Member, _ due: [(WatchRule, Set<String>)], _ application: Application)
+    async throws
+  {
+    let actions = due.map(\.0.action)
+    if actions.contains("rebuild") { try await attempt(service.name) { try await rebuild(service) } }
+    for (rule, paths) in due where rule.syncs { try await sync(rule, paths, application) }
+    if actions.contains(where: { $0.hasSuffix("restart") }) {
+      for pod in try await application.pods(of: [service.name]) {
+        try await application.control("restart", pod.processes(of: [service.name]), of: pod)
+        let step = Startup.Step(pod: pod.name, services: [service.name], dependencies: []) { _ in false }
+        var startup = Startup(application)
+        try await startup.run([step], goal: .started)
+      }
+      Progress.print("service \(service.name) restarted")
+    }
+    for (rule, _) in due where rule.action == "sync+exec" { try await exec(rule, application) }
+  }
+
+  private func rebuild(_ service: Value.Member) async throws {
+    try await Images(project, arguments).build(service)
+    let preparation = try await Preparation(project, arguments, fetching: .nothing)
+    try await preparation.createShared()
+    let steps = preparation.translation.workloads.map { PodUpdate($0, preparation).step }
+    var startup = Startup(preparation.application)
+    try await startup.run(steps.only { $0.services.contains(service.name) }, goal: .started)
+    Progress.print("service \(service.name) rebuilt")
+  }
+
+  /// - Parameter changed: `nil`: all files.
+  private func sync(_ rule: WatchRule, _ changed: Set<String>?, _ application: Application) async throws {
+    let image = try await Images.find(project.image(of: rule.service), application.client)
+    let user = rule.service.value["user"]?.text?.nonEmpty ?? image?.configuration.user?.nonEmpty
+    // Also to a container that has crashed, which this change may mend.
+    for process in try await application.replicas(of: rule.service.name, arguments, mustRun: false) {
+      try await FileSync(rule: rule, process: process, user: user, application: application).run(changed)
+    }
+    Progress.print("service \(rule.service.name) synced: \(rule.target)")
+  }
+
+  private func exec(_ rule: WatchRule, _ application: Application) async throws {
+    guard let hook = rule.exec, let command = hook["command"]?.words else { return }
+    let variables = (hook["environment"]?.members ?? []).compactMap { name, value in
+      (value.text ?? project.variables[name]).map { (name, $0) }
+    }
+    let query = ExecCommands.query(command, user: hook["user"]?.text, directory: hook["working_dir"]?.text, variables)
+    for process in try await application.replicas(of: rule.service.name, arguments) {
+      let route = Application.path(V1.Cell.kind, process.cell) + "/exec"
+      let attachment = try await Attachment(route, query: query, hasInput: false, arguments, application.client)
+      let status = try await attachment.run()
+      await attachment.socket.close()
+      if status != 0 { Progress.warn("\(hook.place): exited with status \(status) in \(process.cell)") }
+    }
+  }
+}
