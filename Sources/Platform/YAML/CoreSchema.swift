@@ -127,6 +127,8 @@ enum CoreSchema {
 /// The tags of the core schema.
 enum CoreTag {
   private static let prefix = "tag:yaml.org,2002:"
+  /// From YAML 1.1; yq writes it before each merge key.
+  static let merge = "tag:yaml.org,2002:merge"
 
   /// - Returns: the value, or `nil` if the text does not match the tag.
   /// - Throws: `unsupportedTag` for a tag outside the core schema.

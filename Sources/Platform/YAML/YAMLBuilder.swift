@@ -18,8 +18,14 @@ struct YAMLBuilder {
     var childHeight = 0
     /// Positions of the names, once there are too many for a linear search.
     var names: [String: YAMLPosition]?
+    /// Position of its merge key.
+    var merge: YAMLPosition?
+    /// Whether the value that follows is that of the merge key.
+    var waitsForMerged = false
+    /// The members of the mappings that the merge key names, in their order.
+    var merged: [YAMLNode.Member] = []
 
-    var waitsForName: Bool { isMapping && pending == nil }
+    var waitsForName: Bool { isMapping && pending == nil && !waitsForMerged }
   }
 
   /// The cost of a node that is repeated by an alias.
@@ -97,7 +103,8 @@ struct YAMLBuilder {
       default: break
       }
     } catch {
-      throw YAMLError(reason: error, position: YAMLPosition(event.pointee.start_mark))
+      let merge = error == .notMergeable ? frames.last?.merge : nil
+      throw YAMLError(reason: error, position: merge ?? YAMLPosition(event.pointee.start_mark))
     }
   }
 
@@ -138,8 +145,13 @@ struct YAMLBuilder {
     _ text: String, isPlain: Bool, tag: String?, _ position: YAMLPosition
   ) throws(YAMLError.Reason) {
     let top = frames.count - 1
+    if text.utf8.first == UInt8(ascii: "<"), text == "<<", !resolves || tag == CoreTag.merge || isPlain && tag == nil {
+      if let first = frames[top].merge { throw .duplicateName(text, first: first) }
+      frames[top].merge = position
+      frames[top].waitsForMerged = true
+      return
+    }
     if isPlain, tag == nil {
-      if text.utf8.first == UInt8(ascii: "<"), text == "<<", resolves { throw .mergeKey }
       if CoreSchema.mayBeNull(text), CoreSchema.isNull(text) { throw .keyNotString }
     } else if let tag, tag != "!", tag != "tag:yaml.org,2002:str" {
       throw .unsupportedTag(tag)
@@ -194,6 +206,7 @@ struct YAMLBuilder {
     guard let frame = frames.popLast() else { return }
     let content: YAMLNode.Content
     if frame.isMapping {
+      if !frame.merged.isEmpty { try addMerged(of: frame) }
       content = .mapping(Array(members[frame.start...]))
       members.removeSubrange(frame.start...)
     } else {
@@ -204,6 +217,31 @@ struct YAMLBuilder {
     let height = frame.childHeight + 1
     if let anchor = frame.anchor { anchors[anchor] = .built(Built(node: node, size: frame.size, height: height)) }
     try add(node, frame.size, height: height)
+  }
+
+  /// A mapping's own members take precedence, then those of earlier mappings (yaml.org/type/merge.html).
+  private mutating func addMerged(of frame: Frame) throws(YAMLError.Reason) {
+    var names = Set(members[frame.start...].map { $0.name })
+    for member in frame.merged where names.insert(member.name).inserted { members.append(member) }
+    guard names.count <= limits.membersMax else { throw .tooManyMembers(limits.membersMax) }
+  }
+
+  /// Takes the value of the innermost mapping's merge key.
+  private mutating func takeMerged(_ node: YAMLNode, height: Int) throws(YAMLError.Reason) {
+    let top = frames.count - 1
+    var sources = [node]
+    // Their members move up, so that a chain of merges does not count as nesting.
+    var memberHeight = height - 1
+    if case .sequence(let items) = node.content {
+      sources = items
+      memberHeight -= 1
+    }
+    for source in sources {
+      guard case .mapping(let inherited) = source.content else { throw .notMergeable }
+      frames[top].merged += inherited
+    }
+    frames[top].childHeight = max(frames[top].childHeight, memberHeight)
+    frames[top].waitsForMerged = false
   }
 
   private mutating func count(_ size: Size) throws(YAMLError.Reason) {
@@ -218,6 +256,7 @@ struct YAMLBuilder {
       return
     }
     frames[top].size += size
+    if frames[top].waitsForMerged { return try takeMerged(node, height: height) }
     frames[top].childHeight = max(frames[top].childHeight, height)
     guard frames[top].isMapping else {
       items.append(node)

@@ -40,7 +40,8 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
     /// An alias inside of the node that it refers to.
     case recursiveAnchor(String)
     case duplicateName(String, first: YAMLPosition)
-    case mergeKey
+    /// The value of a merge key is neither a mapping nor a sequence of mappings.
+    case notMergeable
     /// A mapping key that is not a string: a sequence, a mapping, an alias or null.
     case keyNotString
     case unsupportedTag(String)
@@ -77,7 +78,7 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
     case .unknownAnchor(let name): "no anchor named \"\(name)\" is defined before this alias"
     case .recursiveAnchor(let name): "the alias \"\(name)\" is inside the value that it refers to"
     case .duplicateName(let name, let first): "the name \"\(name)\" appears twice in one mapping, first at \(first)"
-    case .mergeKey: "merge keys (<<) are not part of YAML 1.2; write out the members"
+    case .notMergeable: "<< takes mappings; write <<: *NAME or <<: [*ONE, *OTHER]"
     case .keyNotString: "a mapping key must be a plain or quoted string"
     case .unsupportedTag(let tag):
       "the tag \"\(tag)\" is not supported; accepted are !!str !!int !!float !!bool !!null !!seq !!map"

@@ -1,7 +1,7 @@
 import CYAML
 import JSON
 
-/// A parser for YAML 1.2 with the core schema, based on libyaml.
+/// A parser for YAML 1.2 with the core schema and the merge keys (`<<`) of YAML 1.1, based on libyaml.
 ///
 /// Accepts the subset of YAML that is equivalent to JSON: keys are strings, numbers are finite, tags are those of the
 /// core schema. `yes`, `no`, `on` and `off` are strings. libyaml treats U+0085, U+2028 and U+2029 in the text as line
@@ -14,7 +14,7 @@ public enum YAML {
 
   /// All documents of a stream; none if the text contains only white space and comments.
   /// - Parameter bytes: UTF-8, or UTF-16 as written by PowerShell; a byte order mark is skipped.
-  /// - Parameter resolves: `false` for a format with another schema: scalars stay text, `<<` is a name like any other,
+  /// - Parameter resolves: `false` for a format with another schema: scalars stay text, `<<` merges even in quotes,
   ///   and nodes keep their ``YAMLNode/tag``.
   public static func parse(
     _ bytes: [UInt8], limits: YAMLLimits = YAMLLimits(), resolves: Bool = true

@@ -40,6 +40,8 @@ import YAML
       "a: '#x'", "a: 10.0.0.1", "a: 1_0x", "a: 2001-12-14x", "a: é😀", "-1", "text", "a: -0", "a: 0.0", "a: --1",
       "a: 1.2.3",
       "a: .", "a: +.", "a: 1e", "a: e1", "a: 0x", "a: 0xg", "a: 0o8", "a: 08", "a: 1 2",
+      "a: &a {x: 1, y: 1}\nb: {<<: *a, y: 2}", "{x: 0, <<: [{x: 1, y: 1}, {y: 2, z: 2}]}", "{<<: {<<: {x: 1}}}",
+      "{'<<': {x: 1}}", "<<: 1", "<<: [1]", "{<<: [], x: 1}",
     ]
     let expected = try Self.read(Self.reader12, texts)
     try #require(expected.count == texts.count)

@@ -82,6 +82,33 @@ import YAML
     #expect(place("spec.limits.memory") == "3:1?")
   }
 
+  @Test func mergesMappings() throws {
+    let document = try YAML.parseOne(
+      """
+      one: &one {a: 1, b: 1, deep: {x: 1}}
+      two: &two {b: 2, c: 2, deep: {y: 2}}
+      both: &both {a: 0, <<: [*one, *two]}
+      again: {!!merge <<: *both, c: null}
+      quoted: {"<<": *two, <<: {d: <<}}
+      """)
+    let value = document.value
+    #expect(value["both"] == ["a": 0, "b": 1, "deep": ["x": 1], "c": 2])
+    #expect(value["again"] == ["c": .null, "a": 0, "b": 1, "deep": ["x": 1]])
+    #expect(value["quoted"] == ["<<": ["b": 2, "c": 2, "deep": ["y": 2]], "d": "<<"])
+    #expect(document.location(of: "both.c").position.description == "2:18")
+    #expect(YAML.text(["<<": ["a": 1]]) == "\"<<\":\n  a: 1\n")
+  }
+
+  @Test func boundsMerges() throws {
+    func chain(_ count: Int, _ merged: (Int) -> String) -> String {
+      "a0: &a0 {x: 1}\n" + (1...count).map { "a\($0): &a\($0) {<<: \(merged($0 - 1))}\n" }.joined()
+    }
+    #expect(try YAML.parseOne(chain(100) { "*a\($0)" }).value["a100"] == ["x": 1])
+    let error = #expect(throws: YAMLError.self) { try YAML.parse(chain(40) { "[*a\($0), *a\($0)]" }) }
+    #expect(error?.reason == .tooManyNodes(100_000))
+    #expect(throws: YAMLError.self) { try YAML.parse("{a: 1, <<: {b: 2}}", limits: YAMLLimits(membersMax: 1)) }
+  }
+
   @Test func expandsAliases() throws {
     let value = try YAML.parseOne("a: &x {k: [1, 2]}\nb: *x\nc: &n name\nd: *n").value
     #expect(value == ["a": ["k": [1, 2]], "b": ["k": [1, 2]], "c": "name", "d": "name"])
@@ -90,7 +117,10 @@ import YAML
   @Test(arguments: [
     ("a: 1\nb: 2\na: 3", YAMLError.Reason.duplicateName("a", first: YAMLPosition(line: 1, column: 1)), "3:1"),
     ("a: 1\n\"a\": 3", .duplicateName("a", first: YAMLPosition(line: 1, column: 1)), "2:1"),
-    ("x:\n  <<: {a: 1}", .mergeKey, "2:3"),
+    ("x:\n  <<: a", .notMergeable, "2:3"),
+    ("x:\n  <<:\n    - {a: 1}\n    - [{b: 1}]\ny: 1", .notMergeable, "2:3"),
+    ("<<: {a: 1}\n<<: {b: 1}", .duplicateName("<<", first: YAMLPosition(line: 1, column: 1)), "2:1"),
+    ("&a {<<: *a}", .recursiveAnchor("a"), "1:9"),
     ("a: *b", .unknownAnchor("b"), "1:4"),
     ("a: &b [*b]", .recursiveAnchor("b"), "1:8"),
     ("? [a]\n: b", .keyNotString, "1:3"),

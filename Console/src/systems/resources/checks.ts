@@ -58,9 +58,10 @@ function checkMembers(node: unknown, schema: Schema, path: Path, at: unknown): F
   if (!isMap(node)) return [];
   const members = node.items.flatMap(({ key, value }): Finding[] => {
     const name = String(isScalar(key) ? key.value : "");
+    if (name === "<<") return [];
     const child = childOf(schema, name);
     if (child) return check(value, child, [...path, name], key);
-    if (schema.additionalProperties !== false || name === "<<") return [];
+    if (schema.additionalProperties !== false) return [];
     const accepted = Object.keys(schema.properties ?? {}).join(", ");
     return [{ node: key, message: `${pathText([...path, name])} is not a known field; accepted: ${accepted}` }];
   });

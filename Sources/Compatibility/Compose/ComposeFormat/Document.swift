@@ -2,7 +2,7 @@ import JSON
 import Substitution
 import YAML
 
-/// Turns the YAML of one file into values: merge keys, tags, the types of scalars, and variables.
+/// Turns the YAML of one file into values: tags, the types of scalars, and variables.
 struct Document {
   /// Of all texts of a file after their variables are replaced.
   private static let textBytesMax = 16 << 20
@@ -53,31 +53,13 @@ struct Document {
         items.enumerated().map { value($1, Place(file: file, line: $1.position.line, field: "\(place.field)[\($0)]")) })
     case .mapping(let members):
       result.content = .map(
-        flattened(members, place).map { member in
+        members.map { member in
           var inner = place.member(member.name)
           inner.line = member.position.line
           return (member.name, value(member.value, inner))
         })
     }
     return result
-  }
-
-  /// With the members of `<<`; own ones come first, then those of earlier mappings (yaml.org/type/merge.html).
-  private mutating func flattened(_ members: [YAMLNode.Member], _ place: Place) -> [YAMLNode.Member] {
-    guard let merge = members.first(where: { $0.name == "<<" }) else { return members }
-    var all = members.filter { $0.name != "<<" }
-    var names = Set(all.map(\.name))
-    let sources = if case .sequence(let items) = merge.value.content { items } else { [merge.value] }
-    for source in sources {
-      guard case .mapping(let inherited) = source.content else {
-        findings.error(
-          Place(file: file, line: merge.position.line, field: place.field),
-          "<< takes mappings; write <<: *NAME or <<: [*ONE, *OTHER]")
-        continue
-      }
-      all += flattened(inherited, place).filter { names.insert($0.name).inserted }
-    }
-    return all
   }
 
   private mutating func expanded(_ text: String, _ place: Place) -> String {

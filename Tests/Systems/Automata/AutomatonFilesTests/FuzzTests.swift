@@ -219,7 +219,7 @@ import Testing
     #expect(refusal(bomb).contains("[limit]"))
     #expect(refusal("automata: &a {states: *a}").contains("is inside the value that it refers to [syntax]"))
     #expect(refusal("automata: *none").contains("no anchor named \"none\""))
-    #expect(refusal("base: &b {x: 1}\nautomata: {<<: *b}").contains("merge keys"))
+    #expect(refusal("base: &b x\nautomata: {<<: *b}").contains("<< takes mappings"))
     // An alias is otherwise an ordinary value.
     #expect(
       refusal("automata: {states: {A: &s {on_enter: \"x = 1\"}, B: *s}, transitions: [{from: A, to: B}]}") == "accepted"
