@@ -37,7 +37,7 @@ same fields in a terminal.
 | CPUs | `2`, `0.5`, `500m`; from `1m` to `4096` |
 | duration | `500ms`, `30s`, `1m30s`, `2h`, `30d`; a number means seconds; up to `365d` |
 | name | the name of another resource |
-| signal | `SIGTERM` |
+| signal | `SIGTERM`, `hup`, `SIGIOT`, `SIGRTMIN+3`, `SIGRTMAX-1`; with or without `SIG`, in any case. `SIGRTMIN` is 34 |
 
 In the names of fields, `[]` stands for an item of a list and `*` for any key of a map.
 

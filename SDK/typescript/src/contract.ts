@@ -644,12 +644,12 @@ export type DeploymentSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
@@ -844,7 +844,7 @@ export type JobSpec = {
   /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
   /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
   /** How the process is stopped. */ stop?: {
-    /** Signal that is sent first. */ signal?: string;
+    /** Signal that is sent first. */ signal?: string | number;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
     /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
@@ -1096,12 +1096,12 @@ export type PodSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Log retention. */ log?: {
@@ -1191,12 +1191,12 @@ export type PodSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
@@ -1377,13 +1377,13 @@ export type ProcessSpec = {
     /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
   };
   /** How the process is stopped. */ stop?: {
-    /** Signal that is sent first. */ signal?: string;
+    /** Signal that is sent first. */ signal?: string | number;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
     /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
   /** Stops the process. Set by aether stop and aether start. */ stopped?: boolean;
   /** How the process is told to reload its configuration. */ reload?: {
-    /** Sent to the process itself, not to its children. */ signal?: string;
+    /** Sent to the process itself, not to its children. */ signal?: string | number;
   };
   /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
   /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {

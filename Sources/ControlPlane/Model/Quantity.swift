@@ -89,21 +89,6 @@ public enum Quantity {
   }
 }
 
-/// Signals by name (signal(7)).
-public enum SignalName {
-  private static let numbers: [String: Int32] = [
-    "SIGHUP": SIGHUP, "SIGINT": SIGINT, "SIGQUIT": SIGQUIT, "SIGILL": SIGILL, "SIGTRAP": SIGTRAP, "SIGABRT": SIGABRT,
-    "SIGBUS": SIGBUS, "SIGFPE": SIGFPE, "SIGKILL": SIGKILL, "SIGUSR1": SIGUSR1, "SIGSEGV": SIGSEGV, "SIGUSR2": SIGUSR2,
-    "SIGPIPE": SIGPIPE, "SIGALRM": SIGALRM, "SIGTERM": SIGTERM, "SIGCHLD": SIGCHLD, "SIGCONT": SIGCONT,
-    "SIGSTOP": SIGSTOP, "SIGTSTP": SIGTSTP, "SIGTTIN": SIGTTIN, "SIGTTOU": SIGTTOU, "SIGURG": SIGURG,
-    "SIGXCPU": SIGXCPU, "SIGXFSZ": SIGXFSZ, "SIGVTALRM": SIGVTALRM, "SIGPROF": SIGPROF, "SIGWINCH": SIGWINCH,
-    "SIGIO": SIGIO, "SIGPWR": SIGPWR, "SIGSYS": SIGSYS,
-  ]
-
-  public static func number(_ name: String) -> Int32? { numbers[name] }
-  public static func name(_ number: Int32) -> String { numbers.first { $0.value == number }?.key ?? "signal \(number)" }
-}
-
 enum IPAddressText {
   static func isValid(_ text: String) -> Bool {
     var address = in6_addr()

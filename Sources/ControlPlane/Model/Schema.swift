@@ -69,7 +69,7 @@ extension Schema {
         case .resourceName: ResourceName.accepted
         case .absolutePath: "an absolute path without . or .. components"
         case .ip: "an IPv4 or IPv6 address"
-        case .signal: "a signal name such as SIGTERM"
+        case .signal: "a signal name such as SIGTERM, HUP or SIGRTMIN+3"
         case nil:
           rule.length == 0...65_536
             ? "string" : "string of \(rule.length.lowerBound) to \(rule.length.upperBound) bytes"

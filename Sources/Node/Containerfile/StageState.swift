@@ -1,4 +1,5 @@
 import JSON
+import Linux
 
 /// What an instruction does to the files of an image.
 public enum Step: Sendable, Equatable {
@@ -194,14 +195,8 @@ public struct StageState: Sendable {
   }
 
   private static func signal(_ text: String) throws(ContainerfileError) -> String {
-    let name = text.uppercased().trimmingPrefix("SIG")
-    let names = """
-      HUP INT QUIT ILL TRAP ABRT IOT BUS FPE KILL USR1 SEGV USR2 PIPE ALRM TERM STKFLT CHLD CONT STOP TSTP TTIN TTOU URG \
-      XCPU XFSZ VTALRM PROF WINCH IO POLL PWR SYS
-      """
-    guard names.split(separator: " ").contains(name) || name.hasPrefix("RTM") || (1...64).contains(Int(text) ?? 0)
-    else {
-      throw ContainerfileError("\(text.quoted) is not a signal; accepted: such as SIGQUIT, or 1 to 64")
+    guard PosixSignal(name: text) != nil else {
+      throw ContainerfileError("\(text.quoted) is not a signal; accepted: \(PosixSignal.accepted)")
     }
     return text
   }

@@ -32,9 +32,7 @@ extension ProcessDefaults {
     directory = image.directory.isEmpty ? nil : (image.directory.hasPrefix("/") ? "" : "/") + image.directory
     directories = (directory.map { [$0] } ?? []) + image.volumes.filter { $0.hasPrefix("/") }
     user = image.user.isEmpty ? nil : image.user
-    stopSignal = image.stopSignal.flatMap { text in
-      (SignalName.number(text.hasPrefix("SIG") ? text : "SIG" + text) ?? Int32(text)).map { PosixSignal(rawValue: $0) }
-    }
+    stopSignal = image.stopSignal.flatMap(PosixSignal.init(name:))
     capabilities = [.container, .netRaw]
   }
 }

@@ -19,6 +19,16 @@ import Testing
     #expect(PosixSignal(name: "64")?.rawValue == 64)
     #expect(PosixSignal(name: "0") == nil && PosixSignal(name: "") == nil && PosixSignal(name: "65") == nil)
     #expect(PosixSignal.user1.description == "SIGUSR1")
+    let numbers: [String: Int32] = [
+      "SIGIOT": 6, "sigcld": 17, "Poll": 29, "STKFLT": 16, "RTMIN": 34, "SIGRTMIN+3": 37, "rtmin+30": 64,
+      "SIGRTMAX": 64, "SIGRTMAX-30": 34,
+    ]
+    for (name, number) in numbers { #expect(PosixSignal(name: name)?.rawValue == number, "\(name)") }
+    for name in ["SIG", "+9", "RTMIN+", "RTMIN+31", "RTMIN-1", "RTMAX+1", "RTMAX--1", "RTMIN+2147483647", "RTM"] {
+      #expect(PosixSignal(name: name) == nil, "\(name)")
+    }
+    for signal in (1...64).map({ PosixSignal(rawValue: $0) }) { #expect(PosixSignal(name: "\(signal)") == signal) }
+    #expect([49, 50].map { PosixSignal(rawValue: $0).description } == ["SIGRTMIN+15", "SIGRTMAX-14"])
   }
 
   @Test func resourceLimits() {

@@ -2,6 +2,7 @@ import CommonSchema
 import ComposeFormat
 import ContainersSchema
 import JSON
+import Linux
 import Model
 import OperationsSchema
 
@@ -31,7 +32,7 @@ extension Translation {
     if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
       findings.warn(open.place, "standard input is empty here; with tty: true it stays open")
     }
-    let signal = service["stop_signal"]?.filled?.text.map { Int32($0).map(SignalName.name) ?? $0.uppercased() }
+    let signal = service["stop_signal"]?.filled?.text.map { PosixSignal(name: $0)?.description ?? $0 }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
     let devices = (service["devices"]?.items ?? []).map { device($0) }
     return Container(fields: [
@@ -46,7 +47,7 @@ extension Translation {
       .seccomp: seccomp(service), .mounts: mounts(name, service, image).json.unlessEmpty,
       .devices: JSON.array(devices).unlessEmpty, .limits: limits(service).unlessEmpty, .restart: restart(service),
       .stop: Container.Stop(fields: [
-        .signal: signal.map { .string($0.hasPrefix("SIG") ? $0 : "SIG" + $0) },
+        .signal: signal?.json,
         .gracePeriod: .time(milliseconds: grace),
       ]).json,
       // Docker passes clients on to an unhealthy service, whose check may well use its own name.

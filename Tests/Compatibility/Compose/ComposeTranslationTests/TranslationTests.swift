@@ -20,6 +20,7 @@ import Testing
     ("cap_drop: [ALL], cap_add: [cap_chown]", "capabilities", "['CHOWN']"),
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
+    ("stop_signal: 37", "stop", "{'signal':'SIGRTMIN+3','gracePeriod':'10s'}"),
     ("stop_signal: quit", "stop", "{'signal':'SIGQUIT','gracePeriod':'10s'}"),
     (
       "environment: {URL: 'pg://a:b@c', A: b}", "environment",

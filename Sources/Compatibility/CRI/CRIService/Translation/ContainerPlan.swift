@@ -137,7 +137,7 @@ extension CRI.Signal {
     if (Self.sigrtmin.rawValue...Self.sigrtmax.rawValue).contains(rawValue) {
       return PosixSignal(rawValue: 34 + rawValue - Self.sigrtmin.rawValue)
     }
-    return protobufName.flatMap { PosixSignal(name: ["SIGCLD": "CHLD", "SIGIOT": "ABRT", "SIGPOLL": "IO"][$0] ?? $0) }
+    return protobufName.flatMap(PosixSignal.init(name:))
   }
 
   init(_ signal: PosixSignal) { self = Self.allCases.first { $0.posix == signal } ?? .runtimeDefault }

@@ -183,7 +183,7 @@ while True:
         "shop/worker",
         command=["/usr/bin/python3", "-c", script],
         environment={"PASSWORD": {"secret": "db", "key": "password"}},
-        reload={"signal": "SIGUSR1"},
+        reload={"signal": signal.SIGUSR1.value},
         onChange="reload",
         probes={"startup": {"exec": ["/bin/sh", "-c", 'test -n "$PASSWORD" && grep -q :0035 /proc/net/udp']}},
     )

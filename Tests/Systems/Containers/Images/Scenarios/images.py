@@ -66,7 +66,7 @@ def configuration_of_the_image(node):
     image(
         node,
         "--config.entrypoint sh --config.entrypoint=-c --config.cmd 'echo $PWD $HOME; grep CapEff /proc/self/status' "
-        f"--config.user web --config.workingdir /not/there --config.stopsignal SIGUSR1 --config.exposedports {port}/tcp",
+        f"--config.user web --config.workingdir /not/there --config.stopsignal rtmin+3 --config.exposedports {port}/tcp",
         layers=110,
     )
     node.start()
@@ -76,12 +76,12 @@ def configuration_of_the_image(node):
     same(node.sh("aether run --rm --entrypoint echo box --unknown -p"), "--unknown -p")
     node.sh("install -d -o 33 out")
     node.sh(
-        f"aether run -dP --name web -v ./out:/out box 'trap \"echo usr1 >/out/end; exit\" USR1; httpd -fp {port} -h /www & wait'"
+        f"aether run -dP --name web -v ./out:/out box 'trap \"echo stopped >/out/end; exit\" 37; httpd -fp {port} -h /www & wait'"
     )
     until(lambda: node.succeeds(f"curl -sf 127.0.0.1:{port} | grep hello"))
     node.sh("aether delete cell web")
     nothing_is_left(node)
-    same(read(node.folder + "/out/end"), "usr1")
+    same(read(node.folder + "/out/end"), "stopped")
 
 
 @scenario

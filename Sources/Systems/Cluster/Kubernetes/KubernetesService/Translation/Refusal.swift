@@ -91,6 +91,9 @@ extension Resource {
     }
     try fields["limits"].allow("cpu", "memory", only: ["coreSize": 0])
     try fields["restart"].allow("policy")
-    try fields["stop"].allow("gracePeriod", "drainPeriod", only: ["signal": "SIGTERM"])
+    try fields["stop"].allow("gracePeriod", "drainPeriod", "signal")
+    if SignalName.number(processSpec.stop.signal) != SignalName.number("SIGTERM") {
+      throw Refusal(key, "spec.stop.signal")
+    }
   }
 }
