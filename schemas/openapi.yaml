@@ -1047,7 +1047,7 @@ components:
         spreadBy: {type: string, description: "Node label whose values the workload is spread across"}
         onNodeLoss: {type: string, enum: [move, wait]}
         moveAfter: {type: string, description: "How long the node must be down before the workload moves; default 60s"}
-    Manifests: {type: array, minItems: 1, maxItems: 256, items: {$ref: "#/components/schemas/Manifest"}}
+    Manifests: {type: array, minItems: 1, maxItems: 10000, items: {$ref: "#/components/schemas/Manifest"}}
     Resource:
       type: object
       required: [apiVersion, kind, metadata, spec, status]

@@ -104,6 +104,15 @@ enum ApplyCommands {
     var manifests = try Manifest.load(
       arguments.all("file") + arguments.allOperands("FILE"), readers, variables: try Variables(arguments))
     let client = try APIClient(arguments)
+    for manifest in manifests {
+      guard let reason = manifest.reasonToSkip else { continue }
+      Output.error("\(V1.Reference(kind: manifest.kind, name: manifest.name).label) is skipped: \(reason)")
+    }
+    manifests.removeAll { $0.reasonToSkip != nil }
+    if manifests.isEmpty {
+      guard !arguments.flag("prune") else { throw APIError(.invalid, "all resources are skipped; nothing is pruned") }
+      return (V1.ApplyResults(results: []), client)
+    }
     if manifests.contains(where: \.hasVariables) {
       let kinds = try await client.kinds()
       for index in manifests.indices { manifests[index].convertVariables(among: kinds) }
@@ -112,7 +121,7 @@ enum ApplyCommands {
     let answer: JSON
     do {
       let path = "/v1/apply" + (query.isEmpty ? "" : "?" + query.joined(separator: "&"))
-      answer = try await client.call("POST", path, body: .array(manifests.map(\.json)))
+      answer = try await client.call("POST", path, body: .array(manifests.map(\.withoutStatus)))
     } catch let error as APIError {
       throw Manifest.located(error, in: manifests)
     }

@@ -6,6 +6,9 @@ import YAML
 
 /// One file of manifests. Its first document may be a header with `variables` and `include`.
 struct ManifestFile {
+  /// Far above the size of an apply, since `get` prints statuses and indentation, which are not sent.
+  private static let sizeMax = 128 << 20
+
   var path: String
   var bytes: [UInt8]
   /// Without the header.
@@ -17,8 +20,9 @@ struct ManifestFile {
   var includes: [YAMLNode] = []
 
   init(_ path: String) throws(APIError) {
-    (self.path, bytes) = (path, try File.read(path) ?? [])
-    do { documents = try YAML.parse(bytes).filter { !$0.value.isNull } } catch {
+    self.path = path
+    bytes = try File.read(path, sizeMax: ManifestFile.sizeMax) ?? []
+    do { documents = try ManifestFile.parse(bytes) } catch {
       let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
       let line = String(decoding: lines.dropFirst(max(0, error.position.line - 1)).first ?? [], as: UTF8.self)
       let advice = line.contains("${") ? "; inside [ ] and { }, a value with ${NAME} needs quotes" : ""
@@ -39,6 +43,18 @@ struct ManifestFile {
         throw fault(member.value, "\(member.name.prefix(80)) is not known in a header; accepted: variables, include")
       }
     }
+  }
+
+  /// Without empty documents.
+  private static func parse(_ bytes: [UInt8]) throws(YAMLError) -> [YAMLDocument] {
+    // More generous than the daemon, since a short list with merge keys can declare thousands of resources.
+    let limits = YAMLLimits(forByteCount: max(bytes.count, 8 << 20))
+    guard let json = try? JSON.parse(bytes, limits: JSONLimits(sizeMax: sizeMax)), !json.isNull else {
+      return try YAML.parse(bytes, limits: limits).filter { !$0.value.isNull }
+    }
+    // Only the YAML parser has positions, but it refuses or changes some JSON, such as U+007F and U+0085 in a string.
+    if let documents = try? YAML.parse(bytes, limits: limits), documents.map(\.value) == [json] { return documents }
+    return [YAMLDocument(root: YAMLNode(json, at: YAMLPosition(line: 1, column: 1)))]
   }
 
   func fault(_ node: YAMLNode, _ problem: String) -> APIError {

@@ -21,8 +21,26 @@ public struct Manifest: Sendable {
     json = document.value
   }
 
+  private init(file: String, document: YAMLDocument, item: JSON, at place: String) {
+    self.file = file
+    self.document = document
+    self.place = place
+    json = item
+  }
+
   public var kind: String { V1.Manifest(json).kind }
   public var name: String { V1.Manifest(json).metadata.name }
+
+  /// Why a resource that `get` has printed must not be declared again; `nil`: it can be.
+  var reasonToSkip: String? {
+    let metadata = V1.Resource(json).metadata
+    if let maker = metadata.annotations[Metadata.madeBy] { return "it is managed by \(maker)" }
+    if metadata.annotations[Metadata.attachedRun] != nil { return "it belongs to a command in the foreground" }
+    return metadata.deletedAt == nil ? nil : "it was being deleted"
+  }
+
+  /// The daemon ignores the status, which is often the largest part.
+  var withoutStatus: JSON { json["status"]?.objectValue == nil ? json : V1.Resource(json).without(.status).json }
 
   /// Reads files (YAML or JSON, with one or more documents), directories of `.yaml`, `.yml` and `.json` files, or `-`,
   /// and the files that they include.
@@ -36,10 +54,13 @@ public struct Manifest: Sendable {
       let first = manifests.count
       do {
         for document in file.documents {
-          let text = file.isWhole ? String(decoding: file.bytes, as: UTF8.self) : YAML.text(document.value)
-          if let several = try list(document, file.path)
-            ?? readers.firstNonNil({ try $0.manifests(of: document, text, file.path) })
-          {
+          let value = document.value
+          if let items = list(value, of: document, file.path) {
+            manifests += items
+            continue
+          }
+          let text = file.isWhole ? String(decoding: file.bytes, as: UTF8.self) : YAML.text(value)
+          if let several = try readers.firstNonNil({ try $0.manifests(of: document, text, file.path) }) {
             manifests += several
             continue
           }
@@ -57,14 +78,10 @@ public struct Manifest: Sendable {
   }
 
   /// The resources of a list in the format of `get -o json`.
-  private static func list(_ document: YAMLDocument, _ file: String) -> [Manifest]? {
-    let value = document.value
+  private static func list(_ value: JSON, of document: YAMLDocument, _ file: String) -> [Manifest]? {
     let items = value["kind"] == nil || value["kind"] == "List" ? value["items"]?.arrayValue : nil
-    return (items ?? value.arrayValue)?.indices.map { index in
-      var manifest = Manifest(file: file, document: document)
-      manifest.place = (items == nil ? "" : "items") + "[\(index)]"
-      manifest.json = (items ?? value.arrayValue ?? [])[index]
-      return manifest
+    return (items ?? value.arrayValue)?.enumerated().map { index, item in
+      Manifest(file: file, document: document, item: item, at: (items == nil ? "" : "items") + "[\(index)]")
     }
   }
 

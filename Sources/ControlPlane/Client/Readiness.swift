@@ -103,7 +103,9 @@ extension Waiting {
     var latest: [Int: V1.Resource] = [:]
     func check() async throws -> (done: Bool, present: String) {
       var parents: [String: V1.Resource] = [:]
+      var reached: Set<Int> = []
       do {
+        defer { open.removeAll(where: reached.contains) }
         for index in open {
           let target = targets[index]
           // The parent is read first: once its status is new, that of its resources is no older.
@@ -125,7 +127,7 @@ extension Waiting {
           case .waiting(let state): states[index] = state
           case .reached(let state):
             states[index] = state
-            open.removeAll { $0 == index }
+            reached.insert(index)
           }
           try report(Readable.whole(line(index)))
         }

@@ -191,12 +191,8 @@ extension Gateway {
 
   /// The outermost resource that this one is inside of.
   private func root(of key: ResourceKey, among declared: Set<ResourceKey> = []) async throws -> ResourceKey {
-    guard let kind = kinds[key.kind], let outerKind = kind.parentKind ?? (kind.nests ? kind.kind : nil) else {
-      return key
-    }
     var root = key
-    for name in sequence(first: key.name, next: ResourceName.parent).dropFirst() {
-      let outer = ResourceKey(owner: key.owner, kind: outerKind, name: name)
+    for outer in outerKeys(of: key) {
       if try await present(outer) != nil || declared.contains(outer) { root = outer }
     }
     return root

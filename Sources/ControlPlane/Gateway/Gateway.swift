@@ -15,6 +15,8 @@ import Telemetry
 public final class Gateway: Sendable {
   /// Maximum size of a request body in bytes.
   static let bodyBytesMax = 4 << 20
+  /// The same for an apply, which may hold all resources of an owner.
+  static let applyBytesMax = 16 << 20
 
   public struct Configuration: Sendable {
     public var version = "0.0.0"
@@ -113,7 +115,7 @@ public final class Gateway: Sendable {
   public func serverConfiguration() -> HTTPServerConfiguration {
     var configuration = HTTPServerConfiguration()
     // Each route enforces its own, lower limit.
-    configuration.limits.bodyBytes = max(Gateway.bodyBytesMax, services.map(\.bodyBytesMax).max() ?? 0)
+    configuration.limits.bodyBytes = max(Gateway.applyBytesMax, services.map(\.bodyBytesMax).max() ?? 0)
     configuration.renderFailure = { failure, _ in Failures.response(for: failure, requestID: RequestID.make()) }
     return configuration
   }

@@ -58,7 +58,7 @@ extension Gateway {
 
   /// - Returns: the request with its content, which can be read only once.
   private func authorizeDeclared(_ request: HTTPRequest, by caller: Caller) async throws -> HTTPRequest {
-    let content = try await request.body.collect(upTo: Gateway.bodyBytesMax)
+    let content = try await request.body.collect(upTo: request.documentBytesMax)
     let copy = HTTPRequest(head: request.head, body: HTTPRequestBody(content: content))
     try await copy.withDocuments { [self] documents in
       for document in documents.flatMap({ $0.arrayValue ?? [$0] }) {

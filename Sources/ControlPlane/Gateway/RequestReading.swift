@@ -136,11 +136,13 @@ extension HTTPRequest {
     return try await Share.work(on: content.count) { try await body(HTTPRequest.parse(content, isYAML: isYAML)) }
   }
 
+  var documentBytesMax: Int { path == "/v1/apply" ? Gateway.applyBytesMax : Gateway.bodyBytesMax }
+
   private func content() async throws -> [UInt8] {
     var content: [UInt8] = []
     for try await piece in body {
-      guard content.count + piece.count <= Gateway.bodyBytesMax else {
-        throw HTTPFailure(.contentTooLarge, "the content is larger than \(Gateway.bodyBytesMax) bytes")
+      guard content.count + piece.count <= documentBytesMax else {
+        throw HTTPFailure(.contentTooLarge, "the content is larger than \(documentBytesMax) bytes")
       }
       try Share.current?.hold(piece.count)
       content += piece
@@ -151,7 +153,8 @@ extension HTTPRequest {
   private static func parse(_ content: [UInt8], isYAML: Bool) throws(APIError) -> [JSON] {
     if isYAML {
       do {
-        return try YAML.parse(content).map(\.value).filter { !$0.isNull }
+        let limits = YAMLLimits(forByteCount: content.count)
+        return try YAML.parse(content, limits: limits).map(\.value).filter { !$0.isNull }
       } catch {
         throw APIError(.invalid, "the body is not valid YAML: \(error)", field: "body")
       }

@@ -140,10 +140,8 @@ extension Gateway {
     func isInside(_ index: Int) -> Bool {
       (try? kinds.require(V1.Manifest(documents[index]).kind))?.parentKind != nil
     }
-    func depth(_ index: Int) -> Int {
-      V1.Manifest(documents[index]).metadata.name.utf8.count { $0 == UInt8(ascii: "/") }
-    }
-    let outer = documents.indices.filter { !isInside($0) }.sorted { (depth($0), $0) < (depth($1), $1) }
+    let depths = documents.map { V1.Manifest($0).metadata.name.utf8.count { $0 == UInt8(ascii: "/") } }
+    let outer = documents.indices.filter { !isInside($0) }.sorted { (depths[$0], $0) < (depths[$1], $1) }
     let order = outer + documents.indices.filter(isInside)
     var resources: [Resource] = []
     var together: [ResourceKey: Resource] = [:]
@@ -157,10 +155,15 @@ extension Gateway {
         resources.append(resource)
       }
     }
+    var stored: [Resource?] = []
+    for resource in resources { stored.append(try await present(resource.key)) }
+    let new = Dictionary(grouping: zip(resources, stored).filter { $1 == nil }.map(\.0), by: \.kind)
+    // Each is also counted alone when it is admitted.
+    for (kind, resources) in new where resources.count > 1 { try await service(of: kind)?.requireRoom(for: resources) }
     for (place, index) in order.enumerated() {
       let resource = resources[place]
+      let previous = stored[place]
       do {
-        let previous = try await present(resource.key)
         resources[place] = try await checked(
           try set?.joined(by: resource, previous: previous) ?? resource, try kinds.require(resource.kind),
           previous: previous, among: together, by: caller)
@@ -207,10 +210,13 @@ extension Gateway {
 
   /// The resource in the form in which the service of its kind stores it.
   public func admitted(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    for service in services where type(of: service).kinds.contains(where: { $0.definition.kind == resource.kind }) {
-      return try await service.admit(resource, previous: previous)
-    }
-    return resource
+    guard let service = service(of: resource.kind) else { return resource }
+    if previous == nil { try await service.requireRoom(for: [resource]) }
+    return try await service.admit(resource, previous: previous)
+  }
+
+  private func service(of kind: String) -> (any Service)? {
+    services.first { type(of: $0).kinds.contains { $0.definition.kind == kind } }
   }
 
   @Sendable private func delete(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -260,7 +266,7 @@ extension Gateway {
         spared.insert(inner.name)
       }
     }
-    let insideMax = Gateway.applyCountMax - (purges ? 2 : 1)
+    let insideMax = StoreLimits.batchWritesMax - (purges ? 2 : 1)
     while alike.count > insideMax {
       _ = try await store.transaction(alike.suffix(insideMax).map { .delete($0) })
       alike.removeLast(insideMax)
@@ -384,7 +390,8 @@ extension Gateway {
     let sent = try Resource(json: json)
     let owner = caller.owner(of: kinds[sent.kind])
     guard sent.metadata.owner.isEmpty || sent.metadata.owner.isExactly(owner) else {
-      throw .invalid("metadata.owner", "is \"\(sent.metadata.owner.prefix(80))\"", accepted: owner)
+      throw .invalid(
+        "metadata.owner", "is \"\(sent.metadata.owner.prefix(80))\"", accepted: "\(owner), or no owner")
     }
     let kind = try kinds.require(sent.kind)
     if kind.fixedOwner != nil { try caller.requireAdministrator() }

@@ -81,6 +81,10 @@ extension Gateway {
       members += found
     }
     let (leaving, uids) = (Set(members.map(\.key)), Set(members.map(\.metadata.uid)))
+    var declaredInside: [ResourceKey: ResourceKey] = [:]
+    for resource in resources.reversed() {
+      for outer in outerKeys(of: resource.key) { declaredInside[outer] = resource.key }
+    }
     var pruning = Pruning()
     var users: [ResourceKey: ResourceKey] = [:]
     if members.contains(where: { kinds[$0.kind]?.isOnlyStored == true }) {
@@ -92,7 +96,7 @@ extension Gateway {
         pruning.kept.append((key, "it holds data; delete it by its name, or prune with --with-data"))
         continue
       }
-      var other = resources.map(\.key).first { isInside($0, key) }
+      var other = declaredInside[key]
       for inner in try await keys(inside: key) where other == nil && !leaving.contains(inner) {
         // What a controller made for a member, such as the run of a job, has its uid and ends with it anyway.
         let annotations = try await present(inner)?.metadata.annotations
@@ -141,8 +145,8 @@ extension Gateway {
       V1.ApplyResults.PrunedItem(kind: $0.key.kind, name: $0.key.name, action: "kept", notice: $0.reason).json
     }
     var failures: [ResourceKey: APIError] = [:]
-    let all = pruning.removed.map(\.key)
-    func outermost(_ key: ResourceKey) -> ResourceKey { all.first { isInside(key, $0) } ?? key }
+    let all = Set(pruning.removed.map(\.key))
+    func outermost(_ key: ResourceKey) -> ResourceKey { outerKeys(of: key).last(where: all.contains) ?? key }
     for member in pruning.removed where !isDryRun && outermost(member.key) == member.key {
       do {
         // It may have been replaced, or have changed its set, in the meantime.
@@ -170,8 +174,13 @@ extension Gateway {
     return kind.keepsData(member) ? "its data is erased" : "its writable layer moves to the trash"
   }
 
-  private func isInside(_ key: ResourceKey, _ outer: ResourceKey) -> Bool {
-    guard key.name.hasPrefix(outer.name + "/"), let kind = kinds[key.kind] else { return false }
-    return kind.parentKind == outer.kind || kind.nests && kind.kind == outer.kind
+  /// The keys of all that a resource would be inside of, the nearest first.
+  func outerKeys(of key: ResourceKey) -> [ResourceKey] {
+    guard let kind = kinds[key.kind], let outerKind = kind.parentKind ?? (kind.nests ? kind.kind : nil) else {
+      return []
+    }
+    return sequence(first: key.name, next: ResourceName.parent).dropFirst().map {
+      ResourceKey(owner: key.owner, kind: outerKind, name: $0)
+    }
   }
 }

@@ -39,6 +39,10 @@ public protocol Service: Sendable {
   /// may still be refused.
   /// - Parameter previous: the stored resource.
   func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource
+  /// Refuses new resources that together exceed a limit of the service.
+  ///
+  /// - Parameter resources: at least one, of one kind and owner; they may not be validated yet.
+  func requireRoom(for resources: [Resource]) async throws(APIError)
   /// What declaring a resource does besides `apply`, such as reading a secret; access rules must allow that as well.
   static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess]
   /// The node rights that a resource needs with this service's settings, besides ``KindDefinition/rights``.
@@ -73,6 +77,7 @@ extension Service {
   public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
+  public func requireRoom(for resources: [Resource]) async throws(APIError) {}
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public func rights(of resource: Resource) -> [NodeRight.Request] { [] }
   public var bodyBytesMax: Int { 0 }

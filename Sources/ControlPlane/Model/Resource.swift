@@ -93,6 +93,8 @@ public struct Metadata: Sendable, Equatable {
 extension Metadata {
   /// An annotation of resources that another one makes and replaces, with its kind and name.
   public static let madeBy = "aether/made-by"
+  /// An annotation of a resource that belongs to the connection of a command in the foreground.
+  public static let attachedRun = "aether/run"
 }
 
 extension Resource {

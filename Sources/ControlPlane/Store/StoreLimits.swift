@@ -17,7 +17,9 @@ public enum StoreLimits {
   /// Maximum nesting depth of arrays and objects in `spec` and in `status`.
   public static let jsonDepthMax = 64
   /// Maximum number of writes in one transaction.
-  public static let transactionWritesMax = 256
+  public static let transactionWritesMax = 10_000
+  /// Writes in one transaction for work that can be split, so that other writers do not wait long.
+  public static let batchWritesMax = 256
   /// Maximum number of requests that wait for the writer.
   public static let queuedWritesMax = 16_384
   /// Maximum number of requests that share one synced write.

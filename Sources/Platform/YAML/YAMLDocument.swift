@@ -63,6 +63,19 @@ public struct YAMLNode: Sendable {
     self.tag = tag
   }
 
+  /// A value that has the same position in all its parts.
+  public init(_ value: JSON, at position: YAMLPosition) {
+    switch value {
+    case .array(let items): self.init(.sequence(items.map { YAMLNode($0, at: position) }), position)
+    case .object(let object):
+      let members = object.members.map {
+        Member(name: $0.name, position: position, value: YAMLNode($0.value, at: position))
+      }
+      self.init(.mapping(members), position)
+    default: self.init(.scalar(value), position)
+    }
+  }
+
   /// The value without its positions.
   public var value: JSON {
     switch content {

@@ -21,6 +21,15 @@ public struct YAMLLimits: Sendable {
     self.membersMax = membersMax
     self.documentsMax = documentsMax
   }
+
+  /// The default limits, raised for a long text. What aliases can make of a short one stays small.
+  public init(forByteCount count: Int) {
+    self.init()
+    sizeMax = max(sizeMax, count)
+    nodesMax += count / 8
+    membersMax += count / 256
+    documentsMax += count / 32
+  }
 }
 
 /// Why a text was rejected as YAML, with the position.

@@ -3,7 +3,7 @@
 import json
 import os
 
-from node import main, same, scenario, write
+from node import Node, main, same, scenario, until, write
 from voting import approve, cell, found, number_in
 
 SHOP = """\
@@ -190,9 +190,64 @@ def pruning_needs_approval(node):
     node.sh("aether delete swarm/s secret/keep")
 
 
+def output_is_applied_again(node):
+    sleep = {"command": ["/bin/sleep", "999"], "stop": {"signal": "rtmin+3"}}
+    texts = {"<<": "no", "breaks": "a\x7f\x85\u2028 b\n", "${A}": "010"}
+    documents = [
+        secret("db"),
+        {"kind": "Config", "metadata": {"name": "odd", "annotations": texts}},
+        {"kind": "Volume", "metadata": {"name": "data"}},
+        {"kind": "Deployment", "metadata": {"name": "web"}, "spec": {"process": sleep}},
+        {"kind": "Pod", "metadata": {"name": "pod"}, "spec": {"containers": [{"name": "a"} | sleep]}},
+        {"kind": "Job", "metadata": {"name": "c/once"}, "spec": {"command": ["/bin/true"]}},
+        *cell("c", "sleep 999"),
+    ]
+    node.sh("aether apply --set all --wait -f -", json.dumps(documents))
+    for form in ["yaml", "json"]:
+        result = node.result(f"aether get all -o {form} >all.{form}; aether apply -f all.{form}")
+        same([line.split()[-1] for line in result.stdout.splitlines()], ["unchanged"] * len(documents))
+        assert "process c/once-1 is skipped: it is managed by job/c/once" in result.stderr, result
+        same(node.sh(f"aether get secret db -o {form} | aether apply -f -"), "secret db unchanged")
+    replicas = "aether get cells -l aether/deployment=web -o yaml"
+    same(node.sh(f"{replicas} | aether apply -f -"), "")
+    node.refuses(f"{replicas} | aether apply --set all --prune -f -", "nothing is pruned")
+
+    other = Node()
+    try:
+        other.start(agents={"spares": 0})
+        other.refuses(f"aether apply -f {node.folder}/all.json", "a key that this daemon does not have")
+        same(names(other, "all"), [])
+        other.kill()
+        other.sh(f"cat {node.root}/secrets.key >>{other.root}/secrets.key")
+        other.start()
+        other.sh(f"aether apply --wait -f {node.folder}/all.json")
+        same(sorted(names(other, "all")), sorted(names(node, "all")))
+        same(other.get("secret db")["spec"], node.get("secret db")["spec"])
+        other.sh(f"aether diff -f {node.folder}/all.yaml")
+        assert other.get("config odd")["metadata"]["annotations"].items() >= texts.items()
+    finally:
+        other.remove()
+    node.sh("aether delete deployment/web pod/pod job/c/once cell/c volume/data config/odd secret/db")
+    until(lambda: not names(node, "all"))
+
+
+def merge_keys(node):
+    text = "- &a {kind: Config, metadata: {name: a}, spec: {data: {x: y}}}\n- {<<: *a, metadata: {name: b}}\n"
+    same(node.sh("aether apply -f - --dry-run", text), "config a valid\nconfig b valid")
+    node.refuses("aether apply -f -", "-:3:4: << takes mappings", text + "- {<<: a}")
+
+
+def limits_count_the_whole_apply(node):
+    hook = {"watch": {}, "webhook": {"url": "http://127.0.0.1:1/"}}
+    alerts = [{"kind": "Alert", "metadata": {"name": f"a{number}"}, "spec": hook} for number in range(65)]
+    node.refuses("aether apply -f -", "would have 65 alerts, and may have 64", json.dumps(alerts))
+
+
 @scenario
 def applying(node):
     node.start(agents={"spares": 0})
+    for part in [output_is_applied_again, merge_keys, limits_count_the_whole_apply]:
+        part(node)
     for part in [pruning_needs_approval, what_is_used_stays, shop, values_stay_text, failures_end_the_wait, pruning]:
         part(node)
 

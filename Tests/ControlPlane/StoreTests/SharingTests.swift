@@ -57,7 +57,7 @@ import Testing
     let (busy, slow) = (try await scratch.open("busy", settings), try await scratch.open("slow", settings))
     let large =
       [Write.create(resource("large", spec: text(1_000_000)))]
-      + (1..<StoreLimits.transactionWritesMax).map { .create(resource("n\($0)", spec: text(6000))) }
+      + (1..<StoreLimits.batchWritesMax).map { .create(resource("n\($0)", spec: text(6000))) }
     try await withThrowingTaskGroup { group in
       for writer in 0..<4 {
         group.addTask {

@@ -122,8 +122,8 @@ import Testing
     await expect(.conflict(key("a"), expected: 1, current: 5)) {
       _ = try await store.transaction([.require(key("a"), revision: 1)])
     }
-    await expect(.tooLarge(what: "the transaction", size: 257, max: 256)) {
-      _ = try await store.transaction((0..<257).map { .create(resource("n\($0)")) })
+    await expect(.tooLarge(what: "the transaction", size: 10_001, max: 10_000)) {
+      _ = try await store.transaction((0..<10_001).map { .create(resource("n\($0)")) })
     }
     #expect(try await store.verifyIndexes().isSound)
   }

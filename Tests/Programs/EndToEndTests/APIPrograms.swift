@@ -92,8 +92,9 @@ enum APIPrograms {
       refused('YAML aliases without end', 400, 'INVALID', 'POST', '/v1/apply', bomb, ada, yaml)
       refused('YAML syntax', 400, 'INVALID', 'POST', '/v1/apply', 'kind: [', ada, yaml)
       refused('same key twice', 400, 'INVALID', 'POST', '/v1/apply', '[{"kind": "Cell", "kind": "Cell"}]', ada, as_json)
-      refused('5 MiB', 413, 'TOO_LARGE', 'POST', '/v1/apply', '[' + ' ' * (5 << 20) + ']', ada, as_json)
-      refused('257 resources', 400, 'INVALID', 'POST', '/v1/apply', [cell(f'n{n}') for n in range(257)], ada)
+      refused('5 MiB', 413, 'TOO_LARGE', 'POST', '/v1/cells', '[' + ' ' * (5 << 20) + ']', ada, as_json)
+      refused('17 MiB', 413, 'TOO_LARGE', 'POST', '/v1/apply', '[' + ' ' * (17 << 20) + ']', ada, as_json)
+      refused('10,001 resources', 400, 'INVALID', 'POST', '/v1/apply', [cell(f'n{n}') for n in range(10001)], ada)
 
       # Fields, each named.
       def field(what, path, body, code='INVALID', status=400):

@@ -105,7 +105,7 @@ public actor Scheduler {
     do throws(StoreError) {
       var rest = step.workloads[...]
       while !rest.isEmpty {
-        let part = rest.prefix(StoreLimits.transactionWritesMax - 1)
+        let part = rest.prefix(StoreLimits.batchWritesMax - 1)
         rest = rest.dropFirst(part.count)
         for outcome in try await commit(step.action, part) {
           core.take(outcome, at: .now())

@@ -54,16 +54,17 @@ public struct SwarmService: Approver {
 
   public func stop(endsWork: Bool) async {}
 
-  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    let others = swarms.all(of: resource.metadata.owner).filter { $0.key != resource.key }
-    let count = others.reduce(resource.swarmSpec.members.count) { $0 + $1.founders }
-    guard previous != nil || count <= settings.membersPerUser else {
+  public func requireRoom(for resources: [Resource]) async throws(APIError) {
+    guard let owner = resources.first?.metadata.owner else { return }
+    let keys = Set(resources.map(\.key))
+    let others = swarms.all(of: owner).filter { !keys.contains($0.key) }
+    let count = others.reduce(0) { $0 + $1.founders } + resources.reduce(0) { $0 + $1.swarmSpec.members.count }
+    guard count <= settings.membersPerUser else {
       throw APIError(
         .failedPrecondition,
         "\(count) members on this node are more than \(settings.membersPerUser) (in the daemon's configuration: swarms.membersPerUser)",
         field: "spec.members")
     }
-    return resource
   }
 
   public func hasApprovers(of owner: String) -> Bool { !swarms.all(of: owner).isEmpty }

@@ -58,9 +58,7 @@ def document(kind, name, node=None, **spec):
 
 
 def declare(member, documents):
-    for start in range(0, len(documents), 256):
-        text = "\n---\n".join(map(json.dumps, documents[start : start + 256]))
-        member.sh("aether apply -f -", text)
+    member.sh("aether apply -f -", json.dumps(documents))
 
 
 def inside(member, cell, script):

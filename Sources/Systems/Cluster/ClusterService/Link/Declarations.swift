@@ -21,7 +21,7 @@ struct Declarations: Sendable {
 
   func carryOut(_ sent: [Link.Write]) async throws -> [WriteOutcome] {
     let owners = Set(sent.map { ExactString(ResourceKey($0.resource?.key).owner) })
-    guard sent.count <= StoreLimits.transactionWritesMax, owners.count == 1 else {
+    guard sent.count <= StoreLimits.batchWritesMax, owners.count == 1 else {
       throw APIError.invalid("writes", "are too many or too few", accepted: "1 to 256, of one owner")
     }
     var attempts = 0

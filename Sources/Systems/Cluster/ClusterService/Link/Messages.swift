@@ -103,7 +103,7 @@ extension ResourceStore {
     write: Write, error: StoreError
   )] {
     guard !writes.isEmpty else { return [] }
-    if writes.count <= StoreLimits.transactionWritesMax {
+    if writes.count <= StoreLimits.batchWritesMax {
       do {
         _ = try await transaction(writes)
         return []
@@ -115,7 +115,7 @@ extension ResourceStore {
         }
       }
     }
-    let first = Array(writes.prefix(min(StoreLimits.transactionWritesMax, writes.count / 2)))
+    let first = Array(writes.prefix(min(StoreLimits.batchWritesMax, writes.count / 2)))
     let refused = try await writeEach(first, despiteFullDisk: despiteFullDisk)
     return refused + (try await writeEach(Array(writes.dropFirst(first.count)), despiteFullDisk: despiteFullDisk))
   }

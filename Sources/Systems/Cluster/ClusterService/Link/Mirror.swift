@@ -120,7 +120,7 @@ final class Mirror: Sendable {
           reports.append(Link.Report(key: Link.Key(key), uid: resource.metadata.uid, status: resource.status.bytes()))
           byteCount += reports[reports.count - 1].status.count
         }
-        if byteCount > messageBytesUsual || reports.count == StoreLimits.transactionWritesMax { try await flush() }
+        if byteCount > messageBytesUsual || reports.count == StoreLimits.batchWritesMax { try await flush() }
       }
       try await flush()
     }

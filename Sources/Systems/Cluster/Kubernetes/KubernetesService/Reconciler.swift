@@ -170,7 +170,7 @@ final class Reconciler: Sendable {
       await withTaskGroup(of: (ResourceKey, [Write], [WriteOutcome]?).self) { group in
         for (family, writes) in step.transactions[start...].prefix(64) {
           // The rest follows with the next plan.
-          let writes = Array(writes.prefix(StoreLimits.transactionWritesMax))
+          let writes = Array(writes.prefix(StoreLimits.batchWritesMax))
           group.addTask { (family, writes, await self.commit(writes)) }
         }
         for await (family, writes, outcomes) in group {

@@ -145,7 +145,7 @@ extension ProcessHistory {
     let own = Set(cells.flatMap(\.processes).map(\.configuration.id))
     var next: String?
     repeat {
-      let page = try await store.list(kind: V1.Process.kind, limit: StoreLimits.transactionWritesMax, continue: next)
+      let page = try await store.list(kind: V1.Process.kind, limit: StoreLimits.batchWritesMax, continue: next)
       let writes = page.items.compactMap { resource -> Write? in
         guard resource.metadata.node == nil || own.contains(resource.metadata.uid) else { return nil }
         var status = resource.processStatus

@@ -15,7 +15,7 @@ import WebSocket
 /// A run: a new cell with one command, which belongs to the connection that asked for it.
 extension CellRoutes {
   /// Marks the cell while the command runs, so that the next daemon can finish what a killed one began.
-  private static let runAnnotation = "aether/run"
+  private static let runAnnotation = Metadata.attachedRun
 
   @Sendable func run(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["tty", "stdin", "columns", "rows"])

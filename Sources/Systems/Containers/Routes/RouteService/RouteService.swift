@@ -45,6 +45,15 @@ public struct RouteService: Service {
   }
 
   /// Two claims at the same moment both pass; ``HostClaims`` then decides between them.
+  public func requireRoom(for resources: [Resource]) async throws(APIError) {
+    guard let owner = resources.first?.metadata.owner else { return }
+    var count = resources.count
+    do { count += try await store.all(kind: V1.Route.kind, owner: owner).count } catch { throw error.apiError }
+    guard count <= RouteKind.countPerOwnerMax else {
+      throw APIError(.forbidden, "\(owner) would have \(count) routes, and may have \(RouteKind.countPerOwnerMax)")
+    }
+  }
+
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let spec = try RouteSpec(resource.spec)
     try settings.check(spec)
@@ -56,10 +65,6 @@ public struct RouteService: Service {
     let routes: [Resource]
     do { routes = try await store.all(kind: V1.Route.kind) } catch { throw error.apiError }
     let owner = resource.metadata.owner
-    let count = routes.count { $0.metadata.owner.isExactly(owner) }
-    guard previous != nil || count < RouteKind.countPerOwnerMax else {
-      throw APIError(.forbidden, "\(owner) has \(count) routes, and may have \(RouteKind.countPerOwnerMax)")
-    }
     if let holder = HostClaims(routes).obstacle(to: resource.key, claiming: spec.host) {
       throw APIError(
         .conflict, "spec.host: " + HostClaims.refusal(of: spec.host, heldBy: holder, to: owner), field: "spec.host")

@@ -36,16 +36,16 @@ public final class AlertService: Service {
     for (index, kind) in (resource.alertSpec.watch?.kinds ?? []).enumerated() where !kinds.contains(kind) {
       throw .invalid("spec.watch.kinds[\(index)]", "is \"\(kind)\"", accepted: kinds.joined(separator: ", "))
     }
-    guard previous == nil else { return resource }
-    let count: Int
-    do { count = try await store.all(kind: V1.Alert.kind, owner: resource.metadata.owner).count } catch {
-      throw error.apiError
-    }
-    guard count < AlertKind.countPerOwnerMax else {
-      throw APIError(
-        .forbidden, "\(resource.metadata.owner) has \(count) alerts, and may have \(AlertKind.countPerOwnerMax)")
-    }
     return resource
+  }
+
+  public func requireRoom(for resources: [Resource]) async throws(APIError) {
+    guard let owner = resources.first?.metadata.owner else { return }
+    var count = resources.count
+    do { count += try await store.all(kind: V1.Alert.kind, owner: owner).count } catch { throw error.apiError }
+    guard count <= AlertKind.countPerOwnerMax else {
+      throw APIError(.forbidden, "\(owner) would have \(count) alerts, and may have \(AlertKind.countPerOwnerMax)")
+    }
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {

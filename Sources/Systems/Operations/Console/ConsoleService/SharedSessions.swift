@@ -46,8 +46,8 @@ struct SharedSessions: Sendable {
       writes += revisions.filter { after[$0.key] == nil }.map { .delete(Self.key($0.key), expected: $0.value) }
       do throws(StoreError) {
         // More than one transaction only when many have expired.
-        for start in stride(from: 0, to: writes.count, by: StoreLimits.transactionWritesMax) {
-          _ = try await store.transaction(Array(writes[start...].prefix(StoreLimits.transactionWritesMax)))
+        for start in stride(from: 0, to: writes.count, by: StoreLimits.batchWritesMax) {
+          _ = try await store.transaction(Array(writes[start...].prefix(StoreLimits.batchWritesMax)))
         }
         return (value, table)
       } catch {

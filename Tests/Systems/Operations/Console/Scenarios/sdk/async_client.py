@@ -80,7 +80,7 @@ async def check_errors():
     with refused(field="kinds"):
         await anext(client.watch(["cels"]))
     with refused(status=413):
-        await client.apply("#" * (8 << 20))
+        await client.apply("#" * (20 << 20))
     absent = AsyncClient(f"unix://{os.getcwd()}/none.sock")
     with refused("none.sock", status=0, code="UNAVAILABLE"):
         await absent.list("cells")

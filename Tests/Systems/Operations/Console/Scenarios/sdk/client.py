@@ -46,7 +46,7 @@ with refused("certificate", code="UNAVAILABLE"):
 with refused(status=401):
     Client(token="a.b.c", ca="state/pki/bundle.pem").list("cells")
 with refused(status=413):
-    client.apply("#" * (8 << 20))
+    client.apply("#" * (20 << 20))
 
 # Resources
 resource = client.apply("\ufeffkind: Config\r\nmetadata: {name: a/b}\r\n")["results"][0]["resource"]
