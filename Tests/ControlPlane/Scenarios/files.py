@@ -237,6 +237,17 @@ def merge_keys(node):
     node.refuses("aether apply -f -", "-:3:4: << takes mappings", text + "- {<<: a}")
 
 
+def names_of_networks(node):
+    for kind, field, spec in [
+        ("Cell", "network.name", {"network": {"name": "a b"}}),
+        ("Cell", "network.others[0].name", {"network": {"name": "my_net.1", "others": [{"name": "a b"}]}}),
+        ("Deployment", "cell.network.name", {"cell": {"network": {"name": "a b"}}, "process": {"command": ["true"]}}),
+        ("Pod", "network.name", {"network": {"name": "a b"}, "containers": [{"name": "a", "command": ["true"]}]}),
+    ]:
+        text = json.dumps({"kind": kind, "metadata": {"name": "n"}, "spec": spec})
+        node.refuses("aether apply -f -", f'spec.{field} is "a b"; accepted: a name of', text)
+
+
 def limits_count_the_whole_apply(node):
     hook = {"watch": {}, "webhook": {"url": "http://127.0.0.1:1/"}}
     alerts = [{"kind": "Alert", "metadata": {"name": f"a{number}"}, "spec": hook} for number in range(65)]
@@ -246,7 +257,7 @@ def limits_count_the_whole_apply(node):
 @scenario
 def applying(node):
     node.start(agents={"spares": 0})
-    for part in [output_is_applied_again, merge_keys, limits_count_the_whole_apply]:
+    for part in [output_is_applied_again, merge_keys, names_of_networks, limits_count_the_whole_apply]:
         part(node)
     for part in [pruning_needs_approval, what_is_used_stays, shop, values_stay_text, failures_end_the_wait, pruning]:
         part(node)

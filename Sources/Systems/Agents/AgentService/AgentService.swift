@@ -7,6 +7,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import NodeAPI
 import Store
 import Synchronization
 
@@ -55,6 +56,7 @@ public struct AgentService: Service {
     guard geteuid() == 0 || fleet.remote != nil else {
       throw APIError(.failedPrecondition, "agents need a daemon that runs as root, for their limits")
     }
+    try CellNetworkSpec.checkNames(in: resource.agentSpec[.network], previous: previous?.agentSpec[.network])
     var resource = resource
     // A file without the field does not ask for another restart.
     var spec = resource.agentSpec

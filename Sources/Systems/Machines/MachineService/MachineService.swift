@@ -94,6 +94,7 @@ public struct MachineService: Service {
   /// A clone's specification gets what it inherits, so that quotas count it and it outlasts the snapshot.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     var spec = resource.machineSpec
+    try CellNetworkSpec.checkNames(in: spec[.network], previous: previous?.machineSpec[.network])
     guard let name = spec.from else { return resource }
     var inherited = previous?.machineSpec ?? .empty
     if previous == nil {

@@ -83,6 +83,7 @@ public struct CellService: Service, NodeProvider {
     guard resource.kind == V1.Cell.kind else { return resource }
     if previous == nil { try await store.refuse(resource, ifNamedLike: [V1.Deployment.kind, V1.Pod.kind]) }
     try await store.refuse(ifForeignReplica: resource)
+    try CellNetworkSpec.checkNames(in: resource.cellSpec[.network], previous: previous?.cellSpec[.network])
     return resource
   }
 

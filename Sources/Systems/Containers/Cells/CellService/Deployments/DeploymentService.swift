@@ -5,6 +5,7 @@ import JSON
 import Model
 import Net
 import Node
+import NodeAPI
 import Store
 
 /// Deployments and pods, as the daemon runs them.
@@ -32,6 +33,13 @@ public struct DeploymentService: Service {
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     if previous == nil {
       try await replicas.store.refuse(resource, ifNamedLike: [V1.Cell.kind, V1.Deployment.kind, V1.Pod.kind])
+    }
+    if resource.kind == V1.Pod.kind {
+      try CellNetworkSpec.checkNames(in: resource.podSpec[.network], previous: previous?.podSpec[.network])
+    } else {
+      try CellNetworkSpec.checkNames(
+        in: resource.deploymentSpec.cell?[.network], previous: previous?.deploymentSpec.cell?[.network],
+        path: "spec.cell.network")
     }
     return resource
   }
