@@ -177,7 +177,7 @@ paths:
       operationId: run
       tags: [workloads]
       summary: "Create a cell and run one command in it"
-      description: "A WebSocket as for `exec`. The client first sends a text message with JSON (`name`, and the specs `cell` and `process`), then waits for a message on channel 7. When the command exits, the cell releases its ports, or is deleted if it has `autoRemove`."
+      description: "A WebSocket as for `exec`. The client first sends a text message with JSON (`name`, the specs `cell` and `process`, and optionally `labels` and `annotations` for the cell), then waits for a message on channel 7. When the command exits, the cell releases its ports, or is deleted if it has `autoRemove`."
       parameters:
         - {$ref: "#/components/parameters/TTY"}
         - {$ref: "#/components/parameters/Stdin"}

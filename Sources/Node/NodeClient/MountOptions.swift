@@ -8,7 +8,12 @@ extension ParsedArguments {
   /// `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name without a slash.
   public func mount(volume text: String, isAdministrator: Bool) throws -> V1.Cell.Spec.Mount {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
-    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), parts.count == 2 || ["ro", "rw"].contains(parts[2]),
+    let options = parts.dropFirst(2).flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
+    // Labels of SELinux and the caches of Docker Desktop do not apply to cells.
+    let known: Set<Substring> = [
+      "ro", "rw", "nocopy", "z", "Z", "private", "rprivate", "cached", "delegated", "consistent",
+    ]
+    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), known.isSuperset(of: options),
       parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
     else {
       throw refusal(
@@ -16,16 +21,30 @@ extension ParsedArguments {
         "FOLDER:TARGET or VOLUME:TARGET, also with :ro, such as ./data:/var/lib/data; a volume's name has a-z, 0-9 and -"
       )
     }
-    let target = "/" + parts[1].split(separator: "/").joined(separator: "/")
-    let mode: V1.Cell.Spec.Mount.Mode = parts.last == "ro" ? .readOnly : .readWrite
-    if !parts[0].contains("/"), !parts[0].hasPrefix(".") { return .init(target: target, mode: mode, volume: parts[0]) }
-    // An absolute path may be one of another machine.
-    guard parts[0].hasPrefix("/") || Files.exists(parts[0]) else {
+    let isReadOnly = options.contains("ro")
+    if !parts[0].contains("/"), !parts[0].hasPrefix(".") {
+      return .init(
+        target: Self.mountPoint(parts[1]), mode: isReadOnly ? .readOnly : .readWrite, volume: parts[0],
+        copy: options.contains("nocopy") ? false : nil)
+    }
+    guard let mount = Self.bind(parts[0], to: parts[1], isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
       throw refusal("volume", text, "a file or folder that exists")
     }
-    return .init(
-      source: Files.resolved(parts[0]), target: target, mode: mode, keepOwners: parts.last != "ro" || isAdministrator)
+    return mount
   }
+
+  /// `nil` if the source does not exist.
+  static func bind(_ source: String, to target: String, isReadOnly: Bool, isAdministrator: Bool) -> V1.Cell.Spec.Mount?
+  {
+    // An absolute path may be one of another machine.
+    guard source.hasPrefix("/") || Files.exists(source) else { return nil }
+    return .init(
+      source: Files.resolved(source), target: mountPoint(target), mode: isReadOnly ? .readOnly : .readWrite,
+      keepOwners: !isReadOnly || isAdministrator)
+  }
+
+  /// Without doubled and trailing slashes.
+  static func mountPoint(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }
 
   /// Those of `--secret VARIABLE=NAME:KEY`.
   public func secretVariables() throws(UsageError) -> [(String, V1.Process.Spec.EnvironmentValue)] {

@@ -1,6 +1,8 @@
 import Arguments
 import Client
+import CommonSchema
 import ContainersSchema
+import DockerSyntax
 import Glibc
 import JSON
 import Model
@@ -8,36 +10,42 @@ import System
 
 /// The specifications that `aether run` declares, from options that people know from container engines.
 public struct RunOptions {
-  public static let all: [Option] = [
-    .flag("interactive", nil, "Alias for -i"),
-    .flag("detach", "d", "Run in the background and print the cell's name"),
-    .flag("rm", nil, "Delete the cell when the command exits"), .value("name", nil, "NAME", "Name of the cell"),
-    .value(
-      "env-file", nil, "FILE", "Read environment variables from a file, one NAME=VALUE per line", isRepeatable: true,
-      completion: .files),
-    .value(
-      "secret", nil, "NAME",
-      "Mount a secret at /run/secrets/NAME; VARIABLE=NAME:KEY sets an environment variable", isRepeatable: true),
-    .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
-    .flag("publish-loopback", nil, "Let other hosts reach a program that listens only on loopback"),
-    .flag("publish-all", "P", "Publish all ports that the image exposes, on the same port numbers"),
-    .value(
-      "volume", "v", "SOURCE:TARGET", "Mount a directory of the node, or a named volume; add :ro for read-only",
-      isRepeatable: true),
-    .value("tmpfs", nil, "TARGET[:SIZE]", "Mount an empty in-memory file system", isRepeatable: true),
-    .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
-    .value("cpu", nil, "CORES", "Maximum CPU time in cores, such as 1.5").aliased("cpus"),
-    .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
-    .value("entrypoint", nil, "PROGRAM", "Override the image's entrypoint"),
-    .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "Mount the root file system read-only"),
-    .value(
-      "isolation", nil, "HOW", "Type of isolation; machine gives the cell its own kernel",
-      choices: ["namespaces", "machine"]),
-    .value("network", nil, "NAME", "Join a private network shared with other cells; or host, or none"),
-    .value("egress", nil, "HOST", "Allow outbound connections to HOST, HOST:PORT or all", isRepeatable: true),
-    .value("restart", nil, "POLICY", "With -d: restart policy", choices: restartPolicies.keys.sorted()),
-    .value("pull", nil, "WHEN", "When to pull the image", choices: ["missing", "always", "never"]),
-  ]
+  public static let all: [Option] =
+    [
+      .flag("interactive", nil, "Alias for -i"),
+      .flag("detach", "d", "Run in the background and print the cell's name"),
+      .flag("rm", nil, "Delete the cell when the command exits"), .value("name", nil, "NAME", "Name of the cell"),
+      .value(
+        "env-file", nil, "FILE", "Read environment variables from a file, one NAME=VALUE per line", isRepeatable: true,
+        completion: .files),
+      .value(
+        "secret", nil, "NAME",
+        "Mount a secret at /run/secrets/NAME; VARIABLE=NAME:KEY sets an environment variable", isRepeatable: true),
+      .value("publish", "p", "HOSTPORT:PORT", "Publish a port on the node", isRepeatable: true),
+      .flag("publish-loopback", nil, "Let other hosts reach a program that listens only on loopback"),
+      .flag("publish-all", "P", "Publish all ports that the image exposes, on the same port numbers"),
+      .value(
+        "volume", "v", "SOURCE:TARGET", "Mount a directory of the node, or a named volume; add :ro for read-only",
+        isRepeatable: true),
+      .value(
+        "tmpfs", nil, "TARGET[:SIZE]", "Mount an empty in-memory file system, of 64m by default", isRepeatable: true),
+      .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
+      .value("cpu", nil, "CORES", "Maximum CPU time in cores, such as 1.5").aliased("cpus"),
+      .value("pids-limit", nil, "COUNT", "Maximum number of processes"),
+      .value("entrypoint", nil, "PROGRAM", "Override the image's entrypoint"),
+      .value("hostname", nil, "NAME", "Hostname"), .flag("read-only", nil, "Mount the root file system read-only"),
+      .value(
+        "isolation", nil, "HOW", "Type of isolation; machine gives the cell its own kernel",
+        choices: ["namespaces", "machine"]),
+      .value("network", nil, "NAME", "Join a private network shared with other cells; or host, or none"),
+      .value("egress", nil, "HOST", "Allow outbound connections to HOST, HOST:PORT or all", isRepeatable: true),
+      .value(
+        "restart", nil, "POLICY", "With -d: no, always, unless-stopped or on-failure[:COUNT]",
+        completion: .words(restartPolicies.keys.sorted())),
+      .value("pull", nil, "WHEN", "When to pull the image", choices: ["missing", "always", "never"]),
+    ] + DockerOptions.all
+
+  static let tmpfsSize = "64m"
 
   private static let restartPolicies: [String: V1.Process.Spec.Restart.Policy] = [
     "no": .never, "never": .never, "on-failure": .onFailure, "onFailure": .onFailure, "always": .always,
@@ -48,8 +56,12 @@ public struct RunOptions {
   private let isAdministrator: Bool
   private let image: String
   public let name: String
+  /// Of the cell.
+  public private(set) var metadata = V1.Manifest.Metadata.empty
   public private(set) var cell = V1.Cell.Spec()
   public private(set) var process = V1.Process.Spec()
+
+  private var docker: DockerOptions { DockerOptions(arguments: arguments) }
 
   public var hasInput: Bool { arguments.flag("stdin") || arguments.flag("interactive") }
 
@@ -68,8 +80,10 @@ public struct RunOptions {
       throw UsageError("-d has no standard input; -dit keeps a shell running", path: arguments.path)
     }
     if !image.isEmpty { setRoot(image, pulls: arguments.value("pull") != "never") }
+    metadata = try docker.metadata(named: name)
     try readCell()
     try readProcess()
+    if image.isEmpty { try docker.complete(&process, in: nil) }
   }
 
   /// The name of an image without its registry and tag, and a random number.
@@ -91,7 +105,7 @@ public struct RunOptions {
     let source = ImageSource(image)
     if source.isPath { return try await source.load(nil, client) }
     if arguments.value("pull") == "always" { return try await source.pull(client) }
-    guard isWaitedFor || arguments.flag("publish-all") else { return nil }
+    guard isWaitedFor || arguments.flag("publish-all") || docker.needImage else { return nil }
     do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error
       as APIError
       where error.code == .notFound && arguments.value("pull") != "never"
@@ -103,6 +117,8 @@ public struct RunOptions {
   mutating func use(_ image: V1.Image) throws {
     // Another archive, or a registry, could have something else under its name.
     if ImageSource(self.image).isPath { setRoot(image.digest, pulls: false) }
+    try docker.checkPlatform(of: image.configuration)
+    try docker.complete(&process, in: image.configuration)
     guard arguments.flag("publish-all") else { return }
     let given = cell.ports
     let exposed = try image.configuration.ports.flatMap(ports)
@@ -118,24 +134,31 @@ public struct RunOptions {
     limits[.memory] = try arguments.value("memory").map { try Self.size($0, option: "memory", arguments) }
     limits[.cpu] = arguments.value("cpu").map { .string($0.hasPrefix(".") ? "0" + $0 : $0) }
     limits[.processes] = arguments.value("pids-limit").map { Int64($0)?.json ?? $0.json }
+    try docker.add(to: &limits)
     if limits != .empty { cell.limits = limits }
+    try docker.add(to: &cell)
     cell.hostname = arguments.value("hostname")
     cell[.isolation] = arguments.value("isolation")?.json
     if arguments.flag("rm") { cell.autoRemove = true }
     let ports = try arguments.all("publish").flatMap(ports)
     if !ports.isEmpty { cell.ports = ports }
     var mounts = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: isAdministrator) }
+    mounts += try arguments.all("mount").map { try arguments.mount(fields: $0, isAdministrator: isAdministrator) }
     mounts += try arguments.all("tmpfs").map(memory)
     mounts += arguments.all("secret").filter { !$0.contains("=") }.map(V1.Cell.Spec.Mount.init(secretInRun:))
     // A mount must not hide those below it.
     if !mounts.isEmpty { cell.mounts = mounts.sorted { $0.target < $1.target } }
     var network = V1.Cell.Spec.Network()
-    switch arguments.value("network") {
+    if arguments.isGiven("network"), arguments.isGiven("net") {
+      throw UsageError("use either --network or --net", path: arguments.path)
+    }
+    switch arguments.value("network") ?? arguments.value("net") {
     case nil, "none": break
     case "host": cell.namespaces.network = false
     case let name?: network.name = name
     }
     network[.egress] = try arguments.egress()
+    try docker.add(to: &network)
     if network != .empty { cell.network = network }
   }
 
@@ -149,8 +172,9 @@ public struct RunOptions {
     for (name, reference) in try arguments.secretVariables() { process.environment[name] = .value(reference) }
     process.directory = arguments.value("workdir")
     process.user = arguments.value("user").map(TextOr.text)
+    try docker.add(to: &process)
     guard arguments.flag("detach") else { return }
-    process.restart.policy = RunOptions.restartPolicies[arguments.value("restart") ?? ""] ?? .never
+    process.restart = try restart(arguments.value("restart") ?? "no")
     if arguments.flag("tty") { process.tty = true }
   }
 
@@ -160,11 +184,20 @@ public struct RunOptions {
     arguments.refusal(option, text, accepted)
   }
 
+  private func restart(_ text: String) throws(UsageError) -> V1.Process.Spec.Restart {
+    if let policy = RunOptions.restartPolicies[text] { return .init(policy: policy) }
+    guard text.hasPrefix("on-failure:"), let limit = UInt32(text.trimmingPrefix("on-failure:")) else {
+      throw refusal("restart", text, "no, always, unless-stopped, on-failure, on-failure:COUNT")
+    }
+    return .init(policy: .onFailure, limit: limit == 0 ? nil : Int64(limit))
+  }
+
   /// Those of `--env-file`, then those of `--env`.
   public static func variables(_ arguments: ParsedArguments) throws -> [(String, String)] {
-    try (arguments.all("env-file").flatMap { try lines(of: $0, arguments) } + arguments.all("env")).compactMap {
-      try variable($0, arguments)
-    }
+    try (arguments.all("env-file").flatMap { try lines(of: $0, option: "env-file", arguments) } + arguments.all("env"))
+      .compactMap {
+        try variable($0, arguments)
+      }
   }
 
   /// `NAME=VALUE`, or `NAME` with the value that it has here; `nil` if it has none.
@@ -178,10 +211,10 @@ public struct RunOptions {
   }
 
   /// Without comments. Quotes are part of a value, as for Docker.
-  private static func lines(of file: String, _ arguments: ParsedArguments) throws -> [String] {
+  static func lines(of file: String, option: String, _ arguments: ParsedArguments) throws -> [String] {
     let bytes = try File.read(file, mustExist: true) ?? []
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
-      throw UsageError("--env-file is \"\(file)\"; accepted: a file in UTF-8", path: arguments.path)
+      throw UsageError("--\(option) is \"\(file)\"; accepted: a file in UTF-8", path: arguments.path)
     }
     return text.split { $0 == "\n" || $0 == "\r\n" || $0 == "\r" }.map {
       String($0.drop { $0.isWhitespace || $0 == "\u{FEFF}" })
@@ -222,13 +255,20 @@ public struct RunOptions {
     }
   }
 
-  /// `TARGET[:SIZE]`
+  /// `TARGET[:SIZE]`, or `TARGET:OPTION,...` as for mount(8).
   private func memory(_ text: String) throws(UsageError) -> V1.Cell.Spec.Mount {
-    let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
-    guard let target = parts.first, target.hasPrefix("/") else {
-      throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m")
+    let (target, options) = DockerSyntax.tmpfs(text)
+    guard target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
+    var size = Self.tmpfsSize
+    for option in options {
+      if option.hasPrefix("size=") || option.first?.isLetter == false {
+        size = String(option.trimmingPrefix("size="))
+      } else if ["noexec", "mode", "uid", "gid"].contains(DockerOptions.pair(option).name) {
+        Output.error("--tmpfs \(target): \(option) has no effect: everybody in the cell may write and run files there")
+      } else {
+        throw refusal("tmpfs", text, "a size after the target, such as /tmp:64m or /tmp:rw,size=64m")
+      }
     }
-    let size = parts.count > 1 ? parts[1].replacing("size=", with: "") : "64m"
     return .init(target: target, tmpfs: try Self.size(size, option: "tmpfs", arguments))
   }
 }

@@ -72,6 +72,8 @@ public struct Option: Sendable {
   public var completion: Completion
   /// Other names that are accepted; values are read by ``name``.
   public var aliases: [String] = []
+  /// After the operands of a command that runs another one, it begins that command like any unknown word.
+  public var precedesOperands = false
 
   public func aliased(_ names: String...) -> Option {
     var option = self

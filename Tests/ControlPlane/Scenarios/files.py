@@ -46,7 +46,11 @@ spec: {command: [/bin/sh, -c, 'echo ${TAG:-none} $$; exec sleep 999']}
 
 
 def secret(name, **metadata):
-    return {"kind": "Secret", "metadata": {"name": name} | metadata, "spec": {"data": {"a": "b"}}}
+    return {
+        "kind": "Secret",
+        "metadata": {"name": name} | metadata,
+        "spec": {"data": {"a": "b"}},
+    }
 
 
 def names(node, kind):
@@ -55,29 +59,64 @@ def names(node, kind):
 
 def shop(node):
     os.mkdir(node.folder + "/parts")
-    for name, text in [("shop.yaml", SHOP), ("parts/db.yaml", SECRET), ("parts/plain.yaml", PLAIN)]:
+    for name, text in [
+        ("shop.yaml", SHOP),
+        ("parts/db.yaml", SECRET),
+        ("parts/plain.yaml", PLAIN),
+    ]:
         write(f"{node.folder}/{name}", text)
     write(node.folder + "/a.env", "PASSWORD=hunter2\n")
     given = "-f shop.yaml --env-file a.env"
 
-    node.refuses("aether apply -f shop.yaml", "parts/db.yaml:7:15: the variable PASSWORD is not set: ask Ada")
-    node.refuses(f"aether apply {given} --var TAGG=x", "--var TAGG: no file has this variable")
-    node.refuses(f"aether apply {given} --var RETRIES=many", "shop.yaml:21:13: spec.restart.limit is the text")
-    node.refuses("aether apply -f parts/plain.yaml --var TAG=x", "no file declares variables")
+    node.refuses(
+        "aether apply -f shop.yaml",
+        "parts/db.yaml:7:15: the variable PASSWORD is not set: ask Ada",
+    )
+    node.refuses(
+        f"aether apply {given} --var TAGG=x", "--var TAGG: no file has this variable"
+    )
+    node.refuses(
+        f"aether apply {given} --var RETRIES=many",
+        "shop.yaml:21:13: spec.restart.limit is the text",
+    )
+    node.refuses(
+        "aether apply -f parts/plain.yaml --var TAG=x", "no file declares variables"
+    )
     text = node.sh(f"aether diff {given}", status=1)
-    assert "+ spec.data.password: (not shown)" in text and "hunter2" not in text and "sealed" not in text, text
-    assert text.endswith("4 to create, 0 to change, 0 unchanged") and names(node, "cells") == [], text
+    assert (
+        "+ spec.data.password: (not shown)" in text
+        and "hunter2" not in text
+        and "sealed" not in text
+    ), text
+    assert (
+        text.endswith("4 to create, 0 to change, 0 unchanged")
+        and names(node, "cells") == []
+    ), text
 
     # The folder is named and included, and read once.
-    assert "process shop/web is ready" in node.sh(f"aether apply -f parts {given} --wait 2>&1")
+    assert "process shop/web is ready" in node.sh(
+        f"aether apply -f parts {given} --wait 2>&1"
+    )
     web = node.get("process shop/web")
     same(web["spec"]["command"][2], 'echo "${TAG} $TAG" # one\nexec sleep 999\n')
-    same((web["spec"]["environment"]["NUMBER"], web["spec"]["restart"]["limit"]), ("3", 3))
-    same(node.get("process shop/plain")["spec"]["command"][2], "echo ${TAG:-none} $$; exec sleep 999")
-    # HOST is not declared, so the environment has no say.
-    same(node.sh(f"HOST=mine aether diff {given}"), "0 to create, 0 to change, 4 unchanged")
     same(
-        node.sh(f"TAG=two MEMORY=1Gi aether diff {given} --var MEMORY=32Mi --var PASSWORD=other", status=1),
+        (web["spec"]["environment"]["NUMBER"], web["spec"]["restart"]["limit"]),
+        ("3", 3),
+    )
+    same(
+        node.get("process shop/plain")["spec"]["command"][2],
+        "echo ${TAG:-none} $$; exec sleep 999",
+    )
+    # HOST is not declared, so the environment has no say.
+    same(
+        node.sh(f"HOST=mine aether diff {given}"),
+        "0 to create, 0 to change, 4 unchanged",
+    )
+    same(
+        node.sh(
+            f"TAG=two MEMORY=1Gi aether diff {given} --var MEMORY=32Mi --var PASSWORD=other",
+            status=1,
+        ),
         """\
 ~ secret db
     ~ spec.data.password: (not shown)
@@ -100,7 +139,11 @@ def shop(node):
     # Unchanged processes count only once they run in the new cell.
     node.sh(f"aether apply {given} --var HOST=new --wait")
     status = node.get("process shop/web")["status"]
-    assert status["phase"] == "Running" and status["pid"] and status["startedAt"] != web["status"]["startedAt"], status
+    assert (
+        status["phase"] == "Running"
+        and status["pid"]
+        and status["startedAt"] != web["status"]["startedAt"]
+    ), status
     node.sh(f"aether wait {given}; aether delete {given}")
     same((names(node, "cells"), names(node, "secrets")), ([], []))
 
@@ -109,37 +152,75 @@ def values_stay_text(node):
     note = 'variables:\n---\n{kind: Cell, metadata: {name: n, annotations: {a: "%s"}}}'
 
     def value(reference, options):
-        answer = node.sh(f"aether apply --dry-run -o json -f - {options}", note % reference)
-        return json.loads(answer)["results"][0]["resource"]["metadata"]["annotations"]["a"]
+        answer = node.sh(
+            f"aether apply --dry-run -o json -f - {options}", note % reference
+        )
+        return json.loads(answer)["results"][0]["resource"]["metadata"]["annotations"][
+            "a"
+        ]
 
-    same(value("${A}", "--var $'A=x\"}, b: ${B}\\n---\\nkind: $$'"), 'x"}, b: ${B}\n---\nkind: $$')
-    same(value("${E:-a}${E-b}${U-c}${U:-${E:-{d}}}${F:-${U}}", "--var E= --var F=f"), "ac{d}f")
+    same(
+        value("${A}", "--var $'A=x\"}, b: ${B}\\n---\\nkind: $$'"),
+        'x"}, b: ${B}\n---\nkind: $$',
+    )
+    same(
+        value("${E:-a}${E-b}${U-c}${U:-${E:-{d}}}${F:-${U}}", "--var E= --var F=f"),
+        "ac{d}f",
+    )
     text = '# c\nexport A = a b # c\nB=\'${A} #\'\nC="${A}\\n\\"é\nz"\nD=p$$w#d=\nE=\n'
     for encoding, end in [("utf-8", "\n"), ("utf-8-sig", "\r\n"), ("utf-16", "\r\n")]:
         with open(node.folder + "/b.env", "w", encoding=encoding, newline=end) as file:
             file.write(text)
-        same(value("${A}|${B}|${C}|${D}|${E}", "--env-file b.env"), 'a b|${A} #|a b\n"é\nz|p$$w#d=|')
+        same(
+            value("${A}|${B}|${C}|${D}|${E}", "--env-file b.env"),
+            'a b|${A} #|a b\n"é\nz|p$$w#d=|',
+        )
     write(node.folder + "/b.env", "A=1\nB='hunter2\n")
-    node.refuses("aether apply -f - --env-file b.env", "b.env:2: the quote of B is not closed", note % "")
+    node.refuses(
+        "aether apply -f - --env-file b.env",
+        "b.env:2: the quote of B is not closed",
+        note % "",
+    )
     write(node.folder + "/x.yaml", "include: y.yaml")
     write(node.folder + "/y.yaml", "include: [./x.yaml]")
-    node.refuses("aether apply -f x.yaml", "y.yaml:1:11: the includes form a cycle: x.yaml -> y.yaml -> ./x.yaml")
-    node.refuses("aether apply -f -", "needs quotes", "variables:\n---\nkind: Cell\nmetadata: {name: ${A}}")
+    node.refuses(
+        "aether apply -f x.yaml",
+        "y.yaml:1:11: the includes form a cycle: x.yaml -> y.yaml -> ./x.yaml",
+    )
+    node.refuses(
+        "aether apply -f -",
+        "needs quotes",
+        "variables:\n---\nkind: Cell\nmetadata: {name: ${A}}",
+    )
 
 
 def failures_end_the_wait(node):
     def apply(name, command, options="", **spec):
-        return node.result(f"aether apply -f - --wait {options}", json.dumps(cell(name, command, **spec)))
+        return node.result(
+            f"aether apply -f - --wait {options}",
+            json.dumps(cell(name, command, **spec)),
+        )
 
     once = {"restart": {"policy": "never"}}
     result = apply("w", "exit 3", **once)
-    assert result.returncode == 1 and "process w/main is Failed" in result.stderr, result
+    assert result.returncode == 1 and "process w/main is Failed" in result.stderr, (
+        result
+    )
     node.sh("aether wait process w/main --for ready", status=1)
     result = apply("w", "true", **once)
     same(result.returncode, 0)
-    node.sh("aether wait process w/main --for phase=Completed; aether wait cell/w process/w/main --for ready")
-    result = apply("w", "true", "--timeout 300ms", environment={"A": {"secret": "none", "key": "a"}})
-    assert result.returncode == 7 and "timed out: process w/main is" in result.stderr, result
+    node.sh(
+        "aether wait process w/main --for phase=Completed; aether wait cell/w process/w/main --for ready"
+    )
+    result = apply(
+        "w",
+        "true",
+        "--timeout 300ms",
+        environment={"A": {"secret": "none", "key": "a"}},
+    )
+    assert result.returncode == 7 and "timed out: process w/main is" in result.stderr, (
+        result
+    )
 
 
 def pruning(node):
@@ -147,41 +228,65 @@ def pruning(node):
         return node.sh(f"aether {command} -f - 2>&1", json.dumps(documents), status)
 
     keep, a, b = secret("keep"), cell("a", "sleep 999"), cell("b", "sleep 999")
-    run("apply --set s", [keep, secret("old"), secret("data", labels={"aether/set": ""}), *a, *b])
+    run(
+        "apply --set s",
+        [keep, secret("old"), secret("data", labels={"aether/set": ""}), *a, *b],
+    )
     run("apply --set other", [secret("theirs")])
-    run("apply", [secret("loose"), secret("old"), b[1] | {"metadata": {"name": "b/own"}}])
+    run(
+        "apply",
+        [secret("loose"), secret("old"), b[1] | {"metadata": {"name": "b/own"}}],
+    )
     # A copy has the labels of a member.
     copy = node.get("secret old")["metadata"]
-    run("apply", [secret("copy", labels=copy["labels"], annotations=copy["annotations"])])
+    run(
+        "apply",
+        [secret("copy", labels=copy["labels"], annotations=copy["annotations"])],
+    )
 
     run("apply --prune", [keep], 2)
     assert "no resources found" in run("apply --set s --prune", [], 3)
-    assert "belongs to the set other" in run("apply --set s --prune", [secret("theirs")], 5)
+    assert "belongs to the set other" in run(
+        "apply --set s --prune", [secret("theirs")], 5
+    )
     same(
         run("diff --set s --prune", [keep], 1).split("\n"),
         ["cell b is kept: process b/own is inside it, and is not pruned"]
         + ["- secret old", "- cell a", "- process a/main", "- process b/main"]
         + ["0 to create, 0 to change, 4 to prune, 1 unchanged"],
     )
-    assert "secret old would be pruned" in run("apply --set s --prune --dry-run", [keep])
+    assert "secret old would be pruned" in run(
+        "apply --set s --prune --dry-run", [keep]
+    )
     assert "old" in names(node, "secrets")
     assert "cell a pruned" in run("apply --set s --prune --wait", [keep])
-    same((names(node, "cells"), names(node, "processes")), (["b", "w"], ["b/own", "w/main"]))
+    same(
+        (names(node, "cells"), names(node, "processes")),
+        (["b", "w"], ["b/own", "w/main"]),
+    )
     same(names(node, "secrets"), ["copy", "data", "keep", "loose", "theirs"])
     run("diff --set s --prune", [keep])
 
 
 def what_is_used_stays(node):
-    user = {"kind": "Cell", "metadata": {"name": "user"}, "spec": {"mounts": [{"secret": "used", "target": "/tmp/a"}]}}
+    user = {
+        "kind": "Cell",
+        "metadata": {"name": "user"},
+        "spec": {"mounts": [{"secret": "used", "target": "/tmp/a"}]},
+    }
     node.sh("aether apply --set u -f -", json.dumps([secret("used"), user]))
-    assert "cell user uses it" in node.sh("aether apply --set u --prune -f - 2>&1", json.dumps([user]))
+    assert "cell user uses it" in node.sh(
+        "aether apply --set u --prune -f - 2>&1", json.dumps([user])
+    )
     node.sh("aether delete cell/user secret/used")
 
 
 def pruning_needs_approval(node):
     found(node)
     command, keep = "aether apply --set s --prune -f -", secret("keep")
-    result = node.result(command, json.dumps([keep, secret("guarded", approval="swarm/s")]))
+    result = node.result(
+        command, json.dumps([keep, secret("guarded", approval="swarm/s")])
+    )
     approve(node, number_in(result.stderr))
     result = node.result(command, json.dumps([keep]))
     same((result.returncode, names(node, "secrets")), (8, ["guarded", "keep"]))
@@ -198,24 +303,47 @@ def output_is_applied_again(node):
         {"kind": "Config", "metadata": {"name": "odd", "annotations": texts}},
         {"kind": "Volume", "metadata": {"name": "data"}},
         {"kind": "Deployment", "metadata": {"name": "web"}, "spec": {"process": sleep}},
-        {"kind": "Pod", "metadata": {"name": "pod"}, "spec": {"containers": [{"name": "a"} | sleep]}},
-        {"kind": "Job", "metadata": {"name": "c/once"}, "spec": {"command": ["/bin/true"]}},
+        {
+            "kind": "Pod",
+            "metadata": {"name": "pod"},
+            "spec": {"containers": [{"name": "a"} | sleep]},
+        },
+        {
+            "kind": "Job",
+            "metadata": {"name": "c/once"},
+            "spec": {"command": ["/bin/true"]},
+        },
         *cell("c", "sleep 999"),
     ]
     node.sh("aether apply --set all --wait -f -", json.dumps(documents))
     for form in ["yaml", "json"]:
-        result = node.result(f"aether get all -o {form} >all.{form}; aether apply -f all.{form}")
-        same([line.split()[-1] for line in result.stdout.splitlines()], ["unchanged"] * len(documents))
-        assert "process c/once-1 is skipped: it is managed by job/c/once" in result.stderr, result
-        same(node.sh(f"aether get secret db -o {form} | aether apply -f -"), "secret db unchanged")
+        result = node.result(
+            f"aether get all -o {form} >all.{form}; aether apply -f all.{form}"
+        )
+        same(
+            [line.split()[-1] for line in result.stdout.splitlines()],
+            ["unchanged"] * len(documents),
+        )
+        assert (
+            "process c/once-1 is skipped: it is managed by job/c/once" in result.stderr
+        ), result
+        same(
+            node.sh(f"aether get secret db -o {form} | aether apply -f -"),
+            "secret db unchanged",
+        )
     replicas = "aether get cells -l aether/deployment=web -o yaml"
     same(node.sh(f"{replicas} | aether apply -f -"), "")
-    node.refuses(f"{replicas} | aether apply --set all --prune -f -", "nothing is pruned")
+    node.refuses(
+        f"{replicas} | aether apply --set all --prune -f -", "nothing is pruned"
+    )
 
     other = Node()
     try:
         other.start(agents={"spares": 0})
-        other.refuses(f"aether apply -f {node.folder}/all.json", "a key that this daemon does not have")
+        other.refuses(
+            f"aether apply -f {node.folder}/all.json",
+            "a key that this daemon does not have",
+        )
         same(names(other, "all"), [])
         other.kill()
         other.sh(f"cat {node.root}/secrets.key >>{other.root}/secrets.key")
@@ -224,10 +352,14 @@ def output_is_applied_again(node):
         same(sorted(names(other, "all")), sorted(names(node, "all")))
         same(other.get("secret db")["spec"], node.get("secret db")["spec"])
         other.sh(f"aether diff -f {node.folder}/all.yaml")
-        assert other.get("config odd")["metadata"]["annotations"].items() >= texts.items()
+        assert (
+            other.get("config odd")["metadata"]["annotations"].items() >= texts.items()
+        )
     finally:
         other.remove()
-    node.sh("aether delete deployment/web pod/pod job/c/once cell/c volume/data config/odd secret/db")
+    node.sh(
+        "aether delete deployment/web pod/pod job/c/once cell/c volume/data config/odd secret/db"
+    )
     until(lambda: not names(node, "all"))
 
 
@@ -240,26 +372,60 @@ def merge_keys(node):
 def names_of_networks(node):
     for kind, field, spec in [
         ("Cell", "network.name", {"network": {"name": "a b"}}),
-        ("Cell", "network.others[0].name", {"network": {"name": "my_net.1", "others": [{"name": "a b"}]}}),
-        ("Deployment", "cell.network.name", {"cell": {"network": {"name": "a b"}}, "process": {"command": ["true"]}}),
-        ("Pod", "network.name", {"network": {"name": "a b"}, "containers": [{"name": "a", "command": ["true"]}]}),
+        (
+            "Cell",
+            "network.others[0].name",
+            {"network": {"name": "my_net.1", "others": [{"name": "a b"}]}},
+        ),
+        (
+            "Deployment",
+            "cell.network.name",
+            {"cell": {"network": {"name": "a b"}}, "process": {"command": ["true"]}},
+        ),
+        (
+            "Pod",
+            "network.name",
+            {
+                "network": {"name": "a b"},
+                "containers": [{"name": "a", "command": ["true"]}],
+            },
+        ),
     ]:
         text = json.dumps({"kind": kind, "metadata": {"name": "n"}, "spec": spec})
-        node.refuses("aether apply -f -", f'spec.{field} is "a b"; accepted: a name of', text)
+        node.refuses(
+            "aether apply -f -", f'spec.{field} is "a b"; accepted: a name of', text
+        )
 
 
 def limits_count_the_whole_apply(node):
     hook = {"watch": {}, "webhook": {"url": "http://127.0.0.1:1/"}}
-    alerts = [{"kind": "Alert", "metadata": {"name": f"a{number}"}, "spec": hook} for number in range(65)]
-    node.refuses("aether apply -f -", "would have 65 alerts, and may have 64", json.dumps(alerts))
+    alerts = [
+        {"kind": "Alert", "metadata": {"name": f"a{number}"}, "spec": hook}
+        for number in range(65)
+    ]
+    node.refuses(
+        "aether apply -f -", "would have 65 alerts, and may have 64", json.dumps(alerts)
+    )
 
 
 @scenario
 def applying(node):
     node.start(agents={"spares": 0})
-    for part in [output_is_applied_again, merge_keys, names_of_networks, limits_count_the_whole_apply]:
+    for part in [
+        output_is_applied_again,
+        merge_keys,
+        names_of_networks,
+        limits_count_the_whole_apply,
+    ]:
         part(node)
-    for part in [pruning_needs_approval, what_is_used_stays, shop, values_stay_text, failures_end_the_wait, pruning]:
+    for part in [
+        pruning_needs_approval,
+        what_is_used_stays,
+        shop,
+        values_stay_text,
+        failures_end_the_wait,
+        pruning,
+    ]:
         part(node)
 
 

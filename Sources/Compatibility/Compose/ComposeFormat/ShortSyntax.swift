@@ -1,3 +1,4 @@
+import DockerSyntax
 import JSON
 
 /// The short syntax of fields, each turned into the long one. What is long already stays as it is.
@@ -44,9 +45,8 @@ public enum ShortSyntax {
     }
     for item in value.items {
       let text = item.written ?? ""
-      let parts = text.split(separator: text.contains("=") ? "=" : ":", maxSplits: 1)
-      guard parts.count == 2 else { throw Fault(text, accepted: "NAME=ADDRESS") }
-      all.append(entry(parts[0], parts[1], item))
+      guard let host = DockerSyntax.host(text) else { throw Fault(text, accepted: "NAME=ADDRESS") }
+      all.append(item.made(.string("\(host.name)=\(host.address)")))
     }
     return value.with(.list(all))
   }
@@ -62,12 +62,9 @@ public enum ShortSyntax {
   /// `SOURCE[:TARGET][:PERMISSIONS]`
   @Sendable static func device(_ value: Value) throws(Fault) -> Value {
     guard let text = value.written else { return value }
-    var parts = text.split(separator: ":").map(String.init)
-    let hasPermissions = parts.count > 1 && parts.last?.allSatisfy("rwm".contains) == true
-    let permissions = hasPermissions ? parts.removeLast() : "rwm"
-    guard (1...2).contains(parts.count) else { throw Fault(text, accepted: "SOURCE:TARGET:rwm") }
+    guard let device = DockerSyntax.device(text) else { throw Fault(text, accepted: "SOURCE:TARGET:rwm") }
     return value.made([
-      "source": .string(parts[0]), "target": .string(parts[parts.count - 1]), "permissions": .string(permissions),
+      "source": .string(device.source), "target": .string(device.target), "permissions": .string(device.permissions),
     ])
   }
 

@@ -1,6 +1,7 @@
 import CommonSchema
 import ComposeFormat
 import ContainersSchema
+import DockerSyntax
 import JSON
 import Linux
 import Model
@@ -8,11 +9,6 @@ import OperationsSchema
 
 /// A service as a container: its program, and what that may do.
 extension Translation {
-  /// What user 0 has in an image unless `capabilities` is given.
-  private static let defaultCapabilities: Set = [
-    "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "NET_RAW", "SETFCAP", "SETGID", "SETPCAP",
-    "SETUID", "SYS_CHROOT",
-  ]
   /// The kernel asks for these in the node's own user namespace.
   private static let capabilitiesOfNode: Set = [
     "ALL", "BPF", "IPC_LOCK", "MKNOD", "PERFMON", "SYSLOG", "SYS_MODULE", "SYS_NICE", "SYS_RAWIO", "SYS_RESOURCE",
@@ -60,11 +56,7 @@ extension Translation {
 
   private mutating func checkPlatform(_ service: Value, _ image: V1.Image.Configuration?) {
     guard let platform = service["platform"]?.filled, let text = platform.text else { return }
-    let parts = text.lowercased().split(separator: "/").map {
-      ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0)
-    }
-    let own = image?.architecture ?? ""
-    if parts.count > 1 && parts[0] != "linux" || !own.isEmpty && !parts.contains(own) && parts != ["linux"] {
+    if !DockerSyntax.isPlatform(text, of: image?.architecture ?? "") {
       findings.error(platform.place, "is not that of the node, and nothing is emulated; remove it")
     }
   }
@@ -121,9 +113,7 @@ extension Translation {
   }
 
   private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?) -> JSON? {
-    func names(_ field: String) -> Set<String> {
-      Set((service[field]?.words ?? []).map { String($0.uppercased().trimmingPrefix("CAP_")) })
-    }
+    func names(_ field: String) -> Set<String> { DockerSyntax.capabilityNames(service[field]?.words ?? []) }
     let (added, dropped, place) = (names("cap_add"), names("cap_drop"), service["cap_add"]?.place)
     guard !added.isEmpty || !dropped.isEmpty else { return .none }
     if added.contains("ALL") {
@@ -134,24 +124,17 @@ extension Translation {
     if let name = added.intersection(["SYS_ADMIN", "SYS_PTRACE"]).min(), seccomp(service) == .none {
       findings.warn(place, "mount and ptrace stay filtered despite \(name); add security_opt: [seccomp=unconfined]")
     }
-    // Other users would really get what is listed, while in Docker they get nothing of the default set.
-    let user = (service["user"]?.filled?.text ?? image?.user ?? "").prefix { $0 != ":" }
-    let keepsDefault = ["", "0", "root"].contains(user) && !dropped.contains("ALL")
-    return .words(
-      (keepsDefault ? Self.defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted())
+    let user = service["user"]?.filled?.text ?? image?.user ?? ""
+    return .words(DockerSyntax.capabilities(adding: added, dropping: dropped, user: user))
   }
 
   private mutating func seccomp(_ service: Value) -> JSON? {
     var result = JSON?.none
     for option in service["security_opt"]?.items ?? [] {
-      switch (option.text ?? "").split(maxSplits: 1, whereSeparator: { $0 == ":" || $0 == "=" }).map(String.init) {
-      case ["seccomp", "unconfined"]: result = "unconfined"
-      // These ask for what holds anyway.
-      case ["no-new-privileges"], ["no-new-privileges", "true"], ["label", "disable"], ["apparmor", "unconfined"]: break
-      default:
-        findings.error(
-          option.place,
-          "is not supported; accepted: seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined")
+      switch DockerSyntax.SecurityOption(option.text ?? "") {
+      case .unconfinedSeccomp: result = "unconfined"
+      case .redundant: break
+      case nil: findings.error(option.place, "is not supported; accepted: \(DockerSyntax.SecurityOption.accepted)")
       }
     }
     return result
@@ -176,8 +159,7 @@ extension Translation {
     }
     return Container.Limits(fields: [
       .memory: memory, .swap: swap, .cpu: cores.map { .string("\(Int64(min(max($0 * 1000, 1), 1e9).rounded()))m") },
-      // 1024 shares and a weight of 100 are the defaults.
-      .cpuWeight: positive("cpu_shares")?.integerValue.map { .integer(max(1, min($0, 102_400) * 100 / 1024)) },
+      .cpuWeight: positive("cpu_shares")?.integerValue.map { .integer(DockerSyntax.cpuWeight(shares: $0)) },
       .processes: positive("deploy.resources.limits.pids", "pids_limit"),
       .ulimits: service["ulimits"]?.json.unlessEmpty,
     ]).json

@@ -2,6 +2,7 @@ import Bytes
 import CommonSchema
 import ComposeFormat
 import ContainersSchema
+import DockerSyntax
 import JSON
 import Model
 import OperationsSchema
@@ -140,10 +141,9 @@ extension Translation {
 
   /// `TARGET[:OPTIONS]`
   private mutating func tmpfs(_ item: Value) -> Mount {
-    let parts = (item.text ?? "").split(separator: ":", maxSplits: 1)
+    let (target, options) = DockerSyntax.tmpfs(item.text ?? "")
     var size = Self.tmpfsBytes
-    for option in parts.dropFirst().flatMap({ $0.split(separator: ",") })
-    where !["rw", "exec", "nosuid", "nodev", "mode=1777"].contains(option) {
+    for option in options {
       if !option.hasPrefix("size=") {
         findings.warn(
           item.place, "\(option.prefix(80)) has no effect: everybody in the container may write and run files there")
@@ -153,7 +153,7 @@ extension Translation {
         findings.error(item.place, "has no valid size; write size=64m")
       }
     }
-    return Mount(fields: [.tmpfs: .integer(size), .target: .string(Paths.resolved(String(parts.first ?? "")))])
+    return Mount(fields: [.tmpfs: .integer(size), .target: .string(Paths.resolved(target))])
   }
 
   /// - Parameter kind: `secret` or `config`.

@@ -18,7 +18,8 @@ enum RunCommand {
         aether run nginx.tar -p 8080:80
         aether run -d --name db -v ./data:/var/lib/postgresql/data -e POSTGRES_PASSWORD=x postgres:16
       IMAGE is a name such as debian:12, or a local archive or directory. The command starts after --, or
-      at the first word after IMAGE that is not one of these options.
+      at the first word after IMAGE that is not one of these options. The options from --mount to
+      --health-retries must come before IMAGE.
       Without IMAGE, the cell sees the files of the daemon's host, read-only.
       Without --rm, the cell and its files are kept until `aether delete cell NAME`. Ports are published
       on 127.0.0.1 unless you give an address. Outbound traffic is blocked without --egress.
@@ -28,7 +29,7 @@ enum RunCommand {
   ) { arguments in
     if arguments.operand("IMAGE") == nil {
       guard !arguments.rest.isEmpty else { throw UsageError("IMAGE or -- COMMAND is missing", path: arguments.path) }
-      if let option = ["pull", "publish-all", "entrypoint"].first(where: arguments.isGiven) {
+      if let option = ["pull", "publish-all", "entrypoint", "platform"].first(where: arguments.isGiven) {
         throw UsageError("--\(option) needs IMAGE", path: arguments.path)
       }
     }
@@ -43,7 +44,7 @@ enum RunCommand {
       return 0
     }
     let attachment = try await Attachment("/v1/runs", hasInput: options.hasInput, arguments, client)
-    let request: JSON = ["name": .string(options.name), "cell": options.cell.json, "process": options.process.json]
+    let request = options.metadata.json.with(["cell": options.cell.json, "process": options.process.json])
     try await attachment.socket.send(request.text())
     if let status = try await attachment.receive() { return status }
     return try await attachment.run(forwardsSignals: true)
@@ -52,17 +53,20 @@ enum RunCommand {
   /// Returns when the process has been started. If it cannot be, nothing is left.
   private static func declare(_ options: RunOptions, _ client: APIClient) async throws {
     let (cell, process) = (options.name, options.name + "/main")
+    func manifest(_ kind: String, _ name: String, _ spec: JSON) -> JSON {
+      V1.Manifest(kind: kind, metadata: options.metadata.with([.name: .string(name)]), spec: spec).json
+    }
     // Until the process has started the cell must stay, so that a failure can be read.
     let spec = options.cell.without(.autoRemove)
     let path = "/v1/cells/" + APIClient.segment(cell)
-    _ = try await client.call("POST", "/v1/cells", body: V1.Manifest(V1.Cell.kind, cell, spec).json)
+    _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
     do {
       try await wait(path, client) { $0.cellStatus.readyAt != nil }
       _ = try await client.call(
-        "POST", "/v1/processes", body: V1.Manifest(V1.Process.kind, process, options.process).json)
+        "POST", "/v1/processes", body: manifest(V1.Process.kind, process, options.process.json))
       try await wait("/v1/processes/" + APIClient.segment(process), client) { $0.processStatus.startedAt != nil }
       if spec != options.cell {
-        _ = try await client.call("PUT", path, body: V1.Manifest(V1.Cell.kind, cell, options.cell).json)
+        _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, options.cell.json))
       }
     } catch {
       // The first error is the one to tell.

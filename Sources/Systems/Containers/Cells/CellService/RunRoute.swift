@@ -85,10 +85,11 @@ extension CellRoutes {
   ) {
     var reader = try FieldReader(json, path: "")
     let name = try reader.string("name")
-    let cell = Resource(
-      kind: V1.Cell.kind,
-      metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
-      spec: try reader.required("cell"))
+    var metadata = Metadata(name: name, owner: caller.user)
+    metadata.labels = try reader.stringMap("labels")
+    metadata.annotations = try reader.stringMap("annotations")
+    metadata.annotations[CellRoutes.runAnnotation] = "attached"
+    let cell = Resource(kind: V1.Cell.kind, metadata: metadata, spec: try reader.required("cell"))
     let process = Resource(
       kind: V1.Process.kind, metadata: Metadata(name: name + "/main", owner: caller.user),
       spec: try reader.required("process"))

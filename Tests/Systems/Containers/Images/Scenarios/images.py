@@ -21,7 +21,11 @@ def image(node, configuration="", layers=0):
 def nothing_is_left(node):
     until(lambda: not node.get("cells")["items"])
     until(
-        lambda: not os.listdir(node.root + "/images/snapshots") + os.listdir(node.root + "/images/new") + node.groups()
+        lambda: (
+            not os.listdir(node.root + "/images/snapshots")
+            + os.listdir(node.root + "/images/new")
+            + node.groups()
+        )
     )
 
 
@@ -30,7 +34,11 @@ def options_as_people_know_them(node):
     image(node)
     node.start()
     same(
-        node.sh("aether run --rm box.tar sh -c 'echo $A; touch /new; ls /old /new || exit 7'", status=7), "image\n/new"
+        node.sh(
+            "aether run --rm box.tar sh -c 'echo $A; touch /new; ls /old /new || exit 7'",
+            status=7,
+        ),
+        "image\n/new",
     )
     run = "aether run --rm --name same --pull never"
     same(node.sh(f"{run} box ls /new", status=1), "")
@@ -38,17 +46,26 @@ def options_as_people_know_them(node):
     assert "/dev/pts/0" in node.sh(f"script -qec '{run} -it box tty' /dev/null")
     write(node.folder + "/env", "\ufeffB=b c\r\n# no\r\nA=file\r\n")
     same(
-        node.sh(f"C=c {run} --env-file env -e A=a=1 -e C -u web -w /www box sh -c 'echo $A $B $C $PWD $(id -g)'"),
+        node.sh(
+            f"C=c {run} --env-file env -e A=a=1 -e C -u web -w /www box sh -c 'echo $A $B $C $PWD $(id -g)'"
+        ),
         "a=1 b c c /www 34",
     )
-    node.sh(f"mkdir out; {run} -v ./out:/out/ box sh -c 'echo x >/out/x; chown web /out/x'")
+    node.sh(
+        f"mkdir out; {run} -v ./out:/out/ box sh -c 'echo x >/out/x; chown web /out/x'"
+    )
     same(os.stat(node.folder + "/out/x").st_uid, 33)
     node.refuses(f"{run} -v ./out:/out:ro box touch /out/y", "Read-only")
     node.refuses(f"{run} --read-only box touch /y", "Read-only")
     node.refuses(f"{run} --memory 16M --cpus .5 box tail /dev/zero", "out of memory")
     # Written files are on the disk, not in the cell's memory.
     node.sh(f"{run} -m 32m box dd if=/dev/zero of=/big bs=1M count=64")
-    same(node.sh(f"{run} -w /new/dir box sh -c 'chown web /dev/stdout && echo $PWD $HOSTNAME'"), "/new/dir same")
+    same(
+        node.sh(
+            f"{run} -w /new/dir box sh -c 'chown web /dev/stdout && echo $PWD $HOSTNAME'"
+        ),
+        "/new/dir same",
+    )
     node.sh(f"{run} box missing", status=127)
     node.refuses(f"{run} box", "command")
     node.refuses(f"{run} -u nobody box true", "no user")
@@ -58,6 +75,98 @@ def options_as_people_know_them(node):
     node.refuses(f"{run} -d box missing", "missing")
     node.sh(f"{run} -d box true")
     nothing_is_left(node)
+
+
+@scenario
+def more_options_of_docker(node):
+    image(node)
+    node.start()
+    node.sh("aether image import box.tar; mkdir a,b; echo bound >a,b/file")
+
+    def run(options, script):
+        return node.sh(f"aether run --rm {options} box sh -e -c '{script}'").split()
+
+    capabilities = "grep CapEff /proc/self/status | cut -f2"
+    same(run("--cap-drop all --cap-add CAP_chown", capabilities), ["0000000000000001"])
+    same(
+        run("--cap-add NET_ADMIN --cap-drop NET_RAW", capabilities),
+        ["00000000800415fb"],
+    )
+    same(run("--cap-drop NET_RAW -u web", capabilities), ["0" * 16])
+    same(
+        run(
+            "--device /dev/zero:/dev/other:rwm --shm-size 8m --tmpfs /t:rw,size=2m --ulimit nofile=100:200 "
+            "--sysctl net.core.somaxconn=77 --group-add 44 --domainname example.org --security-opt seccomp=unconfined "
+            "--platform linux --mount type=tmpfs,dst=/m,tmpfs-size=1m",
+            "head -c 3 /dev/other | wc -c; for d in /dev/shm /t /m; do echo $(($(stat -f -c %b*%S $d) >> 20)); done; "
+            "ulimit -Sn; ulimit -Hn; cat /proc/sys/net/core/somaxconn /proc/sys/kernel/domainname; id -G; "
+            "grep Seccomp: /proc/self/status | cut -f2",
+        ),
+        ["3", "8", "2", "1", "100", "200", "77", "example.org", "0", "44", "0"],
+    )
+    run("--mount src=data,target=/d", "mkdir /d/sub; echo kept >/d/sub/file")
+    same(
+        run(
+            """--mount 'type=bind,"source=a,b",target=/b,ro' --mount src=data,dst=/s,volume-subpath=sub -v data:/d:ro,z """
+            "--add-host db:192.0.2.7 --net back --network-alias me",
+            "cat /b/file /s/file; touch /b/x /d/x 2>&1 | grep -c Read-only; nslookup -type=a db | grep -o 192.0.2.7",
+        ),
+        ["bound", "kept", "2", "192.0.2.7"],
+    )
+    same(run("--uts host", "hostname"), [os.uname().nodename])
+    # After the image they are the program's.
+    same(
+        node.sh("aether run --rm --entrypoint echo box --device cuda -l"),
+        "--device cuda -l",
+    )
+
+    labels = "-l tier=web --label 'rule=Host(`a`)' --annotation note=x"
+    node.sh(
+        f"aether run --name front {labels} -m 64m --memory-swap 64m -c 512 --memory-reservation 32m box true"
+    )
+    node.sh(
+        f"aether run -d --name back {labels} --restart on-failure:2 --stop-signal rtmax-1 --stop-timeout 60 "
+        "--log-opt max-size=1m --health-cmd 'test -e /well' --health-interval 100ms box "
+        "sh -c 'trap \"exit 42\" 63; touch /up; sleep 999 & wait'"
+    )
+    cells = node.get("cells -l tier=web")["items"]
+    same(
+        [cell["metadata"]["annotations"] for cell in cells],
+        [{"note": "x", "rule": "Host(`a`)"}] * 2,
+    )
+    same(
+        cells[1]["spec"]["limits"],
+        {"memory": 64 << 20, "memoryLow": 32 << 20, "cpuWeight": 50},
+    )
+    spec = node.get("process back/main")["spec"]
+    same(
+        (spec["restart"], spec["log"]),
+        ({"policy": "onFailure", "limit": 2}, {"maxSize": 1 << 20}),
+    )
+    node.sh("aether wait process back/main --for phase=Unready")
+    node.sh(
+        "aether exec back -- sh -c 'until cp /up /well; do sleep 0.1; done'; aether wait process back/main --for ready"
+    )
+    node.sh(
+        "aether stop process back/main; aether wait process back/main --for phase=Stopped"
+    )
+    same(node.get("process back/main")["status"]["lastExit"]["exitCode"], 42)
+
+    for options, message in [
+        ("--device /dev/zero:r", "cannot be read-only"),
+        ("--cap-drop NETRAW", '--cap-drop is "NETRAW"'),
+        ("--mount type=bind,target=/x", "a source that exists"),
+        ("--mount type=tmpfs,target=/x,readonly", "for type=tmpfs, the fields"),
+        ("--add-host db", "NAME:ADDRESS"),
+        ("--ulimit nofile", "NAME=SOFT[:HARD]"),
+        ("--label aether/set=x", "does not begin with aether/"),
+        ("--platform linux/s390x", "nothing is emulated"),
+        ("--memory-swap 1g", "needs --memory"),
+        ("--stop-signal HUP", "needs -d"),
+        ("-d --stop-signal RTMIN+31", "a signal such as"),
+        ("-d --health-retries 2", "needs --health-cmd"),
+    ]:
+        node.refuses(f"aether run {options} box true", message)
 
 
 @scenario
@@ -93,7 +202,8 @@ def ends_of_a_run_in_the_foreground(node):
     def serve(options):
         command = "trap 'exit 9' INT; touch /kept; httpd -p 80 -h /www; echo up; while sleep 0.1; do :; done"
         child = node.spawn(
-            f'aether run box.tar -p {port}:80 {options} sh -c "{command}" 2>/dev/null', stdout=subprocess.PIPE
+            f'aether run box.tar -p {port}:80 {options} sh -c "{command}" 2>/dev/null',
+            stdout=subprocess.PIPE,
         )
         same(child.stdout.readline(), "up\n")
         same(node.sh(f"curl -s 127.0.0.1:{port}"), "hello")
@@ -119,7 +229,9 @@ def ends_of_a_run_in_the_foreground(node):
 def registry_and_secrets(node):
     image(node)
     host = f"127.0.0.1:{free_port()}"
-    node.sh("""perl -e 'print "ada:", crypt("sesame", q($2b$04$abcdefghijklmnopqrstuu)), "\\n"' >users""")
+    node.sh(
+        """perl -e 'print "ada:", crypt("sesame", q($2b$04$abcdefghijklmnopqrstuu)), "\\n"' >users"""
+    )
     write(
         node.folder + "/registry.yml",
         f"{{version: 0.1, storage: {{filesystem: {{rootdirectory: blobs}}}}, http: {{addr: '{host}'}}, "
@@ -135,11 +247,23 @@ def registry_and_secrets(node):
     node.sh(f"aether image pull {host}/box:1", status=6)
     node.sh(f"aether secret create login --registry {host} --username ada", "sesame")
     node.sh("aether secret create db password=- user=shop", "hunter2-value")
-    node.apply("Cell", "shop", root={"image": f"{host}/box:1"}, mounts=[{"secret": "db", "target": "/run/db"}])
+    node.apply(
+        "Cell",
+        "shop",
+        root={"image": f"{host}/box:1"},
+        mounts=[{"secret": "db", "target": "/run/db"}],
+    )
     check = '[ "$P" = "$(cat /run/db/password)" ] && echo ${#P} $(cat /run/db/user) >/ok; sleep 1000'
-    node.apply("Process", "shop/main", args=["sh", "-c", check], environment={"P": {"secret": "db", "key": "password"}})
+    node.apply(
+        "Process",
+        "shop/main",
+        args=["sh", "-c", check],
+        environment={"P": {"secret": "db", "key": "password"}},
+    )
     same(
-        node.sh(f"aether run --rm --secret db --secret P=db:user {host}/box:1 sh -c 'echo $P; ls /run/secrets/db'"),
+        node.sh(
+            f"aether run --rm --secret db --secret P=db:user {host}/box:1 sh -c 'echo $P; ls /run/secrets/db'"
+        ),
         "shop\npassword\nuser",
     )
     node.sh(f"aether image list | grep box:1; aether image remove {host}/box:1")
@@ -151,7 +275,9 @@ def registry_and_secrets(node):
     node.sh("aether delete cell shop")
     nothing_is_left(node)
     assert node.sh("aether image prune").startswith("0 images")
-    assert node.sh("aether trash purge cell/shop >&2; aether image prune").startswith("1 image ")
+    assert node.sh("aether trash purge cell/shop >&2; aether image prune").startswith(
+        "1 image "
+    )
     same(os.listdir(node.root + "/images/layers"), [])
 
 
@@ -165,6 +291,14 @@ def users_who_are_not_administrators(node):
     node.refuses(f"{run} --name other box true", "policy.access")
     node.refuses(f"{run} --name ada-1 -v /etc:/x box true", "administrators")
     node.refuses(f"{run} --name ada-1 ./files true", "admin")
+    node.sh(f"{run} --name ada-1 --cap-drop NET_RAW box true")
+    for option in [
+        "--cap-add SYS_ADMIN",
+        "--device /dev/zero",
+        "--mount type=bind,src=/etc,dst=/x",
+        "--pid host",
+    ]:
+        node.refuses(f"{run} --name ada-1 {option} box true", "administrators")
     assert "box" not in node.sh("aether image list")
     node.sh("aether --owner ada secret create db password=x")
     node.refuses(f"{run} --name ada-1 --secret db box true", "policy.access")
@@ -182,7 +316,9 @@ def links_of_an_image_give_nothing_of_the_node(node):
         ("proc", "www", "/proc"),
         ("etc/passwd", "/proc/self/root/real", "no user"),
     ]:
-        node.sh(f"rm -rf bad; cp -a files bad; cp bad/etc/passwd bad/real; ln -sfn {target} bad/{link}")
+        node.sh(
+            f"rm -rf bad; cp -a files bad; cp bad/etc/passwd bad/real; ln -sfn {target} bad/{link}"
+        )
         node.refuses("aether run --rm -u web ./bad true", message)
 
 
@@ -190,14 +326,23 @@ def links_of_an_image_give_nothing_of_the_node(node):
 def archives_with_equal_names(node):
     image(node)
     node.start()
-    node.sh("umoci config --image oci:1 --config.env A=new; skopeo copy -q oci:oci:1 docker-archive:new.tar:box:latest")
-    node.sh("for file in box.tar 'box.tar --name kept' new.tar box.tar; do aether image import $file; done")
+    node.sh(
+        "umoci config --image oci:1 --config.env A=new; skopeo copy -q oci:oci:1 docker-archive:new.tar:box:latest"
+    )
+    node.sh(
+        "for file in box.tar 'box.tar --name kept' new.tar box.tar; do aether image import $file; done"
+    )
     same(node.sh("aether run --rm box sh -c 'echo $A'"), "image")
     node.sh("aether run -d --name new new.tar sleep 1000")
     assert node.get("cell new")["spec"]["root"]["image"].startswith("sha256:")
     before = node.get("process new/main")
     node.apply("Process", "new/main", **before["spec"], capabilities=[])
-    until(lambda: node.get("process new/main")["status"].get("pid") not in [None, before["status"]["pid"]])
+    until(
+        lambda: (
+            node.get("process new/main")["status"].get("pid")
+            not in [None, before["status"]["pid"]]
+        )
+    )
 
 
 main()

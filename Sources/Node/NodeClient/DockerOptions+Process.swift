@@ -1,0 +1,124 @@
+import Arguments
+import ContainersSchema
+import DockerSyntax
+import JSON
+import Model
+
+extension DockerOptions {
+  static let ofProcess: [Option] =
+    [
+      .value("cap-add", nil, "NAME", "Add a Linux capability, or ALL", isRepeatable: true),
+      .value("cap-drop", nil, "NAME", "Drop a Linux capability, or ALL", isRepeatable: true),
+      .value("security-opt", nil, "OPTION", "seccomp=unconfined turns the seccomp filter off", isRepeatable: true),
+      .value("group-add", nil, "ID", "Add a supplementary group, by number", isRepeatable: true),
+      .value("ulimit", nil, "NAME=SOFT[:HARD]", "Set a resource limit, such as nofile=4096", isRepeatable: true),
+    ] + ofDeclaredProcess
+
+  /// A command in the foreground has no log and no probes, and ends with its connection.
+  private static let ofDeclaredProcess: [Option] =
+    [
+      .value("stop-signal", nil, "SIGNAL", "With -d: signal that stops the command"),
+      .value("stop-timeout", nil, "SECONDS", "With -d: time between that signal and SIGKILL"),
+      .value("log-opt", nil, "NAME=VALUE", "With -d: max-size=SIZE or max-file=COUNT", isRepeatable: true),
+    ] + ofHealth
+
+  private static let ofHealth: [Option] = [
+    .value("health-cmd", nil, "COMMAND", "With -d: shell command that checks health"),
+    .value("health-interval", nil, "TIME", "Time between checks [default: 30s]"),
+    .value("health-timeout", nil, "TIME", "Time after which a check fails [default: 30s]"),
+    .value("health-retries", nil, "COUNT", "Failed checks in a row that make it unready [default: 3]"),
+  ]
+
+  static let healthNames = ofHealth.map(\.name)
+
+  /// Adds what does not depend on the image.
+  func add(to process: inout V1.Process.Spec) throws(UsageError) {
+    if !arguments.flag("detach"), let option = Self.ofDeclaredProcess.map(\.name).first(where: arguments.isGiven) {
+      throw UsageError("--\(option) needs -d", path: arguments.path)
+    }
+    for text in arguments.all("security-opt") {
+      guard let option = DockerSyntax.SecurityOption(text) else {
+        throw arguments.refusal("security-opt", text, DockerSyntax.SecurityOption.accepted)
+      }
+      if option == .unconfinedSeccomp { process.seccomp = .unconfined }
+    }
+    for text in arguments.all("group-add") {
+      guard let group = UInt32(text) else { throw arguments.refusal("group-add", text, "the number of a group") }
+      process.supplementaryGroups.append(Int64(group))
+    }
+    for text in arguments.all("ulimit") {
+      let (name, value) = Self.pair(text)
+      let amounts = (value ?? "").split(separator: ":", omittingEmptySubsequences: false).map { Int64($0) }
+      guard amounts.count <= 2, let soft = amounts[0], let hard = amounts[amounts.count - 1] else {
+        throw arguments.refusal("ulimit", text, "NAME=SOFT[:HARD], such as nofile=1024:4096; -1 is unlimited")
+      }
+      process.limits.ulimits[name] = .init(soft: soft, hard: hard)
+    }
+    if let text = arguments.value("stop-signal") {
+      guard SignalName.number(text) != nil else {
+        throw arguments.refusal("stop-signal", text, "a signal such as SIGTERM, HUP or SIGRTMIN+3, or its number")
+      }
+      process.stop.signal = .text(text)
+    }
+    if arguments.isGiven("stop-timeout") { process.stop[.gracePeriod] = .integer(try count("stop-timeout") ?? 0) }
+    for text in arguments.all("log-opt") {
+      switch Self.pair(text) {
+      case ("max-size", let size?): process.log[.maxSize] = try RunOptions.size(size, option: "log-opt", arguments)
+      case ("max-file", let count?) where Int64(count) != nil: process.log[.maxFiles] = Int64(count)?.json
+      default: throw arguments.refusal("log-opt", text, "max-size=SIZE, max-file=COUNT")
+      }
+    }
+    // Mistakes are reported before an image is pulled.
+    _ = try (capabilityNames("cap-add"), capabilityNames("cap-drop"))
+    _ = try (time("health-interval"), time("health-timeout"), count("health-retries"))
+  }
+
+  /// Adds the rest.
+  ///
+  /// - Parameter image: `nil`: the process is a program of the node.
+  func complete(_ process: inout V1.Process.Spec, in image: V1.Image.Configuration?) throws(UsageError) {
+    var added = try capabilityNames("cap-add")
+    var dropped = try capabilityNames("cap-drop")
+    if !added.isEmpty || !dropped.isEmpty {
+      if added.contains("ALL") { added = LinuxCapability.names.subtracting(dropped) }
+      // Only images have a default set.
+      if image == nil { dropped.insert("ALL") }
+      let user = arguments.value("user") ?? image?.user ?? ""
+      process.capabilities = DockerSyntax.capabilities(adding: added, dropping: dropped, user: user)
+    }
+    guard let option = Self.healthNames.first(where: arguments.isGiven) else { return }
+    let inherited = image?.healthCheck ?? .empty
+    let test = arguments.value("health-cmd")?.nonEmpty.map { ["CMD-SHELL", $0] } ?? inherited.test
+    guard test.count > 1, test[0] != "NONE" else {
+      throw UsageError("--\(option) needs --health-cmd, or an image with a HEALTHCHECK", path: arguments.path)
+    }
+    func duration(_ option: String, or ofImage: Int64?) throws(UsageError) -> JSON {
+      let milliseconds = [try time(option), ofImage].compactMap { $0 }.first { $0 > 0 }
+      return Duration.milliseconds(milliseconds ?? 30_000).json
+    }
+    let probe = V1.Process.Spec.Probes.Readiness(
+      exec: (test[0] == "CMD" ? [] : ["/bin/sh", "-c"]) + test.dropFirst(),
+      interval: try duration("health-interval", or: inherited.intervalMilliseconds),
+      timeout: try duration("health-timeout", or: inherited.timeoutMilliseconds),
+      failures: try count("health-retries") ?? inherited.retries.flatMap { $0 > 0 ? $0 : nil })
+    // Docker passes clients on to an unhealthy container.
+    process.probes = .init(holdClients: false, readiness: probe)
+  }
+
+  private func capabilityNames(_ option: String) throws(UsageError) -> Set<String> {
+    let names = DockerSyntax.capabilityNames(arguments.all(option))
+    if let unknown = names.subtracting(LinuxCapability.names).subtracting(["ALL"]).min() {
+      throw arguments.refusal(option, unknown, "ALL, " + LinuxCapability.names.sorted().joined(separator: ", "))
+    }
+    return names
+  }
+
+  /// In milliseconds.
+  private func time(_ option: String) throws(UsageError) -> Int64? {
+    guard let text = arguments.value(option) else { return nil }
+    guard let milliseconds = Quantity.parse(text, .duration) else {
+      throw arguments.refusal(option, text, Quantity.Unit.duration.accepted)
+    }
+    return milliseconds
+  }
+}

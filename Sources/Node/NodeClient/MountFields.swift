@@ -1,0 +1,78 @@
+import Arguments
+import ContainersSchema
+import JSON
+import Model
+
+/// `--mount`, whose value is a line of CSV with a `NAME=VALUE` in each field.
+extension ParsedArguments {
+  private static let fieldAliases = ["src": "source", "dst": "target", "destination": "target", "ro": "readonly"]
+  private static let fieldsByType = [
+    "bind": ["source", "target", "readonly", "bind-propagation", "consistency"],
+    "volume": ["source", "target", "readonly", "volume-subpath", "volume-nocopy"],
+    "tmpfs": ["target", "tmpfs-size", "tmpfs-mode"],
+  ]
+
+  func mount(fields text: String, isAdministrator: Bool) throws -> V1.Cell.Spec.Mount {
+    func fault(_ accepted: String) -> UsageError { refusal("mount", text, accepted) }
+    guard let line = Self.csvFields(text) else { throw fault("quotes in pairs") }
+    var fields: [String: String] = [:]
+    for (name, value) in line.map(DockerOptions.pair) {
+      let key = Self.fieldAliases[name.lowercased()] ?? name.lowercased()
+      guard value != nil || ["readonly", "volume-nocopy"].contains(key) else {
+        throw fault("NAME=VALUE,... such as type=bind,source=./data,target=/data")
+      }
+      fields[key] = value ?? "true"
+    }
+    func flag(_ name: String) throws(UsageError) -> Bool {
+      let values = ["true": true, "1": true, "false": false, "0": false]
+      guard let value = values[fields[name]?.lowercased() ?? "false"] else { throw fault("\(name)=true or false") }
+      return value
+    }
+    let type = fields.removeValue(forKey: "type") ?? "volume"
+    guard let known = Self.fieldsByType[type] else { throw fault("type=bind, volume or tmpfs") }
+    guard fields.keys.allSatisfy(known.contains) else {
+      throw fault("for type=\(type), the fields \(known.joined(separator: ", "))")
+    }
+    guard let target = fields["target"], target.hasPrefix("/") else { throw fault("a target that begins with /") }
+    let source = fields["source"] ?? ""
+    let isReadOnly = try flag("readonly")
+    switch type {
+    case "tmpfs":
+      guard ["1777", "01777"].contains(fields["tmpfs-mode"] ?? "1777") else { throw fault("tmpfs-mode=1777") }
+      let size = try RunOptions.size(fields["tmpfs-size"] ?? RunOptions.tmpfsSize, option: "mount", self)
+      return .init(target: Self.mountPoint(target), tmpfs: size)
+    case "bind":
+      guard ["private", "rprivate"].contains(fields["bind-propagation"] ?? "private") else {
+        throw fault("bind-propagation=private or rprivate")
+      }
+      guard let mount = Self.bind(source, to: target, isReadOnly: isReadOnly, isAdministrator: isAdministrator) else {
+        throw fault("a source that exists")
+      }
+      return mount
+    default:
+      guard ResourceName.isValid(source) else { throw fault("the name of a volume as source, with a-z, 0-9 and -") }
+      return .init(
+        target: Self.mountPoint(target), mode: isReadOnly ? .readOnly : .readWrite, volume: source,
+        subPath: fields["volume-subpath"], copy: try flag("volume-nocopy") ? false : nil)
+    }
+  }
+
+  /// A field in double quotes may contain commas. `nil` if a quote is not closed.
+  private static func csvFields(_ text: String) -> [String]? {
+    var fields = [""]
+    var isQuoted = false
+    var previous: Character?
+    for character in text {
+      if character == "\"" {
+        if !isQuoted, previous == "\"" { fields[fields.count - 1].append(character) }
+        isQuoted.toggle()
+      } else if character == ",", !isQuoted {
+        fields.append("")
+      } else {
+        fields[fields.count - 1].append(character)
+      }
+      previous = character
+    }
+    return isQuoted ? nil : fields
+  }
+}
