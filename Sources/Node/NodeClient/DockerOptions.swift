@@ -8,11 +8,7 @@ import Model
 /// The options of `docker run` that only cells have, as fields of the cell and of its process.
 struct DockerOptions {
   /// As for Docker they end at the image, since programs have options such as `-l` and `--device`, too.
-  static let all: [Option] = (ofCell + ofProcess).map { option in
-    var option = option
-    option.precedesOperands = true
-    return option
-  }
+  static let all: [Option] = (ofCell + ofProcess).map(\.beforeOperands)
 
   private static let ofCell: [Option] = [
     .value(

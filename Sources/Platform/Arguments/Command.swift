@@ -72,12 +72,20 @@ public struct Option: Sendable {
   public var completion: Completion
   /// Other names that are accepted; values are read by ``name``.
   public var aliases: [String] = []
-  /// After the operands of a command that runs another one, it begins that command like any unknown word.
-  public var precedesOperands = false
 
   public func aliased(_ names: String...) -> Option {
     var option = self
     option.aliases += names
+    return option
+  }
+
+  /// See ``beforeOperands``.
+  var isLeading = false
+
+  /// In a command that runs another, the same word after the operands belongs to that other command.
+  public var beforeOperands: Option {
+    var option = self
+    option.isLeading = true
     return option
   }
 

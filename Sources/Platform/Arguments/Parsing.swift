@@ -28,7 +28,7 @@ extension Command {
         break
       }
       if command.runsCommand, positional.count == command.operands.count,
-        !options.contains(where: { !$0.precedesOperands && $0.begins(argument) })
+        !options.contains(where: { !$0.isLeading && $0.begins(argument) })
       {
         parsed.rest = Array(arguments[(index - 1)...])
         break
