@@ -1,4 +1,5 @@
 import Arguments
+import CellCommands
 import Client
 import CommonSchema
 import ComposeFormat
@@ -77,32 +78,10 @@ struct OneOff {
   ) async throws {
     let metadata = V1.Manifest.Metadata(
       name: name, labels: [Names.projectLabel: application.name, Self.label: service])
-    func manifest(_ spec: V1.Cell.Spec) -> JSON {
-      V1.Manifest(apiVersion: "aether/v1", kind: V1.Cell.kind, metadata: metadata, spec: spec.json).json
-    }
     var process = command.with([.stop: container[.stop], .log: container[.log]])
     process.restart.policy = .never
     if arguments.flag("tty") || container.tty { process.tty = true }
-    // Until the command has started the cell must stay, so that a failure can be read.
-    let created = V1.Resource(
-      try await application.call("POST", "/v1/cells", body: manifest(cell.without(.autoRemove))))
-    do {
-      _ = try await application.call(
-        "POST", "/v1/processes", body: V1.Manifest(V1.Process.kind, name + "/main", process).json)
-      try await Waiting.poll(.now + .seconds(300)) {
-        let host = try await application.client.resource(Application.path(V1.Cell.kind, name))
-        if host.phase == "Failed" { throw APIError(.failedPrecondition, host.message) }
-        let main = try await application.client.resource(Application.path(V1.Process.kind, name + "/main"))
-        if main.processStatus.lastExit?.reason == .startFailed { throw APIError(.failedPrecondition, main.message) }
-        return (main.processStatus.startedAt != nil, "\(name) has not started: \(main.message)")
-      }
-      if arguments.flag("rm") {
-        _ = try await application.call("PUT", Application.path(V1.Cell.kind, name), body: manifest(cell))
-      }
-    } catch {
-      // The first error is the one to tell.
-      try? await application.delete([created])
-      throw error
-    }
+    let spec = arguments.flag("rm") ? cell : cell.without(.autoRemove)
+    try await RunCommand.declare(metadata, spec, process, application.client)
   }
 }

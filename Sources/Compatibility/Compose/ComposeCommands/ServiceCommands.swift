@@ -4,6 +4,7 @@ import CommonSchema
 import ComposePlanning
 import ContainersSchema
 import JSON
+import Linux
 import Model
 
 /// `aether compose stop`, `kill`, `start`, `restart` and `wait`.
@@ -27,10 +28,8 @@ enum ServiceCommands {
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let text = arguments.value("signal") ?? ""
-    let word = Int32(text).map { SignalName.name($0) } ?? text.uppercased()
-    let signal = word.hasPrefix("SIG") ? word : "SIG" + word
-    guard SignalName.number(signal) != nil else {
-      throw UsageError("--signal is \"\(text)\"; accepted: a signal such as SIGHUP, HUP or 1", path: arguments.path)
+    guard let signal = PosixSignal(name: text)?.description else {
+      throw UsageError("--signal is \"\(text)\"; accepted: \(PosixSignal.accepted)", path: arguments.path)
     }
     let scope = try await Scope(arguments)
     let pods = try await arguments.flag("remove-orphans") ? scope.pods() : scope.ownPods()

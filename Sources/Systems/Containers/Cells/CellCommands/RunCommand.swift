@@ -8,7 +8,7 @@ import NodeClient
 import WebSocket
 
 /// `aether run`: an image, a cell and a process in one line.
-enum RunCommand {
+package enum RunCommand {
   static let command = Command(
     "run", "Run an image or a host program in a new cell",
     discussion: """
@@ -39,7 +39,7 @@ enum RunCommand {
     try await options.fetchImage(client, isWaitedFor: arguments.flag("detach"))
     try await options.createVolumes(client)
     if arguments.flag("detach") {
-      try await declare(options, client)
+      try await declare(options.metadata, options.cell, options.process, client)
       try Output.write(options.name + "\n")
       return 0
     }
@@ -51,22 +51,24 @@ enum RunCommand {
   }
 
   /// Returns when the process has been started. If it cannot be, nothing is left.
-  private static func declare(_ options: RunOptions, _ client: APIClient) async throws {
-    let (cell, process) = (options.name, options.name + "/main")
+  package static func declare(
+    _ metadata: V1.Manifest.Metadata, _ cellSpec: V1.Cell.Spec, _ processSpec: V1.Process.Spec, _ client: APIClient
+  ) async throws {
+    let (cell, process) = (metadata.name, metadata.name + "/main")
     func manifest(_ kind: String, _ name: String, _ spec: JSON) -> JSON {
-      V1.Manifest(kind: kind, metadata: options.metadata.with([.name: .string(name)]), spec: spec).json
+      V1.Manifest(kind: kind, metadata: metadata.with([.name: .string(name)]), spec: spec).json
     }
     // Until the process has started the cell must stay, so that a failure can be read.
-    let spec = options.cell.without(.autoRemove)
+    let spec = cellSpec.without(.autoRemove)
     let path = "/v1/cells/" + APIClient.segment(cell)
     _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
     do {
       try await wait(path, client) { $0.cellStatus.readyAt != nil }
       _ = try await client.call(
-        "POST", "/v1/processes", body: manifest(V1.Process.kind, process, options.process.json))
+        "POST", "/v1/processes", body: manifest(V1.Process.kind, process, processSpec.json))
       try await wait("/v1/processes/" + APIClient.segment(process), client) { $0.processStatus.startedAt != nil }
-      if spec != options.cell {
-        _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, options.cell.json))
+      if spec != cellSpec {
+        _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, cellSpec.json))
       }
     } catch {
       // The first error is the one to tell.
