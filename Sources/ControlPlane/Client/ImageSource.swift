@@ -13,6 +13,8 @@ public struct ImageSource: Sendable {
   private static let pieceBytes = 256 << 10
 
   public let text: String
+  /// Whether a pull draws its progress on a terminal.
+  public var showsProgress = true
 
   public init(_ text: String) { self.text = text }
 
@@ -40,14 +42,14 @@ public struct ImageSource: Sendable {
   private func transfer(_ path: String, destination: String?, _ client: APIClient) async throws -> JSON {
     let credentials = await DockerLogins().credentials(for: [destination ?? text])
     let request: JSON = ["name": .string(text)]
-    defer { Self.show(progress: "") }
+    defer { if showsProgress { Self.show(progress: "") } }
     var last = JSON.null
     try await client.lines(
       "POST", path, body: request.with(["destination": destination?.json, "credentials": credentials])
     ) { line in
       last = line
       let progress = V1.PullProgress(line)
-      guard progress.has(.bytes) else { return }
+      guard showsProgress, progress.has(.bytes) else { return }
       let total = progress.bytesTotal.map { " of \(Readable.bytes($0))" } ?? ""
       Self.show(
         progress: "\(Readable.bytes(progress.bytes))\(total), \(progress.layersDone) of \(progress.layers) layers")
