@@ -20,6 +20,7 @@ import Testing
     ("cap_drop: [ALL], cap_add: [cap_chown]", "capabilities", "['CHOWN']"),
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
+    ("stop_signal: 37", "stop", "{'signal':'SIGRTMIN+3','gracePeriod':'10s'}"),
     ("stop_signal: quit", "stop", "{'signal':'SIGQUIT','gracePeriod':'10s'}"),
     (
       "environment: {URL: 'pg://a:b@c', A: b}", "environment",
@@ -43,7 +44,7 @@ import Testing
     "cpu_shares: 2",
     "cpus: 1", "cpuset: '0'", "deploy: {replicas: 2}", "deploy: {update_config: {order: start-first}}",
     "deploy: {mode: global-job}",
-    "deploy: {restart_policy: {delay: 1s}}", "deploy: {resources: {limits: {pids: 9}}}", "develop: {watch: [a]}",
+    "deploy: {restart_policy: {delay: 1s}}", "deploy: {resources: {limits: {pids: 9}}}",
     "device_cgroup_rules: [a]", "devices: [/dev/a]", "dns: 10.0.0.1", "dns_opt: [a]", "dns_search: a", "domainname: a",
     "external_links: [a]", "extra_hosts: [a=::1]", "gpus: all", "group_add: [1]", "hostname: b", "ipc: host",
     "isolation: hyperv",

@@ -15,7 +15,7 @@ import WebSocket
 /// A run: a new cell with one command, which belongs to the connection that asked for it.
 extension CellRoutes {
   /// Marks the cell while the command runs, so that the next daemon can finish what a killed one began.
-  private static let runAnnotation = "aether/run"
+  private static let runAnnotation = Metadata.attachedRun
 
   @Sendable func run(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["tty", "stdin", "columns", "rows"])
@@ -85,10 +85,11 @@ extension CellRoutes {
   ) {
     var reader = try FieldReader(json, path: "")
     let name = try reader.string("name")
-    let cell = Resource(
-      kind: V1.Cell.kind,
-      metadata: Metadata(name: name, owner: caller.user, annotations: [CellRoutes.runAnnotation: "attached"]),
-      spec: try reader.required("cell"))
+    var metadata = Metadata(name: name, owner: caller.user)
+    metadata.labels = try reader.stringMap("labels")
+    metadata.annotations = try reader.stringMap("annotations")
+    metadata.annotations[CellRoutes.runAnnotation] = "attached"
+    let cell = Resource(kind: V1.Cell.kind, metadata: metadata, spec: try reader.required("cell"))
     let process = Resource(
       kind: V1.Process.kind, metadata: Metadata(name: name + "/main", owner: caller.user),
       spec: try reader.required("process"))

@@ -43,7 +43,7 @@ extension Build {
     try await say("pulling \(name)" + (foreign.map { " for \($0)" } ?? ""))
     do {
       let chosen = foreign.map { Platform(os: $0.os, architecture: $0.architecture, variant: $0.variant) }
-      return try kept(try await service.images.pull(reference, platform: chosen, for: caller))
+      return try kept(try await service.images.pull(reference, platform: chosen, for: caller, logins: request.logins))
     } catch {
       var failure = APIError(building: error)
       if let other { failure.message += "; the node's \(name) is for \(String(showing: other.utf8))" }
