@@ -96,6 +96,9 @@ enum Manifest: Sendable, Equatable {
     // An index of one image often does not name the platform.
     if images.count == 1, images[0].platform == nil { return images[0] }
     let fitting = images.filter { $0.platform?.os == platform.os && $0.platform?.architecture == platform.architecture }
+    if !platform.variant.isEmpty, let image = fitting.first(where: { $0.platform?.variant == platform.variant }) {
+      return image
+    }
     // A variant may need instructions that this processor lacks.
     let common = ["", "v1", "v8"]
     if let image = fitting.first(where: { common.contains($0.platform?.variant ?? "") }) ?? fitting.first {
@@ -108,7 +111,7 @@ enum Manifest: Sendable, Equatable {
   }
 }
 
-/// Finds the image for this machine in an index, and in the indexes that it lists. A value without I/O.
+/// Finds the image for a platform in an index, and in the indexes that it lists. A value without I/O.
 struct IndexSearch {
   private var waiting: [Descriptor] = []
   /// For other platforms.
@@ -118,17 +121,17 @@ struct IndexSearch {
   /// The manifest to read next.
   ///
   /// - Parameter entries: of the index that was read last.
-  mutating func next(after entries: [Descriptor]) throws(ImageError) -> Descriptor {
+  mutating func next(after entries: [Descriptor], for platform: Platform = .current) throws(ImageError) -> Descriptor {
     indexCount += 1
     guard indexCount <= Limits.indexesMax else {
       throw ImageError(.refused, "manifest: there is no image in the first \(Limits.indexesMax) indexes")
     }
     let images = entries.filter { !$0.isNestedIndex }
     waiting += entries.filter(\.isNestedIndex).reversed()
-    if let image = try? Manifest.choose(images) { return image }
+    if let image = try? Manifest.choose(images, for: platform) { return image }
     passed += images
     if let index = waiting.popLast() { return index }
-    return try Manifest.choose(passed)
+    return try Manifest.choose(passed, for: platform)
   }
 }
 

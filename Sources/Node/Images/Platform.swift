@@ -1,10 +1,16 @@
 /// What a program of an image needs to run.
-struct Platform: Sendable, Hashable, CustomStringConvertible {
+package struct Platform: Sendable, Hashable, CustomStringConvertible {
   var os: String
   /// In the words of Go: `amd64`, `arm64`.
   var architecture: String
   /// A level of the architecture, such as `v8`; empty: none.
-  var variant = ""
+  var variant: String
+
+  package init(os: String, architecture: String, variant: String = "") {
+    self.os = os
+    self.architecture = architecture
+    self.variant = variant
+  }
 
   static let current: Platform = {
     #if arch(x86_64)
@@ -16,5 +22,5 @@ struct Platform: Sendable, Hashable, CustomStringConvertible {
     #endif
   }()
 
-  var description: String { "\(os)/\(architecture)" + (variant.isEmpty ? "" : "/\(variant)") }
+  package var description: String { "\(os)/\(architecture)" + (variant.isEmpty ? "" : "/\(variant)") }
 }

@@ -12,20 +12,22 @@ extension ImageStore {
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
     // A digest never stands for something else.
-    if reference.digest != nil, let known = try? image(reference.description, owner: owner) { return known }
+    if reference.digest != nil, options.platform == nil, let known = try? image(reference.description, owner: owner) {
+      return known
+    }
     let client = try sharedClient()
     let mirrors = options.mirrors[reference.registry] ?? []
     var failures: [String] = []
     for mirror in mirrors {
       let repository = Repository(reference, mirror: mirror, options: options, client: client)
-      do throws(ImageError) { return try await pull(reference, owner, repository, progress) } catch {
+      do throws(ImageError) { return try await pull(reference, owner, repository, options.platform, progress) } catch {
         // The disk is full for all of them.
         if error.kind == .cancelled || error.kind == .storage { throw error }
         failures.append("mirror \(error.about(repository.name))")
       }
     }
     let repository = Repository(reference, options: options, client: client)
-    do throws(ImageError) { return try await pull(reference, owner, repository, progress) } catch {
+    do throws(ImageError) { return try await pull(reference, owner, repository, options.platform, progress) } catch {
       let messages = [error.about(repository.name).message] + failures
       throw ImageError(error.kind, messages.joined(separator: "; "))
     }
@@ -44,24 +46,28 @@ extension ImageStore {
   }
 
   private func pull(
-    _ reference: ImageReference, _ owner: String, _ repository: Repository,
+    _ reference: ImageReference, _ owner: String, _ repository: Repository, _ platform: Platform?,
     _ progress: @escaping @Sendable (ImageProgress) -> Void
   ) async throws(ImageError) -> StoredImage {
-    let name = reference.description
-    if reference.digest == nil, let tag = reference.tag, let known = known(name, owner),
+    var name = reference.description
+    if reference.digest == nil, platform == nil, let tag = reference.tag, let known = known(name, owner),
       try await repository.digest(of: tag) == known.source
     {
       return known.image
     }
     var (bytes, digest) = try await repository.manifest(reference.digest ?? reference.tag ?? "latest")
-    let source = digest
+    var source = digest
     var manifest = try Manifest(bytes)
     var search = IndexSearch()
     while case .index(let entries) = manifest {
-      (bytes, digest) = try await repository.manifest(try search.next(after: entries).digest)
+      (bytes, digest) = try await repository.manifest(try search.next(after: entries, for: platform ?? .current).digest)
       manifest = try Manifest(bytes)
     }
     guard case .image(let configuration, let layers) = manifest else { preconditionFailure("it is an index") }
+    if platform != nil {
+      name = "\(reference.registry)/\(reference.repository)@\(digest)"
+      source = digest
+    }
     let document = try await repository.document(configuration)
     let image = ImportedImage(
       digest: digest, names: [name: source], configurationDigest: configuration.digest, configurationBytes: document,

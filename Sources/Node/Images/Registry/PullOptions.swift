@@ -30,6 +30,8 @@ public struct PullOptions: Sendable {
   public var authority: HTTPClient.PEM?
   /// `http://host:port`; `nil` connects directly.
   public var proxy: String?
+  /// Of an image for other machines. It is named by its digest, so that its tag still stands for this machine's.
+  package var platform: Platform?
 
   public init() {}
 }

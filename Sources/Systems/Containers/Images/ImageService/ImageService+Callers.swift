@@ -8,13 +8,13 @@ import Secrets
 /// `docker login` breaks nothing that works without it.
 extension ImageService {
   package func pull(
-    _ reference: ImageReference, for caller: Caller, logins: GivenLogins,
+    _ reference: ImageReference, platform: Platform? = nil, for caller: Caller, logins: GivenLogins,
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
     func pull(with credentials: PullOptions.Credentials?) async throws(ImageError) -> StoredImage {
       try await self.pull(
         reference, owner: caller.user, isAdministrator: caller.isAdministrator, credentials: credentials,
-        progress: progress)
+        platform: platform, progress: progress)
     }
     guard let given = logins[reference] else { return try await pull(with: nil) }
     do throws(ImageError) { return try await pull(with: given) } catch let first where first.isRefusal {

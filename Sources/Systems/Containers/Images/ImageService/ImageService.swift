@@ -46,10 +46,11 @@ public struct ImageService: Service {
   /// - Parameter credentials: `nil`: those of its owner.
   func pull(
     _ reference: ImageReference, owner: String, isAdministrator: Bool = false,
-    credentials: PullOptions.Credentials? = nil,
+    credentials: PullOptions.Credentials? = nil, platform: Platform? = nil,
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
   ) async throws(ImageError) -> StoredImage {
     var options = options(for: owner, isAdministrator: isAdministrator)
+    options.platform = platform
     do throws(APIError) {
       if let credentials {
         options.credentials[reference.registry] = credentials
