@@ -44,7 +44,8 @@ public struct BuildArguments: Sendable {
   }
 
   /// The image or stage that a stage starts from, and the platform that is asked for.
-  public func base(of stage: Containerfile.Stage) throws(ContainerfileError) -> (name: String, platform: BuildPlatform?) {
+  public func base(of stage: Containerfile.Stage) throws(ContainerfileError) -> (name: String, platform: BuildPlatform?)
+  {
     try stage.from.expanding(global) { expansion throws(ContainerfileError) in
       let text = try expansion.word(stage.from.option("platform") ?? "")
       let platform = BuildPlatform(text, on: node)

@@ -31,7 +31,9 @@ extension ImageBuild {
     else { return [] }
     var images: Set<String> = []
     for (index, stage) in file.stages.enumerated() {
-      if let base = try? values.base(of: stage).name, (file.stage(named: base) ?? index) >= index { images.insert(base) }
+      if let base = try? values.base(of: stage).name, (file.stage(named: base) ?? index) >= index {
+        images.insert(base)
+      }
       images.formUnion(stage.instructions.flatMap(\.origins).filter { file.stage(named: $0) == nil && Int($0) == nil })
     }
     let replacements = contexts.values.filter { $0.hasPrefix("docker-image://") }

@@ -140,7 +140,7 @@ enum FileCommands {
       try RunOptions.variable(text, arguments).map { "\($0)=\($1)" } ?? text
     }
     let project = try Project(arguments, services: arguments.allOperands("SERVICE")) { project in
-      let built = project.services.filter { !values.isEmpty && $0.value["build"] != nil }
+      let built = (project.services + project.buildDependencies).filter { !values.isEmpty && $0.value["build"] != nil }
       return Project.override(built.map { ($0.name, ["build": ["args": values.json]]) })
     }
     var findings = project.findings

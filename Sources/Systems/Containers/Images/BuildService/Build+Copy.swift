@@ -66,7 +66,8 @@ extension Build {
     try await say("fetching \(String(showing: source.shown.utf8))")
     if let repository = source.repository {
       let checkout = GitCheckout(
-        address: address, repository: repository, authorization: authorization, proxy: GitProxy(policy, on: service.loop))
+        address: address, repository: repository, authorization: authorization,
+        proxy: GitProxy(policy, on: service.loop))
       let (files, commit) = try await workspace.withinQuota { [cells = service.cells, report] in
         try await checkout.save(in: folder, cell, cells) { try await report(["output": .string(Base64.encode($0))]) }
       }

@@ -140,7 +140,8 @@ actor Build {
 
   private func position(of origin: String) -> Int? {
     guard request.contexts[origin] == nil else { return nil }
-    return request.file.stage(named: origin) ?? Int(origin).flatMap { request.file.stages.indices.contains($0) ? $0 : nil }
+    return request.file.stage(named: origin)
+      ?? Int(origin).flatMap { request.file.stages.indices.contains($0) ? $0 : nil }
   }
 
   /// A named context, or else an image.

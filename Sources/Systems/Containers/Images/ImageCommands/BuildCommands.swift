@@ -35,7 +35,8 @@ extension ImageCommands {
       .value("egress", nil, "HOST", "Allow connections only to this host or HOST:PORT", isRepeatable: true),
       .value("network", nil, "MODE", "Network mode of the build steps", choices: ["default", "none", "host"]),
       .flag("quiet", "q", "Print only the image's name and digest"),
-      .value("progress", nil, "STYLE", "auto and plain print every line; quiet is -q", choices: ["auto", "plain", "quiet"]),
+      .value(
+        "progress", nil, "STYLE", "auto and plain print every line; quiet is -q", choices: ["auto", "plain", "quiet"]),
       .value("cache-from", nil, "IMAGE", "Not supported: the node keeps its own build cache", isRepeatable: true),
       BuildOutput.option,
     ],

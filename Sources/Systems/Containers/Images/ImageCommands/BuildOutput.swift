@@ -20,12 +20,15 @@ struct BuildOutput {
     guard !["", "yaml", "wide", "name"].contains(text) else {
       throw refusal("is \"\(text)\"; accepted: text, json, a directory such as ./out, or type=TYPE,dest=PATH")
     }
-    var fields = text.contains("=") ? ImageCommands.fields(text) : ["type": text == "-" ? "tar" : "local", "dest": text]
+    var fields =
+      text.contains("=") ? ImageCommands.fields(text) : ["type": text == "-" ? "tar" : "local", "dest": text]
     let type = fields.removeValue(forKey: "type") ?? ""
     let destination = fields.removeValue(forKey: "dest")?.nonEmpty
     name = fields.removeValue(forKey: "name")
     let pushes = fields.removeValue(forKey: "push") ?? "false"
-    guard type != "registry", pushes == "false" else { throw refusal("does not push; run aether image push afterwards") }
+    guard type != "registry", pushes == "false" else {
+      throw refusal("does not push; run aether image push afterwards")
+    }
     if let field = fields.keys.min() { throw refusal("has no field \"\(field)\"; accepted: type, dest, name") }
     switch (type, destination) {
     case ("image", nil), ("docker", nil): break

@@ -13,7 +13,12 @@ from building import BUILDAH, build, fails, nothing_is_left, put, start, unpacke
 from node import PROGRAMS, free_port, main, read, same, scenario, write
 
 # All are addresses of that server. To the daemon, the first three are public.
-PUBLIC, PROXIED, DENIED, PRIVATE = "203.0.113.7", "203.0.113.8", "203.0.113.9", "192.168.77.2"
+PUBLIC, PROXIED, DENIED, PRIVATE = (
+    "203.0.113.7",
+    "203.0.113.8",
+    "203.0.113.9",
+    "192.168.77.2",
+)
 WEB = f"http://{PUBLIC}"
 GIT = "git -c user.name=Ada -c user.email=ada@example.com -c protocol.file.allow=always"
 
@@ -30,18 +35,43 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         pass
 
     def do_GET(self):
-        Handler.requests += ((self.connection.getsockname()[0], self.path, self.headers["authorization"]),)
+        Handler.requests += (
+            (
+                self.connection.getsockname()[0],
+                self.path,
+                self.headers["authorization"],
+            ),
+        )
         path, _, query = self.path.partition("?")
         if path.startswith("/to/"):
-            self.wfile.write(f"HTTP/1.0 302 \r\nLocation: {self.path[4:]}\r\n\r\n".encode())
+            self.wfile.write(
+                f"HTTP/1.0 302 \r\nLocation: {self.path[4:]}\r\n\r\n".encode()
+            )
         elif ".git/" in path:
-            variables = {"GIT_PROJECT_ROOT": self.folder, "GIT_HTTP_EXPORT_ALL": "1", "REQUEST_METHOD": self.command}
-            variables |= {"PATH_INFO": path, "QUERY_STRING": query, "CONTENT_TYPE": self.headers["content-type"] or ""}
+            variables = {
+                "GIT_PROJECT_ROOT": self.folder,
+                "GIT_HTTP_EXPORT_ALL": "1",
+                "REQUEST_METHOD": self.command,
+            }
+            variables |= {
+                "PATH_INFO": path,
+                "QUERY_STRING": query,
+                "CONTENT_TYPE": self.headers["content-type"] or "",
+            }
             variables["GIT_PROTOCOL"] = self.headers["git-protocol"] or ""
             body = self.rfile.read(int(self.headers["content-length"] or 0))
             backend = ["git", "-c", "safe.directory=*", "http-backend"]
-            answer = subprocess.run(backend, input=body, env=variables, capture_output=True, check=False).stdout
-            self.wfile.write((b"HTTP/1.0 404 \r\n" if answer.startswith(b"Status") else b"HTTP/1.0 200 \r\n") + answer)
+            answer = subprocess.run(
+                backend, input=body, env=variables, capture_output=True, check=False
+            ).stdout
+            self.wfile.write(
+                (
+                    b"HTTP/1.0 404 \r\n"
+                    if answer.startswith(b"Status")
+                    else b"HTTP/1.0 200 \r\n"
+                )
+                + answer
+            )
         else:
             super().do_GET()
 
@@ -55,8 +85,18 @@ def far_sockets():
     def make():
         # A thread has a network namespace of its own.
         same(ctypes.CDLL(None).unshare(0x40000000), 0)
-        addresses = "".join(f"ip addr add {address}/24 dev far; " for address in [PUBLIC, PROXIED, DENIED, PRIVATE])
-        subprocess.run(["sh", "-ec", f"ip link add far up type veth peer name near netns {os.getpid()}; {addresses}"], check=True)
+        addresses = "".join(
+            f"ip addr add {address}/24 dev far; "
+            for address in [PUBLIC, PROXIED, DENIED, PRIVATE]
+        )
+        subprocess.run(
+            [
+                "sh",
+                "-ec",
+                f"ip link add far up type veth peer name near netns {os.getpid()}; {addresses}",
+            ],
+            check=True,
+        )
         sockets.extend(socket.create_server(("", port)) for port in [80, 443])
 
     thread = threading.Thread(target=make)
@@ -110,7 +150,9 @@ ADD {WEB}/files/packed.tgz local /mixed/
     ours, _ = files(node, text)
     same(node.sh("stat -c '%a %Y' ours/rootfs/renamed"), "600 1000000000")
     put(node, {"Dockerfile": "FROM scratch\n" + text})
-    node.sh(f"env -u http_proxy -u HTTP_PROXY {BUILDAH} build -q --isolation chroot -t oci:peer app")
+    node.sh(
+        f"env -u http_proxy -u HTTP_PROXY {BUILDAH} build -q --isolation chroot -t oci:peer app"
+    )
     same(ours, unpacked(node, "oci:peer", "theirs")[0])
 
     text = f"""ADD --unpack=true --checksum={digest} {WEB}/to//files/a%20b?token=1 /
@@ -122,14 +164,34 @@ ADD --chown=33 --exclude=run {WEB}/shop.git?ref={first}&submodules=false /pinned
 """
     listed, contents = files(node, text)
     same(contents("a b", "unpacked/tool", "head/lib/lib"), ["one", "one", "lib"])
-    same(contents("head/docs/page", "tagged/docs/page", "short/page", "pinned/docs/page"), ["2", "1", "1", "1"])
-    expected = ["./head/run f 755 0:0  1", "./head/etc l 777 0:0 /etc 1", "./pinned/docs/page f 644 33:33  1"]
+    same(
+        contents(
+            "head/docs/page", "tagged/docs/page", "short/page", "pinned/docs/page"
+        ),
+        ["2", "1", "1", "1"],
+    )
+    expected = [
+        "./head/run f 755 0:0  1",
+        "./head/etc l 777 0:0 /etc 1",
+        "./pinned/docs/page f 644 33:33  1",
+    ]
     same(set(expected) - listed, set())
-    same({line.split()[0] for line in listed} & {"./head/.git", "./head/lib/.git", "./pinned/run", "./pinned/lib/lib"}, set())
-    same(node.sh("cd ours/rootfs/tagged; git describe; git status --short; git remote get-url origin"), f"v1\n{WEB}/shop.git")
+    same(
+        {line.split()[0] for line in listed}
+        & {"./head/.git", "./head/lib/.git", "./pinned/run", "./pinned/lib/lib"},
+        set(),
+    )
+    same(
+        node.sh(
+            "cd ours/rootfs/tagged; git describe; git status --short; git remote get-url origin"
+        ),
+        f"v1\n{WEB}/shop.git",
+    )
 
     options = f"--build-context shop={WEB}/shop.git#v1:docs --build-context packed={WEB}/files/packed.tgz"
-    _, contents = files(node, "COPY --from=shop page /\nCOPY --from=packed tool /", options)
+    _, contents = files(
+        node, "COPY --from=shop page /\nCOPY --from=packed tool /", options
+    )
     same(contents("page", "tool"), ["1", "one"])
 
     # Contents decide, not times. What is pinned needs no network.
@@ -137,18 +199,30 @@ ADD --chown=33 --exclude=run {WEB}/shop.git?ref={first}&submodules=false /pinned
     pinned = f"FROM scratch\nADD --checksum={digest} {WEB}/files/tool /\nADD {WEB}/shop.git#{first} /\n"
     before = build(node, text).stdout, build(node, pinned).stdout
     node.sh("touch www/files/tool")
-    same((build(node, text).stdout, build(node, pinned, "--network none").stdout), before)
+    same(
+        (build(node, text).stdout, build(node, pinned, "--network none").stdout), before
+    )
     node.sh("echo two >www/files/tool")
     same(build(node, text).stderr.count("cached"), 1)
     node.sh(f"cd www/shop.git; echo 3 >docs/page; {GIT} commit -qam three")
     same(build(node, text).stderr.count("cached"), 0)
 
     fails(node, pinned, f"-:2: {WEB}/files/tool: its checksum is sha256:", "--no-cache")
-    fails(node, f"FROM scratch\nADD --checksum={first} {WEB}/shop.git /", f"not {first}")
-    fails(node, f"FROM scratch\nADD {WEB}/missing?token=1 /", f"/missing: {PUBLIC} answers with status 404")
+    fails(
+        node, f"FROM scratch\nADD --checksum={first} {WEB}/shop.git /", f"not {first}"
+    )
+    fails(
+        node,
+        f"FROM scratch\nADD {WEB}/missing?token=1 /",
+        f"/missing: {PUBLIC} answers with status 404",
+    )
     fails(node, f"FROM scratch\nADD {WEB}/shop.git#missing /", "remote ref missing")
     fails(node, f"FROM scratch\nADD {WEB}/shop.git#:etc /", "has no folder etc")
-    fails(node, f"FROM scratch\nADD {WEB}{'/to/' * 11}/files/tool /", "more than 10 redirects")
+    fails(
+        node,
+        f"FROM scratch\nADD {WEB}{'/to/' * 11}/files/tool /",
+        "more than 10 redirects",
+    )
     nothing_is_left(node)
 
 
@@ -163,10 +237,20 @@ def addresses_logins_and_quota(node):
     own = socket.create_server(("127.0.0.1", free_port()))
     run(own)
     local, proxy = f"127.0.0.1:{own.getsockname()[1]}", free_port()
-    write(node.folder + "/tinyproxy.conf", f"Port {proxy}\nListen 127.0.0.1\nBasicAuth ada secret\nLogLevel Connect\n")
+    write(
+        node.folder + "/tinyproxy.conf",
+        f"Port {proxy}\nListen 127.0.0.1\nBasicAuth ada secret\nLogLevel Connect\n",
+    )
     node.spawn("stdbuf -oL tinyproxy -d -c tinyproxy.conf >tinyproxy.log")
-    outbound = {"proxy": f"http://127.0.0.1:{proxy}", "proxyLoginFile": write(node.folder + "/login", "ada:secret")}
-    start(node, outbound=outbound | {"noProxy": [PUBLIC], "deny": [DENIED], "ca": node.folder + "/company.pem"})
+    outbound = {
+        "proxy": f"http://127.0.0.1:{proxy}",
+        "proxyLoginFile": write(node.folder + "/login", "ada:secret"),
+    }
+    start(
+        node,
+        outbound=outbound
+        | {"noProxy": [PUBLIC], "deny": [DENIED], "ca": node.folder + "/company.pem"},
+    )
     ada = user(node, "ada")
 
     for path in ["files/tool", "lib.git"]:
@@ -180,23 +264,58 @@ def addresses_logins_and_quota(node):
             (f"{PUBLIC}/to/http://{local}", "is the node itself", ""),
             (local, "namespaces.network", "--network host"),
         ]:
-            fails(node, f"FROM scratch\nADD http://{origin}/{path} /", message, options, ada)
-        same([request for request in Handler.requests if not request[1].startswith("/to/")], [])
-        build(node, f"FROM scratch\nADD http://{PRIVATE}/{path} /", f"--egress {PRIVATE}:80", ada)
+            fails(
+                node,
+                f"FROM scratch\nADD http://{origin}/{path} /",
+                message,
+                options,
+                ada,
+            )
+        same(
+            [
+                request
+                for request in Handler.requests
+                if not request[1].startswith("/to/")
+            ],
+            [],
+        )
+        build(
+            node,
+            f"FROM scratch\nADD http://{PRIVATE}/{path} /",
+            f"--egress {PRIVATE}:80",
+            ada,
+        )
         build(node, f"FROM scratch\nADD http://{local}/{path} /", "--network host")
         count = read(node.folder + "/tinyproxy.log").count(f"CONNECT {PROXIED}:443")
         build(node, f"FROM scratch\nADD https://{PROXIED}/{path} /", prefix=ada)
-        assert read(node.folder + "/tinyproxy.log").count(f"CONNECT {PROXIED}:443") > count
-    fails(node, f"FROM scratch\nADD https://{PROXIED}/to/{WEB}/files/tool /", "from HTTPS to HTTP")
-    for url, message in [(f"http://{local}/lib.git", "is the node itself"), ("file:///tmp/checkout/files", "not allowed")]:
-        node.sh(f"cd www/shop.git; git config -f .gitmodules submodule.lib.url {url}; {GIT} commit -qam moved")
+        assert (
+            read(node.folder + "/tinyproxy.log").count(f"CONNECT {PROXIED}:443") > count
+        )
+    fails(
+        node,
+        f"FROM scratch\nADD https://{PROXIED}/to/{WEB}/files/tool /",
+        "from HTTPS to HTTP",
+    )
+    for url, message in [
+        (f"http://{local}/lib.git", "is the node itself"),
+        ("file:///tmp/checkout/files", "not allowed"),
+    ]:
+        node.sh(
+            f"cd www/shop.git; git config -f .gitmodules submodule.lib.url {url}; {GIT} commit -qam moved"
+        )
         fails(node, f"FROM scratch\nADD {WEB}/shop.git /", message)
 
     # A login goes to its own server only.
-    node.sh(f"cd www/shop.git; git config -f .gitmodules submodule.lib.url http://{PROXIED}/lib.git; {GIT} commit -qam moved")
+    node.sh(
+        f"cd www/shop.git; git config -f .gitmodules submodule.lib.url http://{PROXIED}/lib.git; {GIT} commit -qam moved"
+    )
     Handler.requests = ()
     text = f"ADD {WEB}/to/http://{PROXIED}/files/tool /\nADD --keep-git-dir {WEB}/shop.git /"
-    files(node, text, f"--secret id=HTTP_AUTH_TOKEN_{PUBLIC},src=token --secret id=GIT_AUTH_TOKEN,src=token")
+    files(
+        node,
+        text,
+        f"--secret id=HTTP_AUTH_TOKEN_{PUBLIC},src=token --secret id=GIT_AUTH_TOKEN,src=token",
+    )
     basic = "Basic " + node.sh("printf x-access-token:hunter2 | base64")
     logins = {(PUBLIC, "Bearer hunter2"), (PUBLIC, basic), (PROXIED, None)}
     same({(address, login) for address, _, login in Handler.requests}, logins)

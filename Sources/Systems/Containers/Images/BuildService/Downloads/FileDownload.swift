@@ -96,7 +96,7 @@ private actor HashedFile {
   }
 
   func write(_ bytes: [UInt8]) throws(SystemError) {
-    try bytes.withUnsafeBytes { bytes throws(SystemError) in try file.writeAll(bytes) }
+    try file.writeAll(bytes)
     digest?.update(bytes)
   }
 

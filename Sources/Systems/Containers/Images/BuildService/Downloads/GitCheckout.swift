@@ -75,7 +75,9 @@ struct GitCheckout: Sendable {
     if let authorization {
       let server = "http.\(address.scheme)://\(address.host)/"
       // After a redirect, Git would send the header to the other server.
-      settings += [(server + ".extraHeader", "Authorization: \(authorization)"), (server + ".followRedirects", "false")]
+      settings += [
+        (server + ".extraHeader", "Authorization: \(authorization)"), (server + ".followRedirects", "false"),
+      ]
     }
     var variables = [
       "URL": address.encoded, "REF": repository.ref, "SUBMODULES": "\(repository.hasSubmodules)",
