@@ -446,6 +446,7 @@ export type CellSpec = {
       /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
     /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
     /** Bandwidth limits for each network interface. */ bandwidth?: {
       /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
       /** Outgoing bytes per second. */ egress?: string | number;
@@ -590,6 +591,7 @@ export type DeploymentSpec = {
         /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
       }>;
       /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+      /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
       /** Bandwidth limits for each network interface. */ bandwidth?: {
         /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
         /** Outgoing bytes per second. */ egress?: string | number;
@@ -1298,6 +1300,7 @@ export type PodSpec = {
       /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
     /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
     /** Bandwidth limits for each network interface. */ bandwidth?: {
       /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
       /** Outgoing bytes per second. */ egress?: string | number;

@@ -33,10 +33,12 @@ import Testing
   @Test func whatIsStoredIsReadAgain() throws {
     let text = """
       {"name": "a", "aliases": ["My_DB"], "address": "10.0.0.5", "address6": "fd00::5", "others": [{"name": "b"}],
-       "hosts": {"x": "gateway", "y": "::2"}, "bandwidth": {"egress": 4096}, "labels": {"tier": "web"}, "egress": "all"}
+       "hosts": {"x": "gateway", "y": "::2"}, "bandwidth": {"egress": 4096}, "labels": {"tier": "web"}, "egress": "all",
+       "dns": ["192.0.2.53"]}
       """
     let network = try CellNetwork(JSON.parse(Array(text.utf8)), owner: "ada", cell: "c", field: "network")
     #expect(network.memberships.map(\.aliases) == [["my_db"], []] && network.hosts.count == 2)
+    #expect(network.nameServers == [IPNetwork([192, 0, 2, 53])])
     #expect(CellNetwork(json: network.json) == network)
   }
 

@@ -11,7 +11,7 @@ extension Translation {
   typealias Mount = V1.Cell.Spec.Mount
 
   /// The only value of the secrets and configs of a project.
-  private static let valueKey: JSON = "value"
+  static let valueKey: JSON = "value"
   /// What a secret or config holds; a larger file is mounted where it is.
   private static let valueBytesMax = 512 << 10
   /// Docker allows half of the memory. Only what is written counts.
@@ -193,44 +193,11 @@ extension Translation {
     ])
   }
 
-  private static func spec(_ bytes: [UInt8]) -> JSON {
+  static func spec(_ bytes: [UInt8]) -> JSON {
     guard let text = String(validating: bytes, as: UTF8.self), !text.hasPrefix("sealed:"), !bytes.contains(0) else {
       return V1.Secret.Spec(binary: ["value": Base64.encode(bytes)]).json
     }
     return V1.Secret.Spec(fields: [.data: ["value": .string(text)]]).json
-  }
-
-  /// `/etc/resolv.conf` for `dns`, `dns_search` and `dns_opt`.
-  private mutating func resolver(_ name: String, _ service: Value) -> Mount? {
-    var servers = service["dns"]?.words.filter { !$0.isEmpty } ?? []
-    let (domains, options) = (service["dns_search"]?.words.filter { $0 != "." } ?? [], service["dns_opt"]?.words ?? [])
-    if service["network_mode"]?.text != "host" {
-      // The node must answer: it knows the services, and opens the addresses of its answers.
-      let isPublic = servers.allSatisfy { server in
-        ["1.1.1.", "1.0.0.", "8.8.", "9.9.9.", "208.67."].contains(where: server.hasPrefix)
-      }
-      if !isPublic {
-        findings.error(
-          service["dns"]?.place, "is not supported; remove it. network.dns in aetherd.yaml names the servers for all")
-      } else if !servers.isEmpty {
-        findings.warn(service["dns"]?.place, "has no effect: the node's servers are asked for public names")
-      }
-      servers = domains.isEmpty && options.isEmpty ? [] : ["127.0.0.53"]
-    } else if servers.isEmpty, let given = service["dns_search"] ?? service["dns_opt"] {
-      findings.error(given.place, "needs dns with network_mode: host")
-    }
-    guard !servers.isEmpty else { return .none }
-    let lines =
-      servers.map { "nameserver \($0)\n" }
-      + [("search", domains), ("options", options)].filter { !$1.isEmpty }.map {
-        "\($0) \($1.joined(separator: " "))\n"
-      }
-    let config = Names.resource(project.pod(of: name) + "-resolver")
-    values.append(
-      resource(
-        V1.Config.kind, config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: service.bare,
-        service: name))
-    return Mount(fields: [.config: .string(config), .key: Self.valueKey, .target: "/etc/resolv.conf"])
   }
 }
 

@@ -67,7 +67,9 @@ extension Translation {
         }
       case "bridge", "default":
         // Docker's own bridge knows no names.
-        return V1.Pod.Spec.Network(fields: [.egress: "all", .hosts: JSON.object(hosts).unlessEmpty]).json
+        return V1.Pod.Spec.Network(fields: [
+          .egress: "all", .hosts: JSON.object(hosts).unlessEmpty, .dns: nameServers(of: service),
+        ]).json
       case let text? where text.hasPrefix("service:"): break
       default: findings.error(mode.place, "is not supported; write host, none, bridge or service:NAME, or use networks")
       }
@@ -96,6 +98,7 @@ extension Translation {
     }
     return all.first?.with([
       .others: Array(all.dropFirst()).json.unlessEmpty, .hosts: JSON.object(hosts).unlessEmpty, .egress: "all",
+      .dns: nameServers(of: service),
     ]).json
   }
 

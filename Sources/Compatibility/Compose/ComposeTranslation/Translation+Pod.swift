@@ -9,7 +9,7 @@ extension Translation {
   private static let fieldsOfPod = [
     "ports", "hostname", "domainname", "extra_hosts", "sysctls", "shm_size", "cpuset", "mem_reservation", "pid", "uts",
     "cgroup", "userns_mode", "scale", "deploy.replicas", "deploy.update_config", "deploy.resources.reservations.memory",
-    "x-aether",
+    "dns", "x-aether",
   ]
 
   /// - Parameter hosts: for each service, the first of its pod.

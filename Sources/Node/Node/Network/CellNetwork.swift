@@ -40,6 +40,8 @@ public struct CellNetwork: Sendable, Equatable {
   public var egress: Egress
   /// Names that this cell alone resolves, in lower case.
   public var hosts: [String: Host] = [:]
+  /// The servers that are asked for outside names, from the cell's own addresses. Empty: the node asks its own.
+  public var nameServers: [IPNetwork] = []
   public var bandwidth = Bandwidth()
   /// Of the cell, for the policies of networks.
   public var labels: [String: String] = [:]
@@ -52,7 +54,7 @@ public struct CellNetwork: Sendable, Equatable {
   }
 
   /// Whether it needs more than loopback.
-  public var needsLink: Bool { !memberships.isEmpty || egress != .none || !hosts.isEmpty }
+  public var needsLink: Bool { !memberships.isEmpty || egress != .none || !hosts.isEmpty || !nameServers.isEmpty }
 
   var keys: [NetworkKey] { memberships.map { NetworkKey(owner: owner, name: $0.name) } }
 

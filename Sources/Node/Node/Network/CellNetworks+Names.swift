@@ -22,6 +22,8 @@ extension CellNetworks {
     case records([NameRecord])
     case missing(String)
     case outside
+    /// An outside name, for which the cell has servers of its own.
+    case chosen([NameServer], from: CellResolver)
     case refused
   }
 
@@ -51,12 +53,15 @@ extension CellNetworks {
       }
       return .records([.name("\(holder.rules.network.hostName).\(key.name)")])
     }
-    guard rules(state).hasEgress(member.rules) else { return .refused }
-    switch network.egress {
-    case .none: return .refused
-    case .all: return .outside
-    case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
+    let hasEgress = rules(state).hasEgress(member.rules)
+    // These answers open addresses, so they must come from a server that the cell cannot impersonate.
+    if hasEgress, case .only(let destinations) = network.egress, destinations.contains(where: { $0.matches(name) }) {
+      return .outside
     }
+    if !network.nameServers.isEmpty, let resolver = member.resolver {
+      return .chosen(network.nameServers.map(NameServer.init(address:)), from: resolver)
+    }
+    return hasEgress && network.egress == .all ? .outside : .refused
   }
 
   /// The members of a network that a name stands for, in a random order, which spreads the clients.
@@ -104,25 +109,39 @@ extension CellNetworks {
     case .refused:
       return NameMessage.reply(
         to: message, question, .noSuchName, reason: "\(question.name) is not in the cell's spec.network.egress")
+    case .chosen(let servers, let cell):
+      return await ask(servers, message, overTCP: overTCP, from: cell, on: loop)
+        ?? NameMessage.reply(
+          to: message, question, .serverFailure,
+          reason: "no server of spec.network.dns answered; spec.network.egress must allow them")
     case .outside: break
     }
     let servers = options.nameServers.isEmpty ? NameServer.ofNode() : options.nameServers
+    guard let reply = await ask(servers, message, overTCP: overTCP, from: nil, on: loop) else {
+      return NameMessage.reply(to: message, question, .serverFailure, reason: "no name server of the node answered")
+    }
+    let addresses = NameMessage.addresses(reply, question)
+    if let own = addresses.first(where: { isGuarded($0.address) }) {
+      return NameMessage.reply(
+        to: message, question, .noSuchName,
+        reason: "\(question.name) resolves to \(own.address), an address of the node")
+    }
+    learn(addresses, of: question.name, for: id)
+    return reply
+  }
+
+  private func ask(
+    _ servers: [NameServer], _ message: [UInt8], overTCP: Bool, from cell: CellResolver?, on loop: EventLoop
+  ) async -> [UInt8]? {
     // Each server is asked twice, while the client still waits.
     for server in (servers + servers).prefix(4) {
-      guard let reply = await server.ask(message, overTCP: overTCP, on: loop) else { continue }
+      guard let reply = await server.ask(message, overTCP: overTCP, from: cell, on: loop) else { continue }
       let code = reply[3] & 0x0f
       // Another server may have an answer.
       if code == NameMessage.Code.serverFailure.rawValue || code == 5, server != servers.last { continue }
-      let addresses = NameMessage.addresses(reply, question)
-      if let own = addresses.first(where: { isGuarded($0.address) }) {
-        return NameMessage.reply(
-          to: message, question, .noSuchName,
-          reason: "\(question.name) resolves to \(own.address), an address of the node")
-      }
-      learn(addresses, of: question.name, for: id)
       return reply
     }
-    return NameMessage.reply(to: message, question, .serverFailure, reason: "no name server of the node answered")
+    return nil
   }
 
   private func isGuarded(_ address: IPNetwork) -> Bool {

@@ -10,12 +10,14 @@ final class CellResolver: @unchecked Sendable {
 
   /// The address in the cell's resolv.conf; port 53 is redirected to `port`, so that a cell can run its own DNS server.
   static let address: [UInt8] = [127, 0, 0, 53]
+  /// Redirected as well: Docker answers there, and the configuration files of many images name it.
+  static let dockerAddress: [UInt8] = [127, 0, 0, 11]
   static let port: UInt16 = 30_053
   private static let questionsMax = 256
   private static let connectionsMax = 32
   private static let connectionTime = Duration.seconds(30)
 
-  /// nftables rules for the network namespace of the cell.
+  /// nftables rules for the network namespace of the cell. They match only what its own processes send.
   static let redirection = """
     table ip aether
     delete table ip aether
@@ -24,6 +26,8 @@ final class CellResolver: @unchecked Sendable {
         type nat hook output priority -100; policy accept;
         ip daddr 127.0.0.53 udp dport 53 dnat to 127.0.0.53:30053
         ip daddr 127.0.0.53 tcp dport 53 dnat to 127.0.0.53:30053
+        ip daddr 127.0.0.11 udp dport 53 dnat to 127.0.0.53:30053
+        ip daddr 127.0.0.11 tcp dport 53 dnat to 127.0.0.53:30053
       }
     }
 
@@ -68,6 +72,17 @@ final class CellResolver: @unchecked Sendable {
       throw SystemError("listen", "127.0.0.53:\(port) in the cell", errno: code)
     }
     return raw
+  }
+
+  /// A socket in the cell's network, whose packets pass the same rules as those of its processes. On the loop only.
+  ///
+  /// - Returns: a negative number if that fails.
+  func openSocket(family: Int32, type: Int32) -> Int32 {
+    // SIOCGSKNS gives the namespace of a socket, which saves each cell a descriptor.
+    let namespace = datagrams < 0 ? -1 : ioctl(datagrams, 0x894C)
+    guard namespace >= 0 else { return -1 }
+    defer { Glibc.close(namespace) }
+    return clinux_socket_in(namespace, family, type, 0)
   }
 
   private func start() {

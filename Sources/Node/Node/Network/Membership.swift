@@ -69,6 +69,17 @@ extension CellNetwork {
           message: "is \(member.value.text()); accepted: addresses and gateway")
       }
     }
+    for (index, text) in json["dns"].words.enumerated() {
+      guard let server = IPNetwork(address: text),
+        ![CellResolver.address, CellResolver.dockerAddress].contains(server.address)
+      else {
+        throw .invalid(
+          field: "\(field).dns[\(index)]",
+          message: "is '\(text.prefix(100))'; accepted: an address other than 127.0.0.11 and 127.0.0.53, "
+            + "where the node answers")
+      }
+      nameServers.append(server)
+    }
     bandwidth = Bandwidth(json["bandwidth"])
     labels = json["labels"].texts
   }
@@ -96,6 +107,7 @@ extension CellNetwork {
       "others": memberships.count > 1 ? .array(memberships.dropFirst().map(\.json)) : nil,
       "hosts": hosts.isEmpty ? nil : .object(names), "labels": labels.isEmpty ? nil : .object(tags),
       "bandwidth": bandwidth == Bandwidth() ? nil : bandwidth.json,
+      "dns": nameServers.isEmpty ? nil : .array(nameServers.map { .string("\($0)") }),
     ])
   }
 

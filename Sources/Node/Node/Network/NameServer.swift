@@ -22,6 +22,11 @@ public struct NameServer: Sendable, Hashable {
     }
   }
 
+  init(address: IPNetwork) {
+    self.address = address
+    port = 53
+  }
+
   /// The servers of resolv.conf(5).
   static func ofNode() -> [NameServer] {
     let text = (try? Files.text("/etc/resolv.conf")) ?? ""
@@ -34,8 +39,9 @@ public struct NameServer: Sendable, Hashable {
 
   /// Sends one query and waits for the answer. On the loop only.
   ///
+  /// - Parameter cell: the resolver of the cell from which the query is sent; `nil`: from the node.
   /// - Returns: nil after a timeout.
-  func ask(_ message: [UInt8], overTCP: Bool, on loop: EventLoop) async -> [UInt8]? {
+  func ask(_ message: [UInt8], overTCP: Bool, from cell: CellResolver? = nil, on loop: EventLoop) async -> [UInt8]? {
     guard let question = NameQuestion(message) else { return nil }
     // A new random id and source port make it hard to spoof the answer.
     let number = UInt16.random(in: 0...(.max))
@@ -43,7 +49,7 @@ public struct NameServer: Sendable, Hashable {
     asked[0] = UInt8(number >> 8)
     asked[1] = UInt8(truncatingIfNeeded: number)
     let exchange = NameExchange(asked, question, overTCP: overTCP, loop: loop)
-    guard var answer = await exchange.run(self) else { return nil }
+    guard var answer = await exchange.run(self, from: cell) else { return nil }
     answer[0] = message[0]
     answer[1] = message[1]
     return answer
@@ -74,16 +80,17 @@ private final class NameExchange: @unchecked Sendable {
     unsent = overTCP ? [UInt8(message.count >> 8), UInt8(truncatingIfNeeded: message.count)] + message : message
   }
 
-  func run(_ server: NameServer) async -> [UInt8]? {
+  func run(_ server: NameServer, from cell: CellResolver?) async -> [UInt8]? {
     await withCheckedContinuation { continuation in
       self.continuation = continuation
-      loop.execute { self.start(server) }
+      loop.execute { self.start(server, from: cell) }
     }
   }
 
-  private func start(_ server: NameServer) {
+  private func start(_ server: NameServer, from cell: CellResolver?) {
     let type = Int32((overTCP ? SOCK_STREAM : SOCK_DGRAM).rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue)
-    socket = Glibc.socket(server.address.isIPv6 ? AF_INET6 : AF_INET, type, 0)
+    let family = server.address.isIPv6 ? AF_INET6 : AF_INET
+    socket = cell?.openSocket(family: family, type: type) ?? Glibc.socket(family, type, 0)
     let address = server.address.address
     guard socket >= 0, clinux_connect_address(socket, address, Int32(address.count), server.port) == 0 else {
       return end(nil)

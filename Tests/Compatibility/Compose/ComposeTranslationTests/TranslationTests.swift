@@ -67,6 +67,13 @@ import Testing
     #expect(isReported || result.workloads[0].pod != plain.workloads[0].pod)
   }
 
+  @Test func nameServers() {
+    let result = translation("dns: [127.0.0.11, 127.0.0.1, 192.0.2.53, 10.0.0.1]")
+    #expect(result.workloads[0].spec.network?.dns == ["127.0.0.1", "192.0.2.53", "10.0.0.1"])
+    #expect(result.findings.errors.isEmpty && result.findings.warnings.count == 1)
+    #expect(translation("dns: pihole").findings.errors.count == 1)
+  }
+
   @Test func namesThatBecomeEqualAreRefused() {
     let result = Translation(project("services: {a_b: {image: x}, a-b: {image: x}}"), Surroundings())
     #expect(result.findings.errors.count == 1)

@@ -7,6 +7,7 @@ import json
 import select
 import socket
 import struct
+import threading
 import time
 
 from node import main, read, same, scenario, until
@@ -66,13 +67,29 @@ class Place:
             return False
         return True
 
-    def resolve(self, name, kind=A):
-        """None: there is no such name."""
+    def serve_names(self, answer):
+        """Answers every query on port 53 with that address, and returns the list of those who have asked."""
+        server, clients = self.datagrams(53), []
+        server.settimeout(None)
+
+        def serve():
+            while True:
+                query, client = server.recvfrom(512)
+                clients.append(client[0])
+                record = struct.pack("!3HIH", 0xC00C, A, 1, 60, 4) + socket.inet_aton(answer)
+                server.sendto(query[:2] + struct.pack("!5H", 0x8180, 1, 1, 0, 0) + query[12:] + record, client)
+
+        threading.Thread(target=serve, daemon=True).start()
+        return clients
+
+    def resolve(self, name, kind=A, server="127.0.0.53", tcp=False):
+        """None: there is no such name. Empty: no server has answered."""
         labels = b"".join(bytes([len(label)]) + label.encode() for label in name.split("."))
         query = struct.pack("!6H", 7, 0x100, 1, 0, 0, 0) + labels + struct.pack("!BHH", 0, kind, 1)
-        with self.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-            client.sendto(query, ("127.0.0.53", 53))
-            reply = client.recv(512)
+        with self.socket(socket.AF_INET, socket.SOCK_STREAM if tcp else socket.SOCK_DGRAM) as client:
+            client.connect((server, 53))
+            client.send(struct.pack("!H", len(query)) + query if tcp else query)
+            reply = client.recv(514)[2 * tcp :]
         if reply[3] & 15 == 3:
             return None
         rest, found = reply[len(query) :], []
@@ -227,6 +244,36 @@ def members_find_each_other_and_outlive_the_daemon(node):
     node.sh("aether delete cell db web early apart proxy")
     until(lambda: not node.succeeds("aether get network shop_back"))
     until(world.is_clean)
+
+
+@scenario
+def chosen_name_servers_obey_egress(node):
+    world = World(node)
+    world.apply(
+        network("lan", range="172.27.0.0/24"),
+        cell("hole", "lan", address="172.27.0.2"),
+        cell("inside", "lan", address="172.27.0.3", dns=["172.27.0.2"], egress=[{"to": "listed.test"}]),
+        cell("allowed", "lan", dns=[OUTSIDE], egress=[{"to": OUTSIDE, "ports": [53]}]),
+        cell("blocked", "lan", dns=[OUTSIDE], egress="all"),
+    )
+    hole, inside, allowed, blocked = world.cells("hole", "inside", "allowed", "blocked")
+    of_hole, of_outside = hole.serve_names(OUTSIDE), world.outside.serve_names("192.0.2.7")
+    world.here.serve_names("192.0.2.8")
+
+    # Docker's address answers as well, beside a server of the cell's own.
+    hole.listen(53)
+    for server in ["127.0.0.11", "127.0.0.53"]:
+        same([hole.resolve("inside", server=server, tcp=tcp) for tcp in (False, True)], [["172.27.0.3"]] * 2)
+    same(hole.resolve("inside", server="127.0.0.1"), [OUTSIDE])
+    assert not inside.reaches("172.27.0.2", 30053)
+
+    same((blocked.resolve("a.test"), of_outside), ([], []))
+    same((allowed.resolve("a.test"), allowed.resolve("hole"), of_outside), (["192.0.2.7"], ["172.27.0.2"], [NODE]))
+    same((inside.resolve("a.test"), of_hole[-1]), ([OUTSIDE], "172.27.0.3"))
+    same((inside.resolve("listed.test"), inside.reaches(OUTSIDE)), (["192.0.2.8"], False))
+    world.restart()
+    same(allowed.resolve("a.test", server="127.0.0.11"), ["192.0.2.7"])
+    node.refuses("aether apply -f -", "spec.network.dns[0]", json.dumps(cell("loop", "lan", dns=["127.0.0.11"])))
 
 
 @scenario

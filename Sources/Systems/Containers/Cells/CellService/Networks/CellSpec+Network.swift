@@ -11,6 +11,9 @@ extension CellSpec {
     if isInMachine, let network, network.networkCount > 1 {
       throw .invalid("spec.network.others", "is not possible in a machine, which has one link", accepted: "one network")
     }
+    if isInMachine, declared.network?.dns.isEmpty == false {
+      throw .invalid("spec.network.dns", "is not possible in a machine", accepted: "network.dns of the daemon")
+    }
     for (index, port) in publishedPorts.enumerated() where port.isDirect {
       let address = IPNetwork(port.hostAddress)
       let clientAddress = declared.ports[index].clientAddress
