@@ -17,6 +17,7 @@ extension CellConfiguration {
     podNamespaces = pod.namespaces.intersection(always.union(namespaces.intersection(.user)))
     namespaces = namespaces.subtracting(always).union(podNamespaces)
     hostname = pod.namespaces.contains(.uts) ? pod.effectiveHostname : nil
+    domainname = pod.domainname
     hasPodMounts = namespaces.contains(.mount) && pod.namespaces.contains(.mount)
     if podNamespaces.contains(.user) { (userMap, groupMap) = (pod.userMap, pod.groupMap) }
   }

@@ -23,10 +23,11 @@ struct EtcFiles: Equatable {
     var lines =
       cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts
     if !lines.isEmpty, !lines.hasSuffix("\n") { lines += "\n" }
-    // Hostnames are free text, but hosts(5) separates names by white space.
-    if name.utf8.allSatisfy({ $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: "#") }) {
-      lines += "\(address?.description ?? "127.0.1.1") \(name)\n"
+    // The first is what `hostname -f` prints. Both are free text, but hosts(5) separates names by white space.
+    let names = [cell.domainname.map { "\(name).\($0)" }, name].compactMap { $0 }.filter { name in
+      name.utf8.allSatisfy { $0 > 0x20 && $0 != 0x7f && $0 != UInt8(ascii: "#") }
     }
+    if !names.isEmpty { lines += "\(address?.description ?? "127.0.1.1") \(names.joined(separator: " "))\n" }
     texts["hosts"] = lines
     // Also when the cell has no network yet: it can get one while it runs.
     if cell.namespaces.contains(.network) {

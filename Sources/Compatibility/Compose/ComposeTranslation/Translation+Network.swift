@@ -88,7 +88,10 @@ extension Translation {
         findings.error(fixed.place, "belongs to one container; remove it, or replicas and start-first")
       }
       var seen = Set<String>()
-      let aliases = (names + (attachment["aliases"]?.words ?? [])).filter {
+      // The node answers for SERVICE.NETWORK, unless the network's name has lost more than its underscores.
+      let network = project.declarations["networks"]?[key]?["name"]?.text ?? key
+      let qualified = network.dropFirst().dropLast().contains(".") ? ["\(name).\(network)"] : []
+      let aliases = (names + qualified + (attachment["aliases"]?.words ?? [])).filter {
         !$0.isEmpty && seen.insert($0.lowercased()).inserted
       }
       return V1.Pod.Spec.Network(fields: [

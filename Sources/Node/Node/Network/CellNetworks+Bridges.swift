@@ -31,8 +31,8 @@ extension CellNetworks {
   }
 
   /// Decides on the links of a cell, in the order of its networks. Changes nothing.
-  func places(for id: String, _ cell: CellNetwork, existing: [Attachment], _ state: State) throws(NodeError) -> [Place]
-  {
+  func places(for request: Request, existing: [Attachment], _ state: State) throws(NodeError) -> [Place] {
+    let cell = request.network
     if cell.hosts.values.contains(.gateway), !cell.keys.contains(where: { state.declared[$0] != nil }) {
       throw .invalid(field: "network.hosts", message: "gateway needs a declared Network")
     }
@@ -58,17 +58,17 @@ extension CellNetworks {
           && state.claimed.intersection(link.addresses).isSubset(of: membership.addresses)
       }
       let addresses =
-        if let kept { kept.addresses } else { try choose(for: id, cell.cell, membership, network, state, field: field) }
+        if let kept { kept.addresses } else { try choose(for: request, membership, network, state, field: field) }
       places.append(Place(key: key, network: network, addresses: addresses, attachment: kept))
     }
     return places
   }
 
   private func choose(
-    for id: String, _ name: String, _ membership: CellNetwork.Membership, _ network: DeclaredNetwork, _ state: State,
+    for request: Request, _ membership: CellNetwork.Membership, _ network: DeclaredNetwork, _ state: State,
     field: String
   ) throws(NodeError) -> [IPNetwork] {
-    func isTaken(_ address: IPNetwork) -> Bool { state.holders[address].map { $0 != id } ?? false }
+    func isTaken(_ address: IPNetwork) -> Bool { state.holders[address].map { $0 != request.id } ?? false }
     for address in membership.addresses {
       let holder = state.holders[address].flatMap { state.members[$0]?.rules.network.cell } ?? "another cell"
       guard let problem = network.refusal(of: address) ?? (isTaken(address) ? "is in use by \(holder)" : nil) else {
@@ -78,9 +78,16 @@ extension CellNetworks {
         field: "\(field).address\(address.isIPv6 ? "6" : "")",
         message: "in network \(membership.name), \(address) \(problem)")
     }
-    let addresses = network.ranges.compactMap { range in
-      membership.addresses.first(where: range.contains)
-        ?? DeclaredNetwork.freeAddress(in: range, for: name) { isTaken($0) || state.claimed.contains($0) }
+    func isFree(_ address: IPNetwork) -> Bool { !isTaken(address) && !state.claimed.contains(address) }
+    let vacated = state.groups[network.definition.key]?.vacated ?? [:]
+    let slot = request.slot?.name
+    let inherited = (slot.flatMap { vacated[$0] }?.addresses ?? []).filter(isFree)
+    let reserved = Set(vacated.values.flatMap(\.addresses))
+    let name = slot ?? request.network.cell
+    let addresses = network.ranges.compactMap { range -> IPNetwork? in
+      if let address = (membership.addresses + inherited).first(where: range.contains) { return address }
+      return DeclaredNetwork.freeAddress(in: range, for: name) { !isFree($0) || reserved.contains($0) }
+        ?? DeclaredNetwork.freeAddress(in: range, for: name) { !isFree($0) }
     }
     let count = state.bridges[network.number]?.count ?? 0
     guard addresses.count == network.ranges.count, count < DeclaredNetwork.membersMax else {

@@ -13,6 +13,8 @@ extension CellNetworks {
     var isJail: Bool
     var replicaOf: String?
     var onEvent: @Sendable (Event) -> Void
+
+    var slot: ReplicaSlot? { replicaOf == nil ? nil : ReplicaSlot(cell: network.cell) }
   }
 
   static func checkSupport(_ feature: String) throws(NodeError) {
@@ -45,7 +47,7 @@ extension CellNetworks {
     let old = state.members[id]
     let existing = old?.rules.attachments ?? state.found?[id] ?? []
     claimAddresses(of: network, &state)
-    let places = try places(for: id, network, existing: existing, state)
+    let places = try places(for: request, existing: existing, state)
     if places.contains(where: { $0.network == nil }) { try checkPools(surroundings) }
     // No link may exist before the rules that filter it.
     if !state.hasTable { try rebuild(&state) }
@@ -115,7 +117,8 @@ extension CellNetworks {
         attachment = existing
         member.rules.attachments.removeAll { $0.link == existing.link }
       } else if place.network == nil {
-        attachment = try makeLink(&state, request.id, links, namespace, surroundings)
+        let former = reclaimLink(of: request.slot, in: place.key, state, links)
+        attachment = try makeLink(&state, request.id, preferring: former, links, namespace, surroundings)
       } else {
         let used = member.rules.attachments.map(\.interface)
         let interface = position == 0 ? 0 : (1...places.count).first { !used.contains($0) } ?? position
@@ -134,6 +137,7 @@ extension CellNetworks {
       } else {
         try configure(routed: &attachment, links, inside, hasIPv6: surroundings.hasIPv6, isJail: request.isJail)
       }
+      if place.attachment == nil { forgetConnections(of: attachment.addresses, &state) }
       let shared = place.network?.definition.bandwidth ?? Bandwidth()
       try limit(&attachment, to: request.network.bandwidth.bounded(by: shared), links)
     }
@@ -161,6 +165,8 @@ extension CellNetworks {
       }
       state.groups[key]?.members.insert(id)
       for name in member.rules.names(membership) { state.groups[key]?.names[name, default: []].insert(id) }
+      for name in member.rules.replicaNames { state.groups[key]?.replicaNames[name, default: []].insert(id) }
+      if let slot = member.rules.slot { state.groups[key]?.vacated[slot.name] = nil }
       if member.rules.attachments.contains(where: { $0.network == key && $0.bridge == nil }) {
         member.rules.group = state.groups[key]?.number
         state.groups[key]?.routedCount += 1
@@ -178,6 +184,10 @@ extension CellNetworks {
       for name in member.rules.names(membership) {
         group.names[name]?.remove(id)
         if group.names[name]?.isEmpty == true { group.names[name] = nil }
+      }
+      for name in member.rules.replicaNames {
+        group.replicaNames[name]?.remove(id)
+        if group.replicaNames[name]?.isEmpty == true { group.replicaNames[name] = nil }
       }
       if member.rules.group == group.number {
         group.routedCount -= 1
@@ -214,6 +224,7 @@ extension CellNetworks {
       member.resolver?.close()
       let leaving = leave(&state, id, member) + (state.direct[id] == nil ? "" : directRules(state))
       for attachment in member.rules.attachments { detach(attachment, of: id, &state, removesLink: removesLink) }
+      vacate(member.rules, &state)
       releaseBridges(&state)
       if state.found != nil { return }
       if state.members.isEmpty { return tidyUp(&state) }

@@ -11,13 +11,14 @@ extension CellNetworks {
 
   /// Creates a routed link. The offset of its address in the pool, unique on this machine, is in its name.
   func makeLink(
-    _ state: inout State, _ id: String, _ links: borrowing NetworkLinks, _ namespace: Int32,
+    _ state: inout State, _ id: String, preferring former: UInt32?, _ links: borrowing NetworkLinks, _ namespace: Int32,
     _ surroundings: Surroundings
   ) throws -> Attachment {
     let bits = min(24, 32 - options.pool.length)
-    for _ in 0..<min(1 << bits, 4096) {
-      state.next = (state.next + 1) & ((1 << UInt32(bits)) - 1)
-      let number = state.next
+    var former = former
+    for _ in 0...min(1 << bits, 4096) {
+      if former == nil { state.next = (state.next + 1) & ((1 << UInt32(bits)) - 1) }
+      let number = former.take() ?? state.next
       // The first address is the gateway; the last one is the broadcast address of the pool.
       if number < 2 || number == (1 << UInt32(bits)) - 1 { continue }
       do {

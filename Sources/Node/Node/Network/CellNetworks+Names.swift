@@ -37,9 +37,11 @@ extension CellNetworks {
       return .records(gateways.map { .address($0) })
     case nil: break
     }
-    for key in network.keys {
-      let addresses = cells(named: name, in: key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
-      if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
+    for find in [cells(named:in:_:), replicas(named:in:_:)] {
+      for key in network.keys {
+        let addresses = find(name, key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
+        if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
+      }
     }
     if name.hasSuffix(".service"), !network.keys.isEmpty {
       let found = network.keys.map { records(ofService: name, in: $0, state) }.first { !$0.isEmpty }
@@ -64,10 +66,25 @@ extension CellNetworks {
     return hasEgress && network.egress == .all ? .outside : .refused
   }
 
+  /// A name, and what is left of it without that of the network. Compose's `shop_default` is the network `shop-default`.
+  private func spellings(of name: String, in key: NetworkKey) -> [String] {
+    let suffix = "." + key.name.lowercased()
+    let hasSuffix = name.hasSuffix(suffix) || name.replacing("_", with: "-").hasSuffix(suffix)
+    return [name] + (hasSuffix ? [String(name.dropLast(suffix.count))] : [])
+  }
+
+  /// Single replicas, ready or not. Compose's `my_shop-web.api-1` is the slot `my-shop-web-api-1`.
+  private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [String] {
+    let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
+    let cells = Set(names.flatMap { state.groups[key]?.replicaNames[$0] ?? [] })
+    // During a rollout two replicas can have one slot.
+    let ready = cells.filter { state.replicas[$0] != nil }
+    return Array(ready.isEmpty ? cells : ready)
+  }
+
   /// The members of a network that a name stands for, in a random order, which spreads the clients.
   private func cells(named name: String, in key: NetworkKey, _ state: State) -> [String] {
-    let suffix = "." + key.name.lowercased()
-    let names = [name] + (name.hasSuffix(suffix) ? [String(name.dropLast(suffix.count))] : [])
+    let names = spellings(of: name, in: key)
     let cells = Set(names.flatMap { state.groups[key]?.names[$0] ?? [] }).shuffled()
     let own = cells.filter { names.contains(state.members[$0]?.rules.network.hostName ?? "") }
     if !own.isEmpty { return own }

@@ -27,6 +27,10 @@ final class CellNetworks: Sendable {
     var members: Set<String> = []
     /// Members by their host names and aliases.
     var names: [String: Set<String>] = [:]
+    /// Replicas by the names of their slots and their default host names.
+    var replicaNames: [String: Set<String>] = [:]
+    /// The links of replicas that have left, by slot.
+    var vacated: [String: Attachment] = [:]
     /// The members that are not on a bridge.
     var routedCount = 0
   }
@@ -59,6 +63,8 @@ final class CellNetworks: Sendable {
     var holders: [IPNetwork: String] = [:]
     /// Fixed addresses that cells wait for.
     var claimed: Set<IPNetwork> = []
+    /// Of replicas that have left; the kernel may still track their connections.
+    var usedAddresses: Set<IPNetwork> = []
     /// Ports that the kernel forwards, by cell.
     var direct: [String: Set<PublishedPort>] = [:]
     /// Healthy services, by cell.

@@ -64,6 +64,8 @@ def an_application_from_up_to_down(node):
   web:
     image: box
     container_name: the_web
+    hostname: www
+    domainname: example.test
     command: sh -c "ulimit -n; ulimit -s; exec httpd -f -h /www"
     user: web
     read_only: true
@@ -110,6 +112,10 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         "hunter$2 web t0ken 400\nhello you",
     )
     node.refuses("aether compose exec web touch /x", "Read-only")
+    same(node.sh("aether compose exec web hostname -f"), "www.example.test")
+    address = node.sh("aether compose exec store hostname -i")
+    for name in ["my_app-store-1", "store.my_app_back"]:
+        assert address in node.sh(f"aether compose exec web nslookup -type=a {name} 127.0.0.11")
     same(
         node.sh("aether compose -f compose.yaml logs migrate web").splitlines(),
         ["migrate | migrated", "web | 100", "web | 4096"],
@@ -140,6 +146,8 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         ).split(),
         ["other1", "2"],
     )
+
+    same(node.sh("aether compose exec store hostname -i"), address)
 
     node.sh("aether compose exec -u root store touch /kept")
     node.sh("aether compose -p my_app stop")

@@ -277,6 +277,46 @@ def chosen_name_servers_obey_egress(node):
 
 
 @scenario
+def a_replica_takes_the_place_of_another(node):
+    world = World(node)
+    networks = ["my-lan", "plain"]
+
+    def roll_out(revision, replicas):
+        process = {"command": ["sleep", f"60{revision}"]}
+        spec = {"replicas": replicas, "rollout": {"surge": 0, "minReady": "0s"}, "process": process}
+        for net in networks:
+            cell = {"network": {"name": net, "egress": [{"to": OUTSIDE}]}}
+            world.apply(document("Deployment", f"of-{net}", spec | {"cell": cell}))
+        for net in networks:
+            names = [f"of-{net}/v{revision}-{n + 1}" for n in range(replicas)]
+            until(lambda net=net, names=names: node.get(f"deployment of-{net}")["status"]["replicas"]["cells"] == names)
+            world.cells(*names)
+        return [[client.resolve(f"of-{net}-{n}") for n in (1, 2)] for client, net in zip(clients, networks)]
+
+    world.apply(network("my-lan"), *(cell(f"in-{net}", net) for net in networks))
+    clients = world.cells("in-my-lan", "in-plain")
+    before = roll_out(1, 2)
+    same([sorted(one + two) for one, two in before], [c.resolve(f"of-{net}") for c, net in zip(clients, networks)])
+    for name in ["of_my-lan-1", "of-my-lan-1.my_lan", "of-my-lan-v1-1"]:
+        same(clients[0].resolve(name), before[0][0])
+    same(clients[0].resolve("of-plain-1"), None)
+    for place in [*world.cells("of-my-lan/v1-1", "of-plain/v1-1"), world.here]:
+        place.connect(OUTSIDE, 80).close()
+
+    def tracked():
+        table = world.here.sh("cat /proc/net/nf_conntrack")
+        return [f"src={address} dst={OUTSIDE} " in table for address in (before[0][0][0], before[1][0][0], NODE)]
+
+    same(tracked(), [True, True, True])
+    same(roll_out(2, 2), before)
+    same(tracked(), [False, False, True])
+    for client, place, (one, _) in zip(clients, world.cells("of-my-lan/v2-1", "of-plain/v2-1"), before):
+        place.listen(80)
+        assert client.reaches(one[0])
+    same(roll_out(2, 1), [[one, None] for one, _ in before])
+
+
+@scenario
 def policies_and_owners(node):
     world = World(node)
     # Most nodes do not have this module loaded; the other scenarios run with it where it is.

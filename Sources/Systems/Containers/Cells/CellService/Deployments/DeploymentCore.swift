@@ -203,13 +203,17 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let oldReady = old.filter { $0.readySince != nil }
     let available = oldReady.count + new.count { $0.isAvailable(after: spec.minReady, at: view.now) }
     let spare = available - max(0, spec.surge == 0 ? wanted - 1 : wanted)
-    let leaving =
-      new.prefix(max(0, new.count - wanted)) + old.filter { $0.readySince == nil } + oldReady.prefix(max(0, spare))
+    // The lowest numbers stay, since clients may know them by name.
+    let surplus = new.count <= wanted ? [] : new.sorted { $0.rank < $1.rank }.prefix(new.count - wanted)
+    let leaving = surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(0, spare))
     if !leaving.isEmpty { return removal(of: Array(leaving)) }
     let count = min(wanted - new.count, wanted + spec.surge - replicas.count)
     guard count > 0 else { return nil }
     let taken = Set(replicas.map(\.key.name))
-    let names = (1...).lazy.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
+    // A replica that takes the number of one that has left gets its addresses.
+    let vacant = Set(1...wanted).subtracting(replicas.map(\.number))
+    let numbers = vacant.sorted() + (1...(wanted + replicas.count)).filter { !vacant.contains($0) }
+    let names = numbers.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
     return command(.create(names.prefix(count).map { parts(of: $0, target, view) }))
   }
 
@@ -282,6 +286,11 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       ? Progress(phase: "Degraded", reason: waiting?.nodeProblem ?? "NotReady", message: message)
       : Progress(phase: "Running", reason: "Running")
   }
+}
+
+extension Replica {
+  /// Lower for those that leave first when there are too many.
+  fileprivate var rank: (Int, Int) { (readySince == nil ? 0 : 1, -number) }
 }
 
 extension Plan {

@@ -3,6 +3,7 @@ import ContainersSchema
 import Control
 import JSON
 import Model
+import Node
 
 /// A cell of a deployment or a pod with all that is in it, as they are stored.
 struct Replica: Sendable {
@@ -108,6 +109,9 @@ struct Replica: Sendable {
       ? cause.map { "container \($0.name)" + ($0.problem.isEmpty ? " is \($0.phase)" : ": \($0.problem)") } ?? ""
       : cell.cellStatus.message ?? ""
   }
+
+  /// The `2` of `web/v7-2`.
+  var number: Int { ReplicaSlot(cell: key.name)?.number ?? 0 }
 
   /// False if somebody has deleted a part of it.
   var isWhole: Bool { containers.allSatisfy { $0.process != nil } }

@@ -1,0 +1,39 @@
+import Dialer
+import Linux
+
+/// A replica gets the addresses of the one that it replaces, since programs such as nginx resolve a name only once.
+extension CellNetworks {
+  private static let usedAddressesMax = 1 << 16
+
+  /// Remembers the links of a replica that has left, for as long as their networks have other members.
+  func vacate(_ member: FilterRules.Member, _ state: inout State) {
+    guard let slot = member.slot else { return }
+    if state.usedAddresses.count > Self.usedAddressesMax { state.usedAddresses = [] }
+    state.usedAddresses.formUnion(member.addresses)
+    for attachment in member.attachments {
+      guard let key = attachment.network, let count = state.groups[key]?.vacated.count else { continue }
+      if count >= DeclaredNetwork.membersMax { _ = state.groups[key]?.vacated.popFirst() }
+      state.groups[key]?.vacated[slot.name] = attachment
+    }
+  }
+
+  /// The number of the routed link that a slot has left, which is free on return.
+  func reclaimLink(of slot: ReplicaSlot?, in key: NetworkKey?, _ state: State, _ links: borrowing NetworkLinks)
+    -> UInt32?
+  {
+    guard let slot, let key, let former = state.groups[key]?.vacated[slot.name], former.bridge == nil,
+      !state.members.values.contains(where: { $0.rules.attachments.contains { $0.link == former.link } })
+    else { return nil }
+    // The kernel may not have removed it yet.
+    try? links.remove(former.link)
+    return UInt32(former.link.dropFirst(prefix.count), radix: 16)
+  }
+
+  /// Packets of tracked connections pass all rules, so those of an earlier holder must not outlast it.
+  func forgetConnections(of addresses: [IPNetwork], _ state: inout State) {
+    for address in addresses where state.usedAddresses.remove(address) != nil {
+      // On a kernel without this interface they expire by themselves.
+      try? TrackedConnections.remove(of: address.address)
+    }
+  }
+}
