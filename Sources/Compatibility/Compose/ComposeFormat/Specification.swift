@@ -93,7 +93,8 @@ enum Specification {
     [
       "labels": pairs, "placement": .any, "resources": object(["limits": resources, "reservations": resources]),
       "restart_policy": object(
-        ["condition": .choice(["none", "on-failure", "any"])], integers: "max_attempts", durations: "delay window"),
+        ["condition": .choice(["none", "no", "on-failure", "any", "always", "unless-stopped"])],
+        integers: "max_attempts", durations: "delay window"),
       "rollback_config": update, "update_config": update,
     ], texts: "endpoint_mode mode", integers: "replicas")
 

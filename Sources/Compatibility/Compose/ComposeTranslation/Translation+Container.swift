@@ -186,7 +186,8 @@ extension Translation {
     if let policy = service.at("deploy.restart_policy") {
       let delay = policy["delay"]?.milliseconds.flatMap { $0 > 0 ? JSON.time(milliseconds: $0) : .none }
       return Container.Restart(fields: [
-        .policy: ["none": "never", "on-failure": "onFailure"][policy["condition"]?.text ?? ""] ?? "always",
+        .policy: ["none": "never", "no": "never", "on-failure": "onFailure"][policy["condition"]?.text ?? ""]
+          ?? "always",
         .limit: policy["max_attempts"]?.integer == 0 ? .none : policy["max_attempts"]?.json, .backoffMin: delay,
         .backoffMax: delay, .resetAfter: policy["window"]?.milliseconds.map(JSON.time),
       ]).json

@@ -86,7 +86,9 @@ extension Translation {
       if ["docker.sock", "podman.sock", "containerd.sock"].contains(where: source.hasSuffix) {
         findings.error(
           item.place,
-          "there is no Docker daemon here; remove this mount. A proxy needs a static configuration, or use a Route")
+          "Aether has no Docker socket or Engine API; remove this mount. In place of Traefik's labels, write a Route or a "
+            + "static configuration; of Portainer or Dozzle, use the console; of Watchtower, run aether compose pull "
+            + "and up; scripts can use Aether's own API")
       } else if project.isUpload {
         checkUpload(mounts: source, at: item.place)
       } else if surroundings.entry(source) == .missing {

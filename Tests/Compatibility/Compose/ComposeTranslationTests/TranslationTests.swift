@@ -17,6 +17,8 @@ import Testing
   @Test(arguments: [
     ("entrypoint: []", "command", "['cmd']"),
     ("restart: 'on-failure:3'", "restart", "{'policy':'onFailure','limit':3}"),
+    ("deploy: {restart_policy: {condition: unless-stopped}}", "restart", "{'policy':'always'}"),
+    ("deploy: {restart_policy: {condition: 'no'}}", "restart", "{'policy':'never'}"),
     ("cap_drop: [ALL], cap_add: [cap_chown]", "capabilities", "['CHOWN']"),
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
