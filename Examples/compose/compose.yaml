@@ -10,6 +10,8 @@ services:
       cache: {condition: service_healthy}
     healthcheck:
       test: [CMD, bash, -c, "</dev/tcp/127.0.0.1/8000"]
+      start_period: 30s
+      start_interval: 1s
     restart: unless-stopped
   cache:
     image: redis:7
@@ -19,6 +21,8 @@ services:
     healthcheck:
       test: [CMD, redis-cli, ping]
       interval: 5s
+      start_period: 30s
+      start_interval: 1s
     restart: unless-stopped
 volumes:
   data:

@@ -675,6 +675,8 @@ export type DeploymentSpec = {
         /** Interval between checks. */ interval?: string | number;
         /** Time after which a check fails. */ timeout?: string | number;
         /** Consecutive failed checks after which the probe fails. */ failures?: number;
+        /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+        /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
       };
       /** When this probe fails, the process is restarted. */ liveness?: {
         /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
@@ -1222,6 +1224,8 @@ export type PodSpec = {
         /** Interval between checks. */ interval?: string | number;
         /** Time after which a check fails. */ timeout?: string | number;
         /** Consecutive failed checks after which the probe fails. */ failures?: number;
+        /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+        /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
       };
       /** When this probe fails, the process is restarted. */ liveness?: {
         /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
@@ -1410,6 +1414,8 @@ export type ProcessSpec = {
       /** Interval between checks. */ interval?: string | number;
       /** Time after which a check fails. */ timeout?: string | number;
       /** Consecutive failed checks after which the probe fails. */ failures?: number;
+      /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+      /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
     };
     /** When this probe fails, the process is restarted. */ liveness?: {
       /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;

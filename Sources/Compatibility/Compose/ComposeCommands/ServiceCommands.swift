@@ -62,7 +62,8 @@ enum ServiceCommands {
       cell = process.flatMap { ResourceName.parent($0.name) }
       image = container?.image
       let isChecked = state == "running" && container?.probes?.readiness != nil
-      health = isChecked ? phase == "Running" ? "healthy" : "unhealthy" : nil
+      let unready = process?.isHealthStarting == true ? "starting" : "unhealthy"
+      health = isChecked ? phase == "Running" ? "healthy" : unready : nil
       exitCode = state == "exited" || state == "restarting" ? process?.processStatus.lastExit?.exitCode : nil
       restarts = process?.processStatus.restarts ?? 0
       ports = (service == pod.services.first ? pod.resource.podSpec.ports : []).map { port in

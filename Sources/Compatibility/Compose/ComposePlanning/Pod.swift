@@ -97,11 +97,27 @@ package struct Pod: Sendable {
     case ("Failed", _): return .failed("has failed: \(ending)", process: process.name)
     case ("Stopped", _): return .failed("is stopped", process: nil)
     case ("BackOff", _): return .waiting("is restarting: \(ending)", isChecked: true, process: process.name)
+    // Its health check decides how long that may take, unless it begins again and again.
+    case ("Unready", .healthy) where process.isHealthStarting:
+      let hasRestarted = process.processStatus.restarts > 0
+      return .waiting("is not healthy yet: \(message)", isChecked: hasRestarted, process: process.name)
+    case ("Unready", .healthy) where process.hasDockerHealth:
+      return .failed("is not healthy: \(message)", process: process.name)
     case ("Unready", .healthy): return .waiting("is not healthy: \(message)", isChecked: true, process: process.name)
     case ("Running", _), ("Unready", _): return .waiting("has not ended", isChecked: false, process: process.name)
     default: return .waiting("is starting: \(message)", isChecked: false, process: nil)
     }
   }
+}
+
+extension V1.Resource {
+  /// Whether this process tells starting from unhealthy. Kubernetes does not.
+  fileprivate var hasDockerHealth: Bool {
+    processSpec.probes?.readiness?.startPeriod != nil && processStatus.kubernetes == nil
+  }
+
+  /// Whether its health check has neither passed nor failed yet.
+  package var isHealthStarting: Bool { hasDockerHealth && phase == "Unready" && processStatus.reason == "Starting" }
 }
 
 extension [Pod] {

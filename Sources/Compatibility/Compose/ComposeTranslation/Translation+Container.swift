@@ -236,7 +236,7 @@ extension Translation {
 struct HealthCheck {
   var command: [String]
   /// All in milliseconds.
-  var interval, timeout, startPeriod: Int64
+  var interval, timeout, startPeriod, startInterval: Int64
   var retries: Int64
 
   init?(_ service: Value, _ image: V1.Image.Configuration?) {
@@ -245,25 +245,29 @@ struct HealthCheck {
     guard own?["disable"]?.flag != true, test.count > 1, test[0] != "NONE" else { return nil }
     command = test[0] == "CMD" ? Array(test.dropFirst()) : ["/bin/sh", "-c"] + test.dropFirst()
     func first(_ values: Int64?...) -> Int64 { values.compactMap { $0 }.first { $0 > 0 } ?? 0 }
-    func time(_ field: String, _ ofImage: Int64?) -> Int64 {
-      min(max(first(own?[field]?.milliseconds, ofImage, 30_000), 100), 3_600_000)
+    func time(_ field: String, _ ofImage: Int64?, or usual: Int64 = 30_000) -> Int64 {
+      min(max(first(own?[field]?.milliseconds, ofImage, usual), 100), 3_600_000)
     }
     interval = time("interval", inherited?.intervalMilliseconds)
     timeout = time("timeout", inherited?.timeoutMilliseconds)
     startPeriod = min(
       first(own?["start_period"]?.milliseconds, inherited?.startPeriodMilliseconds), 86_400_000)
+    startInterval = time("start_interval", inherited?.startIntervalMilliseconds, or: 5000)
     retries = min(first(own?["retries"]?.integer, inherited?.retries, 3), 1000)
   }
 
   var probe: JSON {
     Container.Probes.Readiness(fields: [
       .exec: .words(command), .interval: .time(milliseconds: interval), .timeout: .time(milliseconds: timeout),
-      .failures: .integer(retries),
+      .failures: .integer(retries), .startPeriod: .time(milliseconds: startPeriod),
+      .startInterval: startPeriod > 0 ? .time(milliseconds: startInterval) : .none,
     ]).json
   }
 
   /// After so long without a success Docker would have called the service unhealthy.
-  var patience: Int64 { startPeriod + (retries + 1) * interval + min(timeout, retries * interval) }
+  var patience: Int64 {
+    (startPeriod > 0 ? startPeriod + startInterval : 0) + (retries + 1) * interval + min(timeout, retries * interval)
+  }
 }
 
 extension Value {

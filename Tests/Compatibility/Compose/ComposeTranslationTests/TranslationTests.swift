@@ -29,7 +29,12 @@ import Testing
     ),
     (
       "healthcheck: {test: [CMD, t], retries: 2}", "probes",
-      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':2},'holdClients':false}"
+      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':2,'startPeriod':'0s'},'holdClients':false}"
+    ),
+    (
+      "healthcheck: {test: [CMD, t], start_period: 1m}", "probes",
+      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':3,'startPeriod':'60s',"
+        + "'startInterval':'5s'},'holdClients':false}"
     ),
   ])
   func containers(fields: String, name: String, expected: String) throws {

@@ -163,6 +163,33 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
 
 
 @scenario
+def health_checks_have_the_timing_of_docker(node):
+    start(node)
+    compose(
+        node,
+        """x-box: &box {image: box, command: sleep 1000}
+services:
+  late: {<<: *box, healthcheck: {test: touch /checked, interval: 1h}}
+  slow:
+    <<: *box
+    healthcheck: {test: "echo >>/checks; test -e /up", interval: 1h, retries: 1, start_period: 1h, start_interval: 100ms}
+  sick: {<<: *box, healthcheck: {test: exit 1, interval: 100ms, retries: 2, start_period: 1s, start_interval: 100ms}}
+""",
+    )
+
+    def health():
+        return {name: row["health"] for name, row in states(node).items()}
+
+    node.sh("aether compose up -d")
+    until(lambda: node.succeeds("aether compose exec slow sh -c 'test $(wc -l </checks) -gt 3'"))
+    until(lambda: health()["sick"] == "unhealthy")
+    same(health(), {"late": "starting", "slow": "starting", "sick": "unhealthy"})
+    node.sh("aether compose exec slow touch /up; aether compose up --wait slow")
+    same(health()["slow"], "healthy")
+    node.sh("aether compose exec late test ! -e /checked")
+
+
+@scenario
 def failures_are_explained(node):
     start(node)
     compose(

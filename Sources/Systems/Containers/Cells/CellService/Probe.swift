@@ -11,11 +11,19 @@ public struct Probe: Sendable, Equatable {
     case exec([String])
   }
 
+  /// The time in which a process may still be starting.
+  struct Start: Sendable, Equatable {
+    var period: Duration
+    var interval: Duration
+  }
+
   public var method: Method
   public var interval: Duration
   public var timeout: Duration
   /// So many checks in a row must fail until it counts.
   public var failuresMax: Int
+  /// Set for the timing of Docker's `HEALTHCHECK`, where no check comes sooner than its interval says.
+  var start: Start?
 
   /// - Parameters:
   ///   - spec: any probe or check, with its defaults.
@@ -44,12 +52,20 @@ public struct Probe: Sendable, Equatable {
     {
       throw .invalid("\(path).http", "is not a path", accepted: "a path such as /healthz, percent-encoded")
     }
-    for (field, time) in [("interval", spec.interval), ("timeout", spec.timeout)]
+    if spec.startInterval != nil, spec.startPeriod == nil {
+      throw .invalid("\(path).startInterval", "needs \(path).startPeriod")
+    }
+    if let period = spec.startPeriod, period < .zero || period > .seconds(86_400) {
+      throw .invalid("\(path).startPeriod", "is out of range", accepted: "0s to 24h")
+    }
+    let startInterval = spec.startInterval ?? .seconds(5)
+    for (field, time) in [("interval", spec.interval), ("timeout", spec.timeout), ("startInterval", startInterval)]
     where time < .milliseconds(100) || time > .seconds(3600) {
       throw .invalid("\(path).\(field)", "is out of range", accepted: "100ms to 1h")
     }
     interval = spec.interval
     timeout = spec.timeout
     failuresMax = Int(spec.failures)
+    start = spec.startPeriod.map { Start(period: $0, interval: startInterval) }
   }
 }

@@ -1,6 +1,8 @@
 import Control
+import Model
 import Net
 import Node
+import NodeAPI
 import Synchronization
 
 /// Runs the probes of processes. Nothing of it is stored: the control loop asks a new daemon again.
@@ -82,25 +84,39 @@ final class Prober: Sendable {
     guard let probe = probes.all[role] else { return }
     var check = HealthCheck(probe, cell: cell, node: node, loop: node.portLoop)
     check.process = process
-    let begin = ContinuousClock.now
-    var isEarly = role != .liveness
-    var pause = isEarly ? Prober.earlyPauses.lowerBound : probe.interval
+    var begin = ContinuousClock.now
+    // A new daemon does not begin the start period again.
+    if probe.start != nil, case .running(_, let startedAt) = run {
+      begin -= max(.zero, Timestamp.now() - Timestamp(wall: startedAt))
+    }
+    func interval() -> Duration {
+      state.withLock { $0.watches[process.id]?.health.start(of: role, elapsed: .now - begin) }?.interval
+        ?? probe.interval
+    }
+    var isEarly = role != .liveness && probe.start == nil
+    var pause = isEarly ? Prober.earlyPauses.lowerBound : interval()
     while (try? await Task.sleep(for: pause)) != nil {
+      let checkedAt = ContinuousClock.now
       let problem = await check.problem()
       // A backup must not get a healthy process restarted.
       if problem != nil, await node.isFrozen(cell: cell) { continue }
       let hasChanged = state.withLock { state in
-        guard !Task.isCancelled, let before = state.watches[process.id]?.health.state else { return false }
-        state.watches[process.id]?.health.take(problem, of: role, elapsed: .now - begin)
-        if problem != nil, !isEarly { state.failures[process.id]?[role, default: 0] += 1 }
-        guard state.watches[process.id]?.health.state != before else { return false }
+        guard !Task.isCancelled, let before = state.watches[process.id]?.health else { return false }
+        let elapsed = (probe.start == nil ? ContinuousClock.now : checkedAt) - begin
+        var health = before
+        health.take(problem, of: role, elapsed: elapsed)
+        state.watches[process.id]?.health = health
+        if problem != nil, !isEarly, before.start(of: role, elapsed: elapsed) == nil {
+          state.failures[process.id]?[role, default: 0] += 1
+        }
+        guard health.state != before.state || health.isStarting != before.isStarting else { return false }
         state.changeCount += 1
         return true
       }
       if hasChanged { node.publish(.process(cell: cell, process: process.id, run)) }
       if role == .startup, problem == nil { return }
       isEarly = isEarly && problem != nil && .now - begin < probe.interval * probe.failuresMax
-      pause = isEarly ? min(pause * 2, Prober.earlyPauses.upperBound, probe.interval) : probe.interval
+      pause = isEarly ? min(pause * 2, Prober.earlyPauses.upperBound, probe.interval) : interval()
     }
   }
 }

@@ -118,7 +118,8 @@ struct ProcessCore: WorkloadCore {
     if spec.probes?.tellReadiness != true || running.health?.state == .ready { readyRun = running.run }
     if spec.probes?.tellReadiness == true, case .unready(let message) = running.health?.state {
       readyRun = nil
-      return Progress(phase: "Unready", reason: "ProbeFailed", message: message)
+      let reason = running.health?.isStarting == true ? "Starting" : "ProbeFailed"
+      return Progress(phase: "Unready", reason: reason, message: message)
     }
     guard readyRun == running.run else {
       plan.isTransient = true

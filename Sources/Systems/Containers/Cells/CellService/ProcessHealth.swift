@@ -42,6 +42,8 @@ public struct ProcessHealth: Sendable, Equatable {
   let probes: Probes
   private(set) var state: State
   private(set) var hasStarted: Bool
+  /// Its readiness probe has Docker's timing, and has neither passed nor failed yet.
+  private(set) var isStarting: Bool
   /// Failed checks in a row.
   private var failures: [Probes.Role: Int] = [:]
 
@@ -49,18 +51,27 @@ public struct ProcessHealth: Sendable, Equatable {
   init(_ probes: Probes, wasReady: Bool) {
     self.probes = probes
     hasStarted = wasReady || probes.all[.startup] == nil
+    isStarting = !wasReady && probes.all[.readiness]?.start != nil
     state = wasReady || !probes.tellReadiness ? .ready : .unready("its probes have not passed yet")
+  }
+
+  /// The start period of a probe, while that applies.
+  func start(of role: Probes.Role, elapsed: Duration) -> Probe.Start? {
+    guard isStarting, let start = probes.all[role]?.start, elapsed < start.period else { return nil }
+    return start
   }
 
   /// - Parameters:
   ///   - problem: `nil`: the check has passed.
-  ///   - elapsed: since the first check.
+  ///   - elapsed: since the first check; with Docker's timing, from the start of the process to that of this check.
   mutating func take(_ problem: String?, of role: Probes.Role, elapsed: Duration) {
     guard let probe = probes.all[role] else { return }
     if case .dead = state { return }
-    failures[role] = problem.map { _ in failures[role, default: 0] + 1 }
+    let counts = problem != nil && start(of: role, elapsed: elapsed) == nil
+    failures[role] = counts ? failures[role, default: 0] + 1 : nil
     let message = "\(role) probe: \(problem ?? "")"
     let hasFailed = failures[role, default: 0] >= probe.failuresMax
+    if role == .readiness, problem == nil || hasFailed { isStarting = false }
     switch (role, problem) {
     case (.startup, nil):
       hasStarted = true

@@ -104,12 +104,14 @@ extension Workload.Container {
     // As on our own nodes, a start is noticed soon, and it is the time that counts.
     if role == .startup { (period, failures) = (1, period * V1.Process.Spec.Probes.Startup(json).failures) }
     let port = probe[.port] ?? 0
+    let delay = probe.startPeriod.map { $0 > .zero ? probe.startInterval ?? .seconds(5) : probe.interval }
     return JSON.object([
       "periodSeconds": .integer(period), "timeoutSeconds": .integer(probe.timeout.wholeSeconds),
       "failureThreshold": .integer(failures),
     ]).with([
       "httpGet": probe[.http].map { ["path": $0, "port": port] }, "tcpSocket": probe[.tcp].map { ["port": $0] },
       "grpc": probe[.grpc].map { ["service": $0, "port": port] },
+      "initialDelaySeconds": delay.map { .integer($0.wholeSeconds) },
       "exec": probe.exec.nonEmpty.map { ["command": .array($0.map(Names.literal))] },
     ])
   }
