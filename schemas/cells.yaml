@@ -282,6 +282,7 @@ components:
         version: {type: string, description: "Identifies the full configuration of the revision's replicas"}
         template: {type: string, description: "Key in templates"}
         message: {type: string, description: "Why it was rolled back"}
+        imagesResolvedAt: {type: string, format: date-time, description: "createdAt of the earlier revision whose images it keeps"}
     DeploymentResourceStatus:
       description: "Phases: Pending, Progressing, Running, Degraded, Failed, Stopped, Terminating"
       allOf:

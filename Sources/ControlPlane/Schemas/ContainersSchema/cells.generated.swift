@@ -83,7 +83,7 @@ extension V1 {
   public struct Revision: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil) {
+    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil, imagesResolvedAt: Timestamp? = nil) {
       object = [:]
       object.add("revision", revision)
       object.add("createdAt", createdAt)
@@ -92,8 +92,9 @@ extension V1 {
       object.add("version", version)
       object.add("template", template)
       object.add("message", message)
+      object.add("imagesResolvedAt", imagesResolvedAt)
     }
-    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message }
+    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message, imagesResolvedAt }
     public var revision: Int64 { get { object.value("revision", or: nil) } set { object.set("revision", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
@@ -104,6 +105,8 @@ extension V1 {
     public var template: String { get { object.value("template", or: nil) } set { object.set("template", newValue) } }
     /// Why it was rolled back
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
+    /// createdAt of the earlier revision whose images it keeps
+    public var imagesResolvedAt: Timestamp? { get { object.value("imagesResolvedAt") } set { object.set("imagesResolvedAt", newValue) } }
     public enum Outcome: String, Word {
       case rollingOut = "RollingOut"
       case complete = "Complete"

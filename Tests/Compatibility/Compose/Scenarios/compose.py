@@ -190,6 +190,39 @@ services:
 
 
 @scenario
+def images_are_pinned_until_up_or_apply(node):
+    start(node)
+
+    def release(version):
+        node.sh(f"echo {version} >files/version; aether image import ./files --name box; aether image prune")
+
+    def version(cell):
+        return until(lambda: node.result(f"aether exec {cell} -- cat /version").stdout.strip())
+
+    release(1)
+    compose(node, "services: {a: {image: box, command: sleep 1000, read_only: true, environment: {KEY: one}}}")
+    node.sh("aether compose up -d")
+    node.apply("Cell", "fixed", root={"image": "box", "mode": "readOnly"})
+    node.sh("aether stop cell/fixed; aether scale my-app-a 0")
+    until(lambda: [cell["status"]["phase"] for cell in node.get("cells")["items"]] == ["Stopped"])
+    release(2)
+    node.kill()
+    node.start()
+    node.sh("aether image prune; aether start cell/fixed; aether scale my-app-a 1")
+    same([version("fixed"), version("my-app-a/v1-1/a")], ["1", "1"])
+    node.apply("Secret", "my-app-a-environment", wait=None, data={"KEY": "two"})
+    same(version("my-app-a/v2-1/a"), "1")
+
+    node.apply("Cell", "fixed", root={"image": "box", "mode": "readOnly"}, hostname="other")
+    until(lambda: version("fixed") == "2")
+    node.sh("aether restart my-app-a")
+    same(version("my-app-a/v3-1/a"), "2")
+    until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
+    node.sh("aether compose down; aether delete cell fixed")
+    until(lambda: not os.listdir(node.root + "/images/holders"))
+
+
+@scenario
 def failures_are_explained(node):
     start(node)
     compose(

@@ -58,6 +58,7 @@ public struct CellDriver: Driver {
             supplies.release(id)
             return .failure(NodeFailure(.node, code: "FilesUnavailable", message: "cannot record its files: \(error)"))
           }
+          if !spec.removesItself { await supplies.pinImage(of: cell) }
           return .success(observation(status))
         } catch {
           if error != .cellExists(id) { supplies.release(id) }

@@ -55,14 +55,18 @@ public struct CellService: Service, NodeProvider {
     }
     supplies.volumes = context.service((any VolumeProvider).self)
     supplies.layers = context.service((any ImageLibrary).self).map { [node] in WritableLayers($0.store, node, context) }
+    supplies.pins = context.service((any ImageLibrary).self).map { ImagePins($0.store, kind: V1.Cell.kind) }
     supplies.logs = KeptLogs(context)
     let running = await node.list().map(\.configuration)
     let declared = try await store.all(kind: V1.Cell.kind).filter {
       !$0.isDeleting && $0.cellSpec.autoRemove != true && ($0.metadata.node == nil || context.membership.hosts($0))
     }
     await supplies.layers?.record(running: running, declared: declared)
+    let uids = Set(declared.map(\.metadata.uid))
+    // Earlier versions made no pins.
+    for cell in running where uids.contains(cell.id) { await supplies.pinImage(of: cell) }
     supplies.volumes?.adopt(running)
-    supplies.keepOnly(Set(running.map(\.id)), declared: Set(declared.map(\.metadata.uid)))
+    supplies.keepOnly(Set(running.map(\.id)), declared: uids)
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.
     context.membership.files.share("node/values.key", reload: nil)
@@ -101,7 +105,9 @@ public struct CellService: Service, NodeProvider {
     let figures = Task { await metrics.follow(gateway.controller) }
     let cleaning = Task { await cells.supplies.layers?.follow() }
     let logs = Task { await cells.supplies.logs?.follow(gateway) }
+    let pins = Task { await cells.supplies.pins?.follow(store) }
     return {
+      pins.cancel()
       logs.cancel()
       cleaning.cancel()
       renewal.cancel()

@@ -71,6 +71,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   var filesVersion = ""
   /// Set by the core if the node should have files that the cell has written over its image.
   var hadFiles: EarlierFiles?
+  /// Set by the core: the digest that the tag of its image means in its revision.
+  var pinnedImage: String?
 
   enum EarlierFiles { case own, ofReplica }
 

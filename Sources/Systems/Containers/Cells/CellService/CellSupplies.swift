@@ -6,6 +6,7 @@ import Model
 import Node
 import Secrets
 import Synchronization
+import System
 
 /// What cells and processes get from other systems: images, secrets, volumes and identities.
 public struct CellSupplies: Sendable {
@@ -15,6 +16,8 @@ public struct CellSupplies: Sendable {
   var tenants: TenantDaemons?
   var changes: ValueChanges?
   var layers: WritableLayers?
+  /// For cells without a writable layer, whose record would name the image.
+  var pins: ImagePins?
   var logs: KeptLogs?
   /// Images that cells wait for.
   private let awaited = Awaited()
@@ -49,7 +52,14 @@ public struct CellSupplies: Sendable {
     let volumes: [String]
     do throws(ImageError) {
       // Its files fit only the image that they were written over, whichever has the name now.
-      let image = if let kept { kept } else { try await images.image(name, owner: owner, pull: pull) }
+      var found = kept
+      if found == nil, let digest = pins?.digest(spec.fingerprint.text, of: id) ?? spec.pinnedImage {
+        do throws(ImageError) { found = try await images.image(digest, owner: owner, pull: .never) } catch {
+          // It is for another architecture, or the store was lost. The tag is all that is left.
+          guard error.kind == .notFound else { throw error }
+        }
+      }
+      let image = if let found { found } else { try await images.image(name, owner: owner, pull: pull) }
       if kept == nil {
         images.release(id)
         try images.hold(image, by: id)
@@ -72,6 +82,18 @@ public struct CellSupplies: Sendable {
     {
       throw Self.missingFiles("restart its pod or deployment")
     }
+  }
+
+  /// Makes a read-only cell that exists on the node come back with the same image, until its specification changes.
+  func pinImage(of cell: CellConfiguration) async {
+    guard let pins, let key = cell.labels[CellDriver.Label.fingerprint] else { return }
+    pins.release(of: cell.id) { $0 == key }
+    guard cell.root.isImage, cell.root.mode == .readOnly, !pins.has(key, of: cell.id),
+      let digest = pins.images.heldImage(of: cell.id)
+    else { return }
+    pins.pin(digest, owner: cell.owner, as: key, of: cell.id)
+    // If this fails, only a power cut in the next seconds loses the pin.
+    try? await Thread.attempt(name: "pin") { [id = cell.id] in try pins.images.sync(holder: pins.holder(key, of: id)) }
   }
 
   private static func missingFiles(_ advice: String) -> NodeFailure {
@@ -104,7 +126,9 @@ public struct CellSupplies: Sendable {
   /// - Parameter declared: these keep their files.
   func keepOnly(_ cells: Set<WorkloadID>, declared: Set<WorkloadID>) {
     for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells)
-    where ![Sandbox.prefix, ImageHolder.kubernetesPrefix, ImageStore.trashPrefix].contains(where: cell.hasPrefix) {
+    where ![Sandbox.prefix, ImageHolder.kubernetesPrefix, ImageStore.trashPrefix, ImagePins.holderPrefix].contains(
+      where: cell.hasPrefix)
+    {
       release(cell, keepsFiles: declared.contains(cell))
     }
   }

@@ -27,10 +27,12 @@ final class Entitlements: Sendable {
   func require(_ name: String, field: String, owner: String, for peer: Peer) async throws {
     guard case .worker(let node) = peer else { return }
     func justifies(_ resource: Resource) -> Bool {
-      resource.metadata.owner.isExactly(owner)
-        && Self.values(of: field, in: resource.spec).contains {
-          Self.allows(name, $0, ofAgent: resource.kind == V1.Agent.kind)
-        }
+      guard resource.metadata.owner.isExactly(owner) else { return false }
+      // A replica asks for the digest that its tag had when the revision began.
+      if field == "image", resource.metadata.annotations["aether/image"]?.hasSuffix("@" + name) == true { return true }
+      return Self.values(of: field, in: resource.spec).contains {
+        Self.allows(name, $0, ofAgent: resource.kind == V1.Agent.kind)
+      }
     }
     let key = [node, owner, name].map(ExactString.init)
     if let known = witnesses.withLock({ $0[key] }), let resource = try await store.find(known),

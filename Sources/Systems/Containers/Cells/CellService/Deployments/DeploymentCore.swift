@@ -139,7 +139,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
           ? "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
           : isRestartWanted ? "restart" : Self.valuesCause
       } else { "created" }
-    revisions.add(version, spec.template, cause: cause, at: view.now)
+    revisions.add(version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, at: view.now)
     return nil
   }
 
@@ -247,7 +247,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   }
 
   private func command(_ step: DeploymentCommand.Step) -> DeploymentCommand {
-    DeploymentCommand(workload: declared.workload, key: declared.key, step: step)
+    DeploymentCommand(
+      workload: declared.workload, key: declared.key, step: step, imageTime: revisions.target?.imageTime)
   }
 
   private func removal(of replicas: [Replica]) -> DeploymentCommand? {

@@ -3,6 +3,7 @@ import ClusterAPI
 import ContainersSchema
 import Control
 import Gateway
+import Images
 import JSON
 import Logging
 import Model
@@ -23,13 +24,19 @@ final class DeploymentDriver: Driver {
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
   let gateway = Monitor<Gateway?>(nil)
 
+  /// By kind.
+  let pins: [String: ImagePins]
+
   private let node: NodeRuntime?
   /// The cell of the last replica of each.
   private let samples = Mutex<[WorkloadID: WorkloadID]>([:])
 
-  init(_ store: ResourceStore, node: NodeRuntime? = nil) {
+  init(_ store: ResourceStore, node: NodeRuntime? = nil, images: ImageStore? = nil) {
     self.store = store
     self.node = node
+    pins = Self.kinds.map(\.definition.kind).reduce(into: [:]) { pins, kind in
+      pins[kind] = images.map { ImagePins($0, kind: kind) }
+    }
   }
 
   func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
@@ -45,7 +52,7 @@ final class DeploymentDriver: Driver {
       switch command.step {
       // One by one, so that those start that a quota allows.
       case .create(let replicas):
-        for resources in replicas { try await create(resources, after: [], of: command.key) }
+        for resources in replicas { try await create(pinned(resources, command), after: [], of: command.key) }
       case .start(let replicas):
         for (replica, processes) in replicas {
           guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
@@ -60,6 +67,13 @@ final class DeploymentDriver: Driver {
     } catch {
       return .failure(NodeFailure(.node, code: "ReplicasRefused", message: error.apiError.message))
     }
+  }
+
+  private func pinned(_ parts: [Resource], _ command: DeploymentCommand) -> [Resource] {
+    guard let pins = pins[command.key.kind], let time = command.imageTime else { return parts }
+    var parts = parts
+    for index in parts.indices { pins.assign(to: &parts[index], of: command.workload, resolvedAt: time) }
+    return parts
   }
 
   private func servingGateway() async throws(StoreError) -> Gateway {
@@ -158,6 +172,7 @@ final class DeploymentDriver: Driver {
     let (cells, processes) = (byName(all), byName(try await store.all(kind: V1.Process.kind, inside: key)))
     let replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
+    pins[key.kind]?.adopt(from: all, of: resource)
     samples.withLock { $0[resource.metadata.uid] = replicas.last?.uid }
     return DeploymentObservation(workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas)
   }

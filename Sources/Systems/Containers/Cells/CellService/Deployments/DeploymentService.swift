@@ -1,6 +1,7 @@
 import ContainersSchema
 import Control
 import Gateway
+import Images
 import JSON
 import Model
 import Net
@@ -24,7 +25,9 @@ public struct DeploymentService: Service {
   private let replicas: DeploymentDriver
 
   public init(_ settings: Settings, _ context: ServiceContext) {
-    replicas = DeploymentDriver(context.store, node: context.service((any NodeProvider).self)?.node)
+    replicas = DeploymentDriver(
+      context.store, node: context.service((any NodeProvider).self)?.node,
+      images: context.service((any ImageLibrary).self)?.store)
   }
 
   public var driver: (any Driver)? { replicas }
@@ -42,7 +45,10 @@ public struct DeploymentService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     replicas.gateway.update { $0 = gateway }
-    return {}
+    let releases = replicas.pins.values.map { pins in
+      Task { await pins.follow(replicas.store, needs: ImagePins.revisionsNeed) }
+    }
+    return { for task in releases { task.cancel() } }
   }
 
   public func stop(endsWork: Bool) { replicas.gateway.update { $0 = nil } }

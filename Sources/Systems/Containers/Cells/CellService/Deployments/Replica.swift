@@ -161,6 +161,8 @@ struct DeploymentCommand: NodeCommand {
   var workload: WorkloadID
   var key: ResourceKey
   var step: Step
+  /// Of the revision whose replicas are created.
+  var imageTime: Timestamp?
 
   var name: String {
     switch step {

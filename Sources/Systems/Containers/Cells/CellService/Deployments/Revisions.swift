@@ -20,6 +20,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     var outcome = Outcome.rollingOut
     /// Why it was rolled back.
     var message = ""
+    /// Stands for the images that its tags mean: ``createdAt``, or that of the revision whose images it keeps.
+    var imageTime: Timestamp
   }
 
   private(set) var all: [Revision]
@@ -30,10 +32,13 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   /// What the replicas are to be.
   var target: Revision? { latest?.outcome == .rolledBack ? lastComplete : latest }
 
-  mutating func add(_ version: String, _ template: Template, cause: String, at now: Timestamp) {
+  mutating func add(_ version: String, _ template: Template, cause: String, keepsImages: Bool, at now: Timestamp) {
+    let imageTime = (keepsImages ? latest?.imageTime : nil) ?? now
     if latest?.outcome == .rollingOut { endLatest(.superseded) }
     all.append(
-      Revision(number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause))
+      Revision(
+        number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause,
+        imageTime: imageTime))
     while all.count > Self.countMax || templates.json.bytes().count > Self.templatesBytesMax,
       let oldest = all.dropLast().firstIndex(where: { $0.number != lastComplete?.number })
     {
@@ -52,7 +57,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
       status.templates[saved.template].map {
         Revision(
           number: saved.revision, version: saved.version, template: Template($0), createdAt: saved.createdAt,
-          cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "")
+          cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "", imageTime: saved.imageTime)
       }
     }
   }
@@ -61,7 +66,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     all.map {
       V1.Revision(
         revision: $0.number, createdAt: $0.createdAt, cause: $0.cause, outcome: $0.outcome, version: $0.version,
-        template: $0.template.fingerprint, message: $0.message.nonEmpty)
+        template: $0.template.fingerprint, message: $0.message.nonEmpty,
+        imagesResolvedAt: $0.imageTime == $0.createdAt ? nil : $0.imageTime)
     }
   }
 

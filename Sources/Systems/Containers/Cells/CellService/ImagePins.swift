@@ -1,0 +1,96 @@
+import Images
+import Logging
+import Model
+import Store
+import Synchronization
+
+/// Remembers which image a tag stood for when a resource first used it, and keeps that image in the store, also when the
+/// tag has moved on. Each pin is a holder of the image store, so it outlasts the daemon.
+final class ImagePins: Sendable {
+  static let holderPrefix = "pin/"
+  /// Of a replica's cell: `NAME@DIGEST` of the image that its revision has.
+  static let annotation = "aether/image"
+
+  let images: ImageStore
+  private let kind: String
+  /// By the uids of resources.
+  private let keys: Mutex<[String: Set<String>]>
+  private let logger = Logger("cells")
+
+  init(_ images: ImageStore, kind: String) {
+    self.images = images
+    self.kind = kind
+    var found: [String: Set<String>] = [:]
+    for holder in images.holders where holder.hasPrefix("\(Self.holderPrefix)\(kind)/") {
+      let parts = holder.split(separator: "/", maxSplits: 3).map(String.init)
+      if parts.count == 4 { found[parts[2], default: []].insert(parts[3]) }
+    }
+    keys = Mutex(found)
+  }
+
+  func holder(_ key: String, of uid: String) -> String { "\(Self.holderPrefix)\(kind)/\(uid)/\(key)" }
+
+  func has(_ key: String, of uid: String) -> Bool { keys.withLock { $0[uid]?.contains(key) == true } }
+
+  func digest(_ key: String, of uid: String) -> String? {
+    has(key, of: uid) ? images.heldImage(of: holder(key, of: uid)) : nil
+  }
+
+  /// Does nothing if the key has an image already, or this node lacks that one.
+  ///
+  /// - Parameter name: a tag or a digest.
+  func pin(_ name: String, owner: String, as key: String, of uid: String) {
+    guard let image = try? images.image(name, owner: owner) else { return }
+    keys.withLock { keys in
+      guard keys[uid]?.contains(key) != true else { return }
+      do {
+        try images.hold(image, by: holder(key, of: uid))
+        keys[uid, default: []].insert(key)
+      } catch { logger.warning("cannot pin an image", ["image": .string(name), "error": .init(error)]) }
+    }
+  }
+
+  func release(of uid: String, except isNeeded: (_ key: String) -> Bool = { _ in false }) {
+    keys.withLock { keys in
+      for key in keys[uid] ?? [] where !isNeeded(key) {
+        images.release(holder(key, of: uid))
+        keys[uid]?.remove(key)
+      }
+      if keys[uid]?.isEmpty == true { keys[uid] = nil }
+    }
+  }
+
+  /// Releases the pins of resources that are gone, and those that the others no longer need. Until the task is cancelled.
+  func follow(_ store: ResourceStore, needs: (Resource, _ key: String) -> Bool = { _, _ in true }) async {
+    await store.follow(ChangeFilter(kind: kind), logger: logger) {
+      var gone = keys.withLock { Set($0.keys) }
+      if gone.isEmpty { return }
+      for resource in try await store.all(kind: kind) {
+        gone.remove(resource.metadata.uid)
+        release(of: resource.metadata.uid) { needs(resource, $0) }
+      }
+      for uid in gone { release(of: uid) }
+    } take: { changes in
+      for change in changes {
+        release(of: change.resource.metadata.uid) { change.type != .deleted && needs(change.resource, $0) }
+      }
+    }
+  }
+}
+
+extension Resource {
+  /// The name of a cell's image, unless that is a digest.
+  var imageTag: String? {
+    cellSpec.root.image.flatMap {
+      $0.contains("@") || $0.hasPrefix("sha256:") || $0.allSatisfy(\.isHexDigit) ? nil : $0
+    }
+  }
+
+  /// The digest that its revision has given the cell of a replica.
+  var pinnedImage: String? {
+    guard let pin = metadata.annotations[ImagePins.annotation], replicated != nil, let tag = imageTag,
+      pin.hasPrefix(tag + "@sha256:")
+    else { return nil }
+    return String(pin.dropFirst(tag.count + 1))
+  }
+}
