@@ -1456,7 +1456,8 @@ export type RouteSpec = {
     /** Name of a cell. */ cell?: string;
     /** Name of a machine. */ machine?: string;
     /** Name of an agent. A request wakes it. */ agent?: string;
-    /** Target port inside the workload, which must speak HTTP/1.1. It does not need to be published. */ port: number;
+    /** Target port inside the workload. It does not need to be published. */ port: number;
+    /** What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs. */ protocol?: "http1" | "h2c";
   }>;
   /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
     /** node: the node's CA for routes. acme: the ACME CA in the daemon's settings. */ issuer?: "node" | "acme";
@@ -1467,8 +1468,8 @@ export type RouteSpec = {
     };
     /** Redirects HTTP to HTTPS. If false, both are served. */ redirect?: boolean;
   };
-  /** How long the target may take to start its response, or to read more of the request body. */ timeout?: string | number;
-  /** How long a started response or a WebSocket may be idle. */ idleTimeout?: string | number;
+  /** How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection. */ timeout?: string | number;
+  /** How long a started response, a WebSocket or a gRPC call may be idle. */ idleTimeout?: string | number;
 };
 export type Route = Resource<RouteSpec, Schemas["RouteResourceStatus"]>;
 

@@ -165,6 +165,11 @@ public final class HTTP2Stream {
         return count
       }
     }
+    // With a peer that reads slowly, a writer may keep the buffer from ever becoming empty.
+    if outputStart >= max(Self.highWaterBytes, bufferedBytes) {
+      output.removeFirst(outputStart)
+      outputStart = 0
+    }
     if isBlocked, bufferedBytes <= Self.lowWaterBytes {
       isBlocked = false
       session?.becameWritable(self)

@@ -6,7 +6,7 @@ import Model
 
 extension V1 {
   public enum Route {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.","type":"integer","minimum":1,"maximum":65535}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response or a WebSocket may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Target port inside the workload. It does not need to be published.","type":"integer","minimum":1,"maximum":65535},"protocol":{"description":"What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs.","type":"string","enum":["http1","h2c"],"default":"http1"}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response, a WebSocket or a gRPC call may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
     /// Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.
     public struct Spec: Fields {
       public var object: JSONObject
@@ -26,14 +26,14 @@ extension V1 {
       public var paths: [V1.Route.Spec.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
       /// Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.
       public var tls: V1.Route.Spec.Tls? { get { object.value("tls") } set { object.set("tls", newValue) } }
-      /// How long the target may take to start its response, or to read more of the request body.
+      /// How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection.
       public var timeout: Duration { object.value("timeout", or: "60s") }
-      /// How long a started response or a WebSocket may be idle.
+      /// How long a started response, a WebSocket or a gRPC call may be idle.
       public var idleTimeout: Duration { object.value("idleTimeout", or: "1h") }
       public struct Path: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64) {
+        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64, protocol: V1.Route.Spec.Path.ProtocolValue? = nil) {
           object = [:]
           object.add("path", path)
           object.add("match", match)
@@ -44,8 +44,9 @@ extension V1 {
           object.add("machine", machine)
           object.add("agent", agent)
           object.add("port", port)
+          object.add("protocol", `protocol`)
         }
-        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, machine, agent, port }
+        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, machine, agent, port, `protocol` }
         /// URL path, starting with /.
         public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
         /// prefix: the path and everything below it, by whole segments. exact: only the path.
@@ -62,11 +63,17 @@ extension V1 {
         public var machine: String? { get { object.value("machine") } set { object.set("machine", newValue) } }
         /// Name of an agent. A request wakes it.
         public var agent: String? { get { object.value("agent") } set { object.set("agent", newValue) } }
-        /// Target port inside the workload, which must speak HTTP/1.1. It does not need to be published.
+        /// Target port inside the workload. It does not need to be published.
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
+        /// What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs.
+        public var `protocol`: V1.Route.Spec.Path.ProtocolValue { get { object.value("protocol", or: "http1") } set { object.set("protocol", newValue) } }
         public enum Match: String, Word {
           case prefix = "prefix"
           case exact = "exact"
+        }
+        public enum ProtocolValue: String, Word {
+          case http1 = "http1"
+          case h2c = "h2c"
         }
       }
       public struct Tls: Fields {

@@ -19,6 +19,7 @@ struct RouteSpec: Codable, Sendable, Equatable {
     var rule: PathRule
     var target: Target
     var port: UInt16
+    var isHTTP2: Bool
   }
 
   enum CertificateSource: Codable, Sendable, Equatable {
@@ -94,7 +95,7 @@ struct RouteSpec: Codable, Sendable, Equatable {
     if spec.agent != nil, spec.port == Sandbox.runtimePort {
       throw .invalid("\(field).port", "is used by the agent's runtime", accepted: "any other from 1 to 65535")
     }
-    return Path(rule: rule, target: targets[0], port: UInt16(clamping: spec.port))
+    return Path(rule: rule, target: targets[0], port: UInt16(clamping: spec.port), isHTTP2: spec.protocol == .h2c)
   }
 
   private static func source(_ tls: V1.Route.Spec.Tls, host: String) throws(APIError) -> CertificateSource {

@@ -103,6 +103,12 @@ def serve(node):
     node.apply("Process", "web/main", **PROBED)
 
 
+def share_the_network(node):
+    """The ports of the cell `host` are those of the scenario's own servers."""
+    node.apply("Cell", "host", wait=None, namespaces={"network": False})
+    node.apply("Process", "host/main", command=["sleep", "600"])
+
+
 def status(node, name):
     return node.get(f"route {name}")["status"]
 

@@ -20,8 +20,12 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private let pool: UpstreamPool
   private let head: HTTPRequestHead
   private let hasContent: Bool
-  private let isChunked: Bool
+  /// Of the content; `nil` if it is not known.
+  private let length: Int?
   private let upgrades: Bool
+  private let usesHTTP2: Bool
+  /// Of gRPC. Either side may be silent for long, also before the response has begun; the client sets the deadline.
+  private let isCall: Bool
   private let startedAt: MonotonicInstant
 
   /// While it is held, the cell counts this request.
@@ -48,11 +52,15 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     hasRequestEnded = !hasContent
     upgrades = !hasContent && Forwarding.asksForWebSocket(request)
     // The parsers of both versions hold a client to the length that it announces.
-    let length = hasContent ? request.headers["content-length"].flatMap { Int($0) } : 0
-    isChunked = length == nil
-    head = Forwarding.request(
+    length = hasContent ? request.headers["content-length"].flatMap { Int($0) } : 0
+    // Servers of both versions take WebSockets over HTTP/1.1.
+    usesHTTP2 = site.spec.paths[path].isHTTP2 && !upgrades
+    isCall = usesHTTP2 && request.isGRPC
+    var head = Forwarding.request(
       request, rule: site.spec.paths[path].rule, client: stream.peer.address.host,
       isSecure: stream.peer.isSecure, length: length, upgrades: upgrades)
+    if usesHTTP2, request.headers.contains("te", token: "trailers") { head.headers.add("te", "trailers") }
+    self.head = head
     startedAt = stream.loop.now
     progressAt = startedAt
     proxy.active.add(1, ordering: .relaxed)
@@ -76,7 +84,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private func attempt() {
     guard let client = backend.admit(to: proxy.targets, except: avoided) else { return wait() }
     self.client = client
-    let key = Target(cell: client.cell, port: backend.port)
+    let key = Upstream.Key(target: Target(cell: client.cell, port: backend.port), isHTTP2: usesHTTP2)
     if repeats == 0, let upstream = pool.take(key, onlyFresh: !isRepeatable) { return send(on: upstream) }
     schedule(after: site.spec.timeout) { $0.fail(.gatewayTimeout, "the target did not accept a connection in time") }
     pool.connect(key) { [self] upstream in
@@ -86,7 +94,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
       // Nothing was sent, so any request may be tried elsewhere.
       site.figures.retries.add(1, ordering: .relaxed)
       failure = "the target does not accept connections on its port"
-      avoided.append(key.cell)
+      avoided.append(key.target.cell)
       self.client = nil
       attempt()
     }
@@ -108,8 +116,16 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     site.figures.retries.add(1, ordering: .relaxed)
     repeats += 1
     failure = reason
-    if !failed.isReused { avoided.append(failed.key.cell) }
+    if !failed.isReused { avoided.append(failed.key.target.cell) }
     attempt()
+  }
+
+  /// The client of a call learns its status from the code, and repeats one that was refused.
+  func targetReset(_ code: HTTP2ErrorCode) {
+    guard isCall else { return attemptFailed("the target reset the stream") }
+    end()
+    if !stream.hasResponded { site.figures.count(.badGateway) }
+    stream.reset(code == .noError ? .internalError : code)
   }
 
   // MARK: The request
@@ -119,8 +135,12 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     progressed()
     let interval = min(site.spec.timeout, site.spec.idleTimeout)
     if upstream.connection.idleTimeout != interval { upstream.connection.idleTimeout = interval }
-    upstream.begin(self, head)
-    guard hasContent else { return }
+    if isCall {
+      stream.enforcesRate = false
+      stream.addsDate = false
+    }
+    upstream.begin(self, head, length: length)
+    guard hasContent, !isOver else { return }
     stream.allowContent()
     exchange(&early, with: []).withUnsafeBytes { received($0, on: stream) }
     if hasRequestEnded { requestEnded(trailers: HTTPHeaders(), on: stream) }
@@ -128,17 +148,9 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   func received(_ content: UnsafeRawBufferPointer, on stream: HTTPStream) {
     guard !isOver else { return stream.consume(content.count) }
-    guard let connection = upstream?.connection else { return early.append(contentsOf: content) }
-    if isChunked {
-      connection.write(upTo: content.count + HTTP1Writer.chunkOverhead) { buffer in
-        var writer = HTTP1Writer(buffer)
-        writer.chunk(content)
-        return writer.count
-      }
-    } else {
-      connection.write(content)
-    }
-    if connection.isWritable { targetTakesMore() }
+    guard let upstream else { return early.append(contentsOf: content) }
+    upstream.write(content)
+    if upstream.isWritable { targetTakesMore() }
   }
 
   func targetTakesMore() {
@@ -149,7 +161,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   /// Trailers are dropped: a target might take them for fields that the proxy has checked.
   func requestEnded(trailers: HTTPHeaders, on stream: HTTPStream) {
     hasRequestEnded = true
-    if isChunked { upstream?.connection.write("0\r\n\r\n") }
+    upstream?.endRequest()
   }
 
   // MARK: The response
@@ -167,12 +179,12 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   func responseContinued(_ content: UnsafeRawBufferPointer) {
     stream.write(content)
-    if !stream.isWritable { upstream?.connection.pauseReading() }
+    if !stream.isWritable { upstream?.pauseResponse() }
   }
 
   func writable(_ stream: HTTPStream) {
     progressed()
-    upstream?.connection.resumeReading()
+    upstream?.resumeResponse()
   }
 
   func responseEnded(_ trailers: HTTPHeaders, isReusable: Bool) {
@@ -217,16 +229,19 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   func progressed() { progressAt = stream.loop.now }
 
   func checkSilence() {
-    let left = (stream.hasResponded ? site.spec.idleTimeout : site.spec.timeout) - (stream.loop.now - progressAt)
+    let left =
+      (stream.hasResponded || isCall ? site.spec.idleTimeout : site.spec.timeout) - (stream.loop.now - progressAt)
     guard left > .zero else { return fail(.gatewayTimeout, "the target did not answer in time") }
     upstream?.connection.idleTimeout = min(left, site.spec.timeout, site.spec.idleTimeout)
   }
 
-  /// A response that has begun is broken off, so that the client does not take it for complete.
+  /// A response that has begun is broken off, or ends with the status of a failed call, so that the client does not take it for complete.
   private func fail(_ status: HTTPStatus, _ reason: String) {
     end()
     if !stream.hasResponded, !stream.isClosed { site.figures.count(status) }
-    stream.fail(HTTPFailure(status, reason))
+    let failure = HTTPFailure(status, reason)
+    if isCall, stream.hasResponded, stream.isWritable { return stream.finish(trailers: failure.callStatus) }
+    stream.fail(failure)
   }
 
   func closed(_ end: HTTPStreamEnd, on stream: HTTPStream) { self.end() }

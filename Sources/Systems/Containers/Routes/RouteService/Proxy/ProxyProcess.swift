@@ -95,6 +95,7 @@ final class ProxyProcess {
     configuration.limits.bodyBytes = 1 << 50
     // Each stream may need a connection to a target.
     configuration.limits.http2.concurrentStreams = 128
+    configuration.answerFailedCallsWithStatus()
     return try HTTPServer.bind(
       port.address, group: group, tls: port.isSecure ? TLSContext(server: .ofRoutes, choose: proxy.context) : nil,
       configuration: configuration, sockets: sockets.map { $0.duplicate() },

@@ -16,7 +16,7 @@ final class UpstreamPool: @unchecked Sendable {
   let loop: EventLoop
   private let targets: Targets
   /// The most recently used one is the last.
-  private var idle: [Target: [Upstream]] = [:]
+  private var idle: [Upstream.Key: [Upstream]] = [:]
   private var isSweeping = false
 
   init(loop: EventLoop, targets: Targets) {
@@ -24,7 +24,7 @@ final class UpstreamPool: @unchecked Sendable {
     self.targets = targets
   }
 
-  func take(_ key: Target, onlyFresh: Bool) -> Upstream? {
+  func take(_ key: Upstream.Key, onlyFresh: Bool) -> Upstream? {
     guard let index = idle.index(forKey: key) else { return nil }
     while let last = idle.values[index].last {
       if onlyFresh, loop.now - last.idleSince >= Self.freshTime { return nil }
@@ -49,7 +49,7 @@ final class UpstreamPool: @unchecked Sendable {
   /// Also closes those of cells that drain: some servers do not end while a connection is open.
   private func sweep() {
     for (key, upstreams) in idle {
-      let isServing = targets.clients.isServing(key.cell)
+      let isServing = targets.clients.isServing(key.target.cell)
       for upstream in upstreams where !isServing || loop.now - upstream.idleSince >= Self.idleTimeMax {
         upstream.close()
       }
@@ -62,18 +62,18 @@ final class UpstreamPool: @unchecked Sendable {
   /// Connects from inside of the cell, so that nothing is reached that the cell cannot reach itself.
   ///
   /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
-  func connect(_ key: Target, done: @escaping @Sendable (Upstream?) -> Void) {
+  func connect(_ key: Upstream.Key, done: @escaping @Sendable (Upstream?) -> Void) {
     Task(executorPreference: loop) { [loop, targets] in
       for attempt: UInt8 in 0...1 {
-        guard let socket = await targets.connect(key, attempt: attempt) else { continue }
+        guard let socket = await targets.connect(key.target, attempt: attempt) else { continue }
         setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, [Int32(1)], 4)
         var options = ConnectOptions()
         options.timeout = Self.connectTimeout
         options.adopt(socket)
         let connection = try? await Connection.connect(
-          to: .address(.loopback(port: key.port)), on: loop, options: options
+          to: .address(.loopback(port: key.target.port)), on: loop, options: options
         ) {
-          Upstream($0, key: key, connected: done)
+          key.isHTTP2 ? HTTP2Upstream($0, key: key, connected: done) : HTTP1Upstream($0, key: key, connected: done)
         }
         if connection != nil { return }
       }

@@ -1,0 +1,39 @@
+import GRPC
+import HTTP
+import HTTPServer
+
+extension HTTPRequestHead {
+  /// Not gRPC-Web, which is ordinary HTTP.
+  var isGRPC: Bool {
+    guard version == .http2, let type = headers["content-type"] else { return false }
+    return type.prefix { $0 != "+" && $0 != ";" } == "application/grpc"
+  }
+}
+
+extension HTTPFailure {
+  /// The trailers that end a gRPC call with this failure. Its client would drop the message of an HTTP error.
+  var callStatus: HTTPHeaders {
+    let code: GRPCStatusCode =
+      switch status {
+      case .badRequest: .internal
+      case .unauthorized: .unauthenticated
+      case .forbidden: .permissionDenied
+      case .notFound: .unimplemented
+      case .tooManyRequests, .badGateway, .serviceUnavailable: .unavailable
+      case .requestTimeout, .gatewayTimeout: .deadlineExceeded
+      default: .unknown
+      }
+    return ["grpc-status": String(code.rawValue), "grpc-message": PercentCoding.encode(message)]
+  }
+}
+
+extension HTTPServerConfiguration {
+  mutating func answerFailedCallsWithStatus() {
+    renderFailure = { [plain = renderFailure] failure, request in
+      guard request?.isGRPC == true else { return plain(failure, request) }
+      var headers = failure.callStatus
+      headers.add("content-type", "application/grpc")
+      return HTTPResponse(status: .ok, headers: headers)
+    }
+  }
+}
