@@ -36,7 +36,8 @@ actor ProxyKeeper {
     self.wake = wake
     var program = stat()
     stat("/proc/self/exe", &program)
-    stamp = "\(program.st_ino) \(program.st_size) \(program.st_mtim.tv_sec) \(settings.connections)"
+    stamp =
+      "\(program.st_ino) \(program.st_size) \(program.st_mtim.tv_sec) \(settings.connections) \(settings.trustedProxies)"
   }
 
   /// Ends the proxy that a daemon has left running.
@@ -79,7 +80,10 @@ actor ProxyKeeper {
     let daemons = try folder.map { try Descriptor.bound(to: Self.socketName, in: $0) }
     let child = try Child(.routes)
     try listen(to: child)
-    child.channel.post(ProxyMessage.begin(stamp: stamp, daemons: daemons, connections: settings.connections))
+    child.channel.post(
+      ProxyMessage.begin(
+        stamp: stamp, daemons: daemons, connections: settings.connections,
+        trustedProxies: settings.trustedProxies.map(\.description)))
     link.use(child.channel)
     proxy = child
     sent = ([], [:])

@@ -1,3 +1,4 @@
+import Dialer
 import Gateway
 import JSON
 import Model
@@ -26,6 +27,7 @@ public struct RouteSettings: ServiceSettings {
   var https = [SocketAddress.loopback(port: 7843)]
   /// Of each listener; as many requests may be in progress in all.
   var connections = 10_000
+  var trustedProxies: [IPNetwork] = []
   var acme: ACME?
 
   public init() {}
@@ -43,6 +45,15 @@ public struct RouteSettings: ServiceSettings {
         throw .invalid(reader.path("connections"), "is \(count)", accepted: "2 to 1000000")
       }
       connections = Int(count)
+    }
+    trustedProxies = []
+    for (index, text) in try reader.stringArray("trustedProxies").enumerated() {
+      guard let network = IPNetwork(text) else {
+        throw .invalid(
+          reader.path("trustedProxies[\(index)]"), "is \"\(text.prefix(80))\"",
+          accepted: "an address such as 192.0.2.1, or a range such as 10.0.0.0/24")
+      }
+      trustedProxies.append(network)
     }
     if let json = try reader.optionalObject("acme") { acme = try readACME(json, path: reader.path("acme")) }
     try reader.refuseUnknown()

@@ -336,7 +336,7 @@ def no_request_fails_in_a_rollout(node):
 
 @scenario
 def certificates(node):
-    start(node)
+    start(node, trustedProxies=["127.0.0.2", "10.0.0.0/8"])
     serve(node)
     node.apply("Route", "own", wait="Ready", host="*.own.test", paths=WEB, tls={"issuer": "node"})
     write(node.folder + "/routes.pem", status(node, "own")["certificate"]["authority"])
@@ -346,6 +346,7 @@ def certificates(node):
     node.refuses(curl(node, "other.test", "routes.pem"), "unrecognized name")
     code, _, headers = ask(node, "/a?b", host=f"a.own.test:{node.http}")
     same((code, headers["Location"]), (308, f"https://a.own.test:{node.https}/a?b"))
+    check_front_proxy(node)
 
     # Neither does a client of the gateway accept what this authority signs, nor the gateway.
     node.apply("Route", "local", wait="Ready", host="localhost", paths=WEB, tls={"issuer": "node", "redirect": False})
@@ -381,6 +382,27 @@ def certificates(node):
         "Route", "files", wait=None, host="a.test", paths=WEB, tls={"files": files | {"key": node.folder + "/link.key"}}
     )
     until(lambda: "belongs to the daemon" in status(node, "files")["message"])
+
+
+def check_front_proxy(node):
+    def through(address, *headers):
+        options = " ".join(f"-H '{header}'" for header in [f"Host: a.own.test:{node.http}", *headers])
+        return node.sh(f"curl -sS --interface {address} {options} -w '%{{redirect_url}}' 127.0.0.1:{node.http}/a")
+
+    usual = ["X-Forwarded-For: 192.0.2.66, 192.0.2.7, 10.1.1.1", "X-Forwarded-Proto: https", "X-Forwarded-Host: b.test"]
+    for headers in [usual, ["Forwarded: for=192.0.2.66, for=192.0.2.7;proto=https;host=b.test, for=10.1.1.1;proto=http"]]:
+        same(
+            json.loads(through("127.0.0.2", *headers))["headers"][-5:],
+            [
+                ["forwarded", 'for=192.0.2.7;host="b.test";proto=https'],
+                ["x-forwarded-for", "192.0.2.7"],
+                ["x-forwarded-host", "b.test"],
+                ["x-forwarded-proto", "https"],
+                ["x-real-ip", "192.0.2.7"],
+            ],
+        )
+        same(through("127.0.0.3", *headers), f"use HTTPS\nhttps://a.own.test:{node.https}/a")
+    same(through("127.0.0.2", "X-Forwarded-Proto: http", usual[2]), "use HTTPS\nhttps://b.test/a")
 
 
 class Pebble:

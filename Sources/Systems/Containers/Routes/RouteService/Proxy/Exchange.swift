@@ -44,8 +44,10 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   /// A head without content, which is sent when its message has ended.
   private var heldResponse: HTTPResponseHead?
 
-  init(_ stream: HTTPStream, _ request: HTTPRequestHead, site: Site, path: Int, proxy: ReverseProxy, pool: UpstreamPool)
-  {
+  init(
+    _ stream: HTTPStream, _ request: HTTPRequestHead, from origin: Origin, site: Site, path: Int, proxy: ReverseProxy,
+    pool: UpstreamPool
+  ) {
     (self.stream, self.site, self.proxy, self.pool) = (stream, site, proxy, pool)
     backend = site.backends[path]
     hasContent = stream.expectsContent
@@ -57,8 +59,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     usesHTTP2 = site.spec.paths[path].isHTTP2 && !upgrades
     isCall = usesHTTP2 && request.isGRPC
     var head = Forwarding.request(
-      request, rule: site.spec.paths[path].rule, client: stream.peer.address.host,
-      isSecure: stream.peer.isSecure, length: length, upgrades: upgrades)
+      request, rule: site.spec.paths[path].rule, origin: origin, length: length, upgrades: upgrades)
     if usesHTTP2, request.headers.contains("te", token: "trailers") { head.headers.add("te", "trailers") }
     self.head = head
     startedAt = stream.loop.now

@@ -44,7 +44,7 @@ enum Forwarding {
   ///
   /// - Parameter length: of the content; `nil`: chunked.
   static func request(
-    _ request: HTTPRequestHead, rule: PathRule, client: String, isSecure: Bool, length: Int?, upgrades: Bool
+    _ request: HTTPRequestHead, rule: PathRule, origin: Origin, length: Int?, upgrades: Bool
   ) -> HTTPRequestHead {
     var headers = request.headers.endToEnd
     headers.removeAll(where: isTheProxys)
@@ -53,19 +53,20 @@ enum Forwarding {
     if request.version == .http2, case let cookies = headers.values(of: "cookie"), cookies.count > 1 {
       headers.set("cookie", cookies.joined(separator: "; "))
     }
-    let (scheme, authority) = (isSecure ? "https" : "http", request.authority)
+    let client = origin.client
+    let scheme = origin.isSecure ? "https" : "http"
     var forwarded = ""
     forwarded.reserveCapacity(128)
     let isIPv6 = client.utf8.contains(UInt8(ascii: ":"))
     forwarded += isIPv6 ? "for=\"[" : "for="
     forwarded += client
     forwarded += isIPv6 ? "]\";host=\"" : ";host=\""
-    forwarded += authority
+    forwarded += origin.authority
     forwarded += "\";proto="
     forwarded += scheme
     headers.add("forwarded", forwarded)
     headers.add("x-forwarded-for", client)
-    headers.add("x-forwarded-host", authority)
+    headers.add("x-forwarded-host", origin.authority)
     headers.add("x-forwarded-proto", scheme)
     headers.add("x-real-ip", client)
     if rule.strips, !rule.prefix.isEmpty { headers.add("x-forwarded-prefix", rule.prefix) }
@@ -82,7 +83,7 @@ enum Forwarding {
     }
     return HTTPRequestHead(
       method: request.method, path: rule.strips ? rule.stripped(request.path) : request.path, query: request.query,
-      authority: authority, headers: headers)
+      authority: request.authority, headers: headers)
   }
 
   static func response(_ response: HTTPResponseHead, body: HTTP1BodyLength) -> HTTPResponseHead {

@@ -10,7 +10,7 @@ enum ProxyMessage: Codable, Sendable {
   /// Finish what is in progress, and exit.
   case retire
   /// - Parameter daemons: where later daemons connect.
-  case begin(stamp: String, daemons: Descriptor?, connections: Int)
+  case begin(stamp: String, daemons: Descriptor?, connections: Int, trustedProxies: [String])
   case listen(RoutePort, [Descriptor])
   case close(RoutePort)
   /// - Parameter all: the uids of all routes.

@@ -1,5 +1,6 @@
 import CLinux
 import Confinement
+import Dialer
 import Dispatch
 import Glibc
 import HTTPServer
@@ -60,9 +61,10 @@ final class ProxyProcess {
   }
 
   private func answer(_ message: ProxyMessage) throws -> any Encodable {
-    if case .begin(let stamp, let daemons, let connections) = message {
+    if case .begin(let stamp, let daemons, let connections, let trusted) = message {
       if let daemons { Glibc.listen(daemons.raw, 4) }
-      setup = (stamp, daemons, ReverseProxy(targets, connectionsMax: connections))
+      let proxies = trusted.compactMap { IPNetwork($0) }
+      setup = (stamp, daemons, ReverseProxy(targets, connectionsMax: connections, trustedProxies: proxies))
     }
     guard let (stamp, _, proxy) = setup else { return false }
     switch message {

@@ -1,3 +1,4 @@
+import Dialer
 import HTTP
 import HTTPServer
 import Model
@@ -15,11 +16,13 @@ final class ReverseProxy: Sendable {
   /// Requests in progress, of all routes.
   let active = Atomic(0)
   let unrouted = Atomic<UInt64>(0)
+  private let trustedProxies: [IPNetwork]
   private let sites = Mutex<[String: Site]>([:])
 
-  init(_ targets: Targets, connectionsMax: Int) {
+  init(_ targets: Targets, connectionsMax: Int, trustedProxies: [IPNetwork]) {
     self.targets = targets
     self.connectionsMax = connectionsMax
+    self.trustedProxies = trustedProxies
   }
 
   /// Replaces all routes; requests in progress end with the one that they began with.
@@ -54,6 +57,8 @@ final class ReverseProxy: Sendable {
     }
     guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not forwarded")) }
     guard Forwarding.hasValidLine(request) else { return refuse(HTTPFailure(.badRequest, "invalid method or target")) }
+    var origin = Origin(client: stream.peer.address.host, authority: request.authority, isSecure: stream.peer.isSecure)
+    if !trustedProxies.isEmpty { origin.believe(request.headers, from: trustedProxies) }
     if stream.peer.isSecure {
       // A client may reuse the connection of another host whose certificate has this name, too.
       guard site.spec.certificate != nil else { return refuse(HTTPFailure(HTTPStatus(421), "this host has no HTTPS")) }
@@ -62,10 +67,13 @@ final class ReverseProxy: Sendable {
     {
       let head = HTTPResponseHead(status: .ok, headers: ["content-type": "application/octet-stream"])
       return stream.respond(head, content: Array(answer.utf8))
-    } else if site.spec.redirects, request.path.hasPrefix("/") {
+    }
+    if !origin.isSecure, site.spec.redirects, request.path.hasPrefix("/") {
       // A client that names no port, yet arrives at another one than 80, came through a translation of ports.
-      let secure = host.hasPort || port == 80 ? securePort.load(ordering: .relaxed) : 443
-      let location = "https://\(host.name)\(secure == 443 ? "" : ":\(secure)")\(request.target)"
+      let isDirect = !origin.isForwarded && (host.hasPort || port == 80)
+      let secure = isDirect ? securePort.load(ordering: .relaxed) : 443
+      let name = Forwarding.host(of: origin.authority)?.name ?? host.name
+      let location = "https://\(name)\(secure == 443 ? "" : ":\(secure)")\(request.target)"
       return refuse(HTTPFailure(.permanentRedirect, "use HTTPS", headers: ["location": location]))
     }
     switch site.table.match(request.path) {
@@ -78,7 +86,7 @@ final class ReverseProxy: Sendable {
       else {
         return refuse(HTTPFailure(.serviceUnavailable, "too many requests at once", headers: ["retry-after": "1"]))
       }
-      Exchange(stream, request, site: site, path: index, proxy: self, pool: pool).start()
+      Exchange(stream, request, from: origin, site: site, path: index, proxy: self, pool: pool).start()
     }
   }
 }

@@ -1,0 +1,69 @@
+import Dialer
+import HTTP
+
+/// Who has sent a request, and to which scheme and authority: as its connection has it, or as a trusted proxy says. No I/O.
+struct Origin: Equatable {
+  var client: String
+  var authority: String
+  var isSecure: Bool
+  /// Whether a trusted proxy has reported on it.
+  var isForwarded = false
+
+  /// Each proxy appends to these lists, and their beginning is the client's to choose. So they are read from the right,
+  /// for as long as the sender of an entry is trusted.
+  ///
+  /// A proxy passes on the kind of field that it does not write, so the two kinds are never mixed.
+  mutating func believe(_ headers: HTTPHeaders, from proxies: [IPNetwork]) {
+    func isTrusted(_ address: IPNetwork) -> Bool { proxies.contains { $0.contains(address) } }
+    guard IPNetwork(address: client).map(isTrusted) == true else { return }
+    var clients = headers.list("x-forwarded-for")
+    var schemes = headers.list("x-forwarded-proto")
+    var hosts = headers.list("x-forwarded-host")
+    if clients.isEmpty, schemes.isEmpty, hosts.isEmpty {
+      let elements = headers.list("forwarded")
+      guard !elements.isEmpty else { return }
+      clients = elements.map { Self.parameter("for", of: $0) }
+      schemes = elements.map { Self.parameter("proto", of: $0) }
+      hosts = elements.map { Self.parameter("host", of: $0) }
+    }
+    isForwarded = true
+    // The number of entries that trusted proxies have written.
+    var hops = 0
+    for entry in clients.reversed() {
+      hops += 1
+      guard let address = Self.address(entry) else { break }
+      client = address.description
+      if !isTrusted(address) { break }
+    }
+    func outermost(_ list: [String]) -> String? { list.suffix(max(hops, 1)).first { !$0.isEmpty } }
+    switch outermost(schemes)?.lowercased() {
+    case "https", "wss": isSecure = true
+    case "http", "ws": isSecure = false
+    default: break
+    }
+    if let host = outermost(hosts), Forwarding.host(of: host) != nil { authority = host }
+  }
+
+  /// With or without a port, and IPv6 with or without brackets.
+  private static func address(_ text: String) -> IPNetwork? {
+    if text.hasPrefix("[") { return IPNetwork(address: String(text.dropFirst().prefix { $0 != "]" })) }
+    return IPNetwork(address: text) ?? IPNetwork(address: String(text.prefix { $0 != ":" }))
+  }
+
+  /// Of an element of `Forwarded` (RFC 7239); empty if it has none.
+  private static func parameter(_ name: String, of element: String) -> String {
+    let pair = element.parts(between: ";").last { $0.lowercased().hasPrefix(name + "=") }
+    return pair?.dropFirst(name.count + 1).filter { $0 != "\"" } ?? ""
+  }
+}
+
+extension HTTPHeaders {
+  fileprivate func list(_ name: String) -> [String] { values(of: name).flatMap { $0.parts(between: ",") } }
+}
+
+extension String {
+  /// Without blanks. By bytes and regardless of quotes, so that nothing that a client sends can swallow what follows it.
+  fileprivate func parts(between separator: Unicode.Scalar) -> [String] {
+    utf8.filter { $0 > 32 }.split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
+  }
+}
