@@ -32,7 +32,7 @@ QUANTITIES = {"bytes": "Int64", "cpu": "Int64", "duration": "Duration"}
 # Components that are lists or maps, and read as empty when they are absent.
 COLLECTIONS = {"V1.Labels", "V1.Roles", "V1.AccessRules"}
 UNITS = {"bytes": "In bytes.", "cpu": "In thousandths of a core."}
-KEYWORDS = {"as", "continue", "default", "for", "in", "internal", "private", "protocol", "repeat", "static", "true", "false"}
+KEYWORDS = {"as", "continue", "default", "for", "in", "internal", "private", "protocol", "public", "repeat", "static", "true", "false"}
 # A nested type of such a name would hide one that its neighbours need.
 TAKEN = {"Type", "Protocol", "Field", "Duration", "Timestamp"}
 

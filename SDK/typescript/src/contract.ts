@@ -1458,6 +1458,7 @@ export type RouteSpec = {
     /** Name of an agent. A request wakes it. */ agent?: string;
     /** Target port inside the workload. It does not need to be published. */ port: number;
     /** What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs. */ protocol?: "http1" | "h2c";
+    /** Serves this path without the login that auth asks for. */ public?: boolean;
   }>;
   /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
     /** node: the node's CA for routes. acme: the ACME CA in the daemon's settings. */ issuer?: "node" | "acme";
@@ -1467,6 +1468,21 @@ export type RouteSpec = {
       /** The private key, not encrypted. */ key: string;
     };
     /** Redirects HTTP to HTTPS. If false, both are served. */ redirect?: boolean;
+  };
+  /** Asks for a login on every path that is not public, by exactly one of basic and forward. Default: no login. */ auth?: {
+    /** HTTP basic authentication. The target gets the user's name as X-Forwarded-User. */ basic?: {
+      /** Name of a secret whose value users is an htpasswd file. */ secret: string;
+    };
+    /** Asks a service such as Authelia or oauth2-proxy about each request. A 2xx response lets it pass, and any other goes to the client. */ forward?: {
+      /** Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given. */ pod?: string;
+      /** Name of a deployment. */ deployment?: string;
+      /** Name of a cell. */ cell?: string;
+      /** Name of a machine. */ machine?: string;
+      /** Name of an agent. A request wakes it. */ agent?: string;
+      /** Port inside the workload, which must speak HTTP/1.1. */ port: number;
+      /** Path and query to ask at, such as /api/authz/forward-auth. */ path?: string;
+      /** Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them. */ headers?: Array<string>;
+    };
   };
   /** How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection. */ timeout?: string | number;
   /** How long a started response, a WebSocket or a gRPC call may be idle. */ idleTimeout?: string | number;

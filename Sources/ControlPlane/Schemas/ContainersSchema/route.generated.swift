@@ -6,26 +6,29 @@ import Model
 
 extension V1 {
   public enum Route {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Target port inside the workload. It does not need to be published.","type":"integer","minimum":1,"maximum":65535},"protocol":{"description":"What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs.","type":"string","enum":["http1","h2c"],"default":"http1"}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response, a WebSocket or a gRPC call may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Route","title":"Route","description":"Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.","type":"object","additionalProperties":false,"required":["host","paths"],"properties":{"host":{"description":"Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.","type":"string","minLength":1,"maxLength":253},"paths":{"description":"Routing rules. An exact match takes precedence, then the longest prefix.","type":"array","minItems":1,"maxItems":64,"items":{"type":"object","additionalProperties":false,"required":["port"],"properties":{"path":{"description":"URL path, starting with /.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"match":{"description":"prefix: the path and everything below it, by whole segments. exact: only the path.","type":"string","enum":["prefix","exact"],"default":"prefix"},"strip":{"description":"Removes the path from the request, and sends it as X-Forwarded-Prefix.","type":"boolean","default":false},"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Target port inside the workload. It does not need to be published.","type":"integer","minimum":1,"maximum":65535},"protocol":{"description":"What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs.","type":"string","enum":["http1","h2c"],"default":"http1"},"public":{"description":"Serves this path without the login that auth asks for.","type":"boolean","default":false}}}},"tls":{"description":"Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.","type":"object","additionalProperties":false,"properties":{"issuer":{"description":"node: the node's CA for routes. acme: the ACME CA in the daemon's settings.","type":"string","enum":["node","acme"]},"secret":{"description":"Name of a secret with the values tls.crt and tls.key, in PEM.","type":"string","format":"resource-name"},"files":{"description":"PEM files on the node, which are reloaded when they change. Needs permission to use these paths.","type":"object","additionalProperties":false,"required":["certificate","key"],"properties":{"certificate":{"description":"The certificate, followed by its intermediate certificates.","type":"string","minLength":1,"maxLength":4096},"key":{"description":"The private key, not encrypted.","type":"string","minLength":1,"maxLength":4096}}},"redirect":{"description":"Redirects HTTP to HTTPS. If false, both are served.","type":"boolean","default":true}}},"auth":{"description":"Asks for a login on every path that is not public, by exactly one of basic and forward. Default: no login.","type":"object","additionalProperties":false,"properties":{"basic":{"description":"HTTP basic authentication. The target gets the user's name as X-Forwarded-User.","type":"object","additionalProperties":false,"required":["secret"],"properties":{"secret":{"description":"Name of a secret whose value users is an htpasswd file.","type":"string","format":"resource-name"}}},"forward":{"description":"Asks a service such as Authelia or oauth2-proxy about each request. A 2xx response lets it pass, and any other goes to the client.","type":"object","additionalProperties":false,"required":["port"],"properties":{"pod":{"description":"Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.","type":"string","format":"resource-name"},"deployment":{"description":"Name of a deployment.","type":"string","format":"resource-name"},"cell":{"description":"Name of a cell.","type":"string","format":"resource-name"},"machine":{"description":"Name of a machine.","type":"string","format":"resource-name"},"agent":{"description":"Name of an agent. A request wakes it.","type":"string","minLength":1,"maxLength":63},"port":{"description":"Port inside the workload, which must speak HTTP/1.1.","type":"integer","minimum":1,"maximum":65535},"path":{"description":"Path and query to ask at, such as /api/authz/forward-auth.","type":"string","minLength":1,"maxLength":1024,"default":"/"},"headers":{"description":"Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them.","type":"array","maxItems":32,"items":{"type":"string","minLength":1,"maxLength":128}}}}}},"timeout":{"description":"How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection.","type":["string","number"],"format":"duration","default":"60s"},"idleTimeout":{"description":"How long a started response, a WebSocket or a gRPC call may be idle.","type":["string","number"],"format":"duration","default":"1h"}}}"##)
     /// Routes HTTP requests by host name and path to pods, deployments, cells, machines or agents of the same owner.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(host: String, paths: [V1.Route.Spec.Path], tls: V1.Route.Spec.Tls? = nil, timeout: JSON? = nil, idleTimeout: JSON? = nil) {
+      public init(host: String, paths: [V1.Route.Spec.Path], tls: V1.Route.Spec.Tls? = nil, auth: V1.Route.Spec.Auth? = nil, timeout: JSON? = nil, idleTimeout: JSON? = nil) {
         object = [:]
         object.add("host", host)
         object.add("paths", paths)
         object.add("tls", tls)
+        object.add("auth", auth)
         object.add("timeout", timeout)
         object.add("idleTimeout", idleTimeout)
       }
-      public enum Field: String, CaseIterable, Sendable { case host, paths, tls, timeout, idleTimeout }
+      public enum Field: String, CaseIterable, Sendable { case host, paths, tls, auth, timeout, idleTimeout }
       /// Host name in lower case, such as shop.example.com. *.example.com matches any name with exactly one more label.
       public var host: String { get { object.value("host", or: nil) } set { object.set("host", newValue) } }
       /// Routing rules. An exact match takes precedence, then the longest prefix.
       public var paths: [V1.Route.Spec.Path] { get { object.value("paths", or: nil) } set { object.set("paths", newValue) } }
       /// Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only.
       public var tls: V1.Route.Spec.Tls? { get { object.value("tls") } set { object.set("tls", newValue) } }
+      /// Asks for a login on every path that is not public, by exactly one of basic and forward. Default: no login.
+      public var auth: V1.Route.Spec.Auth? { get { object.value("auth") } set { object.set("auth", newValue) } }
       /// How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection.
       public var timeout: Duration { object.value("timeout", or: "60s") }
       /// How long a started response, a WebSocket or a gRPC call may be idle.
@@ -33,7 +36,7 @@ extension V1 {
       public struct Path: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64, protocol: V1.Route.Spec.Path.ProtocolValue? = nil) {
+        public init(path: String? = nil, match: V1.Route.Spec.Path.Match? = nil, strip: Bool? = nil, pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64, protocol: V1.Route.Spec.Path.ProtocolValue? = nil, public: Bool? = nil) {
           object = [:]
           object.add("path", path)
           object.add("match", match)
@@ -45,8 +48,9 @@ extension V1 {
           object.add("agent", agent)
           object.add("port", port)
           object.add("protocol", `protocol`)
+          object.add("public", `public`)
         }
-        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, machine, agent, port, `protocol` }
+        public enum Field: String, CaseIterable, Sendable { case path, match, strip, pod, deployment, cell, machine, agent, port, `protocol`, `public` }
         /// URL path, starting with /.
         public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
         /// prefix: the path and everything below it, by whole segments. exact: only the path.
@@ -67,6 +71,8 @@ extension V1 {
         public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
         /// What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs.
         public var `protocol`: V1.Route.Spec.Path.ProtocolValue { get { object.value("protocol", or: "http1") } set { object.set("protocol", newValue) } }
+        /// Serves this path without the login that auth asks for.
+        public var `public`: Bool { get { object.value("public", or: false) } set { object.set("public", newValue) } }
         public enum Match: String, Word {
           case prefix = "prefix"
           case exact = "exact"
@@ -112,6 +118,63 @@ extension V1 {
           public var certificate: String { get { object.value("certificate", or: nil) } set { object.set("certificate", newValue) } }
           /// The private key, not encrypted.
           public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
+        }
+      }
+      public struct Auth: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(basic: V1.Route.Spec.Auth.Basic? = nil, forward: V1.Route.Spec.Auth.Forward? = nil) {
+          object = [:]
+          object.add("basic", basic)
+          object.add("forward", forward)
+        }
+        public enum Field: String, CaseIterable, Sendable { case basic, forward }
+        /// HTTP basic authentication. The target gets the user's name as X-Forwarded-User.
+        public var basic: V1.Route.Spec.Auth.Basic? { get { object.value("basic") } set { object.set("basic", newValue) } }
+        /// Asks a service such as Authelia or oauth2-proxy about each request. A 2xx response lets it pass, and any other goes to the client.
+        public var forward: V1.Route.Spec.Auth.Forward? { get { object.value("forward") } set { object.set("forward", newValue) } }
+        public struct Basic: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(secret: String) {
+            object = [:]
+            object.add("secret", secret)
+          }
+          public enum Field: String, CaseIterable, Sendable { case secret }
+          /// Name of a secret whose value users is an htpasswd file.
+          public var secret: String { get { object.value("secret", or: nil) } set { object.set("secret", newValue) } }
+        }
+        public struct Forward: Fields {
+          public var object: JSONObject
+          public init(object: JSONObject) { self.object = object }
+          public init(pod: String? = nil, deployment: String? = nil, cell: String? = nil, machine: String? = nil, agent: String? = nil, port: Int64, path: String? = nil, headers: [String]? = nil) {
+            object = [:]
+            object.add("pod", pod)
+            object.add("deployment", deployment)
+            object.add("cell", cell)
+            object.add("machine", machine)
+            object.add("agent", agent)
+            object.add("port", port)
+            object.add("path", path)
+            object.add("headers", headers)
+          }
+          public enum Field: String, CaseIterable, Sendable { case pod, deployment, cell, machine, agent, port, path, headers }
+          /// Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given.
+          public var pod: String? { get { object.value("pod") } set { object.set("pod", newValue) } }
+          /// Name of a deployment.
+          public var deployment: String? { get { object.value("deployment") } set { object.set("deployment", newValue) } }
+          /// Name of a cell.
+          public var cell: String? { get { object.value("cell") } set { object.set("cell", newValue) } }
+          /// Name of a machine.
+          public var machine: String? { get { object.value("machine") } set { object.set("machine", newValue) } }
+          /// Name of an agent. A request wakes it.
+          public var agent: String? { get { object.value("agent") } set { object.set("agent", newValue) } }
+          /// Port inside the workload, which must speak HTTP/1.1.
+          public var port: Int64 { get { object.value("port", or: nil) } set { object.set("port", newValue) } }
+          /// Path and query to ask at, such as /api/authz/forward-auth.
+          public var path: String { get { object.value("path", or: "/") } set { object.set("path", newValue) } }
+          /// Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them.
+          public var headers: [String] { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
         }
       }
     }

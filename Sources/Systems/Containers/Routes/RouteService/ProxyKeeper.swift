@@ -13,6 +13,8 @@ struct ListenerProblems: Sendable {
 /// no client is refused in between.
 actor ProxyKeeper {
   private static let socketName = "routes.sock"
+  /// Keeps a message far below the limit of a channel.
+  private static let usersPerMessageMax = 10_000
 
   private let link: ProxyLink
   private let settings: RouteSettings
@@ -24,6 +26,7 @@ actor ProxyKeeper {
   private var proxy: Child?
   /// Of another version; it serves until ``proxy`` does.
   private var predecessor: Child?
+  private var guardedByPredecessor: Set<String> = []
   private var sockets: [RoutePort: [Descriptor]] = [:]
   /// What ``proxy`` has; the routes by uid.
   private var sent: (ports: Set<RoutePort>, routes: [String: SitePlan]) = ([], [:])
@@ -57,6 +60,7 @@ actor ProxyKeeper {
       }
       link.use(found.channel, serving: greeting.serving)
       if greeting.stamp == stamp { proxy = found } else { predecessor = found }
+      guardedByPredecessor = greeting.guarded ?? []
       await link.forgetEndedCells()
       // Another listener of the daemon may have got the port.
       closeAll(except: ports(https: true))
@@ -96,17 +100,18 @@ actor ProxyKeeper {
       dismiss()
       return ListenerProblems()
     }
+    // It is never told of changes, and would serve such a route without a login for as long as it runs.
+    if routes.values.contains(where: { $0.spec.login != nil && !guardedByPredecessor.contains($0.uid) }) {
+      predecessor.take()?.kill()
+    }
     let wanted = ports(https: routes.values.contains { $0.spec.certificate != nil })
     closeAll(except: wanted)
     let problems = open(wanted)
     do {
       let channel = try running().channel
       link.allow(Set(routes.values.flatMap(\.targets)))
-      var messages = sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
-      if routes != sent.routes {
-        let changed = routes.values.filter { sent.routes[$0.uid] != $0 }
-        messages.insert(.routes(changed: changed, all: Set(routes.keys), securePort: settings.https.first?.port), at: 0)
-      }
+      let messages =
+        changes(to: routes) + sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
       sent = (Set(sockets.keys), routes)
       for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.patience) }
       predecessor.take()?.leave()
@@ -116,6 +121,21 @@ actor ProxyKeeper {
       let message = "the proxy is not running, retrying: \(error)"
       return ListenerProblems(http: message, https: message)
     }
+  }
+
+  private func changes(to routes: [String: SitePlan]) -> [ProxyMessage] {
+    guard routes != sent.routes else { return [] }
+    var batches: [[SitePlan]] = [[]]
+    var userCount = 0
+    for plan in routes.values where sent.routes[plan.uid] != plan {
+      if userCount >= Self.usersPerMessageMax {
+        batches.append([])
+        userCount = 0
+      }
+      batches[batches.count - 1].append(plan)
+      userCount += plan.users?.hashes.count ?? 0
+    }
+    return batches.map { .routes(changed: $0, all: Set(routes.keys), securePort: settings.https.first?.port) }
   }
 
   private func ports(https: Bool) -> [RoutePort] {

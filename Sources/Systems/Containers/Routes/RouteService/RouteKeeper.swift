@@ -17,13 +17,14 @@ struct ServedRoute: Sendable {
   let generation: Int64
   var plan: SitePlan
   var certificate: ServedCertificate? { didSet { plan.identity = certificate?.pair } }
+  var users = RouteUsers() { didSet { plan.users = users.file } }
 
   var spec: RouteSpec { plan.spec }
 }
 
 /// Keeps the proxy, its listeners and the status of all routes in line with the store.
 actor RouteKeeper {
-  /// While there are routes: for readiness, files, certificates that are due, and ports that were taken.
+  /// While there are routes: for readiness, secrets, files, certificates that are due, and ports that were taken.
   private static let interval = Duration.seconds(1)
   /// Changes that come faster are handled together.
   private static let pause = Duration.milliseconds(20)
@@ -34,6 +35,7 @@ actor RouteKeeper {
   private let settings: RouteSettings
   private let metrics: RouteMetrics
   private let certificates: Certificates
+  private let secrets: (any SecretSource)?
   private let logger = Logger("routes")
   /// By the uid of their routes.
   private var sites: [String: ServedRoute] = [:]
@@ -51,9 +53,9 @@ actor RouteKeeper {
     proxy = ProxyKeeper(link, settings, folder: store.shared == nil ? context.folders.runtime : nil) { [steps] in
       steps.wake()
     }
+    secrets = context.service((any SecretSource).self)
     certificates = Certificates(
-      folders: context.folders, acme: settings.acme, proxy: link, store: store,
-      secrets: context.service((any SecretSource).self))
+      folders: context.folders, acme: settings.acme, proxy: link, store: store, secrets: secrets)
   }
 
   /// Until the task is cancelled.
@@ -90,7 +92,11 @@ actor RouteKeeper {
       var targetCells: [String: [[Resource]?]] = [:]
       for route in routes where !route.isDeleting {
         var report = RouteReport(route)
-        if let site = site(of: route, claims, &report) {
+        if var site = site(of: route, claims, &report) {
+          if case .basic(let secret) = site.spec.login {
+            site.users = try await site.users.refreshed(from: secret, of: site.key.owner, store, secrets)
+            report.usersProblem = site.users.problem
+          }
           served[route.metadata.uid] = site
           targetCells[route.metadata.uid] = try await cells(of: site)
         }
@@ -108,7 +114,7 @@ actor RouteKeeper {
       }
       targets = Set(
         served.values.flatMap { site in
-          site.spec.paths.map { ResourceKey(owner: site.key.owner, kind: V1.Cell.kind, name: $0.target.name) }
+          site.spec.endpoints.map { ResourceKey(owner: site.key.owner, kind: V1.Cell.kind, name: $0.target.name) }
         })
       await certificates.keepOnly(Set(served.keys))
       // Before the listeners open, so that the first client after a restart finds its certificate.
@@ -160,19 +166,23 @@ actor RouteKeeper {
     let ids = cells.map { $0?.map(\.metadata.uid) }
     site.plan.cells = ids.map { $0 ?? [] }
     report.paths = zip(site.spec.paths, ids).map { ($0, $1?.count(where: link.isServing)) }
-    let outside = zip(site.spec.paths, cells).filter { $1?.first?.commonStatus.kubernetes != nil }
+    if let service = site.spec.login?.service, let last = ids.last {
+      report.authService = (service.endpoint.target, last?.count(where: link.isServing))
+    }
+    let outside = zip(site.spec.endpoints, cells).filter { $1?.first?.commonStatus.kubernetes != nil }
     report.unreachable = Set(outside.map(\.0.target).filter { $0.kind == V1.Machine.kind })
     report.url = settings.url(of: site.spec)
     return site
   }
 
-  /// - Returns: those of each of its paths.
+  /// - Returns: those of each of its endpoints.
   private func cells(of site: ServedRoute) async throws(StoreError) -> [[Resource]?] {
     var found: [RouteSpec.Target: [Resource]?] = [:]
-    for path in site.spec.paths where found[path.target] == nil {
-      found[path.target] = .some(try await cells(of: path.target, owner: site.key.owner))
+    let targets = site.spec.endpoints.map(\.target)
+    for target in targets where found[target] == nil {
+      found[target] = .some(try await cells(of: target, owner: site.key.owner))
     }
-    return site.spec.paths.map { found[$0.target] ?? nil }
+    return targets.map { found[$0] ?? nil }
   }
 
   /// - Returns: `nil` if there is no such target.

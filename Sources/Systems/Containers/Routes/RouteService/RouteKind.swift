@@ -35,8 +35,9 @@ enum RouteKind {
   /// A route reaches ports that are not published, as `port-forward` does.
   static func accesses(_ json: JSON) -> [ResourceAccess] {
     guard let spec = try? RouteSpec(json) else { return [] }
-    var accesses: [ResourceAccess] = spec.paths.map { (.exec, $0.target.kind, $0.target.name) }
+    var accesses: [ResourceAccess] = spec.endpoints.map { (.exec, $0.target.kind, $0.target.name) }
     if case .secret(let name) = spec.certificate { accesses.append((.get, V1.Secret.kind, name)) }
+    if case .basic(let name) = spec.login { accesses.append((.get, V1.Secret.kind, name)) }
     return accesses
   }
 }

@@ -11,6 +11,10 @@ struct RouteReport {
   var url: String?
   /// With the number of ready replicas; `nil`: the target does not exist.
   var paths: [(path: RouteSpec.Path, replicas: Int?)] = []
+  /// Likewise.
+  var authService: (target: RouteSpec.Target, replicas: Int?)?
+  /// Why the secret of its login cannot be used.
+  var usersProblem: String?
   /// Machines on Kubernetes.
   var unreachable: Set<RouteSpec.Target> = []
   var certificate: CertificateState?
@@ -27,7 +31,9 @@ struct RouteReport {
     status.url = url
     status.ready = "\(paths.count { $0.replicas ?? 0 > 0 })/\(paths.count)"
     status.paths = paths.map {
-      .init(path: $0.path.rule.text, target: "\($0.path.target):\($0.path.port)", replicas: Int64($0.replicas ?? 0))
+      .init(
+        path: $0.path.rule.text, target: "\($0.path.endpoint.target):\($0.path.endpoint.port)",
+        replicas: Int64($0.replicas ?? 0))
     }
     status.certificate = certificate?.status(at: now)
     return status.json
@@ -42,18 +48,24 @@ struct RouteReport {
       }
       return ("Failed", "NoCertificate", problem)
     }
+    if let usersProblem { return ("Failed", "NoUsers", usersProblem) }
+    if let (target, replicas) = authService, replicas ?? 0 == 0 {
+      let phase = paths.contains { $0.path.isPublic && $0.replicas ?? 0 > 0 } ? "Degraded" : "Pending"
+      return (phase, "AuthServiceNotReady", "the auth service \(problem(of: target, replicas: replicas))")
+    }
     let idle = paths.filter { $0.replicas ?? 0 == 0 }
     if let first = idle.first {
-      let target = first.path.target
-      let problem =
-        first.replicas == nil
-        ? "does not exist"
-        : unreachable.contains(target) ? "is on Kubernetes, where routes do not reach machines" : "is not ready"
-      let message = "\(target) \(problem)"
+      let message = problem(of: first.path.endpoint.target, replicas: first.replicas)
       return (idle.count == paths.count ? "Pending" : "Degraded", "TargetNotReady", message)
     }
     if let problem = certificate?.problem(at: now) { return ("Degraded", "NotRenewed", problem) }
     if let problem = problems.http { return ("Degraded", "NotListening", problem) }
     return ("Ready", "Ready", "")
+  }
+
+  private func problem(of target: RouteSpec.Target, replicas: Int?) -> String {
+    if replicas == nil { return "\(target) does not exist" }
+    return unreachable.contains(target)
+      ? "\(target) is on Kubernetes, where routes do not reach machines" : "\(target) is not ready"
   }
 }

@@ -15,11 +15,16 @@ struct RouteSpec: Codable, Sendable, Equatable {
     var description: String { "\(kind.lowercased())/\(name)" }
   }
 
-  struct Path: Codable, Sendable, Equatable {
-    var rule: PathRule
+  struct Endpoint: Codable, Sendable, Equatable {
     var target: Target
     var port: UInt16
+  }
+
+  struct Path: Codable, Sendable, Equatable {
+    var rule: PathRule
+    var endpoint: Endpoint
     var isHTTP2: Bool
+    var isPublic: Bool
   }
 
   enum CertificateSource: Codable, Sendable, Equatable {
@@ -45,6 +50,10 @@ struct RouteSpec: Codable, Sendable, Equatable {
   var redirects: Bool
   var timeout: Duration
   var idleTimeout: Duration
+  var login: RouteLogin?
+
+  /// All that the proxy connects to: that of each path, and then the auth service.
+  var endpoints: [Endpoint] { paths.map(\.endpoint) + (login?.service.map { [$0.endpoint] } ?? []) }
 
   init(_ json: JSON) throws(APIError) {
     let spec = try V1.Route.schema.validated(json, as: V1.Route.Spec.self)
@@ -67,6 +76,8 @@ struct RouteSpec: Codable, Sendable, Equatable {
       }
       paths.append(path)
     }
+    if let auth = spec.auth { login = try RouteLogin(auth) }
+    try checkPublicPaths()
   }
 
   private static func checked(_ time: Duration, _ name: String) throws(APIError) -> Duration {
@@ -80,22 +91,25 @@ struct RouteSpec: Codable, Sendable, Equatable {
     guard let rule = PathRule(spec.path, isExact: spec.match == .exact, strips: spec.strip) else {
       throw .invalid("\(field).path", "is \"\(spec.path.prefix(80))\"", accepted: PathRule.accepted)
     }
-    let names = [
-      (V1.Pod.kind, spec.pod), (V1.Deployment.kind, spec.deployment), (V1.Cell.kind, spec.cell),
-      (V1.Machine.kind, spec.machine), (V1.Agent.kind, spec.agent),
-    ]
-    let targets = names.compactMap { kind, name in name.map { Target(kind: kind, name: $0) } }
-    guard targets.count == 1 else {
+    let endpoint = try Endpoint(
+      pod: spec.pod, deployment: spec.deployment, cell: spec.cell, machine: spec.machine, agent: spec.agent,
+      port: spec.port, field: field)
+    return Path(rule: rule, endpoint: endpoint, isHTTP2: spec.protocol == .h2c, isPublic: spec.public)
+  }
+
+  private func checkPublicPaths() throws(APIError) {
+    for (index, path) in paths.enumerated() where path.isPublic {
+      guard login != nil else {
+        throw .invalid(
+          "spec.paths[\(index)].public", "is true, but the route has no auth", accepted: "false, or spec.auth")
+      }
+      guard path.rule.strips, !path.rule.isExact, !path.rule.prefix.isEmpty,
+        let other = paths.firstIndex(where: { !$0.isPublic && $0.endpoint == path.endpoint })
+      else { continue }
       throw .invalid(
-        field, "has \(targets.count) targets", accepted: "exactly one of pod, deployment, cell, machine, agent")
+        "spec.paths[\(index)].strip", "would serve all of spec.paths[\(other)] without a login",
+        accepted: "false, or another target or port")
     }
-    if let name = spec.agent, !ResourceName.isValid(name, allowsUnderscores: true) || name.contains("/") {
-      throw .invalid("\(field).agent", "is \"\(name)\"", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
-    }
-    if spec.agent != nil, spec.port == Sandbox.runtimePort {
-      throw .invalid("\(field).port", "is used by the agent's runtime", accepted: "any other from 1 to 65535")
-    }
-    return Path(rule: rule, target: targets[0], port: UInt16(clamping: spec.port), isHTTP2: spec.protocol == .h2c)
   }
 
   private static func source(_ tls: V1.Route.Spec.Tls, host: String) throws(APIError) -> CertificateSource {
@@ -119,5 +133,28 @@ struct RouteSpec: Codable, Sendable, Equatable {
         accepted: "node, or a certificate in secret or files")
     }
     return .acme
+  }
+}
+
+extension RouteSpec.Endpoint {
+  init(pod: String?, deployment: String?, cell: String?, machine: String?, agent: String?, port: Int64, field: String)
+    throws(APIError)
+  {
+    let names = [
+      (V1.Pod.kind, pod), (V1.Deployment.kind, deployment), (V1.Cell.kind, cell), (V1.Machine.kind, machine),
+      (V1.Agent.kind, agent),
+    ]
+    let targets = names.compactMap { kind, name in name.map { RouteSpec.Target(kind: kind, name: $0) } }
+    guard targets.count == 1 else {
+      throw .invalid(
+        field, "has \(targets.count) targets", accepted: "exactly one of pod, deployment, cell, machine, agent")
+    }
+    if let agent, !ResourceName.isValid(agent, allowsUnderscores: true) || agent.contains("/") {
+      throw .invalid("\(field).agent", "is \"\(agent)\"", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
+    }
+    if agent != nil, port == Sandbox.runtimePort {
+      throw .invalid("\(field).port", "is used by the agent's runtime", accepted: "any other from 1 to 65535")
+    }
+    self.init(target: targets[0], port: UInt16(clamping: port))
   }
 }

@@ -11,6 +11,12 @@ extension HTTPRequestHead {
 }
 
 extension HTTPFailure {
+  /// For a gRPC client, which can neither follow the redirect of an auth service nor show its page.
+  init(refusingCallFor answer: HTTPStatus) {
+    let status: HTTPStatus = answer.code >= 500 ? .badGateway : answer == .forbidden ? .forbidden : .unauthorized
+    self.init(status, "the auth service answered \(answer.code)")
+  }
+
   /// The trailers that end a gRPC call with this failure. Its client would drop the message of an HTTP error.
   var callStatus: HTTPHeaders {
     let code: GRPCStatusCode =

@@ -4,7 +4,8 @@ import Net
 
 /// One request on its way to a target, and the response on its way back; confined to the loop of its client.
 ///
-/// Neither is stored: each side is read only while the other takes more.
+/// Neither is stored: each side is read only while the other takes more. If the route has an auth service, the question to
+/// it takes the same way first, while the request's content waits.
 final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   // Sendable: used on the loop of `stream` only.
   /// How long a request waits for a replica that accepts it, such as during a restart.
@@ -15,10 +16,10 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   private let stream: HTTPStream
   private let site: Site
-  private let backend: Backend
+  private let destination: Backend
   private let proxy: ReverseProxy
   private let pool: UpstreamPool
-  private let head: HTTPRequestHead
+  private var head: HTTPRequestHead
   private let hasContent: Bool
   /// Of the content; `nil` if it is not known.
   private let length: Int?
@@ -28,6 +29,12 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private let isCall: Bool
   private let startedAt: MonotonicInstant
 
+  /// Until the auth service has let the request pass.
+  private var question: AuthQuestion?
+  private var passwordCheck: Task<Void, Never>?
+  /// With which the auth service renews a session.
+  private var cookies: [String] = []
+  private var searchingSince: MonotonicInstant
   /// While it is held, the cell counts this request.
   private var client: Targets.Client?
   private var upstream: Upstream?
@@ -49,7 +56,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     pool: UpstreamPool
   ) {
     (self.stream, self.site, self.proxy, self.pool) = (stream, site, proxy, pool)
-    backend = site.backends[path]
+    destination = site.backends[path]
     hasContent = stream.expectsContent
     hasRequestEnded = !hasContent
     upgrades = !hasContent && Forwarding.asksForWebSocket(request)
@@ -63,6 +70,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     if usesHTTP2, request.headers.contains("te", token: "trailers") { head.headers.add("te", "trailers") }
     self.head = head
     startedAt = stream.loop.now
+    searchingSince = startedAt
     progressAt = startedAt
     proxy.active.add(1, ordering: .relaxed)
     site.figures.active.add(1, ordering: .relaxed)
@@ -73,19 +81,60 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     site.figures.active.subtract(1, ordering: .relaxed)
   }
 
-  private var isRepeatable: Bool { !hasContent && head.method.isIdempotent }
+  private var backend: Backend { question?.backend ?? destination }
+  private var isRepeatable: Bool { question != nil || (!hasContent && head.method.isIdempotent) }
 
-  // MARK: Finding a replica
+  // MARK: The login
 
-  func start() {
+  func start(at gate: Gate) {
     stream.handler = self
+    switch gate {
+    case .open: attempt()
+    case .user(let name): passwordChecked(.right, of: name)
+    case .question(let question):
+      self.question = question
+      attempt()
+    case .password(let attempt, let check):
+      schedule(after: site.spec.timeout) { $0.fail(.serviceUnavailable, "the password was not checked in time") }
+      passwordCheck = Task(executorPreference: stream.loop) { [self] in
+        let verdict = await check.verify(attempt)
+        stream.loop.execute { self.passwordChecked(verdict, of: attempt.user) }
+      }
+    }
+  }
+
+  private func passwordChecked(_ verdict: PasswordCheck.Verdict, of user: String) {
+    guard !isOver else { return }
+    cancelTimer()
+    switch verdict {
+    case .wrong: fail(site.challenge)
+    case .tooMany: fail(HTTPFailure(.tooManyRequests, "too many logins at once", headers: ["retry-after": "1"]))
+    case .right:
+      head.headers.add("x-forwarded-user", user)
+      forward()
+    }
+  }
+
+  private func forward() {
+    if let question = question.take() {
+      question.addIdentity(to: &head.headers)
+      cookies = question.approval?.values(of: "set-cookie") ?? []
+    }
+    upstream.take()?.close()
+    client = nil
+    avoided = []
+    failure = nil
+    repeats = 0
+    searchingSince = stream.loop.now
     attempt()
   }
+
+  // MARK: Finding a replica
 
   private func attempt() {
     guard let client = backend.admit(to: proxy.targets, except: avoided) else { return wait() }
     self.client = client
-    let key = Upstream.Key(target: Target(cell: client.cell, port: backend.port), isHTTP2: usesHTTP2)
+    let key = Upstream.Key(target: Target(cell: client.cell, port: backend.port), isHTTP2: usesHTTP2 && question == nil)
     if repeats == 0, let upstream = pool.take(key, onlyFresh: !isRepeatable) { return send(on: upstream) }
     schedule(after: site.spec.timeout) { $0.fail(.gatewayTimeout, "the target did not accept a connection in time") }
     pool.connect(key) { [self] upstream in
@@ -102,7 +151,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   }
 
   private func wait() {
-    guard stream.loop.now - startedAt < min(Self.patience, site.spec.timeout), !backend.cells.isEmpty else {
+    guard stream.loop.now - searchingSince < min(Self.patience, site.spec.timeout), !backend.cells.isEmpty else {
       return failure.map { fail(.badGateway, $0) } ?? fail(.serviceUnavailable, "the target is not ready")
     }
     avoided = []
@@ -136,6 +185,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
     progressed()
     let interval = min(site.spec.timeout, site.spec.idleTimeout)
     if upstream.connection.idleTimeout != interval { upstream.connection.idleTimeout = interval }
+    if let question { return upstream.begin(self, question.head, length: 0) }
     if isCall {
       stream.enforcesRate = false
       stream.addsDate = false
@@ -149,36 +199,45 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   func received(_ content: UnsafeRawBufferPointer, on stream: HTTPStream) {
     guard !isOver else { return stream.consume(content.count) }
-    guard let upstream else { return early.append(contentsOf: content) }
+    guard let upstream, question == nil else { return early.append(contentsOf: content) }
     upstream.write(content)
     if upstream.isWritable { targetTakesMore() }
   }
 
   func targetTakesMore() {
     progressed()
-    stream.consume(stream.unreadBytes)
+    if question == nil { stream.consume(stream.unreadBytes) }
   }
 
   /// Trailers are dropped: a target might take them for fields that the proxy has checked.
   func requestEnded(trailers: HTTPHeaders, on stream: HTTPStream) {
     hasRequestEnded = true
-    upstream?.endRequest()
+    if question == nil { upstream?.endRequest() }
   }
 
   // MARK: The response
 
   func responseBegan(_ response: HTTPResponseHead, body: HTTP1BodyLength) {
+    if question != nil, response.status.isSuccess {
+      question?.approval = response.headers
+      return
+    }
     site.figures.count(latency: stream.loop.now - startedAt)
-    if response.status == .switchingProtocols, !upgrades || !response.headers.contains("upgrade", token: "websocket") {
+    if question != nil, stream.request.isGRPC { return fail(HTTPFailure(refusingCallFor: response.status)) }
+    if response.status == .switchingProtocols,
+      !upgrades || question != nil || !response.headers.contains("upgrade", token: "websocket")
+    {
       return fail(.badGateway, "the target switched to a protocol that was not asked for")
     }
-    let head = Forwarding.response(response, body: body)
+    var head = Forwarding.response(response, body: body)
+    for cookie in cookies { head.headers.add("set-cookie", cookie) }
     guard body != .none else { return heldResponse = head }
     site.figures.count(head.status)
     stream.respond(head)
   }
 
   func responseContinued(_ content: UnsafeRawBufferPointer) {
+    guard question?.approval == nil else { return }
     stream.write(content)
     if !stream.isWritable { upstream?.pauseResponse() }
   }
@@ -193,10 +252,11 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
       return fail(.badGateway, "the target's response is not valid HTTP/1.1")
     }
     // A server that ignores the content of a GET reads it as the next request, whose response nobody must get.
-    let isClean = hasRequestEnded && !(hasContent && (head.method == .get || head.method == .head))
+    let isClean = question != nil || (hasRequestEnded && !(hasContent && (head.method == .get || head.method == .head)))
     if isReusable, isClean, upstream?.connection.pendingOutputBytes == 0, let upstream = upstream.take() {
       pool.keep(upstream)
     }
+    if question?.approval != nil { return forward() }
     end()
     if let head = heldResponse {
       site.figures.count(head.status)
@@ -230,17 +290,21 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   func progressed() { progressAt = stream.loop.now }
 
   func checkSilence() {
-    let left =
-      (stream.hasResponded || isCall ? site.spec.idleTimeout : site.spec.timeout) - (stream.loop.now - progressAt)
+    let mayIdle = stream.hasResponded || (isCall && question == nil)
+    let left = (mayIdle ? site.spec.idleTimeout : site.spec.timeout) - (stream.loop.now - progressAt)
     guard left > .zero else { return fail(.gatewayTimeout, "the target did not answer in time") }
     upstream?.connection.idleTimeout = min(left, site.spec.timeout, site.spec.idleTimeout)
   }
 
-  /// A response that has begun is broken off, or ends with the status of a failed call, so that the client does not take it for complete.
   private func fail(_ status: HTTPStatus, _ reason: String) {
+    fail(HTTPFailure(status, question == nil ? reason : "auth service: \(reason)"))
+  }
+
+  /// A response that has begun is broken off, or ends with the status of a failed call, so that the client does not
+  /// take it for complete.
+  private func fail(_ failure: HTTPFailure) {
     end()
-    if !stream.hasResponded, !stream.isClosed { site.figures.count(status) }
-    let failure = HTTPFailure(status, reason)
+    if !stream.hasResponded, !stream.isClosed { site.figures.count(failure.status) }
     if isCall, stream.hasResponded, stream.isWritable { return stream.finish(trailers: failure.callStatus) }
     stream.fail(failure)
   }
@@ -249,6 +313,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   private func end() {
     isOver = true
+    passwordCheck.take()?.cancel()
     cancelTimer()
     upstream.take()?.close()
     client = nil

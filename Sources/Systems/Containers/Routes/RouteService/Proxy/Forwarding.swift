@@ -23,6 +23,12 @@ enum Forwarding {
     return (isLowercase ? text : text.lowercased(), !port.isEmpty)
   }
 
+  /// In lower case and without a final dot.
+  static func normalized(_ authority: String) -> String {
+    guard let (name, hasPort) = host(of: authority) else { return authority }
+    return hasPort ? name + authority.drop { $0 != ":" } : name
+  }
+
   /// Whether method and target can stand in a request line of HTTP/1.1; those of HTTP/2 have no delimiters to prove it.
   static func hasValidLine(_ request: HTTPRequestHead) -> Bool {
     func isVisible(_ text: String) -> Bool { text.utf8.allSatisfy { $0 > 32 && $0 != 127 && $0 != UInt8(ascii: "#") } }
@@ -44,7 +50,7 @@ enum Forwarding {
   ///
   /// - Parameter length: of the content; `nil`: chunked.
   static func request(
-    _ request: HTTPRequestHead, rule: PathRule, origin: Origin, length: Int?, upgrades: Bool
+    _ request: HTTPRequestHead, rule: PathRule?, origin: Origin, length: Int?, upgrades: Bool
   ) -> HTTPRequestHead {
     var headers = request.headers.endToEnd
     headers.removeAll(where: isTheProxys)
@@ -69,7 +75,7 @@ enum Forwarding {
     headers.add("x-forwarded-host", origin.authority)
     headers.add("x-forwarded-proto", scheme)
     headers.add("x-real-ip", client)
-    if rule.strips, !rule.prefix.isEmpty { headers.add("x-forwarded-prefix", rule.prefix) }
+    if let rule, rule.strips, !rule.prefix.isEmpty { headers.add("x-forwarded-prefix", rule.prefix) }
     if upgrades {
       headers.add("connection", "upgrade")
       headers.add("upgrade", "websocket")
@@ -81,8 +87,9 @@ enum Forwarding {
     } else {
       headers.add("transfer-encoding", "chunked")
     }
+    let path = if let rule, rule.strips { rule.stripped(request.path) } else { request.path }
     return HTTPRequestHead(
-      method: request.method, path: rule.strips ? rule.stripped(request.path) : request.path, query: request.query,
+      method: request.method, path: path, query: request.query,
       authority: request.authority, headers: headers)
   }
 

@@ -46,6 +46,9 @@ struct PathRule: Codable, Sendable, Equatable {
   }
 
   fileprivate func matches(_ path: [[UInt8]]) -> Bool { isExact ? path == segments : path.starts(with: segments) }
+
+  /// The higher one wins.
+  fileprivate var rank: (Int, Int) { (isExact ? 1 : 0, segments.count) }
 }
 
 /// Finds the rule for a request's path.
@@ -65,8 +68,7 @@ struct PathTable: Sendable {
 
   init(_ rules: [PathRule]) {
     self.rules = rules
-    func rank(_ index: Int) -> (Int, Int) { (rules[index].isExact ? 1 : 0, rules[index].segments.count) }
-    order = rules.indices.sorted { rank($0) > rank($1) }
+    order = rules.indices.sorted { rules[$0].rank > rules[$1].rank }
   }
 
   func match(_ path: String) -> Match {
@@ -88,6 +90,31 @@ struct PathTable: Sendable {
     let found = order.first { rules[$0].matches(strict) }
     guard found == order.first(where: { rules[$0].matches(lenient) }) else { return .refused("the path is ambiguous") }
     return found.map(Match.rule) ?? .none
+  }
+
+  /// Whether some server could take a path for one of other rules. Servers may ignore case, blanks, final dots and a final
+  /// slash, or decode twice. That is too common in harmless paths to refuse them, but enough to ask for a login.
+  ///
+  /// - Parameter index: of the rule that the path matches.
+  func mayBeRead(_ path: String, matching index: Int, as isOther: (Int) -> Bool) -> Bool {
+    guard let decoded = PercentCoding.bytes(of: path.utf8) else { return true }
+    let hasEscapes = decoded.indices.contains {
+      decoded[$0] == UInt8(ascii: "%") && PercentCoding.bytes(of: decoded[$0...].prefix(3)) != nil
+    }
+    let segments = decoded.split { $0 == slash || $0 == UInt8(ascii: "\\") }.map(Self.folded)
+    guard !hasEscapes, !segments.contains("..") else { return true }
+    let found = segments.filter { !$0.isEmpty }
+    return order.prefix { rules[$0].rank >= rules[index].rank }.filter(isOther).contains { other in
+      let wanted = rules[other].segments.map { Self.folded($0[...]) }.filter { !$0.isEmpty }
+      return rules[other].isExact ? found == wanted : found.starts(with: wanted)
+    }
+  }
+
+  private static func folded(_ segment: ArraySlice<UInt8>) -> String {
+    var bytes = segment.prefix { !";?#".utf8.contains($0) }.filter { $0 > 32 }
+    let isParent = bytes.count > 1 && bytes.allSatisfy { $0 == 0x2E }
+    while bytes.last == 0x2E { bytes.removeLast() }
+    return isParent ? ".." : String(decoding: bytes, as: UTF8.self).uppercased().lowercased()
   }
 
   private static func isPlain(_ path: String) -> Bool {

@@ -35,6 +35,8 @@ struct ProxyGreeting: Codable, Sendable {
   var stamp: String
   var ports: [RoutePort]
   var serving: Set<String>
+  /// The uids of the routes for which it asks for a login; `nil` from versions without logins.
+  var guarded: Set<String>?
 }
 
 struct RoutePort: Codable, Hashable, Sendable {
@@ -51,12 +53,14 @@ struct Target: Codable, Hashable, Sendable {
 struct SitePlan: Codable, Equatable, Sendable {
   var uid: String
   var spec: RouteSpec
-  /// For each of `spec.paths`, whether they are ready or not.
+  /// For each of `spec.endpoints`, whether they are ready or not.
   var cells: [[String]] = []
   var identity: KeyPair?
+  /// Without them, a route with basic authentication lets nobody in.
+  var users: PasswordFile?
 
   var targets: [Target] {
-    zip(spec.paths, cells).flatMap { path, cells in cells.map { Target(cell: $0, port: path.port) } }
+    zip(spec.endpoints, cells).flatMap { endpoint, cells in cells.map { Target(cell: $0, port: endpoint.port) } }
   }
 }
 

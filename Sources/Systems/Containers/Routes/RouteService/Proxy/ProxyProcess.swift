@@ -69,7 +69,9 @@ final class ProxyProcess {
     guard let (stamp, _, proxy) = setup else { return false }
     switch message {
     case .begin: break
-    case .hello: return ProxyGreeting(stamp: stamp, ports: Array(listeners.keys), serving: targets.serving)
+    case .hello:
+      let guarded = Set(sites.filter { $0.value.spec.login != nil }.keys)
+      return ProxyGreeting(stamp: stamp, ports: Array(listeners.keys), serving: targets.serving, guarded: guarded)
     case .share(let port): return listeners[port]?.sockets ?? []
     case .retire: isRetired = true
     case .listen(let port, let sockets):

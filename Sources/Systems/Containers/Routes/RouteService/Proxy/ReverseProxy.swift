@@ -86,7 +86,10 @@ final class ReverseProxy: Sendable {
       else {
         return refuse(HTTPFailure(.serviceUnavailable, "too many requests at once", headers: ["retry-after": "1"]))
       }
-      Exchange(stream, request, from: origin, site: site, path: index, proxy: self, pool: pool).start()
+      do throws(HTTPFailure) {
+        let gate = try Gate(&request, &origin, site: site, rule: index)
+        Exchange(stream, request, from: origin, site: site, path: index, proxy: self, pool: pool).start(at: gate)
+      } catch { refuse(error) }
     }
   }
 }

@@ -7,10 +7,11 @@ final class Site: Sendable {
   let plan: SitePlan
   let spec: RouteSpec
   let table: PathTable
-  /// One for each of `spec.paths`.
+  /// One for each of `spec.endpoints`.
   let backends: [Backend]
   let figures: RouteFigures
   let context: TLSContext?
+  let passwords: PasswordCheck?
 
   init(_ plan: SitePlan, after earlier: Site?) {
     self.plan = plan
@@ -19,16 +20,17 @@ final class Site: Sendable {
     table = PathTable(spec.paths.map(\.rule))
     // The daemon has tried the pair.
     context = earlier?.plan.identity == plan.identity ? earlier?.context : try? plan.identity?.context()
+    passwords = earlier?.plan.users == plan.users ? earlier?.passwords : plan.users.map(PasswordCheck.init)
     // Requests that wait for a replica see the new ones.
     backends =
       if let earlier, earlier.spec == plan.spec { earlier.backends } else {
-        plan.spec.paths.map { Backend(port: $0.port) }
+        plan.spec.endpoints.map { Backend(port: $0.port) }
       }
     for (backend, cells) in zip(backends, plan.cells) { backend.cells = cells }
   }
 }
 
-/// The cells behind one path, which get requests in turn.
+/// The cells behind one endpoint, which get requests in turn.
 final class Backend: Sendable {
   let port: UInt16
   private let state = Mutex<(cells: [String], next: Int)>(([], 0))

@@ -1,0 +1,101 @@
+import Bytes
+import Checksums
+import Crypto
+
+/// What `htpasswd` writes after a user's name.
+enum PasswordHash {
+  case bcrypt(cost: Int, salt: [UInt8], digest: [UInt8])
+  /// The digest is as it is written.
+  case apr1(salt: [UInt8], digest: [UInt8])
+  case sha1([UInt8])
+
+  static let accepted = "bcrypt with a cost of 4 to 14 (htpasswd -B), $apr1$ or {SHA}"
+  /// The highest takes about a second, and all owners share the threads that hash.
+  private static let costs = 4...14
+
+  init?(_ text: String) {
+    let parts = text.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).map(Array.init)
+    if text.hasPrefix("{SHA}") {
+      guard let digest = try? Base64.decode(text.utf8.dropFirst(5)), digest.count == 20 else { return nil }
+      self = .sha1(digest)
+    } else if text.hasPrefix("$apr1$") {
+      guard parts.count == 4, parts[2].count <= 8, parts[3].count == 22 else { return nil }
+      self = .apr1(salt: parts[2], digest: parts[3])
+    } else {
+      guard ["$2a$", "$2b$", "$2y$"].contains(where: text.hasPrefix), parts.count == 4, parts[2].count == 2,
+        let cost = Int(String(decoding: parts[2], as: UTF8.self)), Self.costs.contains(cost), parts[3].count == 53,
+        let salt = Self.decodeBcrypt(parts[3][..<22]), let digest = Self.decodeBcrypt(parts[3][22...])
+      else { return nil }
+      self = .bcrypt(cost: cost, salt: salt, digest: digest)
+    }
+  }
+
+  /// Slow by design: not for an event loop.
+  func matches(_ password: [UInt8]) -> Bool {
+    switch self {
+    case .bcrypt(let cost, let salt, let digest):
+      constantTimeEqual(Bcrypt.hash(password, salt: salt, cost: cost), digest)
+    case .apr1(let salt, let digest): constantTimeEqual(Self.hashAPR1(password, salt: salt), digest)
+    case .sha1(let digest): constantTimeEqual(Self.checksum(.sha1, password), digest)
+    }
+  }
+
+  /// Base64 with an alphabet of its own.
+  private static func decodeBcrypt(_ text: ArraySlice<UInt8>) -> [UInt8]? {
+    let alphabet = Array("./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
+    let values = text.compactMap(alphabet.firstIndex)
+    guard values.count == text.count else { return nil }
+    var bytes: [UInt8] = []
+    var bits = 0
+    var bitCount = 0
+    for value in values {
+      bits = bits << 6 | value
+      bitCount += 6
+      guard bitCount >= 8 else { continue }
+      bitCount -= 8
+      bytes.append(UInt8(truncatingIfNeeded: bits >> bitCount))
+    }
+    return bytes
+  }
+
+  /// MD5-crypt with Apache's prefix.
+  private static func hashAPR1(_ password: [UInt8], salt: [UInt8]) -> [UInt8] {
+    let alternate = checksum(.md5, password + salt + password)
+    guard !alternate.isEmpty else { return [] }
+    var input = password + Array("$apr1$".utf8) + salt
+    input += password.indices.map { alternate[$0 % 16] }
+    var bits = password.count
+    while bits > 0 {
+      input.append(bits & 1 == 1 ? 0 : password[0])
+      bits >>= 1
+    }
+    var digest = checksum(.md5, input)
+    for round in 0..<1000 {
+      input = round % 2 == 1 ? password : digest
+      if round % 3 != 0 { input += salt }
+      if round % 7 != 0 { input += password }
+      input += round % 2 == 1 ? digest : password
+      digest = checksum(.md5, input)
+    }
+    guard !digest.isEmpty else { return [] }
+    let alphabet = Array("./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
+    let groups: [[Int]] = [[0, 6, 12], [1, 7, 13], [2, 8, 14], [3, 9, 15], [4, 10, 5], [11]]
+    var text: [UInt8] = []
+    for group in groups {
+      var value = 0
+      for index in group { value = value << 8 | Int(digest[index]) }
+      for _ in 0...group.count {
+        text.append(alphabet[value & 63])
+        value >>= 6
+      }
+    }
+    return text
+  }
+
+  /// Empty, and so equal to no digest, if OpenSSL's configuration forbids the algorithm.
+  private static func checksum(_ algorithm: Checksum.Algorithm, _ bytes: [UInt8]) -> [UInt8] {
+    let checksum = Checksum(algorithm)
+    checksum?.update(bytes[...])
+    return checksum?.finish() ?? []
+  }
+}
