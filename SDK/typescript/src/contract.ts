@@ -646,12 +646,12 @@ export type DeploymentSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
@@ -848,7 +848,7 @@ export type JobSpec = {
   /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
   /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
   /** How the process is stopped. */ stop?: {
-    /** Signal that is sent first. */ signal?: string;
+    /** Signal that is sent first. */ signal?: string | number;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
     /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
@@ -1100,12 +1100,12 @@ export type PodSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Log retention. */ log?: {
@@ -1195,12 +1195,12 @@ export type PodSpec = {
       /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
     };
     /** How the process is stopped. */ stop?: {
-      /** Signal that is sent first. */ signal?: string;
+      /** Signal that is sent first. */ signal?: string | number;
       /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
       /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
     };
     /** How the process is told to reload its configuration. */ reload?: {
-      /** Sent to the process itself, not to its children. */ signal?: string;
+      /** Sent to the process itself, not to its children. */ signal?: string | number;
     };
     /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
     /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
@@ -1384,13 +1384,13 @@ export type ProcessSpec = {
     /** Maximum number of restarts, after which the process stays failed. Default: no limit. */ limit?: number;
   };
   /** How the process is stopped. */ stop?: {
-    /** Signal that is sent first. */ signal?: string;
+    /** Signal that is sent first. */ signal?: string | number;
     /** Time between the signal and SIGKILL. */ gracePeriod?: string | number;
     /** With a startup or readiness probe, or in a replica: how long to wait for open connections on the cell's ports to close before sending the signal. */ drainPeriod?: string | number;
   };
   /** Stops the process. Set by aether stop and aether start. */ stopped?: boolean;
   /** How the process is told to reload its configuration. */ reload?: {
-    /** Sent to the process itself, not to its children. */ signal?: string;
+    /** Sent to the process itself, not to its children. */ signal?: string | number;
   };
   /** What happens when a secret or config changes that the process uses as an environment variable, or that its cell mounts as files. For variables, reload restarts the process. Default: ignore, or restart in a deployment or pod. */ onChange?: "ignore" | "reload" | "restart";
   /** Health checks, each with one of http, tcp, grpc or exec. */ probes?: {
@@ -1465,7 +1465,9 @@ export type RouteSpec = {
     /** Name of a cell. */ cell?: string;
     /** Name of a machine. */ machine?: string;
     /** Name of an agent. A request wakes it. */ agent?: string;
-    /** Target port inside the workload, which must speak HTTP/1.1. It does not need to be published. */ port: number;
+    /** Target port inside the workload. It does not need to be published. */ port: number;
+    /** What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs. */ protocol?: "http1" | "h2c";
+    /** Serves this path without the login that auth asks for. */ public?: boolean;
   }>;
   /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
     /** node: the node's CA for routes. acme: the ACME CA in the daemon's settings. */ issuer?: "node" | "acme";
@@ -1476,8 +1478,23 @@ export type RouteSpec = {
     };
     /** Redirects HTTP to HTTPS. If false, both are served. */ redirect?: boolean;
   };
-  /** How long the target may take to start its response, or to read more of the request body. */ timeout?: string | number;
-  /** How long a started response or a WebSocket may be idle. */ idleTimeout?: string | number;
+  /** Asks for a login on every path that is not public, by exactly one of basic and forward. Default: no login. */ auth?: {
+    /** HTTP basic authentication. The target gets the user's name as X-Forwarded-User. */ basic?: {
+      /** Name of a secret whose value users is an htpasswd file. */ secret: string;
+    };
+    /** Asks a service such as Authelia or oauth2-proxy about each request. A 2xx response lets it pass, and any other goes to the client. */ forward?: {
+      /** Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given. */ pod?: string;
+      /** Name of a deployment. */ deployment?: string;
+      /** Name of a cell. */ cell?: string;
+      /** Name of a machine. */ machine?: string;
+      /** Name of an agent. A request wakes it. */ agent?: string;
+      /** Port inside the workload, which must speak HTTP/1.1. */ port: number;
+      /** Path and query to ask at, such as /api/authz/forward-auth. */ path?: string;
+      /** Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them. */ headers?: Array<string>;
+    };
+  };
+  /** How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection. */ timeout?: string | number;
+  /** How long a started response, a WebSocket or a gRPC call may be idle. */ idleTimeout?: string | number;
 };
 export type Route = Resource<RouteSpec, Schemas["RouteResourceStatus"]>;
 
@@ -1805,7 +1822,11 @@ export interface Schemas {
   FirmwareStatus: { state: "idle"; percent: number; running_version: string };
   HostUpdateRequest: { url: string };
   HostUpdate: { state: "idle" | "receiving" | "validating" | "installing" | "ready" | "onTrial" | "confirmed" | "rolledBack" | "failed"; running: string; release?: string; previous?: string; percent?: number; reason?: string; enabled: boolean };
+  RegistryLogin: { username?: string; password?: string; identityToken?: string };
   Image: { name: string; names: Array<string>; digest: string; owner: string; size: number; layers: number; createdAt: string; configuration: { entrypoint?: Array<string>; command?: Array<string>; environment?: Array<string>; user?: string; directory?: string; ports?: Array<string>; volumes?: Array<string>; labels?: Record<string, string>; architecture?: string; os?: string; healthCheck?: { test?: Array<string>; retries?: number; intervalMilliseconds?: number; timeoutMilliseconds?: number; startPeriodMilliseconds?: number; startIntervalMilliseconds?: number } | null } };
+  ImageHistory: { items: Array<Schemas["ImageStep"]> };
+  ImageStep: { createdAt?: string; createdBy: string; comment: string; size: number };
+  PushedImage: { name: string; digest: string };
   ImagePrune: { images: number; layers: number; bytes: number };
   PullProgress: { layers: number; layersDone: number; bytes: number; bytesTotal?: number };
   JobRun: { number: number; process: string; trigger: "apply" | "schedule" | "manual"; attempt: number; first: number; firstAt: string; dueAt: string; createdAt: string; phase: "Running" | "Completed" | "Failed"; startedAt?: string; finishedAt?: string; exitCode?: number; reason?: string; message?: string; retryAt?: string };
@@ -1959,7 +1980,7 @@ export interface Operations {
   "POST /v1/automata/{name}/variables": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonValues"]; answer: Schemas["AutomatonState"] };
   "POST /v1/automata/{name}/control": { params: { name: string }; query?: { device?: string }; json: Schemas["AutomatonControl"]; answer: Schemas["AutomatonState"] };
   "GET /v1/backups/{name}/runs": { params: { name: string }; answer: Schemas["BackupRuns"] };
-  "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
+  "POST /v1/processes/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload"; signal?: string; graceSeconds?: number }; answer: Record<string, unknown> };
   "POST /v1/deployments/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "POST /v1/pods/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "reload" }; answer: Record<string, unknown> };
   "PUT /v1/cells/{name}/files": { params: { name: string }; query: { path: string; user?: string; name?: string; keepOwners?: boolean }; body?: Body; answer: undefined };
@@ -2000,6 +2021,9 @@ export interface Operations {
   "POST /v1/images": { query?: { name?: string; file?: string; path?: string }; body?: Body; answer: Schemas["Image"] };
   "GET /v1/images/{name}": { params: { name: string }; answer: Schemas["Image"] };
   "DELETE /v1/images/{name}": { params: { name: string }; query?: { purge?: boolean }; answer: Schemas["Image"] };
+  "POST /v1/images/{name}/tags": { params: { name: string }; json: { name: string }; answer: Schemas["Image"] };
+  "GET /v1/images/{name}/configuration": { params: { name: string }; answer: Record<string, unknown> };
+  "GET /v1/images/{name}/history": { params: { name: string }; answer: Schemas["ImageHistory"] };
   "POST /v1/image-prunes": { answer: Schemas["ImagePrune"] };
   "POST /v1/jobs/{name}/control": { params: { name: string }; json: { action: "run" | "start" | "stop" | "restart" }; answer: Resource };
   "POST /v1/machines/{name}/control": { params: { name: string }; json: { action: "start" | "stop" | "restart" | "pause" | "resume" | "hibernate" | "wake" }; answer: Resource };

@@ -1,5 +1,6 @@
 import CLinux
 import Confinement
+import Dialer
 import Dispatch
 import Glibc
 import HTTPServer
@@ -60,14 +61,17 @@ final class ProxyProcess {
   }
 
   private func answer(_ message: ProxyMessage) throws -> any Encodable {
-    if case .begin(let stamp, let daemons, let connections) = message {
+    if case .begin(let stamp, let daemons, let connections, let trusted) = message {
       if let daemons { Glibc.listen(daemons.raw, 4) }
-      setup = (stamp, daemons, ReverseProxy(targets, connectionsMax: connections))
+      let proxies = trusted.compactMap { IPNetwork($0) }
+      setup = (stamp, daemons, ReverseProxy(targets, connectionsMax: connections, trustedProxies: proxies))
     }
     guard let (stamp, _, proxy) = setup else { return false }
     switch message {
     case .begin: break
-    case .hello: return ProxyGreeting(stamp: stamp, ports: Array(listeners.keys), serving: targets.serving)
+    case .hello:
+      let guarded = Set(sites.filter { $0.value.spec.login != nil }.keys)
+      return ProxyGreeting(stamp: stamp, ports: Array(listeners.keys), serving: targets.serving, guarded: guarded)
     case .share(let port): return listeners[port]?.sockets ?? []
     case .retire: isRetired = true
     case .listen(let port, let sockets):
@@ -95,6 +99,7 @@ final class ProxyProcess {
     configuration.limits.bodyBytes = 1 << 50
     // Each stream may need a connection to a target.
     configuration.limits.http2.concurrentStreams = 128
+    configuration.answerFailedCallsWithStatus()
     return try HTTPServer.bind(
       port.address, group: group, tls: port.isSecure ? TLSContext(server: .ofRoutes, choose: proxy.context) : nil,
       configuration: configuration, sockets: sockets.map { $0.duplicate() },
