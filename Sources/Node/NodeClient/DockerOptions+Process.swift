@@ -12,6 +12,7 @@ extension DockerOptions {
       .value("security-opt", nil, "OPTION", "seccomp=unconfined turns the seccomp filter off", isRepeatable: true),
       .value("group-add", nil, "ID", "Add a supplementary group, by number", isRepeatable: true),
       .value("ulimit", nil, "NAME=SOFT[:HARD]", "Set a resource limit, such as nofile=4096", isRepeatable: true),
+      .flag("no-healthcheck", nil, "Do not check health, which is the default"),
     ] + ofDeclaredProcess
 
   /// A command in the foreground has no log and no probes, and ends with its connection.
@@ -26,6 +27,8 @@ extension DockerOptions {
     .value("health-cmd", nil, "COMMAND", "With -d: shell command that checks health"),
     .value("health-interval", nil, "TIME", "Time between checks [default: 30s]"),
     .value("health-timeout", nil, "TIME", "Time after which a check fails [default: 30s]"),
+    .value("health-start-period", nil, "TIME", "Time after the start in which failed checks do not count"),
+    .value("health-start-interval", nil, "TIME", "Time between checks in that period [default: 5s]"),
     .value("health-retries", nil, "COUNT", "Failed checks in a row that make it unready [default: 3]"),
   ]
 
@@ -70,7 +73,11 @@ extension DockerOptions {
     }
     // Mistakes are reported before an image is pulled.
     _ = try (capabilityNames("cap-add"), capabilityNames("cap-drop"))
-    _ = try (time("health-interval"), time("health-timeout"), count("health-retries"))
+    for option in ["interval", "timeout", "start-period", "start-interval"] { _ = try time("health-" + option) }
+    _ = try count("health-retries")
+    if arguments.flag("no-healthcheck"), let option = Self.healthNames.first(where: arguments.isGiven) {
+      throw UsageError("use either --no-healthcheck or --\(option)", path: arguments.path)
+    }
   }
 
   /// Adds the rest.
@@ -92,15 +99,17 @@ extension DockerOptions {
     guard test.count > 1, test[0] != "NONE" else {
       throw UsageError("--\(option) needs --health-cmd, or an image with a HEALTHCHECK", path: arguments.path)
     }
-    func duration(_ option: String, or ofImage: Int64?) throws(UsageError) -> JSON {
+    func duration(_ option: String, or ofImage: Int64?, _ usual: Int64) throws(UsageError) -> JSON {
       let milliseconds = [try time(option), ofImage].compactMap { $0 }.first { $0 > 0 }
-      return Duration.milliseconds(milliseconds ?? 30_000).json
+      return Duration.milliseconds(milliseconds ?? usual).json
     }
     let probe = V1.Process.Spec.Probes.Readiness(
       exec: (test[0] == "CMD" ? [] : ["/bin/sh", "-c"]) + test.dropFirst(),
-      interval: try duration("health-interval", or: inherited.intervalMilliseconds),
-      timeout: try duration("health-timeout", or: inherited.timeoutMilliseconds),
-      failures: try count("health-retries") ?? inherited.retries.flatMap { $0 > 0 ? $0 : nil })
+      interval: try duration("health-interval", or: inherited.intervalMilliseconds, 30_000),
+      timeout: try duration("health-timeout", or: inherited.timeoutMilliseconds, 30_000),
+      failures: try count("health-retries") ?? inherited.retries.flatMap { $0 > 0 ? $0 : nil },
+      startPeriod: try duration("health-start-period", or: inherited.startPeriodMilliseconds, 0),
+      startInterval: try duration("health-start-interval", or: inherited.startIntervalMilliseconds, 5000))
     // Docker passes clients on to an unhealthy container.
     process.probes = .init(holdClients: false, readiness: probe)
   }

@@ -24,6 +24,7 @@ struct DockerOptions {
     .value("ip", nil, "ADDRESS", "Static IPv4 address in a declared network"),
     .value("ip6", nil, "ADDRESS", "Static IPv6 address in a declared network"),
     .value("add-host", nil, "NAME:ADDRESS", "Resolve a name to an address, or to host-gateway", isRepeatable: true),
+    .value("dns", nil, "ADDRESS", "DNS server for outside names, which --egress must allow", isRepeatable: true),
     .value("domainname", nil, "NAME", "NIS domain name"),
     .value("sysctl", nil, "NAME=VALUE", "Set a kernel parameter of the cell's namespaces", isRepeatable: true),
     .value("memory-swap", nil, "SIZE", "Maximum memory and swap together; -1 for unlimited swap"),
@@ -110,6 +111,7 @@ struct DockerOptions {
       throw UsageError("--\(option) needs --network NAME", path: arguments.path)
     }
     network[.aliases] = arguments.all("network-alias").nonEmpty?.json
+    network[.dns] = arguments.all("dns").nonEmpty?.json
     network.address = arguments.value("ip")
     network.address6 = arguments.value("ip6")
     for text in arguments.all("add-host") {

@@ -126,7 +126,7 @@ def more_options_of_docker(node):
     )
     node.sh(
         f"aether run -d --name back {labels} --restart on-failure:2 --stop-signal rtmax-1 --stop-timeout 60 "
-        "--log-opt max-size=1m --health-cmd 'test -e /well' --health-interval 100ms box "
+        "--log-opt max-size=1m --health-cmd 'test -e /well' --health-start-period 1h --health-start-interval 100ms box "
         "sh -c 'trap \"exit 42\" 63; touch /up; sleep 999 & wait'"
     )
     cells = node.get("cells -l tier=web")["items"]
