@@ -446,6 +446,7 @@ export type CellSpec = {
       /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
     /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
     /** Bandwidth limits for each network interface. */ bandwidth?: {
       /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
       /** Outgoing bytes per second. */ egress?: string | number;
@@ -590,6 +591,7 @@ export type DeploymentSpec = {
         /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
       }>;
       /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+      /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
       /** Bandwidth limits for each network interface. */ bandwidth?: {
         /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
         /** Outgoing bytes per second. */ egress?: string | number;
@@ -673,6 +675,8 @@ export type DeploymentSpec = {
         /** Interval between checks. */ interval?: string | number;
         /** Time after which a check fails. */ timeout?: string | number;
         /** Consecutive failed checks after which the probe fails. */ failures?: number;
+        /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+        /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
       };
       /** When this probe fails, the process is restarted. */ liveness?: {
         /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
@@ -1220,6 +1224,8 @@ export type PodSpec = {
         /** Interval between checks. */ interval?: string | number;
         /** Time after which a check fails. */ timeout?: string | number;
         /** Consecutive failed checks after which the probe fails. */ failures?: number;
+        /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+        /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
       };
       /** When this probe fails, the process is restarted. */ liveness?: {
         /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
@@ -1298,6 +1304,7 @@ export type PodSpec = {
       /** Static IPv6 address in the range of a declared Network. Default: assigned by the node. */ address6?: string;
     }>;
     /** Extra host names that only this workload resolves. Each maps to an address, or to gateway for the node's address in its declared Network. */ hosts?: Record<string, string>;
+    /** DNS servers for names outside its networks. Queries are sent from the workload, so egress must allow them. Default: those of the daemon. */ dns?: Array<string>;
     /** Bandwidth limits for each network interface. */ bandwidth?: {
       /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
       /** Outgoing bytes per second. */ egress?: string | number;
@@ -1407,6 +1414,8 @@ export type ProcessSpec = {
       /** Interval between checks. */ interval?: string | number;
       /** Time after which a check fails. */ timeout?: string | number;
       /** Consecutive failed checks after which the probe fails. */ failures?: number;
+      /** Time after the start in which failed checks do not count, until one passes. If set, even to 0s, checks are timed like Docker's HEALTHCHECK: each one waits for its whole interval, including the first. */ startPeriod?: string | number;
+      /** Interval between checks within startPeriod, until one passes. Default: 5s. */ startInterval?: string | number;
     };
     /** When this probe fails, the process is restarted. */ liveness?: {
       /** Path for an HTTP GET on port, which must return a status from 200 to 399. */ http?: string;
@@ -1456,7 +1465,9 @@ export type RouteSpec = {
     /** Name of a cell. */ cell?: string;
     /** Name of a machine. */ machine?: string;
     /** Name of an agent. A request wakes it. */ agent?: string;
-    /** Target port inside the workload, which must speak HTTP/1.1. It does not need to be published. */ port: number;
+    /** Target port inside the workload. It does not need to be published. */ port: number;
+    /** What the port speaks, without TLS. http1: HTTP/1.1. h2c: HTTP/2, which gRPC needs. */ protocol?: "http1" | "h2c";
+    /** Serves this path without the login that auth asks for. */ public?: boolean;
   }>;
   /** Serves HTTPS, with a certificate from exactly one of issuer, secret or files. Default: HTTP only. */ tls?: {
     /** node: the node's CA for routes. acme: the ACME CA in the daemon's settings. */ issuer?: "node" | "acme";
@@ -1467,8 +1478,23 @@ export type RouteSpec = {
     };
     /** Redirects HTTP to HTTPS. If false, both are served. */ redirect?: boolean;
   };
-  /** How long the target may take to start its response, or to read more of the request body. */ timeout?: string | number;
-  /** How long a started response or a WebSocket may be idle. */ idleTimeout?: string | number;
+  /** Asks for a login on every path that is not public, by exactly one of basic and forward. Default: no login. */ auth?: {
+    /** HTTP basic authentication. The target gets the user's name as X-Forwarded-User. */ basic?: {
+      /** Name of a secret whose value users is an htpasswd file. */ secret: string;
+    };
+    /** Asks a service such as Authelia or oauth2-proxy about each request. A 2xx response lets it pass, and any other goes to the client. */ forward?: {
+      /** Name of a pod. Exactly one of pod, deployment, cell, machine and agent is given. */ pod?: string;
+      /** Name of a deployment. */ deployment?: string;
+      /** Name of a cell. */ cell?: string;
+      /** Name of a machine. */ machine?: string;
+      /** Name of an agent. A request wakes it. */ agent?: string;
+      /** Port inside the workload, which must speak HTTP/1.1. */ port: number;
+      /** Path and query to ask at, such as /api/authz/forward-auth. */ path?: string;
+      /** Headers of the service's response that the target gets, such as Remote-User. Clients cannot set them. */ headers?: Array<string>;
+    };
+  };
+  /** How long the target may take to start its response, or to read more of the request body. For gRPC calls, only to accept a connection. */ timeout?: string | number;
+  /** How long a started response, a WebSocket or a gRPC call may be idle. */ idleTimeout?: string | number;
 };
 export type Route = Resource<RouteSpec, Schemas["RouteResourceStatus"]>;
 
@@ -1756,7 +1782,7 @@ export interface Schemas {
   ProcessExit: { reason: "Completed" | "Error" | "Signaled" | "OOMKilled" | "Stopped" | "Unhealthy" | "StartFailed" | "Lost"; summary: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; pid?: number; startedAt?: string; finishedAt: string; message: string };
   ProcessResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; pid?: number; startedAt?: string; finishedAt?: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; droppedOutputBytes?: number; restarts?: number; outOfMemoryKills?: number; nextRestartAt?: string; lastExit?: Schemas["ProcessExit"]; history?: { quickEnds: number; fingerprint?: string; variables?: string; files?: string } };
   ReplicaCounts: { wanted: number; ready: number; updated: number; summary: string; cells: Array<string> };
-  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string };
+  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string; imagesResolvedAt?: string };
   DeploymentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
   PodResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; restarts?: number; addresses?: Array<string>; instances?: Record<string, { ready: boolean; addresses: Array<string>; containers: Record<string, { phase: string; restarts: number; message?: string; lastExit?: { summary?: string; exitCode?: number; finishedAt?: string } }> }>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
   NetworkResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; range?: string; gateway?: string; range6?: string; gateway6?: string; memberCount?: number; members?: Array<{ name: string; address?: string; address6?: string }> };

@@ -79,7 +79,8 @@ enum ContainerList {
       cell = process?.cell
       image = container?.image
       let isChecked = state == "running" && container?.probes?.readiness != nil
-      health = isChecked ? phase == "Running" ? "healthy" : "unhealthy" : nil
+      let unready = process?.isHealthStarting == true ? "starting" : "unhealthy"
+      health = isChecked ? phase == "Running" ? "healthy" : unready : nil
       lastStatus = (process?.processStatus.lastExit).map { Int64($0.status) }
       restarts = process?.processStatus.restarts ?? 0
       ports = service == pod.services.first ? pod.resource.podSpec.ports : []

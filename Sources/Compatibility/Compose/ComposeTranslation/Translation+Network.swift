@@ -67,7 +67,9 @@ extension Translation {
         }
       case "bridge", "default":
         // Docker's own bridge knows no names.
-        return V1.Pod.Spec.Network(fields: [.egress: "all", .hosts: JSON.object(hosts).unlessEmpty]).json
+        return V1.Pod.Spec.Network(fields: [
+          .egress: "all", .hosts: JSON.object(hosts).unlessEmpty, .dns: nameServers(of: service),
+        ]).json
       case let text? where text.hasPrefix("service:"): break
       default: findings.error(mode.place, "is not supported; write host, none, bridge or service:NAME, or use networks")
       }
@@ -86,7 +88,10 @@ extension Translation {
         findings.error(fixed.place, "belongs to one container; remove it, or replicas and start-first")
       }
       var seen = Set<String>()
-      let aliases = (names + (attachment["aliases"]?.words ?? [])).filter {
+      // The node answers for SERVICE.NETWORK, unless the network's name has lost more than its underscores.
+      let network = project.declarations["networks"]?[key]?["name"]?.text ?? key
+      let qualified = network.dropFirst().dropLast().contains(".") ? ["\(name).\(network)"] : []
+      let aliases = (names + qualified + (attachment["aliases"]?.words ?? [])).filter {
         !$0.isEmpty && seen.insert($0.lowercased()).inserted
       }
       return V1.Pod.Spec.Network(fields: [
@@ -96,6 +101,7 @@ extension Translation {
     }
     return all.first?.with([
       .others: Array(all.dropFirst()).json.unlessEmpty, .hosts: JSON.object(hosts).unlessEmpty, .egress: "all",
+      .dns: nameServers(of: service),
     ]).json
   }
 

@@ -22,6 +22,8 @@ extension CellNetworks {
     case records([NameRecord])
     case missing(String)
     case outside
+    /// An outside name, for which the cell has servers of its own.
+    case chosen([NameServer], from: CellResolver)
     case refused
   }
 
@@ -35,9 +37,11 @@ extension CellNetworks {
       return .records(gateways.map { .address($0) })
     case nil: break
     }
-    for key in network.keys {
-      let addresses = cells(named: name, in: key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
-      if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
+    for find in [cells(named:in:_:), replicas(named:in:_:)] {
+      for key in network.keys {
+        let addresses = find(name, key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
+        if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
+      }
     }
     if name.hasSuffix(".service"), !network.keys.isEmpty {
       let found = network.keys.map { records(ofService: name, in: $0, state) }.first { !$0.isEmpty }
@@ -51,18 +55,36 @@ extension CellNetworks {
       }
       return .records([.name("\(holder.rules.network.hostName).\(key.name)")])
     }
-    guard rules(state).hasEgress(member.rules) else { return .refused }
-    switch network.egress {
-    case .none: return .refused
-    case .all: return .outside
-    case .only(let destinations): return destinations.contains { $0.matches(name) } ? .outside : .refused
+    let hasEgress = rules(state).hasEgress(member.rules)
+    // These answers open addresses, so they must come from a server that the cell cannot impersonate.
+    if hasEgress, case .only(let destinations) = network.egress, destinations.contains(where: { $0.matches(name) }) {
+      return .outside
     }
+    if !network.nameServers.isEmpty, let resolver = member.resolver {
+      return .chosen(network.nameServers.map(NameServer.init(address:)), from: resolver)
+    }
+    return hasEgress && network.egress == .all ? .outside : .refused
+  }
+
+  /// A name, and what is left of it without that of the network. Compose's `shop_default` is the network `shop-default`.
+  private func spellings(of name: String, in key: NetworkKey) -> [String] {
+    let suffix = "." + key.name.lowercased()
+    let hasSuffix = name.hasSuffix(suffix) || name.replacing("_", with: "-").hasSuffix(suffix)
+    return [name] + (hasSuffix ? [String(name.dropLast(suffix.count))] : [])
+  }
+
+  /// Single replicas, ready or not. Compose's `my_shop-web.api-1` is the slot `my-shop-web-api-1`.
+  private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [String] {
+    let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
+    let cells = Set(names.flatMap { state.groups[key]?.replicaNames[$0] ?? [] })
+    // During a rollout two replicas can have one slot.
+    let ready = cells.filter { state.replicas[$0] != nil }
+    return Array(ready.isEmpty ? cells : ready)
   }
 
   /// The members of a network that a name stands for, in a random order, which spreads the clients.
   private func cells(named name: String, in key: NetworkKey, _ state: State) -> [String] {
-    let suffix = "." + key.name.lowercased()
-    let names = [name] + (name.hasSuffix(suffix) ? [String(name.dropLast(suffix.count))] : [])
+    let names = spellings(of: name, in: key)
     let cells = Set(names.flatMap { state.groups[key]?.names[$0] ?? [] }).shuffled()
     let own = cells.filter { names.contains(state.members[$0]?.rules.network.hostName ?? "") }
     if !own.isEmpty { return own }
@@ -104,25 +126,39 @@ extension CellNetworks {
     case .refused:
       return NameMessage.reply(
         to: message, question, .noSuchName, reason: "\(question.name) is not in the cell's spec.network.egress")
+    case .chosen(let servers, let cell):
+      return await ask(servers, message, overTCP: overTCP, from: cell, on: loop)
+        ?? NameMessage.reply(
+          to: message, question, .serverFailure,
+          reason: "no server of spec.network.dns answered; spec.network.egress must allow them")
     case .outside: break
     }
     let servers = options.nameServers.isEmpty ? NameServer.ofNode() : options.nameServers
+    guard let reply = await ask(servers, message, overTCP: overTCP, from: nil, on: loop) else {
+      return NameMessage.reply(to: message, question, .serverFailure, reason: "no name server of the node answered")
+    }
+    let addresses = NameMessage.addresses(reply, question)
+    if let own = addresses.first(where: { isGuarded($0.address) }) {
+      return NameMessage.reply(
+        to: message, question, .noSuchName,
+        reason: "\(question.name) resolves to \(own.address), an address of the node")
+    }
+    learn(addresses, of: question.name, for: id)
+    return reply
+  }
+
+  private func ask(
+    _ servers: [NameServer], _ message: [UInt8], overTCP: Bool, from cell: CellResolver?, on loop: EventLoop
+  ) async -> [UInt8]? {
     // Each server is asked twice, while the client still waits.
     for server in (servers + servers).prefix(4) {
-      guard let reply = await server.ask(message, overTCP: overTCP, on: loop) else { continue }
+      guard let reply = await server.ask(message, overTCP: overTCP, from: cell, on: loop) else { continue }
       let code = reply[3] & 0x0f
       // Another server may have an answer.
       if code == NameMessage.Code.serverFailure.rawValue || code == 5, server != servers.last { continue }
-      let addresses = NameMessage.addresses(reply, question)
-      if let own = addresses.first(where: { isGuarded($0.address) }) {
-        return NameMessage.reply(
-          to: message, question, .noSuchName,
-          reason: "\(question.name) resolves to \(own.address), an address of the node")
-      }
-      learn(addresses, of: question.name, for: id)
       return reply
     }
-    return NameMessage.reply(to: message, question, .serverFailure, reason: "no name server of the node answered")
+    return nil
   }
 
   private func isGuarded(_ address: IPNetwork) -> Bool {

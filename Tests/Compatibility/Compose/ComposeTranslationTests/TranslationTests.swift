@@ -17,6 +17,8 @@ import Testing
   @Test(arguments: [
     ("entrypoint: []", "command", "['cmd']"),
     ("restart: 'on-failure:3'", "restart", "{'policy':'onFailure','limit':3}"),
+    ("deploy: {restart_policy: {condition: unless-stopped}}", "restart", "{'policy':'always'}"),
+    ("deploy: {restart_policy: {condition: 'no'}}", "restart", "{'policy':'never'}"),
     ("cap_drop: [ALL], cap_add: [cap_chown]", "capabilities", "['CHOWN']"),
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
@@ -28,7 +30,12 @@ import Testing
     ),
     (
       "healthcheck: {test: [CMD, t], retries: 2}", "probes",
-      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':2},'holdClients':false}"
+      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':2,'startPeriod':'0s'},'holdClients':false}"
+    ),
+    (
+      "healthcheck: {test: [CMD, t], start_period: 1m}", "probes",
+      "{'readiness':{'exec':['t'],'interval':'30s','timeout':'30s','failures':3,'startPeriod':'60s',"
+        + "'startInterval':'5s'},'holdClients':false}"
     ),
   ])
   func containers(fields: String, name: String, expected: String) throws {
@@ -66,6 +73,13 @@ import Testing
     #expect(project("services: {a: {image: x, \(field)}}").findings.errors.isEmpty)
     let isReported = !result.findings.errors.isEmpty || !result.findings.warnings.isEmpty
     #expect(isReported || result.workloads[0].pod != plain.workloads[0].pod)
+  }
+
+  @Test func nameServers() {
+    let result = translation("dns: [127.0.0.11, 127.0.0.1, 192.0.2.53, 10.0.0.1]")
+    #expect(result.workloads[0].spec.network?.dns == ["127.0.0.1", "192.0.2.53", "10.0.0.1"])
+    #expect(result.findings.errors.isEmpty && result.findings.warnings.count == 1)
+    #expect(translation("dns: pihole").findings.errors.count == 1)
   }
 
   @Test func namesThatBecomeEqualAreRefused() {

@@ -64,6 +64,8 @@ def an_application_from_up_to_down(node):
   web:
     image: box
     container_name: the_web
+    hostname: www
+    domainname: example.test
     command: sh -c "ulimit -n; ulimit -s; exec httpd -f -h /www"
     user: web
     read_only: true
@@ -110,6 +112,10 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         "hunter$2 web t0ken 400\nhello you",
     )
     node.refuses("aether compose exec web touch /x", "Read-only")
+    same(node.sh("aether compose exec web hostname -f"), "www.example.test")
+    address = node.sh("aether compose exec store hostname -i")
+    for name in ["my_app-store-1", "store.my_app_back"]:
+        assert address in node.sh(f"aether compose exec web nslookup -type=a {name} 127.0.0.11")
     same(
         node.sh("aether compose -f compose.yaml logs migrate web").splitlines(),
         ["migrate | migrated", "web | 100", "web | 4096"],
@@ -141,6 +147,8 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         ["other1", "2"],
     )
 
+    same(node.sh("aether compose exec store hostname -i"), address)
+
     node.sh("aether compose exec -u root store touch /kept")
     node.sh("aether compose -p my_app stop")
     same(states(node)["store"]["state"], "stopped")
@@ -152,6 +160,66 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
     same(len(node.get("volumes")["items"]), 2)
     node.sh("aether compose -p my_app down -v")
     same(node.get("pods,cells,volumes,networks,secrets,configs")["items"], [])
+
+
+@scenario
+def health_checks_have_the_timing_of_docker(node):
+    start(node)
+    compose(
+        node,
+        """x-box: &box {image: box, command: sleep 1000}
+services:
+  late: {<<: *box, healthcheck: {test: touch /checked, interval: 1h}}
+  slow:
+    <<: *box
+    healthcheck: {test: "echo >>/checks; test -e /up", interval: 1h, retries: 1, start_period: 1h, start_interval: 100ms}
+  sick: {<<: *box, healthcheck: {test: exit 1, interval: 100ms, retries: 2, start_period: 1s, start_interval: 100ms}}
+""",
+    )
+
+    def health():
+        return {name: row["health"] for name, row in states(node).items()}
+
+    node.sh("aether compose up -d")
+    until(lambda: node.succeeds("aether compose exec slow sh -c 'test $(wc -l </checks) -gt 3'"))
+    until(lambda: health()["sick"] == "unhealthy")
+    same(health(), {"late": "starting", "slow": "starting", "sick": "unhealthy"})
+    node.sh("aether compose exec slow touch /up; aether compose up --wait slow")
+    same(health()["slow"], "healthy")
+    node.sh("aether compose exec late test ! -e /checked")
+
+
+@scenario
+def images_are_pinned_until_up_or_apply(node):
+    start(node)
+
+    def release(version):
+        node.sh(f"echo {version} >files/version; aether image import ./files --name box; aether image prune")
+
+    def version(cell):
+        return until(lambda: node.result(f"aether exec {cell} -- cat /version").stdout.strip())
+
+    release(1)
+    compose(node, "services: {a: {image: box, command: sleep 1000, read_only: true, environment: {KEY: one}}}")
+    node.sh("aether compose up -d")
+    node.apply("Cell", "fixed", root={"image": "box", "mode": "readOnly"})
+    node.sh("aether stop cell/fixed; aether scale my-app-a 0")
+    until(lambda: [cell["status"]["phase"] for cell in node.get("cells")["items"]] == ["Stopped"])
+    release(2)
+    node.kill()
+    node.start()
+    node.sh("aether image prune; aether start cell/fixed; aether scale my-app-a 1")
+    same([version("fixed"), version("my-app-a/v1-1/a")], ["1", "1"])
+    node.apply("Secret", "my-app-a-environment", wait=None, data={"KEY": "two"})
+    same(version("my-app-a/v2-1/a"), "1")
+
+    node.apply("Cell", "fixed", root={"image": "box", "mode": "readOnly"}, hostname="other")
+    until(lambda: version("fixed") == "2")
+    node.sh("aether restart my-app-a")
+    same(version("my-app-a/v3-1/a"), "2")
+    until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
+    node.sh("aether compose down; aether delete cell fixed")
+    until(lambda: not os.listdir(node.root + "/images/holders"))
 
 
 @scenario

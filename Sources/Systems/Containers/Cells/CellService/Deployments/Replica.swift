@@ -3,6 +3,7 @@ import ContainersSchema
 import Control
 import JSON
 import Model
+import Node
 
 /// A cell of a deployment or a pod with all that is in it, as they are stored.
 struct Replica: Sendable {
@@ -109,6 +110,9 @@ struct Replica: Sendable {
       : cell.cellStatus.message ?? ""
   }
 
+  /// The `2` of `web/v7-2`.
+  var number: Int { ReplicaSlot(cell: key.name)?.number ?? 0 }
+
   /// False if somebody has deleted a part of it.
   var isWhole: Bool { containers.allSatisfy { $0.process != nil } }
 
@@ -157,6 +161,8 @@ struct DeploymentCommand: NodeCommand {
   var workload: WorkloadID
   var key: ResourceKey
   var step: Step
+  /// Of the revision whose replicas are created.
+  var imageTime: Timestamp?
 
   var name: String {
     switch step {
