@@ -14,6 +14,7 @@ import PackageDescription
 /// C libraries of the system, each a folder with a module map.
 let systemLibraries: [String: (pkgConfig: String?, apt: String)] = [
   "CArchive": (nil, "libarchive-dev"),
+  "CCrypt": (nil, "libcrypt-dev"),
   "CCurl": (nil, "libcurl4-openssl-dev"),
   "CMosquitto": (nil, "libmosquitto-dev"),
   "CNghttp2": ("libnghttp2", "libnghttp2-dev"),

@@ -76,7 +76,7 @@ if [ -z "$destination" ]; then
   [ -x "$here/files/bin/aetherd" ] || fail "programs in $here cannot run; unpack the archive where it is not mounted noexec"
   for program in aetherd aether; do
     problem=$("$here/files/bin/$program" version --help 2>&1) ||
-      fail "$program does not run here; it needs glibc 2.35, OpenSSL 3, libstdc++, nghttp2, zlib and zstd: $problem"
+      fail "$program does not run here; it needs glibc 2.35, OpenSSL 3, libstdc++, libcrypt, nghttp2, zlib and zstd: $problem"
   done
   for library in libcurl.so.4 libarchive.so.13; do
     ldconfig -p | grep -q "$library" || fail "$library is missing; install its package first"

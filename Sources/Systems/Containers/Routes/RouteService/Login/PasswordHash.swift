@@ -4,7 +4,7 @@ import Crypto
 
 /// What `htpasswd` writes after a user's name.
 enum PasswordHash {
-  case bcrypt(cost: Int, salt: [UInt8], digest: [UInt8])
+  case bcrypt(String)
   /// The digest is as it is written.
   case apr1(salt: [UInt8], digest: [UInt8])
   case sha1([UInt8])
@@ -12,6 +12,7 @@ enum PasswordHash {
   static let accepted = "bcrypt with a cost of 4 to 14 (htpasswd -B), $apr1$ or {SHA}"
   /// The highest takes about a second, and all owners share the threads that hash.
   private static let costs = 4...14
+  private static let alphabet = Array("./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
 
   init?(_ text: String) {
     let parts = text.utf8.split(separator: UInt8(ascii: "$"), omittingEmptySubsequences: false).map(Array.init)
@@ -24,41 +25,24 @@ enum PasswordHash {
     } else {
       guard ["$2a$", "$2b$", "$2y$"].contains(where: text.hasPrefix), parts.count == 4, parts[2].count == 2,
         let cost = Int(String(decoding: parts[2], as: UTF8.self)), Self.costs.contains(cost), parts[3].count == 53,
-        let salt = Self.decodeBcrypt(parts[3][..<22]), let digest = Self.decodeBcrypt(parts[3][22...])
+        parts[3].allSatisfy(Self.alphabet.contains)
       else { return nil }
-      self = .bcrypt(cost: cost, salt: salt, digest: digest)
+      self = .bcrypt(text)
     }
   }
 
   /// Slow by design: not for an event loop.
   func matches(_ password: [UInt8]) -> Bool {
     switch self {
-    case .bcrypt(let cost, let salt, let digest):
-      constantTimeEqual(Bcrypt.hash(password, salt: salt, cost: cost), digest)
+    // Without the salt, whose last character has several spellings.
+    case .bcrypt(let text):
+      constantTimeEqual(Array(PasswordCrypt.hash(password, like: text)?.suffix(31) ?? []), Array(text.utf8.suffix(31)))
     case .apr1(let salt, let digest): constantTimeEqual(Self.hashAPR1(password, salt: salt), digest)
     case .sha1(let digest): constantTimeEqual(Self.checksum(.sha1, password), digest)
     }
   }
 
-  /// Base64 with an alphabet of its own.
-  private static func decodeBcrypt(_ text: ArraySlice<UInt8>) -> [UInt8]? {
-    let alphabet = Array("./ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789".utf8)
-    let values = text.compactMap(alphabet.firstIndex)
-    guard values.count == text.count else { return nil }
-    var bytes: [UInt8] = []
-    var bits = 0
-    var bitCount = 0
-    for value in values {
-      bits = bits << 6 | value
-      bitCount += 6
-      guard bitCount >= 8 else { continue }
-      bitCount -= 8
-      bytes.append(UInt8(truncatingIfNeeded: bits >> bitCount))
-    }
-    return bytes
-  }
-
-  /// MD5-crypt with Apache's prefix.
+  /// MD5-crypt with Apache's prefix, which libcrypt does not take.
   private static func hashAPR1(_ password: [UInt8], salt: [UInt8]) -> [UInt8] {
     let alternate = checksum(.md5, password + salt + password)
     guard !alternate.isEmpty else { return [] }
@@ -78,7 +62,6 @@ enum PasswordHash {
       digest = checksum(.md5, input)
     }
     guard !digest.isEmpty else { return [] }
-    let alphabet = Array("./0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz".utf8)
     let groups: [[Int]] = [[0, 6, 12], [1, 7, 13], [2, 8, 14], [3, 9, 15], [4, 10, 5], [11]]
     var text: [UInt8] = []
     for group in groups {
