@@ -45,7 +45,7 @@ class Handler(http.server.SimpleHTTPRequestHandler):
         path, _, query = self.path.partition("?")
         if path.startswith("/to/"):
             self.wfile.write(
-                f"HTTP/1.0 302 \r\nLocation: {self.path[4:]}\r\n\r\n".encode()
+                f"HTTP/1.0 302 \r\nContent-Length: 0\r\nLocation: {self.path[4:]}\r\n\r\n".encode()
             )
         elif ".git/" in path:
             variables = {
@@ -64,13 +64,10 @@ class Handler(http.server.SimpleHTTPRequestHandler):
             answer = subprocess.run(
                 backend, input=body, env=variables, capture_output=True, check=False
             ).stdout
+            status = 404 if answer.startswith(b"Status") else 200
+            length = len(answer.partition(b"\r\n\r\n")[2])
             self.wfile.write(
-                (
-                    b"HTTP/1.0 404 \r\n"
-                    if answer.startswith(b"Status")
-                    else b"HTTP/1.0 200 \r\n"
-                )
-                + answer
+                b"HTTP/1.0 %d \r\nContent-Length: %d\r\n" % (status, length) + answer
             )
         else:
             super().do_GET()
@@ -217,7 +214,7 @@ ADD --chown=33 --exclude=run {WEB}/shop.git?ref={first}&submodules=false /pinned
         f"/missing: {PUBLIC} answers with status 404",
     )
     fails(node, f"FROM scratch\nADD {WEB}/shop.git#missing /", "remote ref missing")
-    fails(node, f"FROM scratch\nADD {WEB}/shop.git#:etc /", "has no folder etc")
+    fails(node, f"FROM scratch\nADD {WEB}/shop.git#:run /", "has no folder run")
     fails(
         node,
         f"FROM scratch\nADD {WEB}{'/to/' * 11}/files/tool /",
