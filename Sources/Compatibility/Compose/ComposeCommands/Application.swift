@@ -117,7 +117,8 @@ struct Application: ProjectAPI {
     }
     guard last["code"] == 0 else {
       let reason = last["message"]?.stringValue ?? String(decoding: errors, as: UTF8.self)
-      throw APIError(.failedPrecondition, "\(command[0]) has failed in \(process.cell): \(Readable.line(reason))")
+      let line = Readable.line(reason.split(separator: "\n").joined(separator: "; "))
+      throw APIError(.failedPrecondition, "\(command[0]) has failed in \(process.cell): \(line)")
     }
     return output
   }

@@ -22,7 +22,9 @@ struct Scope {
     let isMeant = isChosen || !arguments.isGiven("project-name") && !project.files.isEmpty
     let isUnsure = project.allServices.isEmpty || arguments.flag("volumes") || arguments.isGiven("rmi")
     if deletes, isMeant, isUnsure, !project.findings.errors.isEmpty {
-      Progress.print("note: `aether compose -p NAME down` deletes a whole project without a file")
+      if named.isEmpty, arguments.path.last == "down" {
+        Progress.print("note: `aether compose -p NAME down` deletes a whole project without a file")
+      }
       try project.findings.check()
     }
     file = isMeant && !project.allServices.isEmpty ? project : nil

@@ -118,7 +118,7 @@ def only_what_docker_deletes_is_deleted(node):
     node.sh("aether compose -f test.yaml up; aether compose stop")
     before = volumes(node)
     node.sh("aether compose rm -v", "n\n")
-    node.refuses("aether compose -f test.yaml rm -fv db", "has no service db")
+    node.refuses("aether compose -f test.yaml rm -fv db", "no service db")
     same(volumes(node), before)
     node.sh("aether compose rm -fv")
     same(containers(node), [("tests", "exited", 0)])
