@@ -284,6 +284,7 @@ def odd_layers_and_an_outage(node):
         ("spool/dev/null", tarfile.CHRTYPE, ""),
         ("spool/dev/twin", hard, "spool/dev/null"),
         ("spool/dev/kept", b""),
+        ("large", os.urandom(600_000)),
     )
     links = layer(("a", hard, "var/run/pid"), ("b", hard, "a"), ("c", hard, "old"), ("gone", hard, "old"))
     top = layer(("d", hard, "c"), (".wh.gone", b""), (".wh.old", b""))
