@@ -220,6 +220,23 @@ def secrets_and_images_reach_their_node(_):
         until(lambda: "there is no image box" in leader.sh(f"{ada} get cell a -o json"))
 
 
+@scenario
+def a_worker_gets_the_image_of_the_revision(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane()
+        cluster.worker("w1")
+        load(leader, "first")
+        container = BOX | {"name": "main", "command": ["sleep", "999"]}
+        # There is no such node, so the worker has never seen the first image.
+        leader.apply("Pod", "web", None, {"node": "w2"}, containers=[container])
+        until(lambda: leader.succeeds("aether get cell web/v1-1/main"))
+        load(leader, "second")
+        leader.sh("aether image prune")
+        leader.apply("Pod", "web", None, {"node": "w1"}, containers=[container], replicas=2)
+        worker = arrived(cluster, "cell web/v1-2/main", "w1")
+        same(inside(worker, "web/v1-2/main", "cat /www/page"), "first")
+
+
 FILL = """cd /data; mkdir -m 2750 folder; echo text >folder/file; chown -R 33:34 folder; ln folder/file same; ln -s /etc link
     mkfifo fifo; cp /bin/busybox program; chmod 4711 program; truncate -s 1G sparse; echo end >>sparse
     head -c 3000000 /dev/urandom >/sized/random; chmod 700 /sized"""
