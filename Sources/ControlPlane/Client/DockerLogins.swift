@@ -44,12 +44,12 @@ public struct DockerLogins: Sendable {
   public func credentials(for images: [String]) async -> JSON? {
     let registries = Set(images.filter(mayHaveLogin).map(Self.registry))
     guard !registries.isEmpty else { return nil }
-    return await Thread.run(name: "docker-logins") {
+    return await Thread.run(name: "docker-logins") { () -> JSON? in
       var logins = Members<V1.RegistryLogin>(object: [:])
       for registry in registries.sorted() {
         logins[registry] = helper(for: registry).flatMap { ask($0, for: registry) } ?? written(for: registry)
       }
-      return logins.isEmpty ? nil : logins.json
+      return logins.isEmpty ? .none : logins.json
     }
   }
 
