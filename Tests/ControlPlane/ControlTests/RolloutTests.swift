@@ -70,6 +70,21 @@ import Testing
     #expect(world.resource.status["reason"] == "RolledBack")
   }
 
+  @Test func aLateStatusDoesNotShortenMinReady() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 1)
+    for _ in 0..<60 { world.step { _ in 0 } }
+    world.declare("second", replicas: 1, surge: 1)
+    for _ in 0..<10 { world.step { _ in 1 } }
+    for _ in 0..<3 {
+      world.replicas[1].replica.readySince = world.now + .seconds(-5)
+      world.step { _ in 1 }
+      #expect(!world.replicas[0].replica.isDeleting)
+    }
+    world.step { _ in 1 }
+    #expect(world.replicas[0].replica.isDeleting)
+  }
+
   @Test(arguments: SimulationTests.seeds)
   func enoughReplicasStayReadyAndTheLastGoodRevisionRemains(seed: UInt64) {
     var draws = 0

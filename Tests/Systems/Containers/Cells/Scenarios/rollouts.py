@@ -275,8 +275,11 @@ def failed_rollouts_end(node):
         "command": ["/bin/sh", "-c", 'test "$V" = good && exec sleep 600'],
         "environment": {"V": {"config": "value", "key": "V"}},
         "onChange": "reload",
+        "restart": {"policy": "never"},
     }
-    node.apply("Deployment", "shop/web", process=process, rollout={"minReady": "500ms", "timeout": "1s"})
+    node.apply("Deployment", "shop/web", process=process, rollout={"minReady": "0s"})
+    # A process without a probe is ready until its exit is seen, however long that takes.
+    node.apply("Deployment", "shop/web", process=process, rollout={"minReady": "10m", "timeout": "20m"})
     pid = status(node, "process shop/web/v1-1/main")["pid"]
     node.apply("Config", "value", wait=None, data={"V": "bad"})
     until(lambda: status(node, "deployment shop/web").get("reason") == "RolledBack")

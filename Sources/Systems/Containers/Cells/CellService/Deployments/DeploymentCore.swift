@@ -24,6 +24,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var awakeSince: Timestamp?
   /// By the uids of replicas. One that has moved, or lost its node, has the whole time again to get ready.
   private var stays: [String: (node: String?, since: Timestamp)] = [:]
+  /// By the uids of ready replicas.
+  private var sightings: [String: (readySince: Timestamp, at: Timestamp)] = [:]
 
   init(resource: Resource) {
     declared = Declared(resource)
@@ -50,7 +52,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     awakeSince = awakeSince ?? view.now
     let all = (view.observation as? DeploymentObservation)?.replicas ?? []
-    let replicas = declared.isDeleting ? all : all.filter { !$0.isAtRest }
+    let replicas = readySinceSeen(declared.isDeleting ? all : all.filter { !$0.isAtRest }, at: view.now)
     stays = replicas.reduce(into: [:]) { new, replica in
       // Its processes are newer than it is if it was stopped.
       let startedAt = replica.containers.compactMap(\.process?.metadata.createdAt).reduce(replica.createdAt, max)
@@ -82,6 +84,20 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     status.templates = revisions.templates
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
     return plan
+  }
+
+  /// A status can arrive late, with the report of a crash right behind it, or come from a node with another clock. So
+  /// `minReady` counts from when a replica was seen to be ready.
+  private mutating func readySinceSeen(_ replicas: [Replica], at now: Timestamp) -> [Replica] {
+    let earlier = exchange(&sightings, with: [:])
+    return replicas.map { replica in
+      guard let since = replica.readySince else { return replica }
+      var replica = replica
+      let seenAt = earlier[replica.uid].flatMap { $0.readySince == since ? $0.at : nil } ?? now
+      sightings[replica.uid] = (since, seenAt)
+      replica.readySince = seenAt
+      return replica
+    }
   }
 
   private mutating func decide(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView, _ plan: inout Plan)

@@ -72,7 +72,7 @@ assert.equal((await client.wait("pods", "once", "Failed")).status.replicas.ready
 assert.equal((await client.wait("pods", "once", ({ status }) => status.phase === "Failed")).kind, "Pod");
 await client.apply(deployment(["/bin/sleep", "600"], "2m"));
 await client.wait("deployments", "web", "Running");
-await client.apply(deployment(["/bin/false"], "1s"));
+await client.apply(deployment(["/none"], "1s"));
 await assert.rejects(client.wait("deployments", "web", "Running"), {
   code: "FAILED_PRECONDITION",
   message: /deployments\/web is rolled back/,

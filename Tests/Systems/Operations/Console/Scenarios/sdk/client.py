@@ -84,7 +84,7 @@ same(client.wait("pods", "once", "Failed")["status"]["replicas"]["ready"], 0)
 same(client.wait("pods", "once", lambda pod: pod["status"]["phase"] == "Failed")["kind"], "Pod")
 client.apply(deployment(["/bin/sleep", "600"], "2m"))
 client.wait("deployments", "web", "Running")
-client.apply(deployment(["/bin/false"], "1s"))
+client.apply(deployment(["/none"], "1s"))
 with refused("deployments/web is rolled back", code="FAILED_PRECONDITION"):
     client.wait("deployments", "web", "Running")
 
