@@ -26,8 +26,6 @@ public struct Dialer: Sendable {
   public struct Scope: Sendable {
     let reach: Reach
     let remedy: String
-    /// Whether an address is that of a cell, which counts as the node's.
-    public var isInside: @Sendable (IPNetwork) -> Bool = { _ in false }
 
     /// - Parameter remedy: what a host beyond that needs, such as `private: true`.
     public init(_ reach: Reach, beyond remedy: String = "") {
@@ -46,6 +44,8 @@ public struct Dialer: Sendable {
   /// Domains, with all below them, and networks that are reached without it.
   public var direct: [String] = []
   public var denied: [IPNetwork] = []
+  /// Whether an address is that of a cell, which counts as the node's.
+  public var isInside: @Sendable (IPNetwork) -> Bool = { _ in false }
   /// A file with all trusted certificate authorities; `nil`: those of the system.
   public var authorities: String?
   /// Those of the company alone, as PEM.
@@ -69,7 +69,7 @@ public struct Dialer: Sendable {
   public func allowed(_ addresses: [SocketAddress], _ scope: Scope) throws(Refusal) -> [SocketAddress] {
     var reason = "has a link-local, multicast or metadata address"
     let allowed = addresses.filter { address in
-      guard let ip = IPNetwork(address.host), case let reach = max(ip.reach, scope.isInside(ip) ? .node : .internet),
+      guard let ip = IPNetwork(address.host), case let reach = max(ip.reach, isInside(ip.target) ? .node : .internet),
         reach != .forbidden
       else { return false }
       if denies(ip) {

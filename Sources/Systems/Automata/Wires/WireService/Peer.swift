@@ -90,11 +90,7 @@ struct Attempt: Sendable {
     return String(decoding: bytes, as: UTF8.self)
   }
 
-  var scope: Dialer.Scope {
-    var scope = Dialer.Scope(spec.allowsLocal ? .node : .privateNetwork, beyond: "allowLocal: true")
-    scope.isInside = surroundings.node.isInside
-    return scope
-  }
+  var scope: Dialer.Scope { Dialer.Scope(spec.allowsLocal ? .node : .privateNetwork, beyond: "allowLocal: true") }
 
   /// An address of the host that the wire may use. Plain connections go to this very address; with TLS they go to the
   /// name, for which the other side needs a certificate.

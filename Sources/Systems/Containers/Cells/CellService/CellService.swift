@@ -3,6 +3,7 @@ import ClusterAPI
 import ContainersSchema
 import Control
 import Crypto
+import Dialer
 import Gateway
 import HTTPServer
 import Images
@@ -48,6 +49,7 @@ public struct CellService: Service, NodeProvider {
     store = context.store
     state = context.folders.state
     node = try await NodeRuntime.start(CellService.options(settings, context.folders))
+    Dialer.shared.isInside = node.isInside
     var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
     supplies.tenants = context.certificates.map {

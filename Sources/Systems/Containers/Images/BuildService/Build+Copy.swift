@@ -58,7 +58,7 @@ extension Build {
 
   private func download(_ source: RemoteSource) async throws -> Fetched {
     guard let address = WebAddress(source.url) else { throw APIError(.invalid, "the URL has no host") }
-    let policy = try DownloadPolicy(request, node: service.cells.node)
+    let policy = try DownloadPolicy(request)
     // It reaches what a step would, and so needs the same permissions.
     let cell = try await service.cells.admit(request.network, egress: request.egress, by: caller, gateway)
     let authorization = try authorization(for: source, at: address)

@@ -126,6 +126,8 @@ def who_may_push(node):
     for command in f"push box {host}/box", "tag box ours":
         node.refuses(f"{vic} aether image {command}", "viewer")
     node.refuses(f"{eve} aether image push box {unlisted.host}/box", "images.registries")
+    for address_of_a_cell in "10.203.0.7", "[fd61:6574:6865:7200::7]":
+        node.refuses(f"{eve} aether image pull {address_of_a_cell}:5000/box", "one of its cells")
     same(unlisted.requests, [])
     node.sh(f"{bob} aether secret create bob-login --registry {host} --username ada", "sesame")
     node.sh(f"{bob} aether image push box {host}/box")

@@ -7,9 +7,9 @@ import Node
 struct DownloadPolicy: Sendable {
   /// `nil`: the scope alone decides.
   private var listed: [CellNetwork.Destination]?
-  private var scope: Dialer.Scope
+  private let scope: Dialer.Scope
 
-  init(_ request: BuildRequest, node: NodeRuntime) throws {
+  init(_ request: BuildRequest) throws {
     let egress = try CellNetwork.Egress(request.egress ?? "all", field: "egress")
     guard request.network != .none, egress != .none else {
       throw APIError(.forbidden, "this build has no network; allow one, or put the files into the context")
@@ -22,7 +22,6 @@ struct DownloadPolicy: Sendable {
     } else {
       scope = Dialer.Scope(.internet, beyond: "--egress HOST for a private network, or --network host")
     }
-    scope.isInside = node.isInside
   }
 
   func route(to host: String, port: UInt16) async throws(APIError) -> Dialer.Route {
