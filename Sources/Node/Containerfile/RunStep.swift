@@ -131,8 +131,11 @@ extension RunStep.Mount {
     isLocked =
       try value("sharing", "shared, locked, private") { ["shared": false, "locked": true, "private": true][$0] }
       ?? false
-    user = try value("uid", "0 to 65535") { UInt16($0).map(UInt32.init) } ?? 0
-    group = try value("gid", "0 to 65535") { UInt16($0).map(UInt32.init) } ?? 0
+    func id(_ name: String) throws(ContainerfileError) -> UInt32 {
+      try value(name, "0 to 4294967294") { UInt32($0).flatMap { $0 == .max ? nil : $0 } } ?? 0
+    }
+    user = try id("uid")
+    group = try id("gid")
     mode = try value("mode", "octal, such as 0755", ModeChange.octal) ?? (kind == .secret ? 0o400 : 0o755)
     bytes = try value("size", "such as 64m", Self.size)
     (from, variable) = (fields["from"], fields["env"])

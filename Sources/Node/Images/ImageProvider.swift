@@ -11,6 +11,8 @@ public protocol ImageProvider: Sendable {
   func snapshot(for holder: String) throws(ImageError) -> String
   func release(_ holder: String)
   var holders: Set<String> { get }
+  /// The owner whose cells the configuration gives nearly all user ids.
+  var allUsersFor: String? { get }
 }
 
 /// When an image is fetched from its registry.

@@ -26,6 +26,14 @@ extension Cell {
     try group.allowStart(user: supervisorUser, group: supervisorUser)
   }
 
+  /// What an error says about an id that is not in the map.
+  static func expectation(of map: [IDMapping]) -> String {
+    let more =
+      map.dropFirst().first?.outside == UserRanges.Share.large.first
+      ? "" : "new cells of the owner in the daemon's setting images.allUsersFor get more ids, and "
+    return "expected \(map.insideText); \(more)a cell with namespaces.user: false accepts every id of the node"
+  }
+
   /// Rejects users that do not exist in the cell, and capabilities that would have no effect.
   func checkUser(_ process: ProcessConfiguration) throws(NodeError) {
     guard hasUsers, context.isRoot, supervisorUser == 0 else { return }
@@ -34,11 +42,8 @@ extension Cell {
     let ids =
       [("user", user, userMap), ("group", process.group ?? 0, groupMap)]
       + process.supplementaryGroups.map { ("supplementaryGroups", $0, groupMap) }
-    for (field, id, map) in ids where !map.contains(where: { id >= $0.inside && id - $0.inside < $0.count }) {
-      let last = map.map { $0.inside + ($0.count - 1) }.max() ?? 0
-      throw .invalid(
-        field: field,
-        message: "expected 0 to \(last); a cell with namespaces.user: false accepts every id of the node")
+    for (field, id, map) in ids where map.outside(id) == nil {
+      throw .invalid(field: field, message: Cell.expectation(of: map))
     }
     let network = process.capabilities.intersection([.netBindService, .netAdmin, .netRaw])
     if !network.isEmpty, !process.areCapabilitiesForRoot, !configuration.namespaces.contains(.network) {

@@ -75,10 +75,11 @@ public struct CellConfiguration: Sendable, Equatable {
   public var replicaOf: String?
   /// nil: loopback only.
   public var network: CellNetwork?
-  /// Id maps of the user namespace. Empty: 0 to 65535 inside map to a range of the owner, which owns nothing on the
-  /// node.
+  /// Id maps of the user namespace. Empty: the ids inside map to ids of the owner, which own nothing on the node.
   public var userMap: [IDMapping]
   public var groupMap: [IDMapping]
+  /// User and group ids above 65535 that its image names, which such a map includes; not stored.
+  public var neededUsers: Set<UInt32> = []
   /// The capabilities that processes of the cell may have at most.
   public var capabilities: Capabilities
   /// Whether processes may gain privileges through set-user-id programs (`noNewPrivileges` false).

@@ -38,7 +38,6 @@ final class NodeContext: Sendable {
   let groupsReason: String
   /// Paths that no cell sees: the daemon's own directories, and kernel files that describe the machine.
   let hidden: MountPlan.Hidden
-  let userRanges = UserRanges.ofMachine()
   /// The executable `aether-init`.
   let initExecutable: FileDescriptor
   let filter: [UInt8]

@@ -20,6 +20,8 @@ public actor NodeRuntime {
     public var hidden: [String]
     /// False where no earlier runtime can have left cells or filter rules; looking for those starts `nft`.
     public var adopts = true
+    /// The owner whose cells get nearly all user ids; nil: the first one to run a workload.
+    public var allUsersFor: String?
 
     public init(
       directories: NodeDirectories, instance: String = "main", loopCount: Int = 2, network: NetworkOptions = .init(),
@@ -50,6 +52,7 @@ public actor NodeRuntime {
   public nonisolated let portLoop: EventLoop
   private let logLoop: EventLoop
   private var cells: [String: Cell]
+  private var users: UserAssignment
   private var next = 0
   private var isShutDown = false
 
@@ -71,12 +74,13 @@ public actor NodeRuntime {
     var adoption = Adoption()
     let cells = options.adopts ? await adopt(context, group: group, portLoop: portLoop, into: &adoption) : [:]
     return NodeRuntime(
-      context: context, group: group, portLoop: portLoop, logLoop: logLoop, cells: cells, adoption: adoption)
+      context: context, group: group, portLoop: portLoop, logLoop: logLoop, cells: cells, adoption: adoption,
+      users: UserAssignment(preferred: options.allUsersFor, options.directories))
   }
 
   private init(
     context: NodeContext, group: EventLoopGroup, portLoop: EventLoop, logLoop: EventLoop, cells: [String: Cell],
-    adoption: Adoption
+    adoption: Adoption, users: UserAssignment
   ) {
     self.context = context
     self.group = group
@@ -84,6 +88,7 @@ public actor NodeRuntime {
     self.logLoop = logLoop
     self.cells = cells
     self.adoption = adoption
+    self.users = users
   }
 
   /// Keeps every other runtime from a run directory while the descriptor is open.
@@ -271,19 +276,7 @@ public actor NodeRuntime {
         source: try visible(source, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)
     }
-    guard context.isRoot, configuration.namespaces.contains(.user), configuration.userMap.isEmpty else { return placed }
-    var taken: [UInt32: String] = [:]
-    for cell in cells.values {
-      guard let first = cell.configuration.userMap.first?.outside, taken[first] == nil else { continue }
-      taken[first] = cell.configuration.owner
-      // The owner keeps that range, whatever the others have.
-      if taken[first] == configuration.owner { break }
-    }
-    guard let first = context.userRanges.range(of: configuration.owner, taken: taken) else {
-      throw .unavailable(feature: "namespaces.user", reason: "all \(UserRanges.count) ranges of user ids are in use")
-    }
-    placed.userMap = [IDMapping(inside: 0, outside: first, count: UserRanges.size)]
-    placed.groupMap = placed.userMap
+    if context.isRoot, configuration.namespaces.contains(.user) { try users.assign(to: &placed, among: cells.values) }
     return placed
   }
 

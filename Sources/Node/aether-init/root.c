@@ -347,6 +347,8 @@ static int secret_file(int root, const struct ai_mount *mount, int secrets) {
     if ((count = read(secrets, text, left < sizeof text ? left : sizeof text)) <= 0 ||
         write(file, text, (size_t)count) != count)
       return -1;
+  errno = EINVAL;
+  if (outside_uid(user) == ~0u || outside_gid(group) == ~0u) return -1;
   if ((user || group) && fchown(file, outside_uid(user), outside_gid(group))) return -1;
   if (fchmod(file, permissions)) return -1;
   close(file);
@@ -454,7 +456,7 @@ static int attach_at(int tree, const char *name) {
 static int make_public(const char *name) {
   char options[64];
   snprintf(options, sizeof options, "lowerdir=%s:empty", name);
-  // Nothing belongs to the last id of the cell.
+  // Nothing belongs to this id, which is -1 in 16 bits.
   act_as(outside_uid(65535), outside_gid(65535), 0);
   int tree = new_mount("overlay", options, MOUNT_ATTR_RDONLY), error = errno;
   act_as(outside_uid(0), outside_gid(0), 1);

@@ -50,6 +50,8 @@ static void open_network(void) {
   static const char *const settings[][2] = {{"/proc/sys/net/ipv4/ip_unprivileged_port_start", "0"},
                                             {"/proc/sys/net/ipv4/ping_group_range", "0 0"},
                                             {"/proc/sys/net/ipv4/ping_group_range", "0 2147483647"},
+                                            // Groups of a cell above 65535; accepted from Linux 6.4.
+                                            {"/proc/sys/net/ipv4/ping_group_range", "0 4294967294"},
                                             // Lets a server answer datagrams from CLINUX_ENTRY_6.
                                             {"/proc/sys/net/ipv6/ip_nonlocal_bind", "1"},
                                             // For CLINUX_ENTRY_MARK; the last one is essential.

@@ -56,7 +56,8 @@ struct LoadedArchive: Codable, Sendable {
       let files = "\(folder)/\(LayerWriter.filesName)"
       guard let top, folder == top || UInt(folder.trimmingPrefix(top + "/")).map({ "\(top)/\($0)" }) == folder,
         [folder, files, "\(folder)/\(LayerWriter.impliedName)"].map(Self.type) == [S_IFDIR, S_IFDIR, S_IFREG],
-        [0, S_IFREG].contains(Self.type(of: "\(folder)/\(LayerWriter.linksName)"))
+        [0, S_IFREG].contains(Self.type(of: "\(folder)/\(LayerWriter.linksName)")),
+        [0, S_IFREG].contains(Self.type(of: "\(folder)/\(ImageUsers.fileName)"))
       else { throw Self.wrongAnswer }
       try LayerWriter.onDisk { () throws(SystemError) in
         let tree = try FileTree(files)

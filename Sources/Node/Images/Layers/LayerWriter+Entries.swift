@@ -15,6 +15,7 @@ extension LayerWriter {
     guard path.depth <= Limits.depthMax else {
       throw refused("a path has \(path.depth) parts; the limit is \(Limits.depthMax)")
     }
+    ImageUsers.note(entry.attributes, in: &highOwners)
     if path.isTop {
       guard entry.kind == .folder else { throw refused("its root is not a directory") }
       folders[.top] = Folder(attributes: kept(entry.attributes), createdMode: 0o700)

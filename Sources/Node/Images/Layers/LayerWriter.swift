@@ -57,6 +57,8 @@ final class LayerWriter {
   /// Hard links to files of lower layers, with their targets. Images that share this layer may have different files
   /// there, so an empty file keeps the place, and ``LayerStack`` covers it.
   var lowerLinks: [TreePath: TreePath] = [:]
+  /// For ``ImageUsers``.
+  var highOwners: Set<UInt32> = []
   var contents = LayerContents()
   let destination: LayerPlace
   private var reservedBytes = 0
@@ -119,6 +121,7 @@ final class LayerWriter {
         links += target.bytes + [0]
       }
       if !links.isEmpty { try Self.write(links, to: "\(folder)/\(Self.linksName)") }
+      if !highOwners.isEmpty { try Self.write(ImageUsers.bytes(highOwners), to: "\(folder)/\(ImageUsers.fileName)") }
     }
   }
 

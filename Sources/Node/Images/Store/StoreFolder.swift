@@ -13,6 +13,7 @@ import System
 /// | `configurations/DIGITS` | configurations by their SHA-256 |
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
 /// | `layers/NAME/implied`, `links` | what only the layers below can complete; see ``LayerWriter`` |
+/// | `layers/NAME/owners` | see ``ImageUsers`` |
 /// | `holders/DIGITS` | who holds an image |
 /// | `snapshots/DIGITS` | what a holder has written over its image |
 /// | `caches/DIGITS/DIGITS` | what builds mount as caches, by owner and id |

@@ -48,7 +48,9 @@ public struct CellService: Service, NodeProvider {
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     store = context.store
     state = context.folders.state
-    node = try await NodeRuntime.start(CellService.options(settings, context.folders))
+    var options = CellService.options(settings, context.folders)
+    options.allUsersFor = context.service((any ImageProvider).self)?.allUsersFor
+    node = try await NodeRuntime.start(options)
     Dialer.shared.isInside = node.isInside
     var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))

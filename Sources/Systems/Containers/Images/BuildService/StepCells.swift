@@ -190,12 +190,15 @@ struct StepCells: Sendable {
       try Files.makeDirectories("\(secrets)/\(cell.id)", mode: 0o700)
       try Files.replace(secret.path, with: secret.value, mode: secret.mount.mode & 0o777, durable: false)
     }
-    guard let first = try await node.createCell(cell).configuration.userMap.first?.outside, geteuid() == 0 else {
-      return
-    }
+    let map = try await node.createCell(cell).configuration.userMap
+    guard !map.isEmpty, geteuid() == 0 else { return }
     // Not by an idmapped mount, which tmpfs has only since Linux 6.3.
-    for (path, _, mount) in process.secrets where chown(path, first + mount.user, first + mount.group) != 0 {
-      throw SystemError("chown", path, errno: errno)
+    for (path, _, mount) in process.secrets {
+      guard let user = map.outside(mount.user), let group = map.outside(mount.group) else {
+        throw APIError(
+          .invalid, "this node has no uid \(mount.user) and gid \(mount.group) for --mount; use 0 to 65535")
+      }
+      if chown(path, user, group) != 0 { throw SystemError("chown", path, errno: errno) }
     }
   }
 }

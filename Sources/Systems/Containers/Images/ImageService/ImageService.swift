@@ -11,6 +11,7 @@ public struct ImageService: Service {
   public static var contract: [UInt8] { PackageResources.images_yaml }
 
   public let store: ImageStore
+  public let allUsersFor: String?
   private let options: PullOptions
   let secrets: (any SecretSource)?
   private let arriving = Arriving()
@@ -26,6 +27,7 @@ public struct ImageService: Service {
   public init(_ settings: ImageSettings, _ context: ServiceContext) async throws {
     store = try ImageStore.open(context.folders.state + "/images")
     options = settings.options
+    allUsersFor = settings.allUsersFor
     secrets = context.service((any SecretSource).self)
   }
 

@@ -4,12 +4,13 @@ import Images
 import JSON
 import Model
 
-/// The section `images` of the configuration: how registries are reached.
+/// The section `images` of the configuration: how registries are reached, and which user ids images get.
 public struct ImageSettings: ServiceSettings {
   public static let section = "images"
 
   /// Without credentials, which owners declare as secrets.
   private(set) var options = PullOptions()
+  private(set) var allUsersFor: String?
 
   public init() {}
 
@@ -25,6 +26,8 @@ public struct ImageSettings: ServiceSettings {
       }
       options.proxy = proxy
     }
+    allUsersFor = try reader.optionalString("allUsersFor")
+    if allUsersFor == "" { throw .invalid("images.allUsersFor", "is empty", accepted: "the name of a user") }
     for member in try reader.optionalObject("registries")?.objectValue?.members ?? [] {
       try read(registry: member.name, member.value, path: "images.registries.\(member.name)")
     }

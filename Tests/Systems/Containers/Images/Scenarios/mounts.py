@@ -1,0 +1,69 @@
+"""What a container gets of the node: user ids, devices, folders and its own control groups."""
+
+import json
+import os
+
+from node import main, same, scenario, write
+
+
+def image(node, prepare=""):
+    node.sh(f"""mkdir -p files/bin files/etc files/tmp; cp /bin/busybox files/bin; chroot files /bin/busybox --install -s /bin
+        {prepare}
+        tar -C files --numeric-owner -cf box.tar .; aether image import box.tar --name box""")
+
+
+def user(node, name):
+    """What comes before a command of that user, who has the image."""
+    token = node.sh(f"aether user add {name} >/dev/null; aether user token {name}")
+    node.sh(f"AETHER_TOKEN={token} aether image import box.tar --name box")
+    return f"AETHER_TOKEN={token}"
+
+
+def run(node, options, script, prefix=""):
+    return node.sh(f"{prefix} aether run --rm {options} box sh -e -c '{script}'").split()
+
+
+def declare(node, **services):
+    services = {name: {"image": "box", "command": "sleep 1000"} | fields for name, fields in services.items()}
+    write(node.folder + "/compose.yaml", json.dumps({"name": "shop", "services": services}))
+
+
+@scenario
+def any_user_id(node):
+    node.start()
+    image(
+        node,
+        """mkdir files/app; echo secret >files/app/settings; chmod 640 files/app/settings
+        tar -C files --owner 197609 --group 197121 --numeric-owner -cf files/windows.tar app
+        chown -R 321851968:4000000000 files/app""",
+    )
+    ada = user(node, "ada")
+    outside = []
+    for prefix in ["", ada]:
+        script = "cat /app/settings; touch /app/new; stat -c %u:%g /app; chown 1000 /app"
+        same(run(node, "", script, prefix), ["secret", "321851968:4000000000"])
+        same(run(node, "-u 1000680000:1000680000", "id -u; id -g", prefix), ["1000680000"] * 2)
+        write(node.folder + "/Dockerfile", "FROM box\nRUN tar -C /tmp -xf /windows.tar\nUSER 1234567890\nRUN id\n")
+        node.sh(f"mkdir -p context; mv Dockerfile context; {prefix} aether image build -t built context")
+        said = node.sh(f"{prefix} aether run --rm built sh -c 'id -u; stat -c %u:%g /tmp/app'")
+        same(said.split(), ["1234567890", "197609:197121"])
+        declare(node, app={"user": "1000680000", "stop_grace_period": "1ms"})
+        node.sh(f"{prefix} aether compose up -d")
+        said = node.sh(f"{prefix} aether compose exec -T app sh -c 'id -u; stat -c %u /app; cat /proc/self/uid_map'")
+        numbers = [int(word) for word in said.split()]
+        same(numbers[:2], [1000680000, 321851968])
+        outside += [(first, first + count) for first, count in zip(numbers[3::3], numbers[4::3], strict=True)]
+    outside.sort()
+    assert all(end <= first for (_, end), (first, _) in zip(outside, outside[1:], strict=False)), outside
+
+    node.sh("mkdir out")
+    run(node, "-v ./out:/out", "touch /out/file; chown 1987654321 /out/file")
+    same(os.stat(node.folder + "/out/file").st_uid, 1987654321)
+    node.refuses(f"{ada} aether run --rm -u 1987654321 box true", "expected 0 to 1114111, 321851968, 1000000000 to")
+    node.sh("aether compose down")
+    node.kill()
+    node.start(images={"allUsersFor": "ada"})
+    same(run(node, "-u 1987654321", "id -u", ada), ["1987654321"])
+
+
+main()
