@@ -363,7 +363,7 @@ export type CellSpec = {
     /** Directory or file on the node. */ source: string;
     /** Mount point inside the cell. */ target: string;
     mode?: "readOnly" | "readWrite";
-    /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
+    /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
   } | {
     /** Name of a volume. */ volume: string;
     /** Mount point inside the cell. */ target: string;
@@ -518,7 +518,7 @@ export type DeploymentSpec = {
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
@@ -1027,7 +1027,7 @@ export type PodSpec = {
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;
@@ -1122,7 +1122,7 @@ export type PodSpec = {
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
       mode?: "readOnly" | "readWrite";
-      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. */ keepOwners?: boolean;
+      /** If true, user N in the cell owns the files of user N on the node. If false, the cell has the access of an unprivileged account on the node. Default: true with readWrite. Has no effect on a file system without idmapped mounts. */ keepOwners?: boolean;
     } | {
       /** Name of a volume. */ volume: string;
       /** Mount point inside the cell. */ target: string;

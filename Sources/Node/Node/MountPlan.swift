@@ -214,6 +214,7 @@ struct MountPlan {
     return ordered.flatMap { mount in
       var steps = cell.exposure.adjust(self.steps(mount))
       if let first = steps.first, cell.isLent(first.source) { steps[0].options += ",nosymlinks" }
+      if cell.mayLoseOwners(mount) { steps[0].options += "," + AI_BIND_ANY_OWNERS }
       return steps
     }
   }

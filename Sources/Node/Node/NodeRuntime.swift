@@ -53,6 +53,8 @@ public actor NodeRuntime {
   private let logLoop: EventLoop
   private var cells: [String: Cell]
   private var users: UserAssignment
+  /// Of the few cells that have one, by id.
+  private var mountNotices: [String: String]
   private var next = 0
   private var isShutDown = false
 
@@ -89,6 +91,7 @@ public actor NodeRuntime {
     self.cells = cells
     self.adoption = adoption
     self.users = users
+    mountNotices = cells.compactMapValues { $0.mountNotice() }
   }
 
   /// Keeps every other runtime from a run directory while the descriptor is open.
@@ -238,6 +241,7 @@ public actor NodeRuntime {
       cells[configuration.id] = nil
       throw error
     }
+    mountNotices[configuration.id] = cell.mountNotice()
     return await cell.status()
   }
 
@@ -334,7 +338,9 @@ public actor NodeRuntime {
     }
     await cell.remove()
     // The cell may have been recreated in the meantime.
-    if cells[id] === cell { cells[id] = nil }
+    guard cells[id] === cell else { return }
+    cells[id] = nil
+    mountNotices[id] = nil
   }
 
   /// All cells with their processes, ordered by id.
@@ -377,12 +383,24 @@ public actor NodeRuntime {
     return try cell(pod)
   }
 
-  /// Warnings about the published ports of these cells.
+  /// Warnings about the published ports and the mounts of these cells. A pod has those of its containers.
   public func exposures(of ids: [String]) async -> [String: String] {
+    var ofMounts = mountNotices
+    for (id, notice) in mountNotices.sorted(by: { $0.key < $1.key }) {
+      if let outer = cells[id]?.configuration.ancestors.last, cells[outer]?.configuration.isPod == true {
+        ofMounts[outer] = notice
+      }
+    }
     var notices: [String: String] = [:]
-    for id in ids { notices[id] = await cells[id]?.exposure() }
+    for id in ids {
+      let all = [await cells[id]?.exposure(), ofMounts[id]].compactMap { $0 }
+      if !all.isEmpty { notices[id] = all.joined(separator: "; ") }
+    }
     return notices
   }
+
+  /// The warning about the mounts of a cell, from the moment in which it is reported as created.
+  public func mountNotice(cell id: String) -> String? { cells[id]?.mountNotice() }
 
   /// For those who lead clients to such sockets.
   public nonisolated var clients: CellClients { context.clients }

@@ -360,7 +360,20 @@ static int secret_file(int root, const struct ai_mount *mount, int secrets) {
   return tree < 0 || fchdir(memory) || umount2(".", DETACH) ? -1 : tree;
 }
 
-static int do_mount(int root, const struct ai_mount *mount, int secrets, int pod_mounts) {
+// Without an idmapped mount the cell has the access of an unprivileged account, which its owner is told. The stage is
+// covered only in this mount namespace, so the daemon can read the file there.
+static int go_without_owners(int tree, const struct ai_mount *mount, int stage) {
+  if (!strstr(mount->options, AI_BIND_ANY_OWNERS)) return -1;
+  // Perhaps only a file system below the source lacks them.
+  keep_owners(tree, 0);
+  int fd = openat(stage, AI_UNMAPPED_FILE, O_WRONLY | O_CREAT | O_APPEND | O_CLOEXEC, 0600);
+  if (fd < 0) return -1;
+  int result = write(fd, mount->target, strlen(mount->target) + 1) < 0 ? -1 : 0;
+  close(fd);
+  return result;
+}
+
+static int do_mount(int root, const struct ai_mount *mount, int stage, int secrets, int pod_mounts) {
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
   int create = (mount->attributes & AI_MOUNT_CREATE) != 0;
@@ -420,7 +433,8 @@ static int do_mount(int root, const struct ai_mount *mount, int secrets, int pod
       return -1;
   }
   if (tree < 0 || set_attributes(tree, attributes, recursive ? AT_RECURSIVE : 0)) goto end;
-  if (mount->attributes & AI_MOUNT_OWNERS && keep_owners(tree, recursive) && !(attributes & MOUNT_ATTR_RDONLY)) {
+  if (mount->attributes & AI_MOUNT_OWNERS && keep_owners(tree, recursive) && !(attributes & MOUNT_ATTR_RDONLY) &&
+      go_without_owners(tree, mount, stage)) {
     result = OWNERS_ARE_LOST;
     goto end;
   }
@@ -587,16 +601,17 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   int stage = setup->stage ? open(setup->stage, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
   if (stage < 0) return fail(failure, AI_STEP_ROOT, setup->stage ? setup->stage : "no stage");
   int root = layers ? mount_layers(setup, layers, stage, failure) : mount_directory(setup, stage, &is_open, failure);
-  close(stage);
   if (root < 0) return -1;
+  unlinkat(stage, AI_UNMAPPED_FILE, 0);
   if (layers && setup->mounts[layers].attributes & MOUNT_ATTR_RDONLY) is_open = 1;
   int secrets = take_fd(setup->roles, AI_FD_SECRETS), pod_mounts = take_fd(setup->roles, AI_FD_POD_MOUNTS);
   for (uint32_t i = layers + 1; i < setup->mount_count; i++) {
-    int result = do_mount(root, &setup->mounts[i], secrets, pod_mounts);
+    int result = do_mount(root, &setup->mounts[i], stage, secrets, pod_mounts);
     if (result == OWNERS_ARE_LOST) return fail(failure, AI_STEP_OWNERS, setup->mounts[i].source);
     if (result == SOURCE_IS_MISSING) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].source);
     if (result) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].target);
   }
+  close(stage);
   if (secrets >= 0) close(secrets);
   if (pod_mounts >= 0) close(pod_mounts);
   if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");

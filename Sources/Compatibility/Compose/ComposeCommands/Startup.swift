@@ -84,6 +84,11 @@ struct Startup: Sendable {
     case .reached:
       let word = goal.condition == .started ? "started" : goal.condition == .healthy ? "is ready" : "completed"
       if changed.contains(goal.pod) { Progress.print("service \(goal.service) \(word)") }
+      if changed.contains(goal.pod), let notice = pods[goal.pod]?.resource.commonStatus.notice,
+        reached.insert("notice of \(goal.pod)").inserted
+      {
+        Progress.warn("service \(goal.service): \(notice)")
+      }
       reached.insert(key)
     case .failed(let state, let process):
       var text = "service \(goal.service) \(Readable.whole(state))"

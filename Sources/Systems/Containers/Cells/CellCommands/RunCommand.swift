@@ -63,7 +63,13 @@ package enum RunCommand {
     let path = "/v1/cells/" + APIClient.segment(cell)
     _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
     do {
-      try await wait(path, client) { $0.cellStatus.readyAt != nil }
+      var notice: String?
+      try await wait(path, client) { cell in
+        guard cell.cellStatus.readyAt != nil else { return false }
+        notice = cell.commonStatus.notice
+        return true
+      }
+      if let notice { Output.error(notice) }
       _ = try await client.call(
         "POST", "/v1/processes", body: manifest(V1.Process.kind, process, processSpec.json))
       try await wait("/v1/processes/" + APIClient.segment(process), client) { $0.processStatus.startedAt != nil }

@@ -76,6 +76,9 @@ extension CellRoutes {
 
   private func untilReady(_ cell: Resource, _ socket: WebSocket) async throws {
     try await untilCreated(cell, socket)
+    if let notice = await node.mountNotice(cell: cell.metadata.uid) {
+      try await socket.send([ExecChannel.stderr.rawValue] + "aether: \(notice)\n".utf8)
+    }
     try await socket.send([ExecChannel.ready.rawValue])
   }
 

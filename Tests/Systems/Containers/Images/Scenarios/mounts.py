@@ -66,4 +66,28 @@ def any_user_id(node):
     same(run(node, "-u 1987654321", "id -u", ada), ["1987654321"])
 
 
+@scenario
+def folders_without_idmapped_mounts(node):
+    node.sh("mkdir media plain; mkdir plain/below")
+    write(
+        node.folder + "/mounted",
+        "mount -t ramfs -o mode=777 none media; mount -t ramfs none plain/below; mkdir media/closed; exec \"$@\"",
+    )
+    node.start(prefix="unshare --mount sh -e mounted")
+    image(node)
+    script = "touch /m/file; touch /m/closed/file || echo refused"
+    result = node.result(f"aether run --rm -v ./media:/m box sh -c '{script}'")
+    assert result.stdout == "refused\n" and "/m can be written only where" in result.stderr, result
+    assert os.stat(f"/proc/{node.daemon.pid}/root{node.folder}/media/file").st_uid > 65535
+    result = node.result("aether run --rm --userns host -v ./media:/m box touch /m/closed/file")
+    same((result.returncode, result.stderr), (0, ""))
+    run(node, "-v ./plain:/p", "touch /p/file")
+    same(os.stat(node.folder + "/plain/file").st_uid, 0)
+
+    declare(node, app={"volumes": ["./media:/media"], "stop_grace_period": "1ms"})
+    result = node.result("aether compose up -d")
+    assert result.returncode == 0 and "warning: service app: /media can be written only" in result.stderr, result
+    assert "userns_mode: host" in node.get("pod shop-app")["status"]["notice"]
+
+
 main()
