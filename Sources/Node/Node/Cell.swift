@@ -72,6 +72,8 @@ actor Cell {
   var networkNotice: String?
   var execCount = 0
   var limits: CgroupLimits
+  /// What the cell around it passes on.
+  var outerLimits = CgroupLimits()
   var ports: [PublishedPort]
   var labels: [String: String]
   var isReconnecting = false

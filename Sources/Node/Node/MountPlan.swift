@@ -1,6 +1,7 @@
 import System
 import CLinux
 import Glibc
+import Linux
 
 /// One step of the supervisor when it builds the root of its cell.
 struct MountStep: Equatable {
@@ -82,7 +83,8 @@ struct MountPlan {
   var hidden: Hidden
   /// The supervisor stays outside of the cell's user namespace, if the cell has one.
   var isPrivileged = true
-  var hasUnifiedControllers = false
+  /// The cell's control group.
+  var group: Cgroup?
   /// The cell's own files in /etc.
   var files: [MountStep] = []
   /// Those of a pod.
@@ -114,12 +116,7 @@ struct MountPlan {
           [cell.exposure.isPrivileged ? [] : .readOnly, .noSetUser, .noDevices, .noExecute, .create],
           source: "sysfs", target: "/sys")
         : MountStep(AI_MOUNT_BIND, [.recursive, .readOnly, .create], source: "/sys", target: "/sys"))
-    if ownSys, cell.namespaces.contains(.cgroup), hasUnifiedControllers {
-      steps.append(
-        MountStep(
-          AI_MOUNT_FILE_SYSTEM, [.readOnly, .noSetUser, .noDevices, .noExecute], source: "cgroup2",
-          target: "/sys/fs/cgroup"))
-    }
+    if ownSys, cell.showsGroups, let group { steps += MountPlan.groups(group) }
     steps += devices
     if cell.ownsKernel {
       steps += ["/sys", "/dev"].map { MountStep(AI_MOUNT_BIND, .recursive, source: $0, target: $0) }

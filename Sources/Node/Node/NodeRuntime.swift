@@ -168,6 +168,10 @@ public actor NodeRuntime {
         adoption.lost.append(id)
       }
     }
+    for cell in cells.values.sorted(by: { $0.configuration.ancestors.count < $1.configuration.ancestors.count }) {
+      guard let outer = cell.configuration.ancestors.last.flatMap({ cells[$0] }) else { continue }
+      await cell.setOuterLimits(outer.passedLimits)
+    }
     context.networks.adopted()
     // No configuration: the daemon died while it created or removed the cell.
     let running = (try? Files.names(in: directories.runCells)) ?? []
@@ -235,6 +239,7 @@ public actor NodeRuntime {
     let cell = Cell(configuration, context: context, loop: group.loops[next % group.loops.count], portLoop: portLoop)
     next += 1
     cells[configuration.id] = cell
+    if let outer = outer(of: cell) { await cell.setOuterLimits(outer.passedLimits) }
     do throws(NodeError) {
       try await cell.start(secrets: secrets, pod: pod, pids: pids)
     } catch {
@@ -293,15 +298,26 @@ public actor NodeRuntime {
     wanted.limits = limits
     wanted.ports = ports
     try wanted.validate()
-    try await cell.update(limits: limits, ports: ports, labels: labels)
-    if context.groups?.hierarchy.isHybrid == true {
-      let inside = cells.values.filter { $0.configuration.ancestors.contains(id) }
-      for inner in inside.sorted(by: { $0.configuration.ancestors.count < $1.configuration.ancestors.count }) {
-        await inner.restoreLimits()
-      }
+    // Outer ones first.
+    var affected: [Cell] = []
+    if await cell.limits != limits {
+      affected = cells.values.filter { $0 === cell || $0.configuration.ancestors.contains(id) }
+      affected.sort { $0.configuration.ancestors.count < $1.configuration.ancestors.count }
     }
+    for inner in affected.reversed() { await inner.removeCopiedLimits() }
+    var refusal: NodeError?
+    do throws(NodeError) { try await cell.update(limits: limits, ports: ports, labels: labels) } catch {
+      refusal = error
+    }
+    for inner in affected {
+      if inner !== cell, context.groups?.hierarchy.isHybrid == true { await inner.restoreLimits() }
+      await inner.copyLimits(of: outer(of: inner)?.passedLimits)
+    }
+    if let refusal { throw refusal }
     return await cell.status()
   }
+
+  private func outer(of cell: Cell) -> Cell? { cell.configuration.ancestors.last.flatMap { cells[$0] } }
 
   /// Opens or closes the ports of a cell for new clients, who wait meanwhile or go to another replica.
   ///

@@ -295,6 +295,26 @@ static int copy_file(int root, const struct ai_mount *mount, int from, size_t le
   return result;
 }
 
+static int make_link(int root, const struct ai_mount *mount) {
+  char path[4096], present[4096];
+  const char *slash = strrchr(mount->target, '/');
+  errno = EINVAL;
+  if (!slash || slash - mount->target >= (long)sizeof path - 1) return -1;
+  snprintf(path, sizeof path, "%.*s/", (int)(slash - mount->target), mount->target);
+  int directory = open_target(root, path, 1, 0), result = 0;
+  if (directory < 0) return -1;
+  // A root that is built again has the link already, and may be read-only by now.
+  ssize_t count = readlinkat(directory, slash + 1, present, sizeof present);
+  if (count != (ssize_t)strlen(mount->source) || memcmp(present, mount->source, (size_t)count)) {
+    int is_free = is_storage(directory) && (!unlinkat(directory, slash + 1, 0) || errno == ENOENT);
+    result = is_free ? symlinkat(mount->source, directory, slash + 1) : -1;
+  }
+  int error = errno;
+  close(directory);
+  errno = error;
+  return result;
+}
+
 // Bind mounts that stay connected to their sources. They are cloned before the mounts of this namespace become private.
 static struct {
   const struct ai_mount *mount;
@@ -389,6 +409,8 @@ static int do_mount(int root, const struct ai_mount *mount, int stage, int secre
       return make_devices(root, mount);
     case AI_MOUNT_MASK:
       return mask(root, mount->target);
+    case AI_MOUNT_LINK:
+      return make_link(root, mount);
     case AI_MOUNT_COPY:
       tree = open(mount->source, O_RDONLY | O_CLOEXEC);
       result = copy_file(root, mount, tree, SIZE_MAX);
@@ -406,6 +428,10 @@ static int do_mount(int root, const struct ai_mount *mount, int stage, int secre
     case AI_MOUNT_READ_ONLY:
       target = open_target(root, mount->target, 0, 0);
       if (target < 0) return errno == ENOENT ? 0 : -1;
+      if (strstr(mount->options, AI_BIND_TOP_ONLY)) {
+        result = set_attributes(target, MOUNT_ATTR_RDONLY, 0);
+        goto end;
+      }
       tree = clone_tree(target, "", 1);
       attributes = MOUNT_ATTR_RDONLY;
       recursive = 1;

@@ -56,10 +56,12 @@ public struct CgroupHierarchy: Sendable, Equatable {
       default: continue
       }
     }
+    // Usually both are one hierarchy.
+    if legacy["cpuacct"] == legacy["cpu"] { legacy["cpuacct"] = nil }
     return unified.map { ($0, legacy) }
   }
 
-  private static let legacyControllers: Set<String> = ["cpu", "cpuset", "blkio", "memory", "pids"]
+  private static let legacyControllers: Set<String> = ["cpu", "cpuacct", "cpuset", "blkio", "memory", "pids"]
 
   /// In mountinfo, space, tab, newline and backslash are escaped as three octal digits.
   private static func unescape(_ text: Substring) -> String {

@@ -3,7 +3,7 @@
 import json
 import os
 
-from node import main, same, scenario, write
+from node import main, same, scenario, until, write
 
 
 def image(node, prepare=""):
@@ -88,6 +88,44 @@ def folders_without_idmapped_mounts(node):
     result = node.result("aether compose up -d")
     assert result.returncode == 0 and "warning: service app: /media can be written only" in result.stderr, result
     assert "userns_mode: host" in node.get("pod shop-app")["status"]["notice"]
+
+
+# Prints memory and CPU limit: at the top of /sys/fs/cgroup as scripts read them, then in the group of the process as runtimes do.
+LIMITS = """
+cd /sys/fs/cgroup
+own() { grep -E "^[0-9]+:$1:" /proc/self/cgroup | cut -d: -f3; }
+if test -e cgroup.controllers; then
+  for group in / $(own ''); do cat ./$group/memory.max; cut -d' ' -f1 ./$group/cpu.max; done
+else
+  test -e cpuacct/cpuacct.usage; test -e cpuset/cpuset.cpus
+  cat memory/memory.limit_in_bytes cpu/cpu.cfs_quota_us
+  cat memory/$(own memory)/memory.limit_in_bytes cpu/$(own '(cpu|cpu,cpuacct)')/cpu.cfs_quota_us
+fi
+"""
+
+
+@scenario
+def limits_are_visible(node):
+    node.start()
+    write(node.folder + "/limits", LIMITS)
+    image(node, "cp limits files")
+    same(run(node, "-m 64m --cpus 0.5", ". /limits"), [str(64 << 20), "50000"] * 2)
+    declare(node, app={"mem_limit": "48m", "cpus": 0.25, "stop_grace_period": "1ms"})
+    node.sh("aether compose up -d")
+    same(node.sh("aether compose exec -T app sh -e /limits").split(), [str(48 << 20), "25000"] * 2)
+    script = "find /sys/fs/cgroup -name tasks -o -name cgroup.threads | wc -l; mkdir /sys/fs/cgroup/new 2>&1 | grep -c Read-only"
+    count, refusals = run(node, "", script)
+    assert int(count) <= 3 and refusals == "1", "only its own group, and those of its supervisor and its process"
+
+    def limit(memory, cpu):
+        node.apply("Cell", "live", root={"image": "box"}, limits={"memory": memory, "cpu": f"{cpu}m"})
+
+    limit(64 << 20, 500)
+    node.apply("Process", "live/main", command=["sh", "-c", "while :; do sh -e /limits >/new; mv /new /seen; sleep 0.1; done"])
+    for memory, cpu in [(96 << 20, 800), (32 << 20, 300)]:
+        limit(memory, cpu)
+        expected = [str(memory), str(cpu * 100)] * 2
+        until(lambda expected=expected: node.result("aether exec live -- cat /seen").stdout.split() == expected)
 
 
 main()
