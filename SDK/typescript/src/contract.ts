@@ -395,8 +395,8 @@ export type CellSpec = {
   /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
   /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
   /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
-  /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
-    /** Device file on the node. */ source: string;
+  /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
+    /** Device file on the node, or a directory with such files. */ source: string;
     /** Path inside the cell. Default: the same as on the node. */ target?: string;
   }>;
   /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
@@ -550,8 +550,8 @@ export type DeploymentSpec = {
     /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
     /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
     /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
-    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
-      /** Device file on the node. */ source: string;
+    /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
+      /** Device file on the node, or a directory with such files. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
@@ -1056,8 +1056,8 @@ export type PodSpec = {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
     }>;
-    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
-      /** Device file on the node. */ source: string;
+    /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
+      /** Device file on the node, or a directory with such files. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
@@ -1151,8 +1151,8 @@ export type PodSpec = {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
     }>;
-    /** Devices of the node that the cell may read and write, subject to their file modes. */ devices?: Array<{
-      /** Device file on the node. */ source: string;
+    /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
+      /** Device file on the node, or a directory with such files. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;

@@ -1,7 +1,5 @@
 import CLinux
-import Glibc
 import Linux
-import System
 
 /// What a cell sees of the node and its kernel, where that is not as usual.
 public struct Exposure: Sendable, Equatable {
@@ -43,17 +41,6 @@ public struct Exposure: Sendable, Equatable {
     mount.options = options.filter(\.0).map(\.1).joined(separator: ",")
     // Masks would appear on the node as well.
     return bind.propagation == .both ? [mount] : [mount] + steps.dropFirst()
-  }
-}
-
-/// A device file of the node, and where it appears in a cell.
-public struct CellDevice: Sendable, Equatable {
-  public var source: String
-  public var target: String
-
-  public init(source: String, target: String) {
-    self.source = source
-    self.target = target
   }
 }
 
@@ -105,25 +92,5 @@ extension CellConfiguration {
       ("groupParent", groupParent.map { ["/" + $0] } ?? []),
     ]
     for (field, paths) in paths { for path in paths { try validatePath(path, field: field) } }
-  }
-
-  /// Other files would be mounted without the checks that `mounts` get.
-  func checkDevices() throws(NodeError) {
-    for device in devices {
-      var status = stat()
-      guard stat(device.source, &status) == 0, [S_IFCHR, S_IFBLK].contains(status.st_mode & S_IFMT) else {
-        throw .invalid(field: "devices", message: "\(device.source) is not a device of this node")
-      }
-    }
-  }
-}
-
-extension MountPlan {
-  /// /dev. There is no list of allowed devices, so those that a cell makes itself must not work. A read-only mount
-  /// protects the owner and mode of the node's file, not the device. The devices of a guest are its cell's own.
-  static func devices(_ cell: CellConfiguration) -> [MountStep] {
-    let isClosed = cell.capabilities.contains(.mknod) && !cell.exposure.isPrivileged && cell.role != .machineWork
-    return [MountStep(AI_MOUNT_DEVICES, [.create, isClosed ? .noDevices : []], target: "/dev")]
-      + cell.devices.map { MountStep(AI_MOUNT_BIND, [.readOnly, .create], source: $0.source, target: $0.target) }
   }
 }

@@ -233,7 +233,6 @@ public actor NodeRuntime {
     if isShutDown { throw .notRunning("node") }
     if cells[configuration.id] != nil { throw .cellExists(configuration.id) }
     try checkFeatures(configuration)
-    try configuration.checkDevices()
     let pids = try configuration.pidsOf.map(cell)
     configuration = try placed(configuration)
     let cell = Cell(configuration, context: context, loop: group.loops[next % group.loops.count], portLoop: portLoop)
@@ -270,9 +269,10 @@ public actor NodeRuntime {
     throw .invalid(field: field, message: "\(own) belongs to the daemon and is hidden from cells")
   }
 
-  /// The configuration with the values that depend on this node: user ids, and mount sources with resolved links.
+  /// The configuration with the values that depend on this node: user ids, device files, and mount sources with resolved links.
   private func placed(_ configuration: CellConfiguration) throws(NodeError) -> CellConfiguration {
     var placed = configuration
+    placed.devices = try configuration.devices.map { device throws(NodeError) in try device.files() }.flatMap { $0 }
     if !configuration.root.isImage {
       placed.root.layers = try configuration.root.layers.map { layer throws(NodeError) in
         try visible(layer, field: "root.path")

@@ -14,7 +14,9 @@ struct DockerOptions {
     .value(
       "mount", nil, "FIELDS", "Mount as type=bind|volume|tmpfs,source=SOURCE,target=TARGET[,readonly]",
       isRepeatable: true),
-    .value("device", nil, "PATH[:TARGET]", "Give access to a device of the node", isRepeatable: true),
+    .value(
+      "device", nil, "PATH[:TARGET]", "Give access to a device of the node, or a directory of devices",
+      isRepeatable: true),
     .value("shm-size", nil, "SIZE", "Size of /dev/shm [default: 64m]"),
     .value("label", "l", "NAME=VALUE", "Add a label; other text becomes an annotation", isRepeatable: true),
     .value("label-file", nil, "FILE", "Read labels from a file, one per line", isRepeatable: true, completion: .files),

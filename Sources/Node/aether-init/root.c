@@ -1,7 +1,7 @@
 // The root file system of a cell: its layers, mounts and masked paths.
 // All mount points below the new root are opened with RESOLVE_IN_ROOT, so symbolic links cannot lead out of a hostile
 // root.
-#include "init.h"
+#include "root.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -62,17 +62,17 @@ bad:
   return -1;
 }
 
-static int attach(int tree, int target) {
+int attach(int tree, int target) {
   return (int)syscall(SYS_move_mount, tree, "", target, "", MOVE_MOUNT_F_EMPTY_PATH | MOVE_MOUNT_T_EMPTY_PATH);
 }
 
-static int set_attributes(int tree, uint64_t attributes, unsigned flags) {
+int set_attributes(int tree, uint64_t attributes, unsigned flags) {
   struct mount_attr change = {.attr_set = attributes};
   if (!attributes) return 0;
   return (int)syscall(SYS_mount_setattr, tree, "", AT_EMPTY_PATH | flags, &change, sizeof change);
 }
 
-static int clone_tree(int directory, const char *path, int recursive) {
+int clone_tree(int directory, const char *path, int recursive) {
   unsigned flags = OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC | (recursive ? AT_RECURSIVE : 0);
   return (int)syscall(SYS_open_tree, directory, path, *path ? flags : flags | AT_EMPTY_PATH);
 }
@@ -134,7 +134,7 @@ static void follow_links(int root, char *path, size_t size) {
 }
 
 // Opens the mount point `path` below `root`; with `create` a missing one is created, as a directory or an empty file.
-static int open_target(int root, const char *path, int create, int is_file) {
+int open_target(int root, const char *path, int create, int is_file) {
   int fd = open_inside(root, path, 0);
   if (fd >= 0 || errno != ENOENT || !create) return fd;
   char part[4096];
@@ -611,6 +611,12 @@ static int mount_directory(const struct ai_setup *setup, int stage, int *is_open
   return tree;
 }
 
+static const struct ai_mount *find_step(const struct ai_setup *setup, uint32_t op) {
+  for (uint32_t i = 0; i < setup->mount_count; i++)
+    if (setup->mounts[i].op == op) return &setup->mounts[i];
+  return NULL;
+}
+
 static int build(const struct ai_setup *setup, struct failure *failure) {
   uint32_t layers = 0;
   int is_open = 0;
@@ -626,18 +632,26 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   // Opened in this mount namespace: a descriptor from outside would refer to a mount of the node's namespace.
   int stage = setup->stage ? open(setup->stage, O_PATH | O_DIRECTORY | O_CLOEXEC) : -1;
   if (stage < 0) return fail(failure, AI_STEP_ROOT, setup->stage ? setup->stage : "no stage");
+  int devices = -1;
+  if (find_step(setup, AI_MOUNT_DEVICE) && (devices = make_device_store(stage)) < 0)
+    return fail(failure, AI_STEP_MOUNT, "devices");
   int root = layers ? mount_layers(setup, layers, stage, failure) : mount_directory(setup, stage, &is_open, failure);
   if (root < 0) return -1;
   unlinkat(stage, AI_UNMAPPED_FILE, 0);
   if (layers && setup->mounts[layers].attributes & MOUNT_ATTR_RDONLY) is_open = 1;
   int secrets = take_fd(setup->roles, AI_FD_SECRETS), pod_mounts = take_fd(setup->roles, AI_FD_POD_MOUNTS);
   for (uint32_t i = layers + 1; i < setup->mount_count; i++) {
+    if (setup->mounts[i].op == AI_MOUNT_DEVICE) {
+      if (mount_device(root, &setup->mounts[i], devices, i)) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].source);
+      continue;
+    }
     int result = do_mount(root, &setup->mounts[i], stage, secrets, pod_mounts);
     if (result == OWNERS_ARE_LOST) return fail(failure, AI_STEP_OWNERS, setup->mounts[i].source);
     if (result == SOURCE_IS_MISSING) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].source);
     if (result) return fail(failure, AI_STEP_MOUNT, setup->mounts[i].target);
   }
   close(stage);
+  if (devices >= 0) close(devices);
   if (secrets >= 0) close(secrets);
   if (pod_mounts >= 0) close(pod_mounts);
   if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");

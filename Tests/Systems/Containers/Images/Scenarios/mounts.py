@@ -128,4 +128,34 @@ def limits_are_visible(node):
         until(lambda expected=expected: node.result("aether exec live -- cat /seen").stdout.split() == expected)
 
 
+def stand_in(node, *paths):
+    """Copies of /dev/zero that only root and group 44 can open."""
+    for path in paths:
+        node.sh(f"mkdir -p $(dirname {path}); mknod -m 660 {path} c 1 5; chgrp 44 {path}")
+
+
+@scenario
+def devices(node):
+    stand_in(node, "ttyUSB0", "dri/card0", "dri/more/renderD128")
+    node.sh("mkdir empty closed; ln -s ../ttyUSB0 dri/link; touch dri/file")
+    write(node.folder + "/mounted", 'mount -t tmpfs -o nodev none closed; mknod -m 666 closed/zero c 1 5; exec "$@"')
+    node.start(prefix="unshare --mount sh -e mounted", policy={"hostPaths": [node.folder + "/dri"]})
+    image(node)
+    stick = f"--device {node.folder}/ttyUSB0:/dev/ttyUSB0"
+    reads = "head -c 1 /dev/ttyUSB0 | wc -c"
+    same(run(node, stick, f"{reads}; stat -c %a:%u:%g /dev/ttyUSB0; chmod 666 /dev/ttyUSB0"), ["1", "660:0:44"])
+    same(os.stat(node.folder + "/ttyUSB0").st_mode & 0o777, 0o660)
+    same(run(node, f"{stick} -u 1000", reads) + run(node, f"{stick} -u 1000 --group-add 44", reads), ["0", "1"])
+    for source in ["dri/link", "closed/zero"]:
+        same(run(node, f"--device {node.folder}/{source}:/dev/ttyUSB0", reads), ["0"])
+
+    ada = user(node, "ada")
+    declare(node, video={"devices": [f"{node.folder}/dri:/dev/dri"]})
+    said = node.sh(f"{ada} aether compose run --rm -T video sh -c 'ls /dev/dri; head -c 1 /dev/dri/more/* | wc -c'")
+    same(said.split(), ["card0", "more", "1"])
+    node.refuses(f"{ada} aether run --rm {stick} box true", "hostPaths")
+    node.refuses(f"aether run --rm --device {node.folder}/empty box true", "has no devices")
+    node.refuses(f"aether run --rm --device {node.folder}/dri/file box true", "is not a device")
+
+
 main()
