@@ -396,7 +396,7 @@ export type CellSpec = {
   /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
   /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
   /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
-    /** Device file on the node, or a directory with such files. */ source: string;
+    /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
     /** Path inside the cell. Default: the same as on the node. */ target?: string;
   }>;
   /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
@@ -551,7 +551,7 @@ export type DeploymentSpec = {
     /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
     /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
     /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
-      /** Device file on the node, or a directory with such files. */ source: string;
+      /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
@@ -1057,7 +1057,7 @@ export type PodSpec = {
       /** Mount point inside the cell. */ target: string;
     }>;
     /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
-      /** Device file on the node, or a directory with such files. */ source: string;
+      /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
@@ -1152,7 +1152,7 @@ export type PodSpec = {
       /** Mount point inside the cell. */ target: string;
     }>;
     /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
-      /** Device file on the node, or a directory with such files. */ source: string;
+      /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;

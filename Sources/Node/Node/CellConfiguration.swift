@@ -61,6 +61,8 @@ public struct CellConfiguration: Sendable, Equatable {
   /// Devices of the node that it may read and write.
   public var devices: [CellDevice] = []
   /// Not stored.
+  public var driverFiles = DriverFiles()
+  /// Not stored.
   public var exposure = Exposure()
   /// Without a pid namespace of its own: the id of the cell whose pids it shares instead of the node's. Not stored.
   public var pidsOf: String?
@@ -121,6 +123,8 @@ public struct ProcessDefaults: Sendable, Equatable {
   public var directories: [String] = []
   /// `USER` or `USER:GROUP`, each a name or a number.
   public var user: String?
+  /// Added to those of every process, such as for a device.
+  public var supplementaryGroups: [UInt32] = []
   public var stopSignal: PosixSignal?
   /// Those that programs in images expect, such as to change the owners of files.
   public var capabilities: Capabilities = []

@@ -214,11 +214,13 @@ extension ProcessDefaults {
       ("environment", labelsJSON(environment)), ("directory", directory.map { .string($0) }),
       ("user", user.map { .string($0) }), ("stopSignal", stopSignal.map { .integer(Int64($0.rawValue)) }),
       ("capabilities", bits(capabilities.rawValue)),
+      ("groups", supplementaryGroups.isEmpty ? nil : .array(supplementaryGroups.map { .integer(Int64($0)) })),
     ])
   }
 
   fileprivate init(json: JSON?) {
     guard let json else { return }
+    supplementaryGroups = (json["groups"]?.arrayValue ?? []).compactMap { id32($0) }
     capabilities = bits(json["capabilities"]).map { Capabilities(rawValue: $0) } ?? []
     entryPoint = (json["entryPoint"]?.arrayValue ?? []).compactMap(\.stringValue)
     arguments = (json["arguments"]?.arrayValue ?? []).compactMap(\.stringValue)

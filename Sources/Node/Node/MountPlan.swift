@@ -137,6 +137,7 @@ struct MountPlan {
     steps += masks(cell)
     steps += files
     steps += cell.defaults.directories.map { MountStep(AI_MOUNT_DIRECTORY, .create, target: $0) }
+    steps += cell.driverFiles.steps(for: cell.root)
     steps += cell.provided.flatMap { cell.exposure.adjust(self.steps($0)) } + declared(cell)
     if cell.allowsNesting || cell.ownsKernel || cell.exposure.isPrivileged { return steps }
     steps += (cell.exposure.masked ?? hidden.kernel).map { MountStep(AI_MOUNT_MASK, target: $0) }

@@ -118,6 +118,7 @@ public struct ProcessConfiguration: Sendable, Equatable {
     var whole = self
     whole.inherited = []
     whole.environment = defaults.environment.merging(environment) { $1 }
+    whole.supplementaryGroups += defaults.supplementaryGroups.filter { !supplementaryGroups.contains($0) }
     if inherited.contains(.entryPoint) {
       whole.arguments = defaults.entryPoint + (arguments.isEmpty ? defaults.arguments : arguments)
     }

@@ -15,8 +15,9 @@ struct DockerOptions {
       "mount", nil, "FIELDS", "Mount as type=bind|volume|tmpfs,source=SOURCE,target=TARGET[,readonly]",
       isRepeatable: true),
     .value(
-      "device", nil, "PATH[:TARGET]", "Give access to a device of the node, or a directory of devices",
+      "device", nil, "PATH[:TARGET]", "Add a device of the node, a directory of devices, or a CDI device by name",
       isRepeatable: true),
+    .value("gpus", nil, "GPUS", "Add GPUs: all, a count, or device=ID,...", isRepeatable: true),
     .value("shm-size", nil, "SIZE", "Size of /dev/shm [default: 64m]"),
     .value("label", "l", "NAME=VALUE", "Add a label; other text becomes an annotation", isRepeatable: true),
     .value("label-file", nil, "FILE", "Read labels from a file, one per line", isRepeatable: true, completion: .files),
@@ -74,11 +75,23 @@ struct DockerOptions {
   }
 
   func add(to cell: inout V1.Cell.Spec) throws(UsageError) {
+    for text in arguments.all("gpus") {
+      guard let names = ParsedArguments.csvFields(text).flatMap(DockerSyntax.GPURequest.init(fields:))?.deviceNames
+      else {
+        throw arguments.refusal("gpus", text, DockerSyntax.GPURequest.accepted)
+      }
+      cell.devices += names.map { .init(source: $0) }
+    }
     for text in arguments.all("device") {
+      if DockerSyntax.isDeviceName(text) {
+        cell.devices.append(.init(source: text))
+        continue
+      }
       guard let device = DockerSyntax.device(text), device.source.hasPrefix("/"), device.target.hasPrefix("/"),
         "rw".allSatisfy(device.permissions.contains)
       else {
-        throw arguments.refusal("device", text, "PATH[:TARGET][:rwm], such as /dev/fuse; it cannot be read-only")
+        throw arguments.refusal(
+          "device", text, "PATH[:TARGET][:rwm], such as /dev/fuse, or VENDOR/CLASS=NAME; it cannot be read-only")
       }
       cell.devices.append(.init(source: device.source, target: device.target))
     }

@@ -58,7 +58,7 @@ extension ParsedArguments {
   }
 
   /// A field in double quotes may contain commas. `nil` if a quote is not closed.
-  private static func csvFields(_ text: String) -> [String]? {
+  static func csvFields(_ text: String) -> [String]? {
     var fields = [""]
     var isQuoted = false
     var previous: Character?

@@ -409,6 +409,8 @@ static int do_mount(int root, const struct ai_mount *mount, int stage, int secre
       return make_devices(root, mount);
     case AI_MOUNT_MASK:
       return mask(root, mount->target);
+    case AI_MOUNT_LIBRARIES:  // follows all others
+      return 0;
     case AI_MOUNT_LINK:
       return make_link(root, mount);
     case AI_MOUNT_COPY:
@@ -654,9 +656,13 @@ static int build(const struct ai_setup *setup, struct failure *failure) {
   if (devices >= 0) close(devices);
   if (secrets >= 0) close(secrets);
   if (pod_mounts >= 0) close(pod_mounts);
-  if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");
+  const struct ai_mount *libraries = find_step(setup, AI_MOUNT_LIBRARIES);
+  int ldconfig = libraries ? open_ldconfig(libraries) : -1;
+  if (libraries && ldconfig < 0) return fail(failure, AI_STEP_MOUNT, libraries->source);
   if (fchdir(root) || syscall(SYS_pivot_root, ".", ".") || umount2(".", DETACH) || chdir("/"))
     return fail(failure, AI_STEP_PIVOT, "");
+  if (libraries && update_libraries(libraries, ldconfig)) return fail(failure, AI_STEP_EXECUTE, libraries->source);
+  if (is_open && set_attributes(root, MOUNT_ATTR_RDONLY, 0)) return fail(failure, AI_STEP_ROOT, "read-only");
   close(root);
   return 0;
 }

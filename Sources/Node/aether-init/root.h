@@ -14,4 +14,8 @@ int open_target(int root, const char *path, int create, int is_file);
 int make_device_store(int stage);  // before anything else is mounted there
 int mount_device(int root, const struct ai_mount *mount, int store, uint32_t number);
 
+// libraries.c
+int open_ldconfig(const struct ai_mount *mount);                 // while the node's files can be reached
+int update_libraries(const struct ai_mount *mount, int ldconfig);  // in the cell's root; closes the descriptor
+
 #endif

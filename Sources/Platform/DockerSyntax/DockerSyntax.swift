@@ -1,7 +1,8 @@
 /// The values that options of `docker run` and fields of Compose files have in common. `nil` stands for invalid text.
 public enum DockerSyntax {
-  /// `SOURCE[:TARGET][:PERMISSIONS]`
+  /// `SOURCE[:TARGET][:PERMISSIONS]`, or a CDI name, which may contain colons.
   public static func device(_ text: String) -> (source: String, target: String, permissions: String)? {
+    if isDeviceName(text) { return (text, text, "rwm") }
     var parts = text.split(separator: ":").map(String.init)
     let hasPermissions = parts.count > 1 && parts.last?.allSatisfy("rwm".contains) == true
     let permissions = hasPermissions ? parts.removeLast() : "rwm"

@@ -48,7 +48,7 @@ enum Specification {
       "devices": .list(.short(object(texts: "source target permissions"), ShortSyntax.device)), "entrypoint": .command,
       "env_file": several(abbreviated("path", object(["path": .path, "format": .choice(["raw"])], flags: "required"))),
       "environment": pairs, "extends": abbreviated("service", object(["file": .path], texts: "service")),
-      "extra_hosts": hosts, "gpus": .any, "healthcheck": healthcheck, "label_file": several(.path), "labels": pairs,
+      "extra_hosts": hosts, "gpus": gpus, "healthcheck": healthcheck, "label_file": several(.path), "labels": pairs,
       "logging": object(["options": .map(.text)], texts: "driver"), "models": .any,
       "networks": .short(.map(attachment), ShortSyntax.names), "ports": .short(.list(port), ShortSyntax.ports),
       "post_start": .any, "pre_stop": .any, "provider": .any, "secrets": files, "storage_opt": .any, "sysctls": pairs,
@@ -90,8 +90,14 @@ enum Specification {
       "exec": object(["command": .command, "environment": pairs], texts: "user working_dir", flags: "privileged"),
     ], texts: "target", flags: "initial_sync", lists: "ignore include")
 
+  private static let deviceRequest = object(["options": pairs], texts: "count driver", lists: "capabilities device_ids")
+
+  private static let gpus = Shape.short(.list(deviceRequest)) {
+    $0.scalar == nil ? $0 : $0.with(.list([$0.with(.map([("count", $0)]))]))
+  }
+
   private static let resources = object(
-    ["cpus": .number, "devices": .any, "generic_resources": .any], integers: "pids", sizes: "memory")
+    ["cpus": .number, "devices": .list(deviceRequest), "generic_resources": .any], integers: "pids", sizes: "memory")
 
   private static let update = object(
     ["order": .choice(["stop-first", "start-first"]), "max_failure_ratio": .number], texts: "failure_action",

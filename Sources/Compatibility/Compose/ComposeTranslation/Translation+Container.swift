@@ -30,7 +30,7 @@ extension Translation {
     }
     let signal = service["stop_signal"]?.filled?.text.map { PosixSignal(name: $0)?.description ?? $0 }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
-    let devices = (service["devices"]?.items ?? []).map { device($0) }
+    let devices = devices(of: service)
     return Container(fields: [
       .name: .string(Names.resource(name)), .image: .string(imageName),
       .pull: service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
@@ -101,15 +101,6 @@ extension Translation {
         if number == nil { findings.error(group.place, "is a name; write the number of the group") }
         return number.map { .integer($0) }
       })
-  }
-
-  private mutating func device(_ device: Value) -> JSON {
-    if let permissions = device["permissions"]?.text, !permissions.contains("r") || !permissions.contains("w") {
-      findings.error(device.place, "a device is given for reading and writing; write rw, or remove it")
-    }
-    return Container.Device(fields: [
-      .source: device["source"]?.json, .target: (device["target"] ?? device["source"])?.json,
-    ]).json
   }
 
   private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?) -> JSON? {

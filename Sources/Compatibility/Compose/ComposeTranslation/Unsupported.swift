@@ -33,12 +33,13 @@ struct Unsupported: Sendable {
   static let ofServices = [
     refused("privileged", "is not supported; name what the program needs with cap_add, devices and sysctls"),
     refused(
-      "gpus deploy.resources.reservations.devices deploy.resources.limits.devices "
-        + "deploy.resources.reservations.generic_resources deploy.resources.limits.generic_resources",
-      "is not supported; write devices: [/dev/dri/renderD128] or the like"),
+      "deploy.resources.limits.devices deploy.resources.reservations.generic_resources "
+        + "deploy.resources.limits.generic_resources",
+      "is not supported; write gpus: all, or devices: [/dev/dri]"),
     refused("device_cgroup_rules", "is not supported; name each device in devices"),
     refused(
-      "runtime", "is not supported; remove it. x-aether: {isolation: machine} gives a kernel of its own",
+      "runtime",
+      "is not supported; remove it. gpus: all gives GPUs, and x-aether: {isolation: machine} a kernel of its own",
       unless: ["runc", "crun"]),
     refused("isolation credential_spec cpu_count cpu_percent", "is for Windows; remove it", unless: ["default"]),
     refused("cpu_rt_period cpu_rt_runtime", "is not supported; remove it", unless: ["0"]),

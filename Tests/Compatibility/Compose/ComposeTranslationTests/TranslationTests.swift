@@ -23,6 +23,15 @@ import Testing
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
     ("stop_signal: 37", "stop", "{'signal':'SIGRTMIN+3','gracePeriod':'10s'}"),
+    ("gpus: all, devices: ['a.b/c=0:1']", "devices", "[{'source':'a.b/c=0:1'},{'source':'gpu=all'}]"),
+    (
+      "deploy: {resources: {reservations: {devices: [{driver: nvidia, count: 2, capabilities: [gpu, video]}]}}}",
+      "devices", "[{'source':'nvidia.com/gpu=0'},{'source':'nvidia.com/gpu=1'}]"
+    ),
+    (
+      "gpus: [{driver: cdi, device_ids: [a.b/c=d]}, {device_ids: [3]}]", "devices",
+      "[{'source':'a.b/c=d'},{'source':'gpu=3'}]"
+    ),
     ("stop_signal: quit", "stop", "{'signal':'SIGQUIT','gracePeriod':'10s'}"),
     (
       "environment: {URL: 'pg://a:b@c', A: b}", "environment",

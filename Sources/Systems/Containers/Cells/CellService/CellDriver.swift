@@ -45,6 +45,7 @@ public struct CellDriver: Driver {
         do throws(NodeFailure) {
           secrets = try await supplies.values.files(spec.files, owner: key.owner)
           try await supplies.supply(&cell, spec)
+          try spec.kernel.addNamedDevices(to: &cell)
           try await supplies.mountVolumes(of: spec, in: &cell)
         } catch {
           supplies.release(id, keepsFiles: spec.hadFiles == .own || error.code == "FilesUnavailable")

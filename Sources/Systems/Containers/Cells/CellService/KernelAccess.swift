@@ -1,4 +1,6 @@
+import CDI
 import ContainersSchema
+import Control
 import JSON
 import Linux
 import Model
@@ -15,23 +17,59 @@ struct KernelAccess: Sendable, Equatable {
   ]
 
   let sysctls: [String: String]
-  let devices: [CellDevice]
+  /// With paths and with CDI names.
+  private let declared: [CellDevice]
+
+  var devices: [CellDevice] { declared.filter { !DeviceRegistry.isName($0.source) } }
 
   init(_ spec: V1.Cell.Spec) {
     sysctls = spec.sysctls.dictionary
-    devices = spec.devices.map { CellDevice(source: $0.source, target: $0.target ?? $0.source) }
+    declared = spec.devices.map { CellDevice(source: $0.source, target: $0.target ?? $0.source) }
   }
 
   var rights: [NodeRight.Request] {
     let settings = sysctls.keys.sorted().filter { !Self.harmless.contains($0) }.map {
       NodeRight.Request("spec.sysctls.\($0)", .capability($0.hasPrefix("net") ? "NET_ADMIN" : "SYS_RESOURCE"))
     }
+    let registry = devices.count == declared.count ? nil : DeviceRegistry()
     return settings
-      + devices.enumerated().map { .init("spec.devices[\($0)].source", .path($1.source, isModest: false)) }
+      + declared.enumerated().flatMap { index, device in
+        Self.rights(to: device.source, registry).map { NodeRight.Request("spec.devices[\(index)].source", $0) }
+      }
+  }
+
+  /// A CDI name needs what its devices and mounts would. One that only another node knows could be any device.
+  private static func rights(to source: String, _ registry: DeviceRegistry?) -> [NodeRight] {
+    guard DeviceRegistry.isName(source) else { return [.path(source, isModest: false)] }
+    guard let edits = try? registry?.edits(for: [source]) else { return [.path("/dev", isModest: false)] }
+    var rights = edits.devices.map { NodeRight.path($0.source, isModest: false) }
+    for case .bind(let path, _, let readOnly, _, _) in edits.mounts { rights.append(.path(path, isModest: readOnly)) }
+    return rights
+  }
+
+  /// Adds what the node's CDI files say about the devices with names.
+  func addNamedDevices(to cell: inout CellConfiguration) throws(NodeFailure) {
+    let names = declared.map(\.source).filter(DeviceRegistry.isName)
+    guard !names.isEmpty else { return }
+    do throws(CDIError) { try DeviceRegistry().edits(for: names).apply(to: &cell) } catch {
+      throw NodeFailure(.node, code: "DeviceUnavailable", message: "spec.devices: \(error.message)")
+    }
   }
 
   func check(_ spec: CellSpec) throws(APIError) {
-    if spec.isInMachine, !devices.isEmpty {
+    for (index, device) in declared.enumerated() {
+      let isName = DeviceRegistry.isName(device.source)
+      guard isName || device.source.hasPrefix("/") && !device.source.split(separator: "/").contains(".") else {
+        throw .invalid(
+          "spec.devices[\(index)].source", "is \"\(device.source.prefix(100))\"",
+          accepted: "an absolute path without . or .. components, or a CDI name such as nvidia.com/gpu=all")
+      }
+      if isName, device.target != device.source {
+        throw .invalid("spec.devices[\(index)].target", "is not accepted for a CDI name")
+      }
+      if isName, !spec.namespaces.mount { throw .invalid("spec.devices", "needs spec.namespaces.mount") }
+    }
+    if spec.isInMachine, !declared.isEmpty {
       throw .invalid("spec.devices", "of the node are not in a machine", accepted: "isolation: namespaces")
     }
     var cell = CellConfiguration(id: "checked")

@@ -158,4 +158,62 @@ def devices(node):
     node.refuses(f"aether run --rm --device {node.folder}/dri/file box true", "is not a device")
 
 
+def describe_gpus(node):
+    """Writes cdi/nvidia.json in the form that nvidia-ctk generates."""
+    stand_in(node, "dev/nvidia0", "dev/nvidia1", "dev/nvidiactl")
+    node.sh("echo 'int answer;' | gcc -shared -nostdlib -Wl,-soname,libcuda.so.1 -x c -o libcuda.so.550.1 -; mkdir cdi")
+
+    def nodes(*names):
+        return {"deviceNodes": [{"path": f"/dev/{name}", "hostPath": f"{node.folder}/dev/{name}"} for name in names]}
+
+    def hook(*words, program="/usr/bin/nvidia-cdi-hook"):
+        return {"hookName": "createContainer", "path": program, "args": [os.path.basename(program), *words]}
+
+    library = {"hostPath": node.folder + "/libcuda.so.550.1", "containerPath": "/driver/libcuda.so.550.1"}
+    common = nodes("nvidiactl") | {
+        "env": ["NVIDIA_VISIBLE_DEVICES=void"],
+        "additionalGids": [44],
+        "mounts": [library | {"options": ["ro", "nosuid", "nodev", "bind"]}],
+        "hooks": [
+            hook("create-symlinks", "--link", "libcuda.so.1::/driver/libcuda.so"),
+            hook("enable-cuda-compat", "--host-driver-version=550.1"),
+            hook("update-ldcache", "--folder", "/driver"),
+            hook("disable-device-node-modification"),
+        ],
+    }
+    edits = {"0": nodes("nvidia0"), "1": nodes("nvidia1"), "all": nodes("nvidia0", "nvidia1")}
+    edits["odd"] = {"hooks": [hook(node.folder + "/ran", program="/usr/bin/touch")]}
+    spec = {"cdiVersion": "0.7.0", "kind": "nvidia.com/gpu", "containerEdits": common}
+    spec["devices"] = [{"name": name, "containerEdits": each} for name, each in edits.items()]
+    write(node.folder + "/cdi/nvidia.json", json.dumps(spec))
+
+
+@scenario
+def gpus(node):
+    describe_gpus(node)
+    write(node.folder + "/mounted", 'mount -t tmpfs none /var/run; ln -s "$PWD/cdi" /var/run/cdi; exec "$@"')
+    allowed = [f"{node.folder}/dev/{name}" for name in ["nvidia0", "nvidiactl"]]
+    node.start(prefix="unshare --mount sh -e mounted", policy={"hostPaths": allowed})
+    image(node)
+    script = """ls /dev | grep nvidia; head -c 1 /dev/nvidia1 | wc -c; echo $NVIDIA_VISIBLE_DEVICES
+        realpath /driver/libcuda.so; grep -c /driver/libcuda.so.1 /etc/ld.so.cache"""
+    rest = ["nvidiactl", "1", "void", "/driver/libcuda.so.550.1", "1"]
+    same(run(node, "--gpus all", script), ["nvidia0", "nvidia1", *rest])
+    same(run(node, "--device nvidia.com/gpu=1 --read-only -u 1000", script), ["nvidia1", *rest])
+
+    ada = user(node, "ada")
+    request = {"driver": "nvidia", "count": 1, "capabilities": ["gpu"]}
+    declare(node, app={"deploy": {"resources": {"reservations": {"devices": [request]}}}, "stop_grace_period": "1ms"})
+    node.sh(f"{ada} aether compose up -d")
+    same(node.sh(f"{ada} aether compose exec -T app sh -c 'echo /dev/nvidia*'"), "/dev/nvidia0 /dev/nvidiactl")
+    node.refuses(f"{ada} aether run --rm --gpus all box true", "nvidia1")
+    for option, message in [
+        ("--gpus device=7", "no CDI device gpu=7; it has nvidia.com/gpu=0"),
+        ("--gpus some", "a count"),
+        ("--device nvidia.com/gpu=odd", "the hook /usr/bin/touch"),
+    ]:
+        node.refuses(f"aether run --rm {option} box true", message)
+    assert not os.path.exists(node.folder + "/ran")
+
+
 main()
