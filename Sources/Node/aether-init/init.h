@@ -47,6 +47,7 @@ struct process {
   int has_terminal;
   int oom;             // OOM event file of the process's own cgroup; -1: none
   int kill;            // cgroup.kill of that cgroup, for tethered processes; -1: none
+  int held_for;        // the signal of AI_HOLD; 0: none
   struct log log;
   struct ai_state state;
 };
@@ -67,6 +68,9 @@ struct cell {
   uint32_t kept_count;
   int shared[AI_SHARED_COUNT];  // with AI_CELL_POD
   int pod_exits;               // AI_FD_POD_EXITS
+  const struct ai_setup *setup;  // with AI_CELL_CONTAINER
+  int overlay;                 // while the root is built again: a detached copy of the earlier one; otherwise -1
+  int has_run;                 // AI_SPAWN_FIRST was tried
 };
 
 struct port {
@@ -87,6 +91,9 @@ enum { WATCH_OWN, WATCH_OUTPUT, WATCH_ERRORS, WATCH_PORT, WATCH_CLIENT, WATCH_SE
 extern struct cell cell;
 extern uint8_t message[AI_MESSAGE_MAX];  // the current request
 extern struct packet packet;
+
+// main.c
+void occupy_standard_fds(void);
 
 // upstream.c
 #define ATTEMPTS_MAX 2  // one for each family: a program may listen on either alone
@@ -141,6 +148,27 @@ struct process *find(const char *id);
 void forget(struct process *process);
 void reap(void);
 void kill_all(const struct process *process);  // including its descendants
+void execute(char **arguments, char **environment);  // searches PATH; returns only after a failure
+#define STATUS_FD 3  // of a process before its program runs: receives a `struct failure`
+
+// first.c
+int is_first(const struct process *process);
+struct process *first_process(void);  // NULL: none runs
+int own_proc(void);                   // a detached /proc, on which the cell has no influence; stays open
+int replace_proc(void);               // in process 1
+int use_pids_of(pid_t pid);           // for the supervisor's next children; returns a pidfd
+int hold(struct process *process, uint32_t signal);
+
+// reaper.c
+#define REAPER_NAME "init"
+#define REAPER_FD 4
+int open_reaper(void);  // the program, as a descriptor above REAPER_FD
+void execute_reaper(const struct ai_spawn *request);
+int run_reaper(char **command);
+
+// remount.c
+int prepare_remount(struct ai_setup *setup, struct failure *failure);  // before the root is built
+int remount(struct ai_bytes roles, struct failure *failure);           // after a failure the earlier root stays
 
 // files.c
 int copy_files(char **arguments);

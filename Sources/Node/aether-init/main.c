@@ -20,7 +20,8 @@
 #include <sys/wait.h>
 #include <unistd.h>
 
-struct cell cell = {.connection = -1, .listener = -1, .logs = -1, .null_input = -1, .oom = -1, .epoll = -1, .users = -1};
+struct cell cell = {
+    .connection = -1, .listener = -1, .logs = -1, .null_input = -1, .oom = -1, .epoll = -1, .users = -1, .overlay = -1};
 
 enum { KEY_CONNECTION = ~0u, KEY_LISTENER = ~0u - 1, KEY_SIGNALS = ~0u - 2, KEY_EXITS = ~0u - 3 };
 
@@ -31,7 +32,8 @@ static void disconnect(void) {
   cell.connection = -1;
   for (uint32_t i = 0; i < cell.process_count; i++) {
     struct process *process = cell.processes[i];
-    if (process->used && !process->exited && process->state.flags & AI_SPAWN_TETHERED) kill_all(process);
+    if (process->used && !process->exited && (process->state.flags & AI_SPAWN_TETHERED || process->held_for))
+      kill_all(process);
   }
 }
 
@@ -80,6 +82,9 @@ static void handle_process_request(const struct ai_header *header, const struct 
         refuse(header->request, AI_STEP_SIGNAL, errno, process->id);
       else
         reply(AI_DONE, header->request);
+      return;
+    case AI_HOLD:
+      reply_number(header->request, (uint32_t)hold(process, small->signal));
       return;
     case AI_FORGET:
       if (!process->exited) {
@@ -193,6 +198,7 @@ static void handle_message(void) {
       return;
     case AI_SIGNAL:
     case AI_SIGNAL_GROUP:
+    case AI_HOLD:
     case AI_FORGET:
     case AI_INPUT:
     case AI_END_INPUT:
@@ -312,7 +318,7 @@ static int second_stage(const struct ai_setup *setup, struct failure *failure) {
 }
 
 // Reopened inside the cell's root: whoever gets a descriptor can change the mode of the file behind it.
-static void occupy_standard_fds(void) {
+void occupy_standard_fds(void) {
   if (cell.null_input >= 0) close(cell.null_input);
   cell.null_input = open_in_cell("/dev/null", O_RDWR);
   for (int i = 0; i < 3 && cell.null_input >= 0; i++) dup2(cell.null_input, i);
@@ -351,6 +357,7 @@ static int start(struct failure *failure) {
     socklen_t size = sizeof peer;
     if (!getsockopt(cell.connection, SOL_SOCKET, SO_PEERCRED, &peer, &size)) cell.owner = peer.uid;
   }
+  if (setup.flags & AI_CELL_CONTAINER && prepare_remount(&setup, failure)) return -1;
   if (build_cell(&setup, failure)) return -1;
   if (setup.flags & AI_CELL_OWN_ROOT) occupy_standard_fds();
   if (cell.listener >= 0 && listen(cell.listener, 64)) return fail(failure, AI_STEP_LISTEN, "");
@@ -360,6 +367,7 @@ static int start(struct failure *failure) {
 int main(int count, char **arguments) {
   struct failure failure = {0, 0, ""};
   sigset_t all;
+  if (count > 1 && !strcmp(arguments[0], REAPER_NAME)) return run_reaper(arguments + 1);
   if (count == 5) return copy_files(arguments);
   if (count < 3) return 125;
   setsid();

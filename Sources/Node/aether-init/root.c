@@ -235,9 +235,10 @@ static int make_devices(int root, const struct ai_mount *mount) {
   return 0;
 }
 
+static int empty = -1;  // while a root is built: the first mask of a directory
+
 // Masks a file with the cell's /dev/null and a directory with an empty read-only one.
 static int mask(int root, const char *path) {
-  static int empty = -1;
   struct stat status;
   int target = open_target(root, path, 0, 0);
   const char *slash = strrchr(path, '/');
@@ -495,6 +496,8 @@ static int mount_layers(const struct ai_setup *setup, uint32_t count, int stage,
   int in_user_namespace = (setup->flags & AI_CELL_TWO_STAGES) != 0;
   char lower[AI_MOUNTS_MAX * 5 + 1] = "", *end = lower;
   const char *above = "";
+  if (cell.overlay >= 0)
+    return attach(cell.overlay, stage) ? fail(failure, AI_STEP_ROOT, "overlay") : fcntl(cell.overlay, F_DUPFD_CLOEXEC, 3);
   if (enter_workshop(stage)) return fail(failure, AI_STEP_ROOT, "overlay");
   for (uint32_t i = 0; i < count; i++) {
     char name[sizeof "4294967295"];
@@ -610,6 +613,8 @@ int build_root(const struct ai_setup *setup, struct failure *failure) {
   umask(022);
   int result = build(setup, failure), error = errno;
   act_as(0, 0, 1);
+  if (empty >= 0) close(empty);
+  empty = -1;
   errno = error;
   return result;
 }

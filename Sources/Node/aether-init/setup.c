@@ -121,6 +121,10 @@ int build_cell(const struct ai_setup *setup, struct failure *failure) {
   uint64_t own = 1ull << CAP_SETUID | 1ull << CAP_SETGID | 1ull << CAP_SETPCAP | 1ull << CAP_KILL | 1ull << CAP_CHOWN |
                  1ull << CAP_SYS_RESOURCE;
   if (setup->flags & AI_CELL_ALLOWS_NEW_PRIVILEGES) own |= 1ull << CAP_SYS_ADMIN;
+  // To build the root again, and to join the namespaces of process 1.
+  if (setup->flags & AI_CELL_CONTAINER)
+    own |= 1ull << CAP_SYS_ADMIN | 1ull << CAP_SYS_CHROOT | 1ull << CAP_SYS_PTRACE | 1ull << CAP_DAC_OVERRIDE |
+           1ull << CAP_FOWNER | 1ull << CAP_FSETID | 1ull << CAP_MKNOD;
   // For the addresses of clients. It has that anyway over a network that belongs to a user namespace below its own.
   if (setup->flags & AI_CELL_LOOPBACK_UP && cell.users < 0) own |= 1ull << CAP_NET_ADMIN;
   if (limit_capabilities(own | (cell.users < 0 ? setup->capabilities : 0))) return fail(failure, AI_STEP_CAPABILITIES, "");

@@ -7,6 +7,7 @@
 #include <linux/filter.h>
 #include <linux/sched.h>
 #include <linux/seccomp.h>
+#include <sched.h>
 #include <signal.h>
 #include <stdio.h>
 #include <stdlib.h>
@@ -77,6 +78,9 @@ struct child {
   int group;
   int status;  // receives a `struct failure` without detail when the program could not be started
   int is_terminal;
+  int is_first;  // it is process 1
+  int first;     // pidfd of the process 1 whose namespaces it joins; -1: none
+  int reaper;    // the program that starts it; -1: none
 };
 
 static int apply_filter(void) {
@@ -323,8 +327,7 @@ static int drop_bounding(uint64_t keep) {
   return 0;
 }
 
-static void execute(struct ai_spawn *request) {
-  char **arguments = (char **)request->arguments, **environment = (char **)request->environment;
+void execute(char **arguments, char **environment) {
   const char *name = arguments[0], *path = DEFAULT_PATH;
   if (strchr(name, '/')) {
     execve(name, arguments, environment);
@@ -376,6 +379,14 @@ static void make_directories(const char *directory) {
 static void run_child(struct ai_spawn *request, struct child *child, struct failure *failure) {
   reset_surroundings();
   if (join_groups(request->roles, AI_FD_JOIN, failure)) return;
+  if (child->is_first && replace_proc()) {
+    fail(failure, AI_STEP_MOUNT, NULL);
+    return;
+  }
+  if (child->first >= 0 && setns(child->first, CLONE_NEWNS)) {
+    fail(failure, AI_STEP_NAMESPACE, NULL);
+    return;
+  }
   setsid();
   if (child->is_terminal && ioctl(child->standard[0], TIOCSCTTY, 0)) {
     fail(failure, AI_STEP_TERMINAL, NULL);
@@ -401,8 +412,9 @@ static void run_child(struct ai_spawn *request, struct child *child, struct fail
     return;
   }
   // From here on no descriptor of the supervisor is open: /proc/self/fd would give access to directories of the node.
-  if (child->status != 3) child->status = dup3(child->status, 3, O_CLOEXEC);
-  syscall(SYS_close_range, 4, ~0u, 0);
+  if (child->status != STATUS_FD) child->status = dup3(child->status, STATUS_FD, O_CLOEXEC);
+  if (child->reaper >= 0) dup3(child->reaper, REAPER_FD, O_CLOEXEC);
+  syscall(SYS_close_range, (child->reaper >= 0 ? REAPER_FD : STATUS_FD) + 1, ~0u, 0);
   if (request->flags & AI_SPAWN_MAKE_DIRECTORY && request->directory) make_directories(request->directory);
   int filtered = (request->flags & AI_SPAWN_FILTER) && cell.filter.count;
   int no_new = request->flags & AI_SPAWN_NO_NEW_PRIVILEGES;
@@ -433,7 +445,10 @@ static void run_child(struct ai_spawn *request, struct child *child, struct fail
     fail(failure, AI_STEP_SECCOMP, NULL);
     return;
   }
-  execute(request);
+  if (child->reaper >= 0)
+    execute_reaper(request);
+  else
+    execute((char **)request->arguments, (char **)request->environment);
   fail(failure, AI_STEP_EXECUTE, NULL);
 }
 
@@ -500,6 +515,7 @@ static int start(struct ai_spawn *request, struct process *process, struct child
   // The parent is suspended until the program runs or failed; memory is not shared, so the child may change its
   // credentials.
   arguments.flags = CLONE_VFORK | CLONE_PIDFD | CLONE_CLEAR_SIGHAND;
+  if (child->is_first) arguments.flags |= CLONE_NEWPID | CLONE_NEWNS;
   arguments.pidfd = (uint64_t)(uintptr_t)pidfd;
   arguments.exit_signal = SIGCHLD;
   if (child->group >= 0) {
@@ -525,6 +541,7 @@ static int start(struct ai_spawn *request, struct process *process, struct child
     failure->detail = failure->step == AI_STEP_DIRECTORY ? request->directory
                       : failure->step == AI_STEP_EXECUTE ? request->arguments[0]
                       : failure->step == AI_STEP_RLIMIT  ? refused_limit(request)
+                      : failure->step == AI_STEP_MOUNT   ? "/proc"
                                                          : "";
     result = -1;
   }
@@ -534,8 +551,37 @@ static int start(struct ai_spawn *request, struct process *process, struct child
   return result;
 }
 
+// Starts a process as process 1, beside the process 1 that runs, or else in the supervisor's own namespaces.
+static int place(struct ai_spawn *request, struct process *process, struct child *child, pid_t first, int *pidfd,
+                 struct failure *failure) {
+  child->is_first = is_first(process);
+  if (child->is_first && request->flags & AI_SPAWN_REAPER && (child->reaper = open_reaper()) < 0)
+    return fail(failure, AI_STEP_MEMORY, REAPER_NAME);
+  if (first && (child->first = use_pids_of(first)) < 0) return fail(failure, AI_STEP_CLONE, "beside process 1");
+  int result = start(request, process, child, pidfd, failure);
+  if (first) {
+    int own = use_pids_of(getpid());
+    // It could not start another process 1.
+    if (own < 0) _exit(1);
+    close(own);
+  }
+  close_if_open(&child->first);
+  close_if_open(&child->reaper);
+  return result;
+}
+
+// Gives the main process of a container a root on which none has run.
+static int prepare_first(const struct ai_spawn *request, const struct process *first, struct failure *failure) {
+  errno = first ? EBUSY : EINVAL;
+  if (first || !cell.setup) return fail(failure, AI_STEP_CLONE, "as process 1");
+  if (cell.has_run) return remount(request->roles, failure);
+  cell.has_run = 1;
+  return 0;
+}
+
 struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *failure) {
-  struct child child = {{-1, -1, -1}, -1, -1, 0};
+  struct child child = {.standard = {-1, -1, -1}, .group = -1, .status = -1, .first = -1, .reaper = -1};
+  const struct process *first = first_process();
   uint32_t slot;
   struct process *old = find(request->id);
   *pidfd = -1;
@@ -555,6 +601,7 @@ struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *fail
     fail(failure, AI_STEP_CAPABILITIES, "the cell does not allow new privileges");
     return NULL;
   }
+  if (request->flags & AI_SPAWN_FIRST && prepare_first(request, first, failure)) return NULL;
   // The cell's files are read with the rights of its user 0, not those of the node's root.
   setfsuid(outside_uid(0));
   int is_unknown = request->user_name && resolve_user(request);
@@ -583,7 +630,7 @@ struct process *spawn(struct ai_spawn *request, int *pidfd, struct failure *fail
   if (failed) {
     fail(failure, request->has_terminal ? AI_STEP_TERMINAL : AI_STEP_PIPE, "");
   } else {
-    failed = start(request, process, &child, pidfd, failure);
+    failed = place(request, process, &child, first ? first->pid : 0, pidfd, failure);
   }
   if (child.group >= 0) close(child.group);
   for (int i = 0; i < (child.is_terminal ? 1 : 3); i++)
@@ -611,6 +658,7 @@ static void record_exit(struct process *process, int status, const struct rusage
   state->exited_ns = now_ns();
   state->code = WIFEXITED(status) ? WEXITSTATUS(status) : 0;
   state->signal = WIFSIGNALED(status) ? WTERMSIG(status) : 0;
+  if (state->signal == SIGKILL && process->held_for) state->signal = process->held_for;
   state->user_us = microseconds(usage->ru_utime);
   state->system_us = microseconds(usage->ru_stime);
   state->peak_kib = (uint64_t)usage->ru_maxrss;

@@ -60,7 +60,7 @@ int make_user_namespace(const struct ai_setup *setup, struct failure *failure) {
   int end[2];
   if ((cell.users = take_fd(setup->roles, AI_FD_USERS)) >= 0) return keep_maps(setup, failure);
   // Pids in /proc are those of the pid namespace in which it was mounted; the node's may differ.
-  int proc = new_mount("proc", "", 0);
+  int proc = own_proc();
   if (proc < 0) return fail(failure, AI_STEP_NAMESPACE, "proc");
   if (pipe2(end, O_CLOEXEC)) return fail(failure, AI_STEP_NAMESPACE, "pipe");
   memset(&arguments, 0, sizeof arguments);
@@ -86,7 +86,6 @@ int make_user_namespace(const struct ai_setup *setup, struct failure *failure) {
   close(end[0]);
   close(end[1]);
   waitpid((pid_t)pid, NULL, 0);
-  close(proc);
   return result;
 }
 

@@ -1,0 +1,134 @@
+// Builds the root of a container again for each further start of its main process: files of the node that were replaced
+// appear, and file systems in memory are empty. The overlay, the values of secrets and the pod's directories stay.
+#include "init.h"
+
+#include <dirent.h>
+#include <errno.h>
+#include <fcntl.h>
+#include <linux/mount.h>
+#include <sched.h>
+#include <stdlib.h>
+#include <string.h>
+#include <sys/sendfile.h>
+#include <sys/stat.h>
+#include <sys/syscall.h>
+#include <unistd.h>
+
+static struct packet passed;   // copies of the descriptors that came with the setup
+static int own_mounts = -1;    // the supervisor's mount namespace
+static int node_mounts = -1;   // without root, where it cannot enter the daemon's: a copy of that
+
+static int open_mounts(void) { return open("/proc/self/ns/mnt", O_RDONLY | O_CLOEXEC); }
+
+static void close_all(const int *fds, uint32_t count) {
+  for (uint32_t i = 0; i < count; i++)
+    if (fds[i] >= 0) close(fds[i]);
+}
+
+int prepare_remount(struct ai_setup *setup, struct failure *failure) {
+  // The next request replaces the message.
+  uint8_t *copy = malloc(packet.count);
+  if (!copy || ai_parse_setup(memcpy(copy, message, packet.count), packet.count, setup))
+    return fail(failure, AI_STEP_MEMORY, "setup");
+  cell.setup = setup;
+  passed = packet;
+  for (uint32_t i = 0; i < packet.fd_count; i++) {
+    int is_needed = i < setup->roles.count && setup->roles.at[i] != AI_FD_SECRETS && setup->roles.at[i] != AI_FD_LEAF;
+    passed.fds[i] = is_needed ? fcntl(packet.fds[i], F_DUPFD_CLOEXEC, 3) : -1;
+  }
+  if (setup->flags & AI_CELL_TWO_STAGES && ((node_mounts = open_mounts()) < 0 || unshare(CLONE_NEWNS)))
+    return fail(failure, AI_STEP_NAMESPACE, "mount");
+  return (own_mounts = open_mounts()) < 0 ? fail(failure, AI_STEP_NAMESPACE, "mount") : 0;
+}
+
+// Secrets are mounted empty, since their values may have changed since the setup. Needs the node's mounts.
+static void choose_steps(struct ai_setup *setup) {
+  setup->mount_count = 0;
+  for (uint32_t i = 0; i < cell.setup->mount_count; i++) {
+    const struct ai_mount *mount = &cell.setup->mounts[i];
+    if (mount->op == AI_MOUNT_SECRET) continue;
+    if (mount->op == AI_MOUNT_BIND && strstr(mount->options, AI_BIND_OPTIONAL) && access(mount->source, F_OK)) continue;
+    if (mount->op == AI_MOUNT_SECRET_FILE) memset((char *)mount->options, '0', strcspn(mount->options, " "));
+    setup->mounts[setup->mount_count++] = *mount;
+  }
+}
+
+static int copy_value(int from, int to, const char *name) {
+  struct stat status;
+  int files[2] = {openat(from, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC), -1};
+  ssize_t count = files[0] < 0 || fstat(files[0], &status) ? -1 : 1;
+  if (count > 0) files[1] = openat(to, name, O_WRONLY | O_CREAT | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC, 0600);
+  while (count > 0) count = files[1] < 0 ? -1 : sendfile(files[1], files[0], NULL, 1 << 20);
+  int result = count || fchown(files[1], status.st_uid, status.st_gid) || fchmod(files[1], status.st_mode & 07777);
+  int error = errno;
+  close_all(files, 2);
+  errno = error;
+  return result ? -1 : 0;
+}
+
+static int copy_values(int from, int to) {
+  int fd = openat(from, ".", O_RDONLY | O_DIRECTORY | O_CLOEXEC), result = 0;
+  DIR *directory = fd < 0 ? NULL : fdopendir(fd);
+  if (!directory) {
+    close_all(&fd, 1);
+    return -1;
+  }
+  for (struct dirent *entry; !result && (entry = readdir(directory));)
+    if (entry->d_type == DT_REG) result = copy_value(from, to, entry->d_name);
+  int error = errno;
+  closedir(directory);
+  errno = error;
+  return result;
+}
+
+// In a new copy of the node's mounts. `values` are the file systems with the secrets of the earlier root.
+static int rebuild(const int *values, struct failure *failure) {
+  static struct ai_setup setup;
+  struct packet request = packet;
+  setup = *cell.setup;
+  choose_steps(&setup);
+  packet = passed;
+  for (uint32_t i = 0; i < packet.fd_count; i++) packet.fds[i] = fcntl(passed.fds[i], F_DUPFD_CLOEXEC, 3);
+  int result = build_root(&setup, failure);
+  close_fds();
+  packet = request;
+  for (uint32_t i = 0; !result && i < cell.kept_count; i++)
+    if (copy_values(values[i], cell.kept[i])) result = fail(failure, AI_STEP_MOUNT, "secrets");
+  return result;
+}
+
+static int is_open(int fd) { return fcntl(fd, F_GETFD) >= 0; }
+
+int remount(struct ai_bytes roles, struct failure *failure) {
+  int values[AI_KEPT_MAX], given = take_fd(roles, AI_FD_NODE_MOUNTS), mounts = -1, result = -1;
+  uint32_t count = cell.kept_count;
+  // Building a root does not clean up after a failure, and the start is tried again and again. It has few descriptors
+  // open at a time, which are the lowest free ones.
+  int spare[2 * AI_KEPT_MAX], spare_count = 0;
+  for (int fd = 3; spare_count < (int)(sizeof spare / sizeof spare[0]); fd++)
+    if (!is_open(fd)) spare[spare_count++] = fd;
+  memcpy(values, cell.kept, sizeof values);
+  cell.kept_count = 0;
+  if (cell.setup->mounts[0].op == AI_MOUNT_LAYER &&
+      (cell.overlay = (int)syscall(SYS_open_tree, AT_FDCWD, "/", OPEN_TREE_CLONE | OPEN_TREE_CLOEXEC)) < 0)
+    fail(failure, AI_STEP_ROOT, "overlay");
+  else if (setns(node_mounts >= 0 ? node_mounts : given, CLONE_NEWNS) || unshare(CLONE_NEWNS) || (mounts = open_mounts()) < 0)
+    fail(failure, AI_STEP_NAMESPACE, "mount");
+  else
+    result = rebuild(values, failure);
+  close_all(&given, 1);
+  if (result) {
+    if (setns(own_mounts, CLONE_NEWNS)) _exit(1);
+    close_all(spare, (uint32_t)spare_count);
+    memcpy(cell.kept, values, sizeof values);
+    cell.kept_count = count;
+  } else {
+    close_all(values, count);
+    close_all(&cell.overlay, 1);
+    close(own_mounts);
+    own_mounts = mounts;
+    occupy_standard_fds();
+  }
+  cell.overlay = -1;
+  return result;
+}
