@@ -285,6 +285,7 @@ components:
         template: {type: string, description: "Key in templates"}
         message: {type: string, description: "Why it was rolled back"}
         imagesResolvedAt: {type: string, format: date-time, description: "createdAt of the earlier revision whose images it keeps"}
+        containers: {type: boolean, description: "Whether a pod's cells with images get spec.container. Absent for templates from versions without that field"}
     DeploymentResourceStatus:
       description: "Phases: Pending, Progressing, Running, Degraded, Failed, Stopped, Terminating"
       allOf:

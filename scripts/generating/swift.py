@@ -83,6 +83,9 @@ class Property:
 def identifier(key: str) -> str:
     """`oomKilled` for `OOMKilled`, `agentId` for `agent_id`."""
     name = re.sub(r"^[A-Z]+(?![a-z])|^[A-Z]", lambda start: start[0].lower(), camel(key))
+    if name == "init":
+        # Even in backticks it is easily taken for an initializer.
+        return "hasInit"
     return f"`{name}`" if name in KEYWORDS else name
 
 

@@ -399,6 +399,10 @@ export type CellSpec = {
     /** Device file on the node. */ source: string;
     /** Path inside the cell. Default: the same as on the node. */ target?: string;
   }>;
+  /** Run the image as container engines do: the process main is PID 1 and gets fresh mounts at each start, and setuid programs work within the user namespace. Set by aether run, and by pods. */ container?: boolean;
+  /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
+  /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+  /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
   /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
   /** Marks the cell as one of several replicas NAME/... that share their ports. While ready, they resolve as NAME in their network. Set by deployments and pods. */ replica?: boolean;
   /** Marks the cell as a pod: its child cells are containers that share its network, IPC, host name and users. It has no root file system or processes itself. Set by pods. */ pod?: boolean;
@@ -554,6 +558,10 @@ export type DeploymentSpec = {
       /** Device file on the node. */ source: string;
       /** Path inside the cell. Default: the same as on the node. */ target?: string;
     }>;
+    /** Run the image as container engines do: the process main is PID 1 and gets fresh mounts at each start, and setuid programs work within the user namespace. Set by aether run, and by pods. */ container?: boolean;
+    /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
+    /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
     /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
     /** Services that the cell announces. While a service is healthy, cells in the same network can resolve it as NAME.service. */ services?: Array<{
@@ -637,6 +645,7 @@ export type DeploymentSpec = {
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** In a container, with capabilities: those that the process gets in addition when a setuid program such as sudo makes it root. */ setuidCapabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
     /** What happens when the process exits. */ restart?: {
       /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
@@ -1023,6 +1032,9 @@ export type PodSpec = {
     /** Container image, such as debian:12. Default: the node's root file system. */ image?: string;
     /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
     /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
+    /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
+    /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
@@ -1091,6 +1103,7 @@ export type PodSpec = {
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** In a container, with capabilities: those that the process gets in addition when a setuid program such as sudo makes it root. */ setuidCapabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
     /** What happens when the process exits. */ restart?: {
       /** onFailure: run it again until it succeeds. never: the pod fails if it fails. */ policy?: "onFailure" | "never";
@@ -1118,6 +1131,9 @@ export type PodSpec = {
     /** Container image, such as debian:12. Default: the node's root file system. */ image?: string;
     /** When to pull the image from its registry. */ pull?: "missing" | "always" | "never";
     /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
+    /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
+    /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
       /** Mount point inside the cell. */ target: string;
@@ -1186,6 +1202,7 @@ export type PodSpec = {
       }>;
     };
     /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+    /** In a container, with capabilities: those that the process gets in addition when a setuid program such as sudo makes it root. */ setuidCapabilities?: Array<string>;
     /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
     /** What happens when the process exits. */ restart?: {
       /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
@@ -1375,6 +1392,7 @@ export type ProcessSpec = {
     }>;
   };
   /** Linux capabilities that the process keeps, such as NET_BIND_SERVICE. All others are dropped. */ capabilities?: Array<string>;
+  /** In a container, with capabilities: those that the process gets in addition when a setuid program such as sudo makes it root. */ setuidCapabilities?: Array<string>;
   /** Seccomp filter. default: allows the system calls that ordinary programs need. unconfined: no filter. */ seccomp?: "default" | "unconfined";
   /** What happens when the process exits. */ restart?: {
     /** always: restart it. onFailure: restart it only after a failure. never: do not restart it. */ policy?: "always" | "onFailure" | "never";
@@ -1782,7 +1800,7 @@ export interface Schemas {
   ProcessExit: { reason: "Completed" | "Error" | "Signaled" | "OOMKilled" | "Stopped" | "Unhealthy" | "StartFailed" | "Lost"; summary: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; pid?: number; startedAt?: string; finishedAt: string; message: string };
   ProcessResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; pid?: number; startedAt?: string; finishedAt?: string; exitCode?: number; signal?: string; limit?: Schemas["ReachedLimit"]; droppedOutputBytes?: number; restarts?: number; outOfMemoryKills?: number; nextRestartAt?: string; lastExit?: Schemas["ProcessExit"]; history?: { quickEnds: number; fingerprint?: string; variables?: string; files?: string } };
   ReplicaCounts: { wanted: number; ready: number; updated: number; summary: string; cells: Array<string> };
-  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string; imagesResolvedAt?: string };
+  Revision: { revision: number; createdAt: string; cause: string; outcome: "RollingOut" | "Complete" | "RolledBack" | "Superseded"; version: string; template: string; message?: string; imagesResolvedAt?: string; containers?: boolean };
   DeploymentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
   PodResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; replicas?: Schemas["ReplicaCounts"]; revision?: number; restartCount?: number; ports?: Array<Schemas["PortClaim"]>; restarts?: number; addresses?: Array<string>; instances?: Record<string, { ready: boolean; addresses: Array<string>; containers: Record<string, { phase: string; restarts: number; message?: string; lastExit?: { summary?: string; exitCode?: number; finishedAt?: string } }> }>; history?: Array<Schemas["Revision"]>; templates?: Record<string, Record<string, unknown>> };
   NetworkResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; range?: string; gateway?: string; range6?: string; gateway6?: string; memberCount?: number; members?: Array<{ name: string; address?: string; address6?: string }> };

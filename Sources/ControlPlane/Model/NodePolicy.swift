@@ -90,6 +90,12 @@ public struct NodePolicy: Sendable, Equatable {
       if rules.contains(where: \.allowsUnconfined) { return }
       problem = "is unconfined, which only administrators may set"
       setting = "seccomp: unconfined"
+    case .privileged:
+      throw APIError(
+        .forbidden,
+        "\(request.field) makes the container root on the node, which only administrators may do; name the "
+          + "capabilities and devices that it needs instead",
+        field: request.field)
     case .overlay:
       if rules.contains(where: \.allowsOverlay) { return }
       problem = "is overlay on top of the node's own root, which only administrators may set"

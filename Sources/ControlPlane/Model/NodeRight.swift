@@ -13,6 +13,8 @@ public enum NodeRight: Sendable, Hashable {
   case capability(String)
   /// System calls without a seccomp filter.
   case unconfined
+  /// All devices and capabilities of the node. No policy allows it.
+  case privileged
   /// An overlay on top of the node's own root.
   case overlay
   /// Addresses for a network that the node has not chosen: it can no longer reach others who have them.

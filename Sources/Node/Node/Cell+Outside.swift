@@ -18,9 +18,10 @@ extension Cell {
     }
   }
 
-  func runningSupervisor() throws(NodeError) -> Int32 {
+  /// A process in the pid namespace of the cell's processes.
+  func holderOfPids() throws(NodeError) -> Int32 {
     guard life == .running else { throw .notRunning(id) }
-    return supervisorPid
+    return processes.values.first { $0.configuration.isMain }?.state.pid ?? supervisorPid
   }
 
   /// Readers find the file through a link in the usual place.

@@ -63,6 +63,8 @@ actor Cell {
   /// The ports that are open, by their declaration.
   var openPorts: [PublishedPort: OpenPort] = [:]
   let openingPorts = Turns(1)
+  /// The supervisor copies the secrets when it mounts a container again, and must not miss a change.
+  let changingFiles = Turns(1)
   var serving = CellStatus.Serving() { didSet { if let isOn = serving.isOn { context.clients.setServing(id, isOn) } } }
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]

@@ -60,7 +60,7 @@ public struct CellConfiguration: Sendable, Equatable {
   public var sysctls: [String: String] = [:]
   /// Devices of the node that it may read and write.
   public var devices: [CellDevice] = []
-  /// Not stored.
+  /// Only `isPrivileged` is stored.
   public var exposure = Exposure()
   /// Without a pid namespace of its own: the id of the cell whose pids it shares instead of the node's. Not stored.
   public var pidsOf: String?
@@ -83,6 +83,11 @@ public struct CellConfiguration: Sendable, Equatable {
   public var capabilities: Capabilities
   /// Whether processes may gain privileges through set-user-id programs (`noNewPrivileges` false).
   public var allowsNewPrivileges: Bool
+  /// Its process with ``ProcessConfiguration/isMain`` is process 1, and gets new mounts at each start. Other processes
+  /// join that one and end with it. All of them may gain privileges if `allowsNewPrivileges` is set.
+  public var isContainer = false
+  /// Of a container: process 1 is an init program, which starts the main process and forwards signals to it.
+  public var hasInit = false
   /// For whatever a process does not set itself.
   public var defaults = ProcessDefaults()
 

@@ -131,6 +131,7 @@ extension CellConfiguration {
       ("layers", .array(root.layers.map { .string($0) })), ("mode", mode), ("upper", upper),
       ("isImage", root.isImage ? true : nil), ("isDurable", root.isDurable ? true : nil),
       ("hasGuestEntry", hasGuestEntry ? true : nil),
+      ("isContainer", .bool(isContainer)), ("hasInit", .bool(hasInit)), ("isPrivileged", .bool(exposure.isPrivileged)),
       ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
@@ -173,6 +174,9 @@ extension CellConfiguration {
     containers = (json["containers"]?.arrayValue ?? []).compactMap(\.stringValue)
     podNamespaces = Namespaces(json: json["podNamespaces"])
     hasGuestEntry = json["hasGuestEntry"] == true
+    isContainer = json["isContainer"] == true
+    hasInit = json["hasInit"] == true
+    exposure.isPrivileged = json["isPrivileged"] == true
     root.isDurable = json["isDurable"] == true
     root.isImage = json["isImage"]?.boolValue ?? false
     root.layers = (json["layers"]?.arrayValue ?? []).compactMap(\.stringValue)
@@ -275,6 +279,7 @@ extension ProcessConfiguration {
       ("userName", userName.map { .string($0) }),
       ("supplementaryGroups", .array(supplementaryGroups.map { .integer(Int64($0)) })),
       ("keepsDescendants", keepsDescendants.map { .bool($0) }),
+      ("isMain", .bool(isMain)), ("setuidCapabilities", bits(setuidCapabilities.rawValue)),
       ("inputOpen", .bool(input == .open)),
       ("terminal", terminal.map { .array([.integer(Int64($0.rows)), .integer(Int64($0.columns))]) }),
       ("limits", limits.json),
@@ -303,6 +308,8 @@ extension ProcessConfiguration {
     user = id32(json["user"]) ?? 0
     group = id32(json["group"])
     keepsDescendants = json["keepsDescendants"]?.boolValue
+    isMain = json["isMain"] == true
+    setuidCapabilities = Capabilities(rawValue: bits(json["setuidCapabilities"]) ?? 0)
     userName = json["userName"]?.stringValue
     supplementaryGroups = (json["supplementaryGroups"]?.arrayValue ?? []).compactMap { id32($0) }
     input = json["inputOpen"]?.boolValue == true ? .open : .none

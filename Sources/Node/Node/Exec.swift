@@ -15,6 +15,8 @@ public actor ExecSession {
   private let cell: Cell
   private let id: String
   private let input: StreamWriter
+  /// Of process 1 with a terminal: its pid on the node.
+  private let leader: Int32?
   private var readers: [(raw: Int32, isErrors: Bool)]
   private var turn = 0
   private let exit: Task<ExitReason, Never>
@@ -30,11 +32,13 @@ public actor ExecSession {
   static let pieceMax = 32_768
 
   init(
-    cell: Cell, id: String, input: StreamWriter, readers: [(raw: Int32, isErrors: Bool)], exit: Task<ExitReason, Never>
+    cell: Cell, id: String, input: StreamWriter, leader: Int32?, readers: [(raw: Int32, isErrors: Bool)],
+    exit: Task<ExitReason, Never>
   ) {
     self.cell = cell
     self.id = id
     self.input = input
+    self.leader = leader
     self.readers = readers
     self.exit = exit
     for reader in readers { _ = clinux_set_blocking(reader.raw, 0) }
@@ -96,14 +100,24 @@ public actor ExecSession {
   }
 
   /// Writes to the program's standard input. Waits while the program does not read.
-  public func write(_ bytes: [UInt8]) async throws(NodeError) { try await input.write(bytes) }
+  public func write(_ bytes: [UInt8]) async throws(NodeError) {
+    // Before the write: a program may remove its handler while it handles the signal.
+    if let leader, let signal = await input.signal(typedIn: bytes, for: leader), await cell.hold(id, for: signal) {
+      return try await kill()
+    }
+    try await input.write(bytes)
+  }
 
   /// Closes the standard input.
   public func closeInput() async { await input.close() }
 
   public func resize(_ size: ProcessConfiguration.Terminal) async throws(NodeError) { try await input.resize(size) }
 
-  public func signal(_ signal: PosixSignal) async throws(NodeError) { try await cell.signal(id, signal) }
+  /// Sends a signal, which has its default action also for a process 1 without a handler.
+  public func signal(_ signal: PosixSignal) async throws(NodeError) {
+    if await cell.hold(id, for: signal) { return try await kill() }
+    try await cell.signal(id, signal)
+  }
 
   /// Kills the program and everything it started.
   public func kill() async throws(NodeError) { try await cell.kill(id) }
@@ -183,9 +197,10 @@ extension Cell {
       await discard(id)
       return state?.exitReason ?? .cellLost
     }
+    let isLeader = configuration.terminal != nil && processes[id]?.configuration.isMain == true
     return ExecSession(
-      cell: self, id: id, input: StreamWriter(owning: session.input, loop: loop), readers: session.readers,
-      exit: exit)
+      cell: self, id: id, input: StreamWriter(owning: session.input, loop: loop),
+      leader: isLeader ? processes[id]?.pid : nil, readers: session.readers, exit: exit)
   }
 
   /// Removes the control groups of commands whose descendants have ended since.

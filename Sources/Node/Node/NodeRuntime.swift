@@ -238,6 +238,9 @@ public actor NodeRuntime {
 
   private func checkFeatures(_ configuration: CellConfiguration) throws(NodeError) {
     if context.isRoot { return }
+    if configuration.exposure.isPrivileged {
+      throw .unavailable(feature: "privileged", reason: "it needs a daemon that runs as root")
+    }
     if !configuration.namespaces.contains(.user) {
       if configuration.namespaces.isEmpty { return }
       throw .unavailable(feature: "namespaces", reason: "without root they need a user namespace (namespaces.user)")

@@ -85,7 +85,10 @@ public struct ProcessConfiguration: Sendable, Equatable {
   public var capabilities: Capabilities
   /// Users other than root get none of them.
   var areCapabilitiesForRoot = false
+  /// Those that it gets in addition when a set-user-id program makes it root.
+  public var setuidCapabilities: Capabilities = []
   public var seccomp: Seccomp
+  /// In a container, the cell decides.
   public var noNewPrivileges: Bool
   public var log: Log
   public var stopSignal: PosixSignal
@@ -93,6 +96,8 @@ public struct ProcessConfiguration: Sendable, Equatable {
   public var inherited: Inherited = []
   /// Whether what it leaves in the background stays when it ends; nil: only for `exec`, as with other container tools.
   public var keepsDescendants: Bool?
+  /// It is the command of a cell with ``CellConfiguration/isContainer``; without effect in other cells.
+  public var isMain = false
 
   public init(id: String, name: String? = nil, arguments: [String]) {
     self.id = id

@@ -1,3 +1,4 @@
+import Async
 import CLinux
 import Glibc
 import System
@@ -51,6 +52,8 @@ extension Cell {
     guard supervisorVersion >= 4 else {
       throw .unavailable(feature: "changing mounted files", reason: "an earlier version has created the cell")
     }
+    await changingFiles.enter()
+    defer { changingFiles.leave() }
     for (index, mount) in all.enumerated() {
       let answer = try await request(AI_FILES) { $0.field(AI_TAG_NUMBER, numbers: UInt32(index)) }
       defer { answer.closeDescriptors() }

@@ -1,5 +1,6 @@
 import CLinux
 import Glibc
+import Linux
 import Net
 
 /// Writes to a pipe or terminal without blocking an event loop.
@@ -42,6 +43,16 @@ public actor StreamWriter {
     guard isOpen else { return }
     isOpen = false
     Glibc.close(raw)
+  }
+
+  /// The signal that a terminal sends to a process group for Ctrl-C or Ctrl-\ among these bytes.
+  func signal(typedIn bytes: [UInt8], for group: Int32) -> PosixSignal? {
+    var settings = termios()
+    guard isOpen, tcgetattr(raw, &settings) == 0, settings.c_lflag & tcflag_t(ISIG) != 0, tcgetpgrp(raw) == group
+    else { return nil }
+    // VINTR and VQUIT; 0 disables a key.
+    let keys = [(settings.c_cc.0, SIGINT), (settings.c_cc.1, SIGQUIT)]
+    return keys.first { $0.0 != 0 && bytes.contains($0.0) }.map { PosixSignal(rawValue: $0.1) }
   }
 
   func resize(_ size: ProcessConfiguration.Terminal) throws(NodeError) {

@@ -9,7 +9,7 @@ extension DockerOptions {
     [
       .value("cap-add", nil, "NAME", "Add a Linux capability, or ALL", isRepeatable: true),
       .value("cap-drop", nil, "NAME", "Drop a Linux capability, or ALL", isRepeatable: true),
-      .value("security-opt", nil, "OPTION", "seccomp=unconfined turns the seccomp filter off", isRepeatable: true),
+      .value("security-opt", nil, "OPTION", "seccomp=unconfined, or no-new-privileges", isRepeatable: true),
       .value("group-add", nil, "ID", "Add a supplementary group, by number", isRepeatable: true),
       .value("ulimit", nil, "NAME=SOFT[:HARD]", "Set a resource limit, such as nofile=4096", isRepeatable: true),
       .flag("no-healthcheck", nil, "Do not check health, which is the default"),
@@ -92,6 +92,8 @@ extension DockerOptions {
       if image == nil { dropped.insert("ALL") }
       let user = arguments.value("user") ?? image?.user ?? ""
       process.capabilities = DockerSyntax.capabilities(adding: added, dropping: dropped, user: user)
+      process[.setuidCapabilities] =
+        DockerSyntax.setuidCapabilities(adding: added, dropping: dropped, user: user).nonEmpty?.json
     }
     guard let option = Self.healthNames.first(where: arguments.isGiven) else { return }
     let inherited = image?.healthCheck ?? .empty

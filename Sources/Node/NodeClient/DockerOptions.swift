@@ -15,6 +15,8 @@ struct DockerOptions {
       "mount", nil, "FIELDS", "Mount as type=bind|volume|tmpfs,source=SOURCE,target=TARGET[,readonly]",
       isRepeatable: true),
     .value("device", nil, "PATH[:TARGET]", "Give access to a device of the node", isRepeatable: true),
+    .flag("init", nil, "Run an init program as PID 1, which forwards signals and reaps orphans"),
+    .flag("privileged", nil, "Give the node's devices and all capabilities; only for administrators"),
     .value("shm-size", nil, "SIZE", "Size of /dev/shm [default: 64m]"),
     .value("label", "l", "NAME=VALUE", "Add a label; other text becomes an annotation", isRepeatable: true),
     .value("label-file", nil, "FILE", "Read labels from a file, one per line", isRepeatable: true, completion: .files),
@@ -83,6 +85,14 @@ struct DockerOptions {
     for text in arguments.all("sysctl") {
       guard case (let name, let value?) = Self.pair(text) else { throw arguments.refusal("sysctl", text, "NAME=VALUE") }
       cell.sysctls[name] = value
+    }
+    if cell.root.image != nil {
+      cell.container = true
+      if arguments.flag("init") { cell.hasInit = true }
+      if arguments.flag("privileged") { cell.privileged = true }
+      if arguments.all("security-opt").contains(where: { DockerSyntax.SecurityOption($0) == .noNewPrivileges }) {
+        cell.noNewPrivileges = true
+      }
     }
     cell[.shmSize] = try size("shm-size")
     cell.domainname = arguments.value("domainname")

@@ -57,8 +57,17 @@ public enum DockerSyntax {
     return (keepsDefault ? defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted()
   }
 
+  /// What `sudo` gives a process in an image beyond its `capabilities`: the rest of those that root would have.
+  public static func setuidCapabilities(adding added: Set<String>, dropping dropped: Set<String>, user: String)
+    -> [String]
+  {
+    let own = capabilities(adding: added, dropping: dropped, user: user)
+    return capabilities(adding: added, dropping: dropped, user: "").filter { !own.contains($0) }
+  }
+
   public enum SecurityOption: Sendable {
     case unconfinedSeccomp
+    case noNewPrivileges
     /// It asks for what holds anyway.
     case redundant
 
@@ -67,7 +76,8 @@ public enum DockerSyntax {
     public init?(_ text: String) {
       switch text.split(maxSplits: 1, whereSeparator: { $0 == ":" || $0 == "=" }).map(String.init) {
       case ["seccomp", "unconfined"]: self = .unconfinedSeccomp
-      case ["no-new-privileges"], ["no-new-privileges", "true"], ["label", "disable"], ["apparmor", "unconfined"]:
+      case ["no-new-privileges"], ["no-new-privileges", "true"]: self = .noNewPrivileges
+      case ["no-new-privileges", "false"], ["label", "disable"], ["apparmor", "unconfined"]:
         self = .redundant
       default: return nil
       }

@@ -70,6 +70,33 @@ import Testing
     #expect(world.resource.status["reason"] == "RolledBack")
   }
 
+  @Test func aPodFromBeforeContainersKeepsItsBehaviourUntilItChanges() {
+    var pod = Resource(kind: "Pod", metadata: Metadata(name: "web", owner: "ada", uid: "web"))
+    func createsContainer(restarts: Bool = false) -> Bool {
+      var core = DeploymentCore<PodTemplate>(resource: pod)
+      if restarts { core.restart() }
+      let observation = DeploymentObservation(workload: "web", key: pod.key, revision: 0, replicas: [])
+      let plan = core.plan(
+        WorkloadView(
+          resource: pod, now: Timestamp(milliseconds: 0), observation: observation, children: [], values: [:]))
+      pod.status = .object(plan.status)
+      guard case .create(let replicas)? = (plan.command as? DeploymentCommand)?.step else {
+        Issue.record("no replica is created")
+        return false
+      }
+      return replicas[0].contains { $0.spec["container"] == true }
+    }
+    pod.spec = ["containers": [["name": "a", "image": "one"]]]
+    var results = [createsContainer(), createsContainer(restarts: true)]
+    let history = (pod.status["history"]?.arrayValue ?? []).map { $0.with(["containers": .none]) }
+    pod.status = pod.status.with(["history": .array(history)])
+    results += [createsContainer(), createsContainer(restarts: true)]
+    pod.spec = ["containers": [["name": "a", "image": "two"]]]
+    pod.metadata.generation += 1
+    results.append(createsContainer())
+    #expect(results == [true, true, false, false, true])
+  }
+
   @Test func aLateStatusDoesNotShortenMinReady() {
     var world = World()
     world.declare("first", replicas: 1, surge: 1)

@@ -136,10 +136,13 @@ enum ExecCommands {
       image: container.image, pull: container.pull, mode: container.readOnly == true ? .readOnly : nil)
     let cell = V1.Cell.Spec(spec.without(.replicas, .rollout, .containers, .services).json).with([
       .autoRemove: true, .root: root.json, .mounts: mounts.json, .devices: container[.devices], .network: network?.json,
+      .container: true, .hasInit: container[.hasInit], .noNewPrivileges: container[.noNewPrivileges],
+      .privileged: container[.privileged],
       .ports: arguments.flag("service-ports") || !arguments.publishedPorts.isEmpty ? spec[.ports] : .none,
     ])
     var process = V1.Process.Spec(
-      container.without(.name, .image, .pull, .readOnly, .mounts, .devices, .restart, .stop, .probes, .log, .tty).json)
+      container.without(.name, .image, .pull, .readOnly, .mounts, .devices, .restart, .stop, .probes, .log, .tty)
+        .without(.hasInit, .noNewPrivileges, .privileged).json)
     if !arguments.rest.isEmpty { process.args = arguments.rest }
     if let text = arguments.value("entrypoint") {
       guard let words = ShellWords.split(text)?.words else {

@@ -105,7 +105,7 @@ extension Translation.Workload {
     let sources = [
       ("mounts", "volumes"), ("ports", "ports"), ("sysctls", "sysctls"), ("devices", "devices"), ("ulimits", "ulimits"),
       ("capabilities", "cap_add"), ("seccomp", "security_opt"), ("probes", "healthcheck"),
-      ("environment", "environment"),
+      ("environment", "environment"), ("privileged", "privileged"),
       ("signal", "stop_signal"), ("namespaces.network", "network_mode"), ("namespaces.pid", "pid"),
       ("hosts", "extra_hosts"),
       ("network", "networks"), ("image", "image"), ("memory", "mem_limit"), ("hostname", "hostname"),

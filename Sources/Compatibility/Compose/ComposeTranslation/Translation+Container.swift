@@ -21,16 +21,16 @@ extension Translation {
     checkPlatform(service, image)
     var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
     if command == [] { (command, arguments) = (arguments.isEmpty ? image?.command ?? [] : arguments, []) }
-    for field in ["entrypoint", "command"]
-    where service[field]?.words.contains(where: { $0.contains("/proc/1/fd/") }) == true {
-      findings.warn(service[field]?.place, "/proc/1 is not the program here; write /dev/stdout and /dev/stderr")
-    }
     if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
       findings.warn(open.place, "standard input is empty here; with tty: true it stays open")
     }
     let signal = service["stop_signal"]?.filled?.text.map { PosixSignal(name: $0)?.description ?? $0 }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
     let devices = (service["devices"]?.items ?? []).map { device($0) }
+    let isPrivileged = service["privileged"]?.flag == true
+    let options = (service["security_opt"]?.words ?? []).map { DockerSyntax.SecurityOption($0) }
+    // A privileged container has all, whatever is added or dropped.
+    let granted = isPrivileged ? nil : capabilities(service, image)
     return Container(fields: [
       .name: .string(Names.resource(name)), .image: .string(imageName),
       .pull: service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
@@ -39,7 +39,10 @@ extension Translation {
       .environment: environment(name, service).unlessEmpty,
       .directory: service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
       .user: service["user"]?.filled?.json, .supplementaryGroups: groups(service).unlessEmpty,
-      .tty: service["tty"]?.flag == true ? true : .none, .capabilities: capabilities(service, image),
+      .tty: service["tty"]?.flag == true ? true : .none, .capabilities: granted.map { JSON.words($0.own) },
+      .setuidCapabilities: granted.flatMap { JSON.words($0.setuid).unlessEmpty },
+      .hasInit: service["init"]?.flag == true ? true : .none, .privileged: isPrivileged ? true : .none,
+      .noNewPrivileges: options.contains(.noNewPrivileges) ? true : .none,
       .seccomp: seccomp(service), .mounts: mounts(name, service, image).json.unlessEmpty,
       .devices: JSON.array(devices).unlessEmpty, .limits: limits(service).unlessEmpty, .restart: restart(service),
       .stop: Container.Stop(fields: [
@@ -112,10 +115,12 @@ extension Translation {
     ]).json
   }
 
-  private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?) -> JSON? {
+  private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?)
+    -> (own: [String], setuid: [String])?
+  {
     func names(_ field: String) -> Set<String> { DockerSyntax.capabilityNames(service[field]?.words ?? []) }
     let (added, dropped, place) = (names("cap_add"), names("cap_drop"), service["cap_add"]?.place)
-    guard !added.isEmpty || !dropped.isEmpty else { return .none }
+    guard !added.isEmpty || !dropped.isEmpty else { return nil }
     if added.contains("ALL") {
       findings.error(place, "ALL is not supported; name the capabilities that the program needs")
     } else if !service.sharesUsers, let name = added.intersection(Self.capabilitiesOfNode).min() {
@@ -125,7 +130,10 @@ extension Translation {
       findings.warn(place, "mount and ptrace stay filtered despite \(name); add security_opt: [seccomp=unconfined]")
     }
     let user = service["user"]?.filled?.text ?? image?.user ?? ""
-    return .words(DockerSyntax.capabilities(adding: added, dropping: dropped, user: user))
+    return (
+      DockerSyntax.capabilities(adding: added, dropping: dropped, user: user),
+      DockerSyntax.setuidCapabilities(adding: added, dropping: dropped, user: user)
+    )
   }
 
   private mutating func seccomp(_ service: Value) -> JSON? {
@@ -133,7 +141,7 @@ extension Translation {
     for option in service["security_opt"]?.items ?? [] {
       switch DockerSyntax.SecurityOption(option.text ?? "") {
       case .unconfinedSeccomp: result = "unconfined"
-      case .redundant: break
+      case .noNewPrivileges, .redundant: break
       case nil: findings.error(option.place, "is not supported; accepted: \(DockerSyntax.SecurityOption.accepted)")
       }
     }

@@ -31,7 +31,6 @@ struct Unsupported: Sendable {
   }
 
   static let ofServices = [
-    refused("privileged", "is not supported; name what the program needs with cap_add, devices and sysctls"),
     refused(
       "gpus deploy.resources.reservations.devices deploy.resources.limits.devices "
         + "deploy.resources.reservations.generic_resources deploy.resources.limits.generic_resources",

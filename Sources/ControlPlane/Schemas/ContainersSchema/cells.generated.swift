@@ -83,7 +83,7 @@ extension V1 {
   public struct Revision: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil, imagesResolvedAt: Timestamp? = nil) {
+    public init(revision: Int64, createdAt: Timestamp, cause: String, outcome: V1.Revision.Outcome, version: String, template: String, message: String? = nil, imagesResolvedAt: Timestamp? = nil, containers: Bool? = nil) {
       object = [:]
       object.add("revision", revision)
       object.add("createdAt", createdAt)
@@ -93,8 +93,9 @@ extension V1 {
       object.add("template", template)
       object.add("message", message)
       object.add("imagesResolvedAt", imagesResolvedAt)
+      object.add("containers", containers)
     }
-    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message, imagesResolvedAt }
+    public enum Field: String, CaseIterable, Sendable { case revision, createdAt, cause, outcome, version, template, message, imagesResolvedAt, containers }
     public var revision: Int64 { get { object.value("revision", or: nil) } set { object.set("revision", newValue) } }
     public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
     public var cause: String { get { object.value("cause", or: nil) } set { object.set("cause", newValue) } }
@@ -107,6 +108,8 @@ extension V1 {
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     /// createdAt of the earlier revision whose images it keeps
     public var imagesResolvedAt: Timestamp? { get { object.value("imagesResolvedAt") } set { object.set("imagesResolvedAt", newValue) } }
+    /// Whether a pod's cells with images get spec.container. Absent for templates from versions without that field
+    public var containers: Bool? { get { object.value("containers") } set { object.set("containers", newValue) } }
     public enum Outcome: String, Word {
       case rollingOut = "RollingOut"
       case complete = "Complete"

@@ -127,6 +127,8 @@ struct Layout {
       cell.hostname, cell.isPod, cell.containers, cell.sysctls
     )
     inner.allowsNewPrivileges = !record.isCell || cell.allowsNewPrivileges
+    inner.isContainer = cell.isContainer
+    inner.hasInit = cell.hasInit
     (inner.limits.memoryMax, inner.limits.memoryHigh) = (cell.limits.memoryMax, cell.limits.memoryHigh)
     (inner.limits.processesMax, inner.limits.hugePages) = (cell.limits.processesMax, cell.limits.hugePages)
     if !shared.isEmpty {

@@ -73,6 +73,8 @@ extension Machine {
     inner.namespaces = [.mount, .pid, .cgroup]
     inner.root = .directory("\(Layout.guestShare)/\(container.root)", .readWrite)
     (inner.limits, inner.allowsNewPrivileges) = (cell.limits, cell.allowsNewPrivileges)
+    inner.isContainer = cell.isContainer
+    inner.hasInit = cell.hasInit
     // They name processors and disks of the node.
     (inner.limits.cpus, inner.limits.memoryNodes, inner.limits.devices, inner.limits.ioWeight) = (nil, nil, [], nil)
     if cell.root.mode == .readOnly || cell.root.layers == ["/"], cell.role != .kubernetes {

@@ -278,6 +278,7 @@ def namespaces(cri, pod):
     modes = [{"pid": "POD"}, {"pid": "POD"}, {"pid": "TARGET", "target_id": first}, {"pid": "NODE"}]
     one, other, guest, host = (cri.start(pod, SLEEP, {"namespace_options": mode}) for mode in modes)
     same(shared(of(first), daemon), {"user"})
+    same(cri.says(pod, "echo $$"), "1")
     same(shared(of(first), of(one)), {"net", "ipc", "uts", "user"})
     assert (
         of(one)["pid"] == of(other)["pid"] != daemon["pid"] == of(host)["pid"] and of(guest)["pid"] == of(first)["pid"]

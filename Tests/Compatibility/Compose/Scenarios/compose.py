@@ -233,7 +233,7 @@ def failures_are_explained(node):
         """services:
   a:
     image: box
-    privileged: true
+    cgroup_parent: other
     ports: [http]
     volumes: [./never:/x]
   b: {image: box, depend_on: [a]}
@@ -241,7 +241,7 @@ def failures_are_explained(node):
     )
     errors = node.result("aether compose up -d").stderr
     for line in (
-        "compose.yaml:5: services.a.privileged",
+        "compose.yaml:5: services.a.cgroup_parent",
         "compose.yaml:6: services.a.ports[0]",
         "did you mean depends_on",
     ):

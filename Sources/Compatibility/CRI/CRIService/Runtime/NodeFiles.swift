@@ -5,11 +5,6 @@ import System
 
 /// What a container needs of the node's files. Blocks.
 enum NodeFiles {
-  /// Those that every cell has of its own.
-  private static let ownDevices: Set = [
-    "console", "full", "mqueue", "null", "ptmx", "pts", "random", "shm", "tty", "urandom", "zero",
-  ]
-
   /// Creates the folders that are missing, as kubelets expect, and resolves links.
   static func prepare(_ cell: CellConfiguration, logFile: String?) throws -> CellConfiguration {
     var cell = cell
@@ -21,20 +16,8 @@ enum NodeFiles {
       try check(cell.exposure.binds[target]?.propagation ?? .none, of: source)
       cell.provided[index] = .bind(source: source, target: target, readOnly: readOnly, keepsOwners: keepsOwners)
     }
-    if cell.exposure.isPrivileged {
-      let names = try Files.names(in: "/dev").filter { !ownDevices.contains($0) }
-      cell.devices =
-        names.flatMap { devices(at: "/dev/\($0)") }.map { CellDevice(source: $0, target: $0) } + cell.devices
-    }
+    if cell.exposure.isPrivileged { cell.devices = try CellDevice.ofNode() + cell.devices }
     return cell
-  }
-
-  private static func devices(at path: String) -> [String] {
-    var status = stat()
-    guard lstat(path, &status) == 0 else { return [] }
-    let type = status.st_mode & S_IFMT
-    if type == S_IFDIR { return ((try? Files.names(in: path)) ?? []).flatMap { devices(at: "\(path)/\($0)") } }
-    return type == S_IFCHR || type == S_IFBLK ? [path] : []
   }
 
   /// On a private mount the kernel would accept it, and propagate nothing.

@@ -60,6 +60,7 @@ struct ContainerPlan: Sendable {
   func command(_ arguments: [String], hasTerminal: Bool) -> ProcessConfiguration {
     var command = process
     command.arguments = arguments
+    command.isMain = false
     command.inherited.remove(.entryPoint)
     command.terminal = hasTerminal ? .init() : nil
     command.limits = CgroupLimits()
@@ -101,7 +102,10 @@ struct ContainerPlan: Sendable {
     }
     cell.namespaces = [.mount, security.privileged ? [] : .cgroup, shared.usernsOptions?.mode == .pod ? .user : []]
     switch modes.pid {
-    case .container: cell.namespaces.insert(.pid)
+    case .container:
+      cell.namespaces.insert(.pid)
+      cell.isContainer = true
+      process.isMain = true
     case .pod: cell.pidsOf = pod
     case .target where !modes.targetId.isEmpty: cell.pidsOf = modes.targetId
     case .node: break

@@ -29,7 +29,9 @@ package enum RunCommand {
   ) { arguments in
     if arguments.operand("IMAGE") == nil {
       guard !arguments.rest.isEmpty else { throw UsageError("IMAGE or -- COMMAND is missing", path: arguments.path) }
-      if let option = ["pull", "publish-all", "entrypoint", "platform"].first(where: arguments.isGiven) {
+      if let option = ["pull", "publish-all", "entrypoint", "platform", "init", "privileged"].first(
+        where: arguments.isGiven)
+      {
         throw UsageError("--\(option) needs IMAGE", path: arguments.path)
       }
     }

@@ -61,6 +61,7 @@ enum CellKind {
 
   private static func checkMachine(_ spec: CellSpec) throws(APIError) {
     var fields = spec.namespaces.shared.map { "namespaces.\($0)" }
+    if spec.container?.isPrivileged == true { fields = ["privileged"] }
     if spec.hasDaemon { fields.append("daemon") }
     if spec.root == .path("/"), spec.rootMode != .readOnly { fields.append("root.mode") }
     if let field = fields.first {
@@ -102,6 +103,7 @@ enum CellKind {
       throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
     }
     try PodCell.check(resource, spec)
+    try ContainerSettings.check(declared)
     if spec.isInMachine { try checkMachine(spec) }
     try PublishedPort.check(spec.publishedPorts)
     try spec.checkNetwork(declared)

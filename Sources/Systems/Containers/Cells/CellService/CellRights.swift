@@ -10,6 +10,7 @@ extension CellKind {
   @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
     let spec = resource.cellSpec
     var requests: [NodeRight.Request] = []
+    if spec.privileged == true { requests.append(.init("spec.privileged", .privileged)) }
     for name in spec.namespaces.shared { requests.append(.init("spec.namespaces.\(name)", .namespace(name))) }
     if spec.daemon == true { requests.append(.init("spec.daemon", .unconfined)) }
     let root = spec.root

@@ -41,6 +41,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var hostname: String?
   public var domainname: String?
   var kernel: KernelAccess
+  /// `nil`: its supervisor is process 1, as in any cell.
+  var container: ContainerSettings?
   /// Its entry point is a daemon of its own.
   public var hasDaemon: Bool
   /// It is deleted when its processes have ended.
@@ -91,6 +93,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
     }
     limits = spec.limits
     namespaces = spec.namespaces
+    container = ContainerSettings(spec)
+    if spec.privileged == true { namespaces.user = false }
     mounts = spec.mounts.map(Mount.init(spec:))
     hostname = spec.hostname
     domainname = spec.domainname
@@ -110,7 +114,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     isInMachine = spec.isolation == .machine
     var fixed = spec.only(
       .namespaces, .root, .mounts, .hostname, .domainname, .daemon, .replica, .pod, .emptyDirs, .shmSize, .sysctls,
-      .devices)
+      .devices, .container, .hasInit, .noNewPrivileges, .privileged)
     if isInMachine {
       // The limits decide the size of the machine.
       fixed.object = ["machine": fixed.json, "size": limits.only(.memory, .cpu, .cpuQuota, .cpuPeriod).json]

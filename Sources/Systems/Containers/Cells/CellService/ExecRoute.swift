@@ -35,6 +35,7 @@ extension CellRoutes {
       (try? gateway.authorize(NodeRight.Request("spec", right), by: caller)) != nil
     }
     spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
+    spec.setuidCapabilities = spec.setuidCapabilities.filter { mayGrant(.capability($0)) }
     if !mayGrant(.unconfined) { spec.seccomp = .default }
     var process = try driver.configuration("exec", main, spec)
     do { process.secrets = try await driver.supplies.values.variables(spec.secrets, owner: key.owner) } catch {
@@ -51,6 +52,7 @@ extension ProcessConfiguration {
     environment.merge(process.environment) { own, _ in own }
     if inherited.contains(.directory) { directory = process.directory }
     (supplementaryGroups, seccomp) = (process.supplementaryGroups, process.seccomp)
+    setuidCapabilities = process.setuidCapabilities
     if userName == nil {
       (user, userName, group, capabilities) = (process.user, process.userName, process.group, process.capabilities)
     } else if !process.inherited.contains(.capabilities), ["0", "root"].contains(userName?.prefix { $0 != ":" }) {

@@ -60,6 +60,7 @@ extension CellDriver {
     cell.ports = spec.publishedPorts
     cell.replicaOf = spec.isReplica ? ResourceName.parent(key.name) : nil
     cell.network = spec.network?.network(of: key)
+    try spec.container?.apply(to: &cell)
     return cell
   }
 
@@ -68,6 +69,7 @@ extension CellDriver {
   {
     var process = ProcessConfiguration(id: id, name: key.name, arguments: spec.command + spec.arguments)
     process.inherited = spec.inherited
+    process.isMain = ResourceName.leaf(key.name) == Replica.processName
     process.userName = spec.userName
     process.keepsDescendants = spec.keepsDescendants
     process.labels = [Label.fingerprint: spec.fingerprint.text]
@@ -87,19 +89,26 @@ extension CellDriver {
     for limit in spec.ulimits {
       process.resourceLimits = process.resourceLimits.filter { $0.resource != limit.resource } + [limit]
     }
-    for name in spec.capabilities {
-      guard let capability = Capabilities(name: name) else {
-        throw .invalid(
-          field: "capabilities", message: "\(name) is not a known capability (capabilities(7))")
-      }
-      process.capabilities.insert(capability)
-    }
+    process.capabilities = try Capabilities(listed: spec.capabilities, field: "capabilities")
+    process.setuidCapabilities = try Capabilities(listed: spec.setuidCapabilities, field: "setuidCapabilities")
     process.seccomp = spec.seccomp == .default ? .standard : .unconfined
     process.log = ProcessConfiguration.Log(
       sizeMax: UInt64(spec.log.maxSize), filesMax: UInt32(clamping: spec.log.maxFiles))
     process.stopSignal = PosixSignal(rawValue: spec.stop.signal)
     process.stopGracePeriod = spec.stop.gracePeriod
     return process
+  }
+}
+
+extension Capabilities {
+  fileprivate init(listed names: [String], field: String) throws(NodeError) {
+    self = []
+    for name in names {
+      guard let capability = Capabilities(name: name) else {
+        throw .invalid(field: field, message: "\(name) is not a known capability (capabilities(7))")
+      }
+      insert(capability)
+    }
   }
 }
 

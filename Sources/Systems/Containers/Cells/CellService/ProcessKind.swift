@@ -62,10 +62,11 @@ enum ProcessKind {
     for name in (Array(spec.environment.keys) + spec.secrets.keys).sorted() where name.isEmpty || name.contains("=") {
       throw .invalid("spec.environment", "has the invalid name \"\(name.prefix(80))\"", accepted: "a name without =")
     }
-    for (index, name) in spec.capabilities.enumerated() where !LinuxCapability.names.contains(name) {
-      throw .invalid(
-        "spec.capabilities[\(index)]", "is \"\(name)\"",
-        accepted: LinuxCapability.names.sorted().joined(separator: ", "))
+    for (field, names) in [("capabilities", spec.capabilities), ("setuidCapabilities", spec.setuidCapabilities)] {
+      for (index, name) in names.enumerated() where !LinuxCapability.names.contains(name) {
+        throw .invalid(
+          "spec.\(field)[\(index)]", "is \"\(name)\"", accepted: LinuxCapability.names.sorted().joined(separator: ", "))
+      }
     }
     guard spec.restart.backoff.first <= spec.restart.backoff.last else {
       throw .invalid("spec.restart.backoffMin", "is greater than spec.restart.backoffMax")

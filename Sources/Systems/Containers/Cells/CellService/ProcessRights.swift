@@ -11,6 +11,9 @@ extension ProcessKind {
     for (index, name) in spec.capabilities.enumerated() {
       requests.append(.init("spec.capabilities[\(index)]", .capability(name)))
     }
+    for (index, name) in spec.setuidCapabilities.enumerated() {
+      requests.append(.init("spec.setuidCapabilities[\(index)]", .capability(name)))
+    }
     for limit in spec.limits.ulimits where ResourceLimit.Resource(name: limit.name)?.affectsNode == true {
       requests.append(.init("spec.limits.ulimits.\(limit.name)", .capability("SYS_RESOURCE")))
     }

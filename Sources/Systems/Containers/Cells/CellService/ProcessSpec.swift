@@ -51,6 +51,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   var ulimits: [ResourceLimit]
   /// Names without the prefix `CAP_`.
   public var capabilities: [String]
+  var setuidCapabilities: [String]
   public var seccomp: V1.Process.Spec.Seccomp
   public var log: V1.Process.Spec.Log
   public var stop: StopRule
@@ -97,6 +98,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     limits = spec.limits
     ulimits = try ResourceLimit.list(limits.ulimits, path: "spec.limits.ulimits")
     capabilities = spec.capabilities.map { LinuxCapability.plain($0) }
+    setuidCapabilities = spec.setuidCapabilities.map { LinuxCapability.plain($0) }
     seccomp = spec.seccomp
     log = spec.log
     stop = StopRule(

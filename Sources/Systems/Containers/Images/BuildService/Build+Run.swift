@@ -58,6 +58,8 @@ extension Build {
       let layers = stage.layers.isEmpty ? [try workspace.makeFolder()] : stage.layers.map(workspace.files)
       cell.root = RootFileSystem(layers: layers, mode: .overlay(upper: folder))
       cell.root.isImage = true
+      cell.isContainer = true
+      cell.allowsNewPrivileges = true
       cell.defaults.directories = [step.directory]
       let (upper, lower) = (LayerFile(layers: ["\(folder)/upper"]), root(of: stage))
       let scaffolding = try await workspace.withinQuota { [cells = service.cells, process, cell, report] in

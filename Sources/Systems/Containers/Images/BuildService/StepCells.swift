@@ -34,6 +34,7 @@ struct StepCells: Sendable {
       configuration.directory = step.directory
       configuration.userName = step.user.isEmpty ? nil : step.user
       configuration.inherited = [.capabilities]
+      configuration.isMain = true
       configuration.keepsDescendants = false
     }
 

@@ -50,8 +50,8 @@ extension Resource {
   func checkCell() throws(Refusal) {
     try fields.allow(
       "limits", "namespaces", "root", "mounts", "hostname", "sysctls", "replica", "pod", "initContainers", "containers",
-      "emptyDirs", "shmSize", "autoRemove", "ports", "network", "isolation",
-      only: ["paused": false, "stopped": false, "daemon": false])
+      "emptyDirs", "shmSize", "autoRemove", "ports", "network", "isolation", "container", "init", "noNewPrivileges",
+      only: ["paused": false, "stopped": false, "daemon": false, "privileged": false])
     try fields["limits"].allow("cpu", "memory")
     // A pod has the node's users, but is not root there unless the administrator allows it.
     try fields["namespaces"].allow(
@@ -84,7 +84,7 @@ extension Resource {
   func checkProcess() throws(Refusal) {
     try fields.allow(
       "command", "args", "environment", "directory", "user", "group", "supplementaryGroups", "tty", "limits",
-      "capabilities", "restart", "stop", "stopped", "probes", "onChange",
+      "capabilities", "setuidCapabilities", "restart", "stop", "stopped", "probes", "onChange",
       only: ["seccomp": "default", "keepDescendants": false])
     if processSpec.onChange == .reload {
       throw fields["onChange"].refusal("is reload, but Kubernetes sends no signals", "use restart or ignore")

@@ -65,7 +65,7 @@ struct Workload {
       cell.cellSpec.network?[.hosts] ?? [:],
     ]
     for container in containers {
-      parts += [container.cell.cellSpec.only(.root, .mounts).json, .string(container.fingerprint)]
+      parts += [container.cell.cellSpec.only(.root, .mounts, .hasInit).json, .string(container.fingerprint)]
     }
     return Names.digest(.array(parts))
   }

@@ -22,6 +22,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     var message = ""
     /// Stands for the images that its tags mean: ``createdAt``, or that of the revision whose images it keeps.
     var imageTime: Timestamp
+    /// False for a template from a version without `container`: its replicas go on behaving as they did.
+    var hasContainers: Bool
   }
 
   private(set) var all: [Revision]
@@ -34,11 +36,12 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
 
   mutating func add(_ version: String, _ template: Template, cause: String, keepsImages: Bool, at now: Timestamp) {
     let imageTime = (keepsImages ? latest?.imageTime : nil) ?? now
+    let hasContainers = all.last { $0.template == template }?.hasContainers ?? true
     if latest?.outcome == .rollingOut { endLatest(.superseded) }
     all.append(
       Revision(
         number: (latest?.number ?? 0) + 1, version: version, template: template, createdAt: now, cause: cause,
-        imageTime: imageTime))
+        imageTime: imageTime, hasContainers: hasContainers))
     while all.count > Self.countMax || templates.json.bytes().count > Self.templatesBytesMax,
       let oldest = all.dropLast().firstIndex(where: { $0.number != lastComplete?.number })
     {
@@ -57,7 +60,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
       status.templates[saved.template].map {
         Revision(
           number: saved.revision, version: saved.version, template: Template($0), createdAt: saved.createdAt,
-          cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "", imageTime: saved.imageTime)
+          cause: saved.cause, outcome: saved.outcome, message: saved.message ?? "", imageTime: saved.imageTime,
+          hasContainers: saved.containers == true)
       }
     }
   }
@@ -67,7 +71,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
       V1.Revision(
         revision: $0.number, createdAt: $0.createdAt, cause: $0.cause, outcome: $0.outcome, version: $0.version,
         template: $0.template.fingerprint, message: $0.message.nonEmpty,
-        imagesResolvedAt: $0.imageTime == $0.createdAt ? nil : $0.imageTime)
+        imagesResolvedAt: $0.imageTime == $0.createdAt ? nil : $0.imageTime, containers: $0.hasContainers ? true : nil)
     }
   }
 

@@ -1,0 +1,45 @@
+import ContainersSchema
+import Linux
+import Model
+import Node
+
+/// `container` of a cell, and the fields that need it.
+struct ContainerSettings: Sendable, Equatable {
+  static let fields: [V1.Cell.Spec.Field] = [.hasInit, .noNewPrivileges, .privileged]
+
+  let hasInit: Bool
+  let isPrivileged: Bool
+  let allowsNewPrivileges: Bool
+
+  init?(_ spec: V1.Cell.Spec) {
+    guard spec.container == true else { return nil }
+    hasInit = spec.hasInit == true
+    isPrivileged = spec.privileged == true
+    // Without a user namespace, a set-user-id program would make a process root on the node.
+    allowsNewPrivileges = spec.noNewPrivileges != true && (spec.namespaces.user || isPrivileged)
+  }
+
+  static func check(_ spec: V1.Cell.Spec) throws(APIError) {
+    for field in fields + [.container] where spec[field] == true {
+      if spec.root.image == nil { throw .invalid("spec.\(field.rawValue)", "needs spec.root.image") }
+      if spec.container != true { throw .invalid("spec.\(field.rawValue)", "needs spec.container") }
+    }
+    // The directories of a pod with a user namespace take no files of the node's root.
+    if spec.privileged == true, spec.namespaces.user, let index = spec.mounts.firstIndex(where: { $0.emptyDir != nil })
+    {
+      throw .invalid(
+        "spec.mounts[\(index)].emptyDir", "cannot be written by a privileged container",
+        accepted: "namespaces.user: false for the pod")
+    }
+  }
+
+  func apply(to cell: inout CellConfiguration) throws(NodeError) {
+    cell.isContainer = true
+    cell.hasInit = hasInit
+    cell.allowsNewPrivileges = allowsNewPrivileges
+    guard isPrivileged else { return }
+    cell.exposure.isPrivileged = true
+    cell.capabilities.formIntersection(.effective)
+    do { cell.devices = try CellDevice.ofNode() + cell.devices } catch { throw NodeError(error, step: "list devices") }
+  }
+}
