@@ -157,6 +157,10 @@ public struct RunOptions {
     switch arguments.value("network") ?? arguments.value("net") {
     case nil, "none": break
     case "host": cell.namespaces.network = false
+    case let text? where text.hasPrefix("container:"):
+      throw refusal(
+        "network", text,
+        "the name of a network, host or none; to share an address, use aether exec, or declare both in a pod")
     case let name?: network.name = name
     }
     network[.egress] = try arguments.egress()

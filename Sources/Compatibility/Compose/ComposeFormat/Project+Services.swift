@@ -5,8 +5,25 @@ extension Project {
   /// The longest chain of `depends_on`.
   private static let chainMax = 128
 
-  func completed(_ given: Value) -> Value {
+  /// The services by the names that Docker gives their first containers.
+  func containerNames(of services: [Value.Member]) -> [String: String] {
+    var names: [String: String] = [:]
+    for (key, service) in services {
+      let own = service["container_name"]?.text ?? ""
+      for container in own.isEmpty ? ["\(name)-\(key)-1", "\(name)_\(key)_1"] : [own] { names[container] = key }
+    }
+    return names
+  }
+
+  /// - Parameter containers: see ``containerNames(of:)``.
+  func completed(_ given: Value, containers: [String: String]) -> Value {
     var service = given.isMap ? given : given.made([:])
+    for field in ["network_mode", "ipc"] {
+      guard let mode = service[field], let text = mode.text, text.hasPrefix("container:"),
+        let other = containers[String(text.trimmingPrefix("container:"))]
+      else { continue }
+      service[field] = mode.made(.string("service:" + other))
+    }
     for field in ["ports", "volumes", "secrets", "configs", "devices"] {
       service[field] = service[field]?.withoutDuplicates(field: field)
     }

@@ -84,7 +84,9 @@ public struct Project: Sendable {
     }
     findings = loader.findings
     guard findings.spend(model.cost, at: model.place), !isUpload || checkUpload(model) else { return }
-    allServices = (model["services"]?.members ?? []).map { ($0.name, completed($0.value)) }
+    let declared = model["services"]?.members ?? []
+    let containers = containerNames(of: declared)
+    allServices = declared.map { ($0.name, completed($0.value, containers: containers)) }
     if allServices.isEmpty, findings.errors.isEmpty { findings.error(model.place, "has no services") }
     select(selection)
     loader.findings = findings

@@ -71,6 +71,10 @@ extension Translation {
           .egress: "all", .hosts: JSON.object(hosts).unlessEmpty, .dns: nameServers(of: service),
         ]).json
       case let text? where text.hasPrefix("service:"): break
+      case let text? where text.hasPrefix("container:"):
+        findings.error(
+          mode.place,
+          "is not a container of this project; add its file with include:, or join its network with networks:")
       default: findings.error(mode.place, "is not supported; write host, none, bridge or service:NAME, or use networks")
       }
       return .none

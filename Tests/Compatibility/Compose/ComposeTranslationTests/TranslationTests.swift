@@ -82,6 +82,19 @@ import Testing
     #expect(translation("dns: pihole").findings.errors.count == 1)
   }
 
+  @Test(arguments: [("container_name: tunnel", "tunnel"), ("", "app-vpn-1"), ("", "app_vpn_1")])
+  func theNetworkOfAContainerIsThatOfItsService(fields: String, name: String) {
+    let text = "services: {a: {image: x, network_mode: 'container:\(name)'}, vpn: {image: x, \(fields)}}"
+    let result = Translation(project(text), Surroundings())
+    #expect(result.findings.errors.isEmpty)
+    #expect(result.workloads.map { $0.spec.containers.map(\.name) } == [["vpn", "a"]])
+  }
+
+  @Test func containersOfOtherProjectsAreRefused() {
+    let errors = translation("network_mode: 'container:vpn'").findings.errors
+    #expect(errors.count == 1 && errors[0].message.hasPrefix("is not a container of this project"))
+  }
+
   @Test func namesThatBecomeEqualAreRefused() {
     let result = Translation(project("services: {a_b: {image: x}, a-b: {image: x}}"), Surroundings())
     #expect(result.findings.errors.count == 1)

@@ -82,7 +82,7 @@ def an_application_from_up_to_down(node):
   side:
     image: box
     command: sleep 1000
-    network_mode: service:web
+    network_mode: container:the_web
   tool: {image: box, profiles: [tools], depends_on: [web]}
 networks: {back: {internal: true}}
 volumes: {www: }

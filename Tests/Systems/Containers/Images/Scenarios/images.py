@@ -158,6 +158,7 @@ def more_options_of_docker(node):
         ("--mount type=bind,target=/x", "a source that exists"),
         ("--mount type=tmpfs,target=/x,readonly", "for type=tmpfs, the fields"),
         ("--add-host db", "NAME:ADDRESS"),
+        ("--network container:back", "declare both in a pod"),
         ("--ulimit nofile", "NAME=SOFT[:HARD]"),
         ("--label aether/set=x", "does not begin with aether/"),
         ("--platform linux/s390x", "nothing is emulated"),
