@@ -12,7 +12,7 @@ extension DockerOptions {
       .value("security-opt", nil, "OPTION", "seccomp=unconfined turns the seccomp filter off", isRepeatable: true),
       .value("group-add", nil, "ID", "Add a supplementary group, by number", isRepeatable: true),
       .value("ulimit", nil, "NAME=SOFT[:HARD]", "Set a resource limit, such as nofile=4096", isRepeatable: true),
-      .flag("no-healthcheck", nil, "Do not check health, which is the default"),
+      .flag("no-healthcheck", nil, "Do not run the image's HEALTHCHECK"),
     ] + ofDeclaredProcess
 
   /// A command in the foreground has no log and no probes, and ends with its connection.
@@ -93,25 +93,36 @@ extension DockerOptions {
       let user = arguments.value("user") ?? image?.user ?? ""
       process.capabilities = DockerSyntax.capabilities(adding: added, dropping: dropped, user: user)
     }
-    guard let option = Self.healthNames.first(where: arguments.isGiven) else { return }
-    let inherited = image?.healthCheck ?? .empty
+    guard arguments.flag("detach"), !arguments.flag("no-healthcheck"),
+      let probe = try healthCheck(over: image?.healthCheck ?? .empty)
+    else { return }
+    // Docker passes clients on to an unhealthy container.
+    process.probes = .init(holdClients: false, readiness: probe)
+  }
+
+  /// The check of an image, with what the options change. Values of the image are brought within the limits of probes.
+  private func healthCheck(over inherited: V1.Image.Configuration.HealthCheck) throws(UsageError)
+    -> V1.Process.Spec.Probes.Readiness?
+  {
     let test = arguments.value("health-cmd")?.nonEmpty.map { ["CMD-SHELL", $0] } ?? inherited.test
     guard test.count > 1, test[0] != "NONE" else {
+      guard let option = Self.healthNames.first(where: arguments.isGiven) else { return .none }
       throw UsageError("--\(option) needs --health-cmd, or an image with a HEALTHCHECK", path: arguments.path)
     }
-    func duration(_ option: String, or ofImage: Int64?, _ usual: Int64) throws(UsageError) -> JSON {
-      let milliseconds = [try time(option), ofImage].compactMap { $0 }.first { $0 > 0 }
-      return Duration.milliseconds(milliseconds ?? usual).json
+    func duration(_ option: String, or ofImage: Int64?, _ usual: Int64, atMost longest: Int64 = 3_600_000)
+      throws(UsageError) -> JSON
+    {
+      if let given = try time(option), given > 0 { return Duration.milliseconds(given).json }
+      guard let ofImage, ofImage > 0 else { return Duration.milliseconds(usual).json }
+      return Duration.milliseconds(min(max(ofImage, 100), longest)).json
     }
-    let probe = V1.Process.Spec.Probes.Readiness(
+    return V1.Process.Spec.Probes.Readiness(
       exec: (test[0] == "CMD" ? [] : ["/bin/sh", "-c"]) + test.dropFirst(),
       interval: try duration("health-interval", or: inherited.intervalMilliseconds, 30_000),
       timeout: try duration("health-timeout", or: inherited.timeoutMilliseconds, 30_000),
-      failures: try count("health-retries") ?? inherited.retries.flatMap { $0 > 0 ? $0 : nil },
-      startPeriod: try duration("health-start-period", or: inherited.startPeriodMilliseconds, 0),
+      failures: try count("health-retries") ?? inherited.retries.flatMap { $0 > 0 ? min($0, 1000) : nil },
+      startPeriod: try duration("health-start-period", or: inherited.startPeriodMilliseconds, 0, atMost: 86_400_000),
       startInterval: try duration("health-start-interval", or: inherited.startIntervalMilliseconds, 5000))
-    // Docker passes clients on to an unhealthy container.
-    process.probes = .init(holdClients: false, readiness: probe)
   }
 
   private func capabilityNames(_ option: String) throws(UsageError) -> Set<String> {

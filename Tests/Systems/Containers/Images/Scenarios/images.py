@@ -152,6 +152,13 @@ def more_options_of_docker(node):
     )
     same(node.get("process back/main")["status"]["lastExit"]["exitCode"], 42)
 
+    checked = "FROM box\nHEALTHCHECK --interval=10ms --timeout=9h CMD touch /checked\n"
+    node.sh("aether image build -f - -t checked a,b", checked)
+    node.sh("aether run --rm checked true; aether run -d --name off --no-healthcheck checked sleep 999")
+    assert "probes" not in node.get("process off/main")["spec"]
+    node.sh("aether run -d --name on checked sleep 999; aether wait process on/main --for ready")
+    node.sh("aether exec on -- test -e /checked")
+
     for options, message in [
         ("--device /dev/zero:r", "cannot be read-only"),
         ("--cap-drop NETRAW", '--cap-drop is "NETRAW"'),
