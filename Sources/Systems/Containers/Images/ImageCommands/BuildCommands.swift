@@ -37,15 +37,15 @@ extension ImageCommands {
       .flag("quiet", "q", "Print only the image's name and digest"),
       .value(
         "progress", nil, "STYLE", "auto and plain print every line; quiet is -q", choices: ["auto", "plain", "quiet"]),
-      .value("cache-from", nil, "IMAGE", "Not supported: the node keeps its own build cache", isRepeatable: true),
+      .value("cache-from", nil, "SOURCE", "Accepted for compatibility; the node's cache is used", isRepeatable: true),
+      .value("cache-to", nil, "TARGET", "Accepted for compatibility; no cache is exported", isRepeatable: true),
       BuildOutput.option,
     ],
     operands: [Operand("FOLDER", "build context: the directory that COPY reads from", completion: .files)]
   ) { arguments in
-    guard !arguments.isGiven("cache-from") else {
-      throw UsageError(
-        "--cache-from is not supported; leave it out, since the node keeps the steps of earlier builds",
-        path: arguments.path)
+    // For Docker, too, a cache that cannot be imported only makes the build slower.
+    for option in ["cache-from", "cache-to"] where arguments.isGiven(option) {
+      Output.error("--\(option) has no effect: the node keeps the steps of earlier builds")
     }
     let output = try BuildOutput(arguments)
     var build = ImageBuild(

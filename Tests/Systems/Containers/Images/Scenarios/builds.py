@@ -280,7 +280,8 @@ def outputs(node):
     same(json.loads(build(node, text, "-o json").stdout)["name"], "app:latest")
     fails(node, text, "aether image push", "-o type=registry")
     fails(node, text, "type=local,dest=DIRECTORY", "-o type=local")
-    fails(node, text, "keeps the steps of earlier builds", "--cache-from shop")
+    hinted = build(node, text, "-q --cache-from shop --cache-from type=gha --cache-to type=inline")
+    same((hinted.stdout, hinted.stderr.count("has no effect")), (build(node, text, "-q").stdout, 2))
     nothing_is_left(node)
 
 
