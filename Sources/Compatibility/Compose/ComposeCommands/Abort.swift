@@ -14,10 +14,12 @@ struct Abort: Sendable {
     var status: Int32
   }
 
-  private struct Stage: Sendable {
+  private struct Stage: Sendable, Equatable {
     /// The pods that have been brought up to date.
     var pods: Set<String> = []
     var isStarted = false
+    /// How often the daemon has reported a change.
+    var changeCount = 0
   }
 
   private let watched: [String]
@@ -65,7 +67,12 @@ struct Abort: Sendable {
       try await untilCancelled()
       return nil
     } against: {
-      try await firstExit(after: earlier, stage, awaited: awaited, in: application)
+      try await race {
+        try await application.watch { stage.update { $0.changeCount += 1 } }
+        return nil
+      } against: {
+        try await firstExit(after: earlier, stage, awaited: awaited, in: application)
+      }
     }
     if let first {
       Progress.print("service \(first.service) exited with status \(first.status); stopping all services")
@@ -92,9 +99,7 @@ struct Abort: Sendable {
       let stage = monitor.value
       var exits: [(time: Timestamp, exit: Exit)] = []
       var isOver = stage.isStarted
-      // The daemon may be down.
-      let pods = try? await application.pods()
-      for pod in pods ?? [] where stage.pods.contains(pod.name) {
+      for pod in try await application.podsAfterOutage() where stage.pods.contains(pod.name) {
         for process in pod.processes(of: watched) {
           isOver = isOver && process.isAtRest
           guard pod.resource.isObserved, process.name.hasPrefix("\(pod.name)/v\(pod.revision)-"),
@@ -110,8 +115,8 @@ struct Abort: Sendable {
         }
       }
       if let first = exits.min(by: { $0.time < $1.time }) { return first.exit }
-      if isOver, pods != nil { return nil }
-      try await Task.sleep(for: .milliseconds(200))
+      if isOver { return nil }
+      try await monitor.wait { $0 != stage }
     }
   }
 

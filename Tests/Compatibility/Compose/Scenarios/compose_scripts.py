@@ -88,6 +88,18 @@ def exit_statuses(node):
     node.sh("CODE=0 aether compose up -t 0 --abort-on-container-exit")
     node.sh("CODE=0 aether compose up --no-deps --abort-on-container-failure seed tests")
 
+    # An exit counts although the daemon was down when it happened.
+    node.sh("aether compose down -t 0")
+    declare(node, {"tests": shell("until test -e /here/go; do sleep 0.1; done; exit 5", volumes=["./here:/here"])})
+    up = node.spawn("aether compose up --exit-code-from tests", stderr=subprocess.PIPE)
+    said = Collected(up.stderr)
+    said.until(lambda line: line == "service tests started\n")
+    node.kill()
+    said.until(lambda line: "retrying for 120 seconds" in line)
+    node.sh("touch here/go")
+    node.start()
+    same(up.wait(), 5)
+
     node.sh("aether compose down -t 0")
     declare(node, {"seed": shell("exit ${CODE}"), "db": IDLE | {"depends_on": {"seed": after["seed"]}}})
     node.sh("CODE=0 aether compose up -d")
