@@ -112,6 +112,7 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         "hunter$2 web t0ken 400\nhello you",
     )
     node.refuses("aether compose exec web touch /x", "Read-only")
+    same(node.sh("aether compose exec web sh -c 'ulimit -Sn; ulimit -Hn'").split(), ["100", "200"])
     same(node.sh("aether compose exec web hostname -f"), "www.example.test")
     address = node.sh("aether compose exec store hostname -i")
     for name in ["my_app-store-1", "store.my_app_back"]:

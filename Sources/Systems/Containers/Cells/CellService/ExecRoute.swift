@@ -2,6 +2,7 @@ import ContainersSchema
 import Gateway
 import HTTPServer
 import JSON
+import Linux
 import Model
 import Node
 import NodeAPI
@@ -35,6 +36,7 @@ extension CellRoutes {
       (try? gateway.authorize(NodeRight.Request("spec", right), by: caller)) != nil
     }
     spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
+    if !mayGrant(.capability("SYS_RESOURCE")) { spec.ulimits.removeAll(where: \.resource.affectsNode) }
     if !mayGrant(.unconfined) { spec.seccomp = .default }
     var process = try driver.configuration("exec", main, spec)
     do { process.secrets = try await driver.supplies.values.variables(spec.secrets, owner: key.owner) } catch {
@@ -45,12 +47,14 @@ extension CellRoutes {
 }
 
 extension ProcessConfiguration {
-  /// Takes the variables, user, directory and privileges of a process, as far as it has none of its own.
+  /// Takes the variables, user, directory, limits and privileges of a process, as far as it has none of its own.
   mutating func resemble(_ process: ProcessConfiguration) {
     secrets = process.secrets.filter { environment[$0.key] == nil }
     environment.merge(process.environment) { own, _ in own }
     if inherited.contains(.directory) { directory = process.directory }
-    (supplementaryGroups, seccomp) = (process.supplementaryGroups, process.seccomp)
+    supplementaryGroups = process.supplementaryGroups
+    seccomp = process.seccomp
+    resourceLimits = process.resourceLimits
     if userName == nil {
       (user, userName, group, capabilities) = (process.user, process.userName, process.group, process.capabilities)
     } else if !process.inherited.contains(.capabilities), ["0", "root"].contains(userName?.prefix { $0 != ":" }) {
