@@ -1,7 +1,15 @@
+import Glibc
 import System
 
 /// The connection tracking table of this network namespace (<linux/netfilter/nfnetlink_conntrack.h>).
 public enum TrackedConnections {
+  private static let removalStep = "remove tracked connection"
+
+  /// Whether an error of ``remove(of:)`` means that the kernel lacks the module `nf_conntrack_netlink`.
+  public static func isUnsupported(_ error: SystemError) -> Bool {
+    error.call != removalStep && [EPROTONOSUPPORT, EOPNOTSUPP, EINVAL].contains(error.errno)
+  }
+
   /// Removes the connections from and to an address, before or after its translation.
   public static func remove(of address: [UInt8]) throws(SystemError) {
     // 12: NETLINK_NETFILTER.
@@ -15,8 +23,12 @@ public enum TrackedConnections {
         tuple?.attributes(from: 0)[1]?.attributes(from: 0).values.contains(address) == true
       }
       guard isChosen else { continue }
-      // IPCTNL_MSG_CT_DELETE takes an entry as it was listed; fails for one that has expired meanwhile.
-      try? socket.perform(NetlinkMessage(type: 0x102, [.request, .acknowledge], body: entry), "remove connection", "")
+      // IPCTNL_MSG_CT_DELETE takes an entry as it was listed.
+      let removal = NetlinkMessage(type: 0x102, [.request, .acknowledge], body: entry)
+      do throws(SystemError) { try socket.perform(removal, removalStep, "") } catch {
+        // It may have expired meanwhile.
+        guard error.errno == ENOENT else { throw error }
+      }
     }
   }
 }

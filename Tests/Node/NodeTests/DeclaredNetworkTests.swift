@@ -1,6 +1,7 @@
 import Dialer
 import Foundation
 import JSON
+import System
 import Testing
 
 @testable import Node
@@ -19,6 +20,16 @@ import Testing
       #expect(taken.insert(address).inserted && network.refusal(of: address) == nil)
     }
     #expect(taken.count == (1 << (range.address.count * 8 - range.length)) - 3)
+  }
+
+  @Test(arguments: [(ENOBUFS, false), (EPROTONOSUPPORT, true)])
+  func anAddressIsNotReusedWithItsConnections(code: Int32, isReused: Bool) throws {
+    let address = try #require(IPNetwork("10.208.0.2"))
+    var used: Set = [address]
+    let outcome: Void? = try? CellNetworks.forgetConnections(of: [address], among: &used) { _ throws(SystemError) in
+      throw SystemError("netlink", errno: code)
+    }
+    #expect((outcome != nil) == isReused && used.isEmpty == isReused)
   }
 
   @Test func chosenRangesOverlapNothing() throws {

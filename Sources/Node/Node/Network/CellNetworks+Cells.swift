@@ -137,7 +137,7 @@ extension CellNetworks {
       } else {
         try configure(routed: &attachment, links, inside, hasIPv6: surroundings.hasIPv6, isJail: request.isJail)
       }
-      if place.attachment == nil { forgetConnections(of: attachment.addresses, &state) }
+      try Self.forgetConnections(of: attachment.addresses, among: &state.usedAddresses)
       let shared = place.network?.definition.bandwidth ?? Bandwidth()
       try limit(&attachment, to: request.network.bandwidth.bounded(by: shared), links)
     }

@@ -1,5 +1,7 @@
 import Dialer
 import Linux
+import Logging
+import System
 
 /// A replica gets the addresses of the one that it replaces, since programs such as nginx resolve a name only once.
 extension CellNetworks {
@@ -30,10 +32,20 @@ extension CellNetworks {
   }
 
   /// Packets of tracked connections pass all rules, so those of an earlier holder must not outlast it.
-  func forgetConnections(of addresses: [IPNetwork], _ state: inout State) {
-    for address in addresses where state.usedAddresses.remove(address) != nil {
-      // On a kernel without this interface they expire by themselves.
-      try? TrackedConnections.remove(of: address.address)
+  /// After a failure the next call tries again.
+  static func forgetConnections(
+    of addresses: [IPNetwork], among used: inout Set<IPNetwork>,
+    remove: ([UInt8]) throws(SystemError) -> Void = TrackedConnections.remove(of:)
+  ) throws(SystemError) {
+    for address in addresses where used.contains(address) {
+      do throws(SystemError) { try remove(address.address) } catch {
+        guard TrackedConnections.isUnsupported(error) else { throw error }
+        // Otherwise no replica could be replaced on this node.
+        Logger("network").warning(
+          "connections of a reused address stay open until they expire; load the module nf_conntrack_netlink",
+          ["address": .string(address.description)])
+      }
+      used.remove(address)
     }
   }
 }
