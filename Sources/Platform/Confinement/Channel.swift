@@ -64,6 +64,14 @@ public final class Channel: Sendable {
   /// Never blocks. Messages arrive in the order of the calls.
   public func post(_ message: some Encodable) { send(.message, 0, message) }
 
+  /// How many bytes a value adds to a message.
+  public static func byteCount(of value: some Encodable) -> Int {
+    let encoder = MessageEncoder()
+    // Sending it fails in the same way.
+    try? encoder.put(value)
+    return encoder.json.bytes().count
+  }
+
   /// Blocks while the other side is behind.
   public func flush() { writer.sync {} }
 

@@ -13,8 +13,6 @@ struct ListenerProblems: Sendable {
 /// no client is refused in between.
 actor ProxyKeeper {
   private static let socketName = "routes.sock"
-  /// Keeps a message far below the limit of a channel.
-  private static let usersPerMessageMax = 10_000
 
   private let link: ProxyLink
   private let settings: RouteSettings
@@ -125,17 +123,10 @@ actor ProxyKeeper {
 
   private func changes(to routes: [String: SitePlan]) -> [ProxyMessage] {
     guard routes != sent.routes else { return [] }
-    var batches: [[SitePlan]] = [[]]
-    var userCount = 0
-    for plan in routes.values where sent.routes[plan.uid] != plan {
-      if userCount >= Self.usersPerMessageMax {
-        batches.append([])
-        userCount = 0
-      }
-      batches[batches.count - 1].append(plan)
-      userCount += plan.users?.hashes.count ?? 0
+    let all = Set(routes.keys)
+    return SitePlan.batches(of: routes.values.filter { sent.routes[$0.uid] != $0 }).map {
+      .routes(changed: $0, all: all, securePort: settings.https.first?.port)
     }
-    return batches.map { .routes(changed: $0, all: Set(routes.keys), securePort: settings.https.first?.port) }
   }
 
   private func ports(https: Bool) -> [RoutePort] {

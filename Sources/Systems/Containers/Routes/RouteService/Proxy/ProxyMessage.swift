@@ -62,6 +62,25 @@ struct SitePlan: Codable, Equatable, Sendable {
   var targets: [Target] {
     zip(spec.endpoints, cells).flatMap { endpoint, cells in cells.map { Target(cell: $0, port: endpoint.port) } }
   }
+
+  /// Far below the limit of a channel. A single plan may be larger, but has only a few MiB of certificates and users.
+  static let batchBytesMax = 2 << 20
+
+  /// The plans for one message each. There is always one, which also tells the proxy which routes are gone.
+  static func batches(of plans: [SitePlan]) -> [[SitePlan]] {
+    var batches: [[SitePlan]] = [[]]
+    var byteCount = 0
+    for plan in plans {
+      let size = Channel.byteCount(of: plan)
+      if byteCount > 0, byteCount + size > batchBytesMax {
+        batches.append([])
+        byteCount = 0
+      }
+      batches[batches.count - 1].append(plan)
+      byteCount += size
+    }
+    return batches
+  }
 }
 
 /// In PEM.
