@@ -58,7 +58,7 @@ extension Gateway {
       unable = unable ?? found.first?.resource
     }
     if let unable { _ = try workload(kinds.require(unable.kind), for: verb) }
-    throw try absence(of: meant, word: word, verb, caller)
+    throw try await absence(of: meant, word: word, verb, caller)
   }
 
   /// What the caller may neither read nor use is passed over.
@@ -111,7 +111,7 @@ extension Gateway {
 
   /// A caller whose rules hide the name learns that, whether or not it exists.
   private func absence(of reading: (name: String, workloads: [Workload]), word: String, _ verb: Verb, _ caller: Caller)
-    throws -> APIError
+    async throws -> APIError
   {
     let able = reading.workloads.filter { $0.verbs.contains(verb) }
     if let own = able.first(where: { $0.answersItself(verb) }), !knows(own.kind, reading.name, verb, caller) {
@@ -121,6 +121,22 @@ extension Gateway {
     let singulars = able.compactMap { kinds[$0.kind]?.singular }
     guard let last = singulars.last else { return APIError(.notFound, "there is no workload \(word)") }
     let others = singulars.dropLast().joined(separator: ", ")
-    return APIError(.notFound, "there is no \(others.isEmpty ? last : "\(others) or \(last)") \(reading.name)")
+    let message = "there is no \(others.isEmpty ? last : "\(others) or \(last)") \(reading.name)"
+    let meant = try await longerNames(for: reading.name, among: able, caller).prefix(3)
+    return APIError(.notFound, message + (meant.isEmpty ? "" : "; did you mean \(meant.joined(separator: " or "))?"))
+  }
+
+  /// The service `web` of a project `shop` is the pod `shop-web`. Kinds without replicas can be too many to list.
+  private func longerNames(for name: String, among candidates: [Workload], _ caller: Caller) async throws
+    -> [String]
+  {
+    let suffix = "-" + name.replacing("_", with: "-")
+    var names: [String] = []
+    for workload in candidates where workload.verbs.contains(.scale) {
+      names += try await store.all(kind: workload.kind, owner: caller.user).map(\.metadata.name).filter {
+        $0.hasSuffix(suffix) && allows(.get, kind: workload.kind, name: $0, by: caller)
+      }
+    }
+    return names
   }
 }

@@ -59,6 +59,7 @@ def inspecting_and_controlling(node):
         [{"Name": "shop", "Status": "running(3)", "ConfigFiles": node.folder + "/compose.yaml"}],
     )
     same(node.sh("aether compose port web 80"), f"0.0.0.0:{port}")
+    node.refuses("aether scale web 2", "did you mean shop-web?")
     node.refuses("aether compose port web 81", "it publishes 80/tcp")
     same("sha256:" + node.sh("aether compose images -q"), json.loads(node.sh("aether image list -o json"))["items"][0]["digest"])
     rows = [line.split(None, 9) for line in node.sh("aether compose top worker").splitlines()[1:]]
