@@ -47,8 +47,11 @@ public enum ContextCommands {
       context.authority = try File.absolute(path)
     } else if let authority = context.token.flatMap(APIClient.authority) {
       context.authority = authority
-    } else if !arguments.isGiven("server") {
-      context.authority = LocalDaemon.authority()
+    } else {
+      // The daemon of this host may have been set up again since the last login.
+      let local = arguments.isGiven("server") ? nil : LocalDaemon.authority()
+      let isReadable = local.map { access($0, R_OK) == 0 } == true
+      context.authority = isReadable ? local : file.authority(for: context) ?? local
     }
     let deadline = try Waiting.deadline(arguments)
     let candidate = context

@@ -103,6 +103,12 @@ public struct ContextFile: Sendable, Equatable {
     return context
   }
 
+  /// The CA that was saved for the same server, preferably under the same name.
+  func authority(for context: Context) -> String? {
+    let known = contexts.filter { $0.server == context.server && $0.authority != nil }
+    return (known.first { $0.name == context.name } ?? known.first)?.authority
+  }
+
   public mutating func put(_ context: Context) {
     if let index = contexts.firstIndex(where: { $0.name == context.name }) {
       contexts[index] = context

@@ -165,5 +165,9 @@ import Testing
         aether.root, Installation.programs + "/aether", aether.server,
       ], environment: ["AETHER_CONFIG": aether.root + "/relative.yaml"])
     #expect(relative.status == 0, "\(relative.errors)")
+    let again = try Installation.run(
+      Installation.programs + "/aether", ["login", "--dev", "--context", "other", "--server", aether.server],
+      environment: ["AETHER_CONFIG": aether.root + "/relative.yaml"])
+    #expect(again.status == 0, "\(again.errors)")
   }
 }
