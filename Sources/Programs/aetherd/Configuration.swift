@@ -107,8 +107,8 @@ extension Configuration {
     ] + systems.flatMap(\.options) + [
       .value(
         "log-level", nil, "LEVEL",
-        "Minimum log level; for trace or per-subsystem levels, use the log.level setting instead",
-        choices: ["debug", "info", "warning", "error"]),
+        "Minimum log level; for per-subsystem levels, use the log.level setting instead",
+        choices: LogLevel.allCases.map(\.description)),
       .value("log-format", nil, "FORMAT", "Log format", choices: ["text", "json"]),
     ]
 

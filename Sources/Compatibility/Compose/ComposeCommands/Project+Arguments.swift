@@ -16,9 +16,12 @@ extension Project {
     throws
   {
     var selection = Selection()
-    (selection.files, selection.envFiles) = (arguments.all("file"), arguments.all("env-file"))
-    (selection.name, selection.directory) = (arguments.projectName, arguments.value("project-directory"))
-    (selection.profiles, selection.services) = (arguments.all("profile"), services)
+    selection.files = arguments.all("file")
+    selection.envFiles = arguments.all("env-file")
+    selection.name = arguments.projectName
+    selection.directory = arguments.value("project-directory")
+    selection.profiles = arguments.all("profile")
+    selection.services = services
     var environment: [String: String] = [:]
     var entry = environ
     while let text = entry.pointee.map({ String(cString: $0) }) {

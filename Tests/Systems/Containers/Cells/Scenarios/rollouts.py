@@ -335,7 +335,7 @@ def rollouts_wait_for_approval(node):
 
 @scenario
 def refusals_name_the_field(node):
-    node.start()
+    node.start(options="--log-level trace")
     for spec, message in [
         ({"process": {"command": ["x"], "probes": {"liveness": {"http": "/"}}}}, "spec.process.probes.liveness.port"),
         ({"process": {"command": ["x"], "probes": {"startup": {}}}}, "one of http, tcp, grpc, exec"),
