@@ -70,6 +70,25 @@ import Testing
     #expect(world.resource.status["reason"] == "RolledBack")
   }
 
+  @Test func addedReplicasProgressUntilTheyAreOverdue() {
+    var world = World()
+    world.declare("first", replicas: 1, surge: 1)
+    for _ in 0..<60 { world.step { _ in 0 } }
+    world.declare("first", replicas: 2, surge: 1)
+    for _ in 0..<50 {
+      world.step { _ in 1 }
+      #expect(world.resource.phase == "Progressing")
+    }
+    for _ in 0..<20 { world.step { _ in 1 } }
+    #expect(world.resource.phase == "Degraded")
+    world.declare("first", replicas: 3, surge: 1)
+    for _ in 0..<3 { world.step { _ in 0 } }
+    #expect(world.resource.phase == "Running")
+    world.replicas[2].replica.readySince = nil
+    world.step { _ in 1 }
+    #expect(world.resource.phase == "Degraded")
+  }
+
   @Test func aLateStatusDoesNotShortenMinReady() {
     var world = World()
     world.declare("first", replicas: 1, surge: 1)

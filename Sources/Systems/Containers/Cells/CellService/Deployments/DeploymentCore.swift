@@ -24,6 +24,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var awakeSince: Timestamp?
   /// By the uids of replicas. One that has moved, or lost its node, has the whole time again to get ready.
   private var stays: [String: (node: String?, since: Timestamp)] = [:]
+  /// The uids of the replicas that have been ready since they were started.
+  private var wereReady: Set<String> = []
   /// By the uids of ready replicas.
   private var sightings: [String: (readySince: Timestamp, at: Timestamp)] = [:]
 
@@ -59,6 +61,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       let stay = stays[replica.uid] ?? (replica.node, startedAt)
       new[replica.uid] = stay.node == replica.node ? stay : (replica.node, view.now)
     }
+    wereReady = Set(replicas.filter { $0.readySince != nil || wereReady.contains($0.uid) }.map(\.uid))
     let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
@@ -117,8 +120,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return Progress(phase: "Pending", waitingFor: missing)
     }
     if let end = end(of: replicas, wanted) { return end }
-    return overdue.map { Progress(phase: "Failed", reason: "RolloutFailed", message: $0, isUpdated: false) }
-      ?? progress(replicas, wanted, view)
+    if let overdue { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
+    return progress(replicas, wanted, spec, view, &plan)
   }
 
   /// `nil` unless all replicas have ended for good, and no other follows.
@@ -271,7 +274,19 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     replicas.isEmpty ? nil : command(.remove(replicas))
   }
 
-  private func progress(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView) -> Progress {
+  /// Whether a replica is on its way to being ready for the first time, and nothing has gone wrong so far.
+  private func isStarting(_ replica: Replica, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan) -> Bool {
+    let deadline = (stays[replica.uid]?.since ?? replica.createdAt) + spec.timeout
+    guard !wereReady.contains(replica.uid), replica.nodeProblem == nil, !replica.hasSetback, view.now < deadline else {
+      return false
+    }
+    plan.wake(at: deadline)
+    return true
+  }
+
+  private func progress(_ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan)
+    -> Progress
+  {
     guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
       return replicas.isEmpty
         ? Progress(phase: "Stopped", reason: "Stopped", message: "scaled to 0 replicas")
@@ -295,7 +310,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if let waiting, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
-    if latest.outcome == .rollingOut || replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted {
+    let isIncomplete = replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted
+    let areStarting = !unready.isEmpty && unready.allSatisfy { isStarting($0, spec, view, &plan) }
+    if latest.outcome == .rollingOut || isIncomplete || areStarting {
       return Progress(
         phase: "Progressing", reason: waiting?.nodeProblem ?? "RollingOut", message: message, isUpdated: false)
     }

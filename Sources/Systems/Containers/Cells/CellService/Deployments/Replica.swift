@@ -116,6 +116,13 @@ struct Replica: Sendable {
   /// False if somebody has deleted a part of it.
   var isWhole: Bool { containers.allSatisfy { $0.process != nil } }
 
+  /// One of its processes has failed, restarted or been stopped.
+  var hasSetback: Bool {
+    containers.contains {
+      ["BackOff", "Failed", "Stopped"].contains($0.phase) || $0.process?.processStatus.restarts ?? 0 > 0
+    }
+  }
+
   /// Whether it has been ready for so long, or has done its work.
   func isAvailable(after duration: Duration, at now: Timestamp) -> Bool {
     end == .completed || readySince.map { $0 + duration <= now } ?? false
