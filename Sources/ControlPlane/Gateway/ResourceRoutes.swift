@@ -168,6 +168,10 @@ extension Gateway {
           try set?.joined(by: resource, previous: previous) ?? resource, try kinds.require(resource.kind),
           previous: previous, among: together, by: caller)
       } catch let error as APIError { throw documents.count == 1 ? error : error.inDocument(index) }
+      guard let previous, let keeper = service(of: resource.kind) else { continue }
+      if try await keeper.hasNewImages(resources[place], previous: previous) {
+        resources[place].metadata.imageUpdates += 1
+      }
     }
     return (resources, order)
   }
@@ -189,6 +193,7 @@ extension Gateway {
   ) async throws -> Resource {
     var resource = ResourceSet.keepingMembership(resource, previous: previous)
     resource.metadata.node = previous?.metadata.node
+    resource.metadata.imageUpdates = previous?.metadata.imageUpdates ?? 0
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)
     if previous == nil, kind.hasData(resource) { try await requireDiskRoom(for: resource.metadata.owner) }

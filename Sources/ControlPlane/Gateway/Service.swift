@@ -39,6 +39,8 @@ public protocol Service: Sendable {
   /// may still be refused.
   /// - Parameter previous: the stored resource.
   func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource
+  /// Whether a tag in a resource stands for another image now than the one that its work would keep. Only `apply` asks.
+  func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool
   /// Refuses new resources that together exceed a limit of the service.
   ///
   /// - Parameter resources: at least one, of one kind and owner; they may not be validated yet.
@@ -77,6 +79,7 @@ extension Service {
   public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
+  public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool { false }
   public func requireRoom(for resources: [Resource]) async throws(APIError) {}
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
   public func rights(of resource: Resource) -> [NodeRight.Request] { [] }

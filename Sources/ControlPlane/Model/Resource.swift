@@ -63,7 +63,7 @@ public struct Metadata: Sendable, Equatable {
   public var annotations: [String: String]
   /// Set once at creation; a resource that is recreated under the same name gets a new one.
   public var uid: String
-  /// Starts at 1 and is incremented by each change of `spec` or `deletedAt`.
+  /// Starts at 1 and is incremented by each change of `spec`, `deletedAt` or ``imageUpdates``.
   public var generation: Int64
   /// The store's revision of the last write to this resource; used for optimistic concurrency control.
   public var revision: Int64
@@ -95,6 +95,14 @@ extension Metadata {
   public static let madeBy = "aether/made-by"
   /// An annotation of a resource that belongs to the connection of a command in the foreground.
   public static let attachedRun = "aether/run"
+  /// An annotation that only the daemon sets: how often an apply has found other images under the same names.
+  public static let imageUpdatesAnnotation = "aether/image-updates"
+
+  /// A change asks for new work, as one of `spec` does.
+  public var imageUpdates: Int {
+    get { annotations[Self.imageUpdatesAnnotation].flatMap { UInt32($0) }.map { Int($0) } ?? 0 }
+    set { annotations[Self.imageUpdatesAnnotation] = newValue > 0 ? String(newValue) : nil }
+  }
 }
 
 extension Resource {

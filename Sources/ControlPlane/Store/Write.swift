@@ -165,7 +165,7 @@ enum WriteRules {
     resource.metadata.node = current.metadata.node
     resource.metadata.annotations = wanted.metadata.annotations
     resource.metadata.finalizers = finalizers
-    if !isSame(wanted.spec, current.spec) {
+    if !isSame(wanted.spec, current.spec) || wanted.metadata.imageUpdates != current.metadata.imageUpdates {
       resource.spec = wanted.spec
       resource.metadata.generation += 1
     }

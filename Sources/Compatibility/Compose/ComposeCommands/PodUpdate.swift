@@ -38,26 +38,34 @@ struct PodUpdate: Sendable {
 
   private func present() async throws -> Pod? { try await application.pods().first { $0.name == name } }
 
-  private func resources(over before: Pod?, isStopped: Bool = false) -> [V1.Manifest] {
+  /// - Returns: the results for its values, and then for the pod.
+  private func declare(over before: Pod?, isStopped: Bool = false, isDryRun: Bool = false) async throws
+    -> [V1.ApplyResults.Result]
+  {
+    if keepsExisting, let before { return [try await scale(before, isStopped: isStopped, isDryRun: isDryRun)] }
     var pod = workload.pod
     var spec = workload.spec
-    var values = workload.values
-    if keepsExisting, let before {
-      values = []
-      spec = before.resource.podSpec.with([.replicas: spec[.replicas]])
-      pod.metadata.labels = before.resource.metadata.labels
-      pod.metadata.annotations = before.resource.metadata.annotations
-    } else if before?.resource.annotation(Self.filesAnnotation) != "" {
+    if before?.resource.annotation(Self.filesAnnotation) != "" {
       // A pod that was declared in another way is not changed just for this.
       pod.metadata.annotations[Self.filesAnnotation] = files.joined(separator: ",")
     }
     spec.stopped = isStopped ? true : nil
     pod.spec = spec.json
-    return values + [pod]
+    return try await application.apply(workload.values + [pod], isDryRun: isDryRun)
+  }
+
+  /// Not by `apply`, which would roll new images out.
+  private func scale(_ before: Pod, isStopped: Bool, isDryRun: Bool) async throws -> V1.ApplyResults.Result {
+    var pod = before.resource.without(.status)
+    pod.podSpec[.replicas] = workload.spec[.replicas]
+    pod.podSpec.stopped = isStopped ? true : nil
+    let path = Application.path(V1.Pod.kind, name) + (isDryRun ? "?dryRun=true" : "")
+    let after = V1.Resource(try await application.call("PUT", path, body: pod.json))
+    return .init(action: after.spec == before.resource.spec ? "unchanged" : "updated", resource: after)
   }
 
   private func wouldReplace(_ pod: Pod) async throws -> Bool {
-    let results = try await application.apply(resources(over: pod), isDryRun: true)
+    let results = try await declare(over: pod, isDryRun: true)
     return PodChange(pod, results: results, recreates: recreates, restarts: false).replacesCells
   }
 
@@ -70,7 +78,7 @@ struct PodUpdate: Sendable {
       before = nil
     }
     let isStopped = before == nil || before?.resource.podSpec.stopped == true
-    let results = try await application.apply(resources(over: before, isStopped: isStopped))
+    let results = try await declare(over: before, isStopped: isStopped)
     try await Waiting.poll(.now + .seconds(120)) {
       (try await application.get(V1.Pod.kind, name)?.isObserved != false, "pod \(name) is not being created")
     }
@@ -82,7 +90,7 @@ struct PodUpdate: Sendable {
   private func start(restarts: Bool) async throws -> Bool {
     let before = try await present()
     if let before, let grace, try await wouldReplace(before) { try await application.stop([before], grace: grace) }
-    let results = try await application.apply(resources(over: before))
+    let results = try await declare(over: before)
     let change = PodChange(before, results: results, recreates: recreates, restarts: restarts)
     switch change {
     case .created: Progress.print("pod \(name) created")

@@ -28,8 +28,10 @@ package enum PodChange: Sendable {
     let new = V1.Pod.schema.completed(after.podSpec)
     let hasNewValues = results.dropLast().contains { ($0.planned ?? $0.action) == "updated" }
     let hasNewImages = before.resource.annotation(Names.imagesAnnotation) != after.annotation(Names.imagesAnnotation)
+    let updates = Metadata.imageUpdatesAnnotation
+    let rollsImagesOut = before.resource.annotation(updates) != after.annotation(updates)
     // These fields are no part of a revision.
-    if old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped) {
+    if rollsImagesOut || old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped) {
       self = .updated
     } else if recreates || hasNewValues || hasNewImages || before.resource.podStatus.reason == "RolledBack" {
       self = .replaced(before)

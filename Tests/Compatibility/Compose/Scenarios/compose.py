@@ -222,6 +222,40 @@ def images_are_pinned_until_up_or_apply(node):
     node.sh("aether restart my-app-a")
     same(version("my-app-a/v3-1/a"), "2")
     until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
+
+    def revision():
+        return node.get("pod my-app-a")["status"]["revision"]
+
+    node.sh("aether get pod my-app-a -o yaml >pod.yaml")
+    same(node.sh("aether apply -f pod.yaml"), "pod my-app-a unchanged")
+    release(3)
+    node.sh("aether compose up -d --no-recreate")
+    assert "a new revision" in node.sh("aether diff -f pod.yaml", status=1)
+    same(revision(), 3)
+    same(node.sh("aether apply -f pod.yaml; aether apply -f pod.yaml --wait"), "pod my-app-a updated\npod my-app-a unchanged")
+    same((revision(), node.sh("aether exec my-app-a -- cat /version")), (4, "3"))
+
+    # Going back from an update that is stuck takes the new image, in one rollout.
+    first = """services:
+  a:
+    image: box
+    command: %s
+    read_only: true
+    stop_grace_period: 1ms
+    deploy: {update_config: {order: start-first, monitor: 1ms}}
+"""
+    compose(node, first % "sleep 1000")
+    node.sh("aether compose up -d; aether rollout status my-app-a")
+    compose(node, first % "no-such-program")
+    node.refuses("aether compose up -d", "cannot be started")
+    stuck = revision()
+    release(4)
+    compose(node, first % "sleep 1000")
+    node.sh("aether compose up -d")
+    same((revision(), node.sh("aether compose exec a cat /version")), (stuck + 1, "4"))
+    release(5)
+    node.sh("aether compose up -d")
+    same((revision(), node.sh("aether compose exec a cat /version")), (stuck + 2, "5"))
     node.sh("aether compose down; aether delete cell fixed")
     until(lambda: not os.listdir(node.root + "/images/holders"))
 

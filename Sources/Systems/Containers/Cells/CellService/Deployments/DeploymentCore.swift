@@ -115,7 +115,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
     let overdue = wanted > 0 ? judgeRollout(replicas, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
-    if let missing, wanted > 0, revisions.latest?.template != spec.template {
+    if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
       plan.isTransient = true
       return Progress(phase: "Pending", waitingFor: missing)
     }
@@ -136,12 +136,17 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return Progress(phase: "Failed", reason: "ContainerFailed", message: "\(failed.key.name): \(failed.problem)")
   }
 
+  /// An apply has found new images since the latest revision began.
+  private func hasNewImages(_ view: WorkloadView) -> Bool {
+    view.resource.metadata.imageUpdates != RevisionVersion.imageUpdates(of: revisions.latest?.version ?? "")
+  }
+
   /// Begins a revision if something has changed that replicas are made from.
   ///
   /// - Returns: the secret or config without which that cannot be said.
   private mutating func noteRevision(_ spec: Spec, hasEnded: Bool, _ view: WorkloadView) -> ValueReference? {
     // Work that is done is not repeated because of a new password.
-    if hasEnded, !isRestartWanted, revisions.latest?.template == spec.template { return nil }
+    if hasEnded, !isRestartWanted, !hasNewImages(view), revisions.latest?.template == spec.template { return nil }
     let values: String
     switch spec.references.version(in: view) {
     case .missing(let reference): return reference
@@ -150,13 +155,14 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if isRestartWanted { restartCount += 1 }
     defer { isRestartWanted = false }
     let approval = view.resource.metadata.approval ?? ""
-    let version = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)")).text
+    let fingerprint = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)"))
+    let version = RevisionVersion.text(fingerprint, imageUpdates: view.resource.metadata.imageUpdates)
     guard version != revisions.latest?.version else { return nil }
     let cause =
       if let latest = revisions.latest {
         latest.template != spec.template
           ? "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
-          : isRestartWanted ? "restart" : Self.valuesCause
+          : isRestartWanted ? "restart" : hasNewImages(view) ? "changed an image" : Self.valuesCause
       } else { "created" }
     revisions.add(version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, at: view.now)
     return nil

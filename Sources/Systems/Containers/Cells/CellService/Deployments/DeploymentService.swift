@@ -47,6 +47,13 @@ public struct DeploymentService: Service {
     return resource
   }
 
+  public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool {
+    guard let pins = replicas.pins[resource.kind] else { return false }
+    do { return try await pins.areOutdated(for: resource, previous: previous, in: replicas.store) } catch {
+      throw error.apiError
+    }
+  }
+
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     DeploymentDriver.templates.first { $0.definition.kind == resource.kind }?.accesses(of: resource) ?? []
   }

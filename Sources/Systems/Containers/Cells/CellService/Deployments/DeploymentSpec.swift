@@ -112,7 +112,8 @@ extension ReplicaTemplate {
     }
     if new.isStopped { return old.isStopped ? nil : "its replicas stop" }
     if old.isStopped { return "its replicas start" }
-    if new.template.fingerprint != old.template.fingerprint {
+    let hasNewImages = resource.metadata.imageUpdates != previous.metadata.imageUpdates
+    if hasNewImages || new.template.fingerprint != old.template.fingerprint {
       return "a new revision replaces its replicas one by one" + (new.surge == 0 ? "; each stops first" : "")
         + (hasOwnFiles(previous) ? CellKind.lossOfFiles : "")
     }

@@ -1,6 +1,7 @@
 import ContainersSchema
 import Images
 import Model
+import Store
 
 /// All replicas of a revision run the images that its first one got, whatever the tags stand for later.
 ///
@@ -34,6 +35,29 @@ extension ImagePins {
       else { continue }
       pin(digest, owner: cell.metadata.owner, as: key, of: whole.metadata.uid)
     }
+  }
+
+  /// Whether a declaration would keep a revision, or return to one, whose images are no longer those of their tags.
+  /// Any other declaration begins a revision that resolves them anyway.
+  func areOutdated(for whole: Resource, previous: Resource, in store: ResourceStore) async throws(StoreError) -> Bool {
+    guard let kind = DeploymentDriver.templates.first(where: { $0.definition.kind == whole.kind }),
+      case let template = kind.init(whole.spec).fingerprint,
+      let revision = previous.deploymentStatus.history.last(where: { $0.template == template }),
+      // Otherwise its replicas are replaced in any case.
+      RevisionVersion.imageUpdates(of: revision.version) == previous.metadata.imageUpdates
+    else { return false }
+    for tag in Set(kind.parts(of: whole).compactMap(\.resource.imageTag)) {
+      guard let present = try? images.image(tag, owner: whole.metadata.owner).digest else { continue }
+      var used = digest(Self.key(tag, resolvedAt: revision.imageTime), of: previous.metadata.uid)
+      // A revision that was superseded has no pins, but may still have replicas.
+      if used == nil {
+        used = try await store.all(kind: V1.Cell.kind, inside: previous.key).first {
+          $0.imageTag == tag && $0.metadata.labels[Replica.versionLabel] == revision.version && !$0.isDeleting
+        }?.pinnedImage
+      }
+      if let used, used != present { return true }
+    }
+    return false
   }
 
   static func revisionsNeed(_ whole: Resource, _ key: String) -> Bool {

@@ -3,6 +3,17 @@ import Control
 import JSON
 import Model
 
+/// The text that identifies all that the replicas of a revision are made from.
+enum RevisionVersion {
+  static func text(_ fingerprint: Fingerprint, imageUpdates: Int) -> String {
+    fingerprint.text + (imageUpdates > 0 ? ".\(imageUpdates)" : "")
+  }
+
+  static func imageUpdates(of version: String) -> Int {
+    version.split(separator: ".").dropFirst().last.flatMap { Int($0) } ?? 0
+  }
+}
+
 /// What a deployment or a pod has rolled out, oldest first. Kept in its status.
 struct Revisions<Template: ReplicaTemplate>: Sendable {
   static var countMax: Int { 10 }
