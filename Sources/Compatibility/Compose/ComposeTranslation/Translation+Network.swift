@@ -55,7 +55,9 @@ extension Translation {
       if hosts[parts[0]] != nil { findings.warn(entry.place, "a name has one address here: the last") }
       if parts[1] == "host-gateway" {
         findings.warn(
-          entry.place, "the node's ports are closed to services, except those of network.allow in aetherd.yaml")
+          entry.place,
+          "the node's ports are closed to services, except those that you publish to other hosts and those of "
+            + "network.allow in aetherd.yaml")
       }
       hosts[parts[0]] = parts[1] == "host-gateway" ? "gateway" : .string(parts[1])
     }

@@ -138,7 +138,7 @@ extension CellNetworks {
       return NameMessage.reply(to: message, question, .serverFailure, reason: "no name server of the node answered")
     }
     let addresses = NameMessage.addresses(reply, question)
-    if let own = addresses.first(where: { isGuarded($0.address) }) {
+    if let own = addresses.first(where: { isGuarded($0.address) && !hasOwnPort(at: $0.address, for: id) }) {
       return NameMessage.reply(
         to: message, question, .noSuchName,
         reason: "\(question.name) resolves to \(own.address), an address of the node")

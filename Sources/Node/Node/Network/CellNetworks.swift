@@ -67,6 +67,8 @@ final class CellNetworks: Sendable {
     var usedAddresses: Set<IPNetwork> = []
     /// Ports that the kernel forwards, by cell.
     var direct: [String: Set<PublishedPort>] = [:]
+    /// Open ports that other hosts can reach, by cell.
+    var published: [String: OwnPorts] = [:]
     /// Healthy services, by cell.
     var services: [String: [AnnouncedService]] = [:]
     /// The common host name of replicas that serve, by cell.
@@ -208,6 +210,7 @@ final class CellNetworks: Sendable {
     for group in state.groups.values where group.routedCount > 0 { text += rules.adding(group: group.number) }
     for member in state.members.values { text += rules.adding(present(member)) }
     if !state.direct.isEmpty { text += directRules(state) }
+    text += rules.opening(state.published)
     if state.forwarding != .init() { text += Forwarding.rules(state.forwarding) }
     (state.pending, state.isStale) = ("", true)
     do throws(SystemError) { try PacketFilter.apply(text) } catch { throw NodeError(error, step: "network") }

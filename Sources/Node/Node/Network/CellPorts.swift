@@ -89,7 +89,12 @@ extension Cell {
     }
     if life != .running { closePorts() }
     alignDirectPorts()
+    announcePorts()
     return faults
+  }
+
+  private func announcePorts() {
+    context.networks.announce(Set(openPorts.values.map(\.port).filter(\.isPublic)), of: id, owner: configuration.owner)
   }
 
   private func closePorts(otherThan wanted: [PublishedPort]) async {
@@ -157,6 +162,8 @@ extension Cell {
     }
     openPorts = [:]
     waitingPorts = [:]
+    // Those of a cell that goes on without the daemon stay open.
+    if life != .running { announcePorts() }
     context.networks.announce(replica: id, of: nil)
     context.clients.setServing(id, false)
   }

@@ -14,10 +14,9 @@ extension FilterRules {
     var admitted: [String] = []
     for (port, addresses) in ports {
       guard let host = IPNetwork(address: port.hostAddress) else { continue }
-      let isAny = host.address.allSatisfy { $0 == 0 }
       // `::` takes the port for both families.
-      for address in addresses where address.isIPv6 == host.isIPv6 || (isAny && host.isIPv6) {
-        let place = isAny ? "meta nfproto ipv\(digit(address))" : "\(family(host)) daddr \(host)"
+      for address in addresses where address.isIPv6 == host.isIPv6 || (host.isAny && host.isIPv6) {
+        let place = host.isAny ? "meta nfproto ipv\(digit(address))" : "\(family(host)) daddr \(host)"
         targets["\(place) tcp dport \(port.hostPort)", default: []].append(
           "dnat \(family(address)) to \(address.isIPv6 ? "[\(address)]" : "\(address)"):\(port.cellPort)")
         admitted.append("ct status dnat \(family(address)) daddr \(address) tcp dport \(port.cellPort) accept")

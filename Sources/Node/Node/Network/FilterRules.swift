@@ -75,7 +75,8 @@ struct FilterRules {
       "chain input { type filter hook input priority -10; policy accept;", "iifname != \(links) accept",
       "ct state established,related accept",
     ]
-    lines += both("@outward# jump allowed") + [refusal, "}"]
+    lines += both("@outward# jump allowed") + both("@outward# meta pkttype host jump published") + [refusal, "}"]
+    lines += ["chain published {", "}"]
     lines += ["chain outside {", "jump allowed"] + refusals(IPNetwork.guarded + pools) + both("vmap @lists#")
     lines += refusals(IPNetwork.private) + ["accept", "}"]
     // Between members the kernel would hold an ICMP error back, since it has just tried to send a redirect.

@@ -385,6 +385,61 @@ def policies_and_owners(node):
 
 
 @scenario
+def own_ports_at_the_address_of_the_node(node):
+    world = World(node)
+    bob = "AETHER_TOKEN=" + node.sh("aether user add bob >&2; aether user token bob")
+    ports = [
+        {"port": 80, "hostPort": 8080, "hostAddress": "0.0.0.0", "loopback": False},
+        {"port": 53, "hostPort": 8053, "hostAddress": NODE, "protocol": "udp", "loopback": False},
+        {"port": 80, "hostPort": 8081},
+    ]
+    world.apply(
+        network("lan", range="172.27.0.0/24"),
+        network("strict", policy={"default": "deny"}),
+        cell("web", "lan", ports=ports, egress="all"),
+        cell("client", "lan", address="172.27.0.9", egress="all"),
+        cell("listed", "lan", egress=[{"to": "shop.test"}]),
+        cell("closed", "lan"),
+        cell("ruled", "strict", egress="all"),
+        cell("loose", "undeclared", egress="all"),
+    )
+    world.apply(network("lan"), cell("guest", "lan", egress="all"), user=bob)
+    web, client, listed, *others = world.cells("web", "client", "listed", "closed", "ruled", "loose")
+    others += world.cells("guest", user=bob)
+    server = web.listen(80)
+    world.here.listen(22)
+    world.here.serve_names(NODE)
+
+    def check():
+        for place, address in [(client, NODE), (client, "172.27.0.1"), (web, NODE)]:
+            with place.connect(address, 8080) as sender, server.accept()[0] as receiver:
+                talk(sender, receiver)
+                talk(receiver, sender)
+                same(receiver.getpeername()[0], "::ffff:" + sender.getsockname()[0])
+        same([client.reaches(NODE, port) for port in (22, 8081)], [False] * 2)
+        same([place.reaches(NODE, 8080) for place in [listed, *others]], [False] * 5)
+
+    check()
+    with web.datagrams(53) as heard, client.datagrams(0) as sender:
+        sender.connect((NODE, 8053))
+        sender.send(b"?")
+        heard.sendto(b"!", heard.recvfrom(9)[1])
+        same(sender.recv(9), b"!")
+    node.daemon.terminate()
+    node.daemon.wait()
+    check()
+    world.restart()
+    check()
+    same([place.resolve("shop.test") for place in [client, listed, *others]], [[NODE]] * 2 + [None] * 4)
+    same([listed.reaches(NODE, port) for port in (8080, 22)], [True, False])
+
+    # The port does not stay open for the next program that takes it.
+    node.sh("aether delete cell web")
+    assert "dport 8080" not in world.here.sh("nft list ruleset")
+    same(client.resolve("shop.test"), None)
+
+
+@scenario
 def a_member_sends_only_as_itself(node):
     world = World(node)
     world.apply(
