@@ -123,6 +123,7 @@ int fail(struct failure *failure, uint32_t step, const char *detail);
 int new_mount(const char *type, const char *options, unsigned attributes);  // a detached mount
 // open(2) for paths that the cell controls: a link to /proc/self/fd would lead to the supervisor's directories of the node.
 int open_in_cell(const char *path, int flags);
+// Runs again for each restart of a container (remount.c), with the capabilities that build_cell has kept.
 int build_root(const struct ai_setup *setup, struct failure *failure);
 
 // pod.c

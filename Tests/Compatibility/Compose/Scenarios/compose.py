@@ -82,7 +82,7 @@ def an_application_from_up_to_down(node):
   side:
     image: box
     command: sleep 1000
-    network_mode: service:web
+    network_mode: container:the_web
   tool: {image: box, profiles: [tools], depends_on: [web]}
 networks: {back: {internal: true}}
 volumes: {www: }
@@ -112,6 +112,7 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         "hunter$2 web t0ken 400\nhello you",
     )
     node.refuses("aether compose exec web touch /x", "Read-only")
+    same(node.sh("aether compose exec web sh -c 'ulimit -Sn; ulimit -Hn'").split(), ["100", "200"])
     same(node.sh("aether compose exec web hostname -f"), "www.example.test")
     address = node.sh("aether compose exec store hostname -i")
     for name in ["my_app-store-1", "store.my_app_back"]:
@@ -221,6 +222,40 @@ def images_are_pinned_until_up_or_apply(node):
     node.sh("aether restart my-app-a")
     same(version("my-app-a/v3-1/a"), "2")
     until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
+
+    def revision():
+        return node.get("pod my-app-a")["status"]["revision"]
+
+    node.sh("aether get pod my-app-a -o yaml >pod.yaml")
+    same(node.sh("aether apply -f pod.yaml"), "pod my-app-a unchanged")
+    release(3)
+    node.sh("aether compose up -d --no-recreate")
+    assert "a new revision" in node.sh("aether diff -f pod.yaml", status=1)
+    same(revision(), 3)
+    same(node.sh("aether apply -f pod.yaml; aether apply -f pod.yaml --wait"), "pod my-app-a updated\npod my-app-a unchanged")
+    same((revision(), node.sh("aether exec my-app-a -- cat /version")), (4, "3"))
+
+    # Going back from an update that is stuck takes the new image, in one rollout.
+    first = """services:
+  a:
+    image: box
+    command: %s
+    read_only: true
+    stop_grace_period: 1ms
+    deploy: {update_config: {order: start-first, monitor: 1ms}}
+"""
+    compose(node, first % "sleep 1000")
+    node.sh("aether compose up -d; aether rollout status my-app-a")
+    compose(node, first % "no-such-program")
+    node.refuses("aether compose up -d", "cannot be started")
+    stuck = revision()
+    release(4)
+    compose(node, first % "sleep 1000")
+    node.sh("aether compose up -d")
+    same((revision(), node.sh("aether compose exec a cat /version")), (stuck + 1, "4"))
+    release(5)
+    node.sh("aether compose up -d")
+    same((revision(), node.sh("aether compose exec a cat /version")), (stuck + 2, "5"))
     node.sh("aether compose down; aether delete cell fixed")
     until(lambda: not os.listdir(node.root + "/images/holders"))
 
