@@ -21,6 +21,9 @@ import Testing
     ("deploy: {restart_policy: {condition: 'no'}}", "restart", "{'policy':'never'}"),
     ("cap_drop: [ALL], cap_add: [cap_chown]", "capabilities", "['CHOWN']"),
     ("user: web, cap_add: [KILL]", "capabilities", "['KILL']"),
+    ("init: true", "init", "true"),
+    ("security_opt: [no-new-privileges]", "noNewPrivileges", "true"),
+    ("privileged: true, cap_add: [ALL]", "privileged", "true"),
     ("mem_limit: 1m, memswap_limit: 3m, cpus: .5", "limits", "{'memory':1048576,'swap':2097152,'cpu':'500m'}"),
     ("stop_signal: 37", "stop", "{'signal':'SIGRTMIN+3','gracePeriod':'10s'}"),
     ("gpus: all, devices: ['a.b/c=0:1']", "devices", "[{'source':'a.b/c=0:1'},{'source':'gpu=all'}]"),
@@ -89,6 +92,19 @@ import Testing
     #expect(result.workloads[0].spec.network?.dns == ["127.0.0.1", "192.0.2.53", "10.0.0.1"])
     #expect(result.findings.errors.isEmpty && result.findings.warnings.count == 1)
     #expect(translation("dns: pihole").findings.errors.count == 1)
+  }
+
+  @Test(arguments: [("container_name: tunnel", "tunnel"), ("", "app-vpn-1"), ("", "app_vpn_1")])
+  func theNetworkOfAContainerIsThatOfItsService(fields: String, name: String) {
+    let text = "services: {a: {image: x, network_mode: 'container:\(name)'}, vpn: {image: x, \(fields)}}"
+    let result = Translation(project(text), Surroundings())
+    #expect(result.findings.errors.isEmpty)
+    #expect(result.workloads.map { $0.spec.containers.map(\.name) } == [["vpn", "a"]])
+  }
+
+  @Test func containersOfOtherProjectsAreRefused() {
+    let errors = translation("network_mode: 'container:vpn'").findings.errors
+    #expect(errors.count == 1 && errors[0].message.hasPrefix("is not a container of this project"))
   }
 
   @Test func namesThatBecomeEqualAreRefused() {

@@ -1,5 +1,6 @@
 """What a container gets of the node: user ids, devices, folders and its own control groups."""
 
+import itertools
 import json
 import os
 
@@ -86,9 +87,9 @@ def any_user_id(node):
             for first, count in zip(numbers[3::3], numbers[4::3], strict=True)
         ]
     outside.sort()
-    assert all(
-        end <= first for (_, end), (first, _) in zip(outside, outside[1:], strict=False)
-    ), outside
+    assert all(end <= first for (_, end), (first, _) in itertools.pairwise(outside)), (
+        outside
+    )
 
     node.sh("mkdir out")
     run(node, "-v ./out:/out", "touch /out/file; chown 1987654321 /out/file")
