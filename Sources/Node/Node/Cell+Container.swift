@@ -23,17 +23,13 @@ extension ProcessConfiguration {
 extension CellConfiguration {
   /// A step of the mount plan as a container needs it, whose supervisor repeats the steps at each restart.
   func adapted(_ step: MountStep) -> MountStep {
-    guard isContainer else { return step }
+    guard isContainer, step.operation == AI_MOUNT_BIND else { return step }
     var step = step
-    if exposure.isPrivileged, ["cgroup", "cgroup2"].contains(step.source) { step.attributes.remove(.readOnly) }
-    guard step.operation == AI_MOUNT_BIND else { return step }
     // The links in these paths were resolved and checked when the cell was created. A later one could lead anywhere.
     for case .bind(let source, _, _, _, _) in mounts where source == step.source {
       step.options += ",nosymlinks"
       return step
     }
-    // Nobody has asked for this very device, and it may be unplugged.
-    if exposure.isPrivileged, step.source.hasPrefix("/dev/") { step.options += "," + AI_BIND_OPTIONAL }
     return step
   }
 }

@@ -95,12 +95,13 @@ extension CellConfiguration {
 }
 
 extension MountPlan {
-  /// /sys/fs/cgroup, read-only, with nothing but the groups of the cell.
-  static func groups(_ group: Cgroup) -> [MountStep] {
+  /// /sys/fs/cgroup, with nothing but the groups of the cell.
+  static func groups(_ group: Cgroup, isWritable: Bool) -> [MountStep] {
     let top = "/sys/fs/cgroup"
     let closed: MountStep.Attributes = [.noSetUser, .noDevices, .noExecute]
+    let access: MountStep.Attributes = isWritable ? [] : .readOnly
     if group.driver.needsLeaf {
-      return [MountStep(AI_MOUNT_FILE_SYSTEM, [closed, .readOnly], source: "cgroup2", target: top)]
+      return [MountStep(AI_MOUNT_FILE_SYSTEM, [closed, access], source: "cgroup2", target: top)]
     }
     var steps = [MountStep(AI_MOUNT_FILE_SYSTEM, closed, source: "tmpfs", target: top, options: "mode=755,size=4k")]
     var names: Set<Substring> = []
@@ -108,12 +109,12 @@ extension MountPlan {
       guard let directory = group.legacyDirectory(controller),
         let name = group.driver.hierarchy.legacy[controller]?.split(separator: "/").last, names.insert(name).inserted
       else { continue }
-      steps.append(MountStep(AI_MOUNT_BIND, [closed, .readOnly, .create], source: directory, target: "\(top)/\(name)"))
+      steps.append(MountStep(AI_MOUNT_BIND, [closed, access, .create], source: directory, target: "\(top)/\(name)"))
       // Such as cpu and cpuacct for cpu,cpuacct.
       for alias in name.split(separator: ",") where alias != name {
         steps.append(MountStep(AI_MOUNT_LINK, source: String(name), target: "\(top)/\(alias)"))
       }
     }
-    return steps + [MountStep(AI_MOUNT_READ_ONLY, target: top, options: AI_BIND_TOP_ONLY)]
+    return isWritable ? steps : steps + [MountStep(AI_MOUNT_READ_ONLY, target: top, options: AI_BIND_TOP_ONLY)]
   }
 }

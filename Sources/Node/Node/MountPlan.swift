@@ -116,7 +116,7 @@ struct MountPlan {
           [cell.exposure.isPrivileged ? [] : .readOnly, .noSetUser, .noDevices, .noExecute, .create],
           source: "sysfs", target: "/sys")
         : MountStep(AI_MOUNT_BIND, [.recursive, .readOnly, .create], source: "/sys", target: "/sys"))
-    if ownSys, cell.showsGroups, let group { steps += MountPlan.groups(group) }
+    if ownSys, cell.showsGroups, let group { steps += MountPlan.groups(group, isWritable: cell.exposure.isPrivileged) }
     steps += devices
     if cell.ownsKernel {
       steps += ["/sys", "/dev"].map { MountStep(AI_MOUNT_BIND, .recursive, source: $0, target: $0) }

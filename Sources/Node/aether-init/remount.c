@@ -41,13 +41,12 @@ int prepare_remount(struct ai_setup *setup, struct failure *failure) {
   return (own_mounts = open_mounts()) < 0 ? fail(failure, AI_STEP_NAMESPACE, "mount") : 0;
 }
 
-// Secrets are mounted empty, since their values may have changed since the setup. Needs the node's mounts.
+// Secrets are mounted empty, since their values may have changed since the setup.
 static void choose_steps(struct ai_setup *setup) {
   setup->mount_count = 0;
   for (uint32_t i = 0; i < cell.setup->mount_count; i++) {
     const struct ai_mount *mount = &cell.setup->mounts[i];
     if (mount->op == AI_MOUNT_SECRET) continue;
-    if (mount->op == AI_MOUNT_BIND && strstr(mount->options, AI_BIND_OPTIONAL) && access(mount->source, F_OK)) continue;
     if (mount->op == AI_MOUNT_SECRET_FILE) memset((char *)mount->options, '0', strcspn(mount->options, " "));
     setup->mounts[setup->mount_count++] = *mount;
   }
