@@ -274,8 +274,7 @@ static int resolve_user(struct ai_spawn *request) {
   int has_group = group && *group;
   if (has_group && resolve_groups(request, login, group)) return -1;
   // As a supplementary group it survives a set-group-id program, which could otherwise be used to get rid of it.
-  if (request->flags & (AI_SPAWN_LISTED_GROUPS | AI_SPAWN_NO_LISTED_GROUPS) && request->group_count < AI_GROUPS_MAX)
-    request->groups[request->group_count++] = request->gid;
+  if (request->group_count < AI_GROUPS_MAX) request->groups[request->group_count++] = request->gid;
   int adds_listed = request->flags & AI_SPAWN_LISTED_GROUPS || (!has_group && !(request->flags & AI_SPAWN_NO_LISTED_GROUPS));
   return *login && adds_listed ? resolve_groups(request, login, NULL) : 0;
 }
@@ -291,8 +290,8 @@ static int become_user(struct ai_spawn *request) {
   uint32_t group = request->gid == AI_GROUP_OF_USER ? account.group : request->gid;
   if (syscall(SYS_setgroups, (size_t)request->group_count, request->groups)) {
     // Not permitted in a user namespace created without privileges; then there are no supplementary groups worth
-    // dropping.
-    if (errno != EPERM || request->group_count) return -1;
+    // dropping, and a user that was given by name can do without its own.
+    if (errno != EPERM || request->group_count > (request->user_name ? 1u : 0u)) return -1;
   }
   if (syscall(SYS_setresgid, group, group, group)) return -1;
   if (request->uid && prctl(PR_SET_KEEPCAPS, 1, 0, 0, 0)) return -1;
