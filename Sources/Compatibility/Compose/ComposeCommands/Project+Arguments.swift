@@ -122,6 +122,10 @@ extension Surroundings {
       guard stat(path, &status) == 0 else { return errno == ENOENT ? .missing : .file }
       return status.st_mode & S_IFMT == S_IFDIR ? .directory : status.st_mode & 0o100 == 0 ? .file : .program
     }
+    surroundings.isPrivateFile = { path in
+      var status = stat()
+      return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG && status.st_mode & 0o004 == 0
+    }
     return surroundings
   }
 }

@@ -130,6 +130,9 @@ enum UpCommand {
         of: workloads.filter(isNamed), services: named, grace: grace, in: preparation.application)
     }
     try await preparation.createShared()
+    if try await preparation.application.pods().isEmpty {
+      for line in Translation.generalDifferences { Progress.print("note: " + line) }
+    }
     let updates = workloads.map { workload in
       var update = PodUpdate(workload, preparation)
       update.recreates =

@@ -16,6 +16,8 @@ public struct Surroundings: Sendable {
   public var isAdministrator = false
   public var hasIPv6 = false
   public var entry: @Sendable (String) -> Entry = { _ in .missing }
+  /// Whether it is a file that not everybody may read.
+  public var isPrivateFile: @Sendable (String) -> Bool = { _ in false }
   public var read: @Sendable (String) throws(APIError) -> [UInt8]? = { _ in nil }
 
   public init() {}
@@ -71,6 +73,7 @@ public struct Translation: Sendable {
       Self.check(build: service, &findings)
       values = []
       let member = Member(name: name, service: service, container: container(name, service), values: values)
+      warnOfDifferences(in: member)
       let host = service["network_mode"]?.text.flatMap { $0.hasPrefix("service:") ? String($0.dropFirst(8)) : nil }
       let index = host.flatMap { groupByService[$0] } ?? groups.count
       if index == groups.count { groups.append([]) }

@@ -1,0 +1,49 @@
+import ComposeFormat
+import ContainersSchema
+import DockerSyntax
+import OperationsSchema
+
+/// What is accepted, but deliberately does not behave as in Docker. The manual has a table of these, against which
+/// compose_differential.py checks the messages.
+extension Translation {
+  /// The differences that no field asks for, and that every project therefore meets.
+  public static let generalDifferences = [
+    "unlike in Docker, root is not the host's root, mounts are nosuid but never noexec, host names are not IDs, "
+      + "the name server is 127.0.0.53, and there is no /.dockerenv",
+    "stop signals can reach child processes, /dev/shm outlives a restart, anonymous volumes outlive down, and all "
+      + "services start after a reboot; see \"Differences from Docker\" in the Compose reference",
+  ]
+
+  mutating func warnOfDifferences(in member: Member) {
+    let service = member.service
+    let targets = Set(member.container.mounts.map(\.target))
+    if let field = service["read_only"], field.flag == true, !targets.isSuperset(of: ["/run", "/tmp"]) {
+      findings.warn(field.place, "/run and /tmp stay writable, and start empty; list both in tmpfs to say so")
+    }
+    if let field = service["extra_hosts"], !field.items.isEmpty {
+      findings.warn(field.place, "these names resolve by DNS, and are not in /etc/hosts")
+    }
+    warnOfCapabilities(in: member)
+    for section in ["secrets", "configs"] {
+      for item in service[section]?.items ?? [] where item["mode"] == nil {
+        let declaration = project.declarations[section]?[item["source"]?.text ?? ""]
+        guard let path = declaration?["file"]?.text, surroundings.isPrivateFile(path) else { continue }
+        findings.warn(
+          item.place, "every user in the container can read its copy of this private file; write uid and mode")
+      }
+    }
+  }
+
+  private mutating func warnOfCapabilities(in member: Member) {
+    let service = member.service
+    guard let added = service["cap_add"], !added.items.isEmpty, service["privileged"]?.flag != true else { return }
+    if DockerSyntax.capabilityNames(added.words).contains("SYS_ADMIN"), !service.sharesUsers {
+      findings.warn(added.place, "SYS_ADMIN allows mount only with userns_mode: host")
+    }
+    let image = surroundings.images[member.container.image ?? ""]?.configuration
+    let user = service["user"]?.filled?.text ?? image?.user ?? ""
+    if !["", "0", "root"].contains(user.prefix { $0 != ":" }) {
+      findings.warn(added.place, "the service's user holds these capabilities itself; in Docker, only root does")
+    }
+  }
+}
