@@ -100,6 +100,7 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("debian-image", ["scripts/testing/debian-image"]),
         Job("device-kernel", ["scripts/testing/device-kernel"]),
         Job("helm", ["scripts/dependencies/setup-helm"]),
+        Job("compose", ["scripts/dependencies/setup-compose"]),
         Job("rclone", ["scripts/dependencies/setup-rclone"]),
         Job("guest", ["scripts/building/guest-image", str(BUILD)], ["programs"]),
     ]
