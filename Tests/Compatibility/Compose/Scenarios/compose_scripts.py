@@ -59,6 +59,7 @@ def inspecting_and_controlling(node):
         [{"Name": "shop", "Status": "running(3)", "ConfigFiles": node.folder + "/compose.yaml"}],
     )
     same(node.sh("aether compose port web 80"), f"0.0.0.0:{port}")
+    node.refuses("aether scale web 2", "did you mean shop-web?")
     node.refuses("aether compose port web 81", "it publishes 80/tcp")
     same("sha256:" + node.sh("aether compose images -q"), json.loads(node.sh("aether image list -o json"))["items"][0]["digest"])
     rows = [line.split(None, 9) for line in node.sh("aether compose top worker").splitlines()[1:]]
@@ -87,6 +88,18 @@ def exit_statuses(node):
     node.sh("aether compose wait tests", status=3)
     node.sh("CODE=0 aether compose up -t 0 --abort-on-container-exit")
     node.sh("CODE=0 aether compose up --no-deps --abort-on-container-failure seed tests")
+
+    # An exit counts although the daemon was down when it happened.
+    node.sh("aether compose down -t 0")
+    declare(node, {"tests": shell("until test -e /here/go; do sleep 0.1; done; exit 5", volumes=["./here:/here"])})
+    up = node.spawn("aether compose up --exit-code-from tests", stderr=subprocess.PIPE)
+    said = Collected(up.stderr)
+    said.until(lambda line: line == "service tests started\n")
+    node.kill()
+    said.until(lambda line: "retrying for 120 seconds" in line)
+    node.sh("touch here/go")
+    node.start()
+    same(up.wait(), 5)
 
     node.sh("aether compose down -t 0")
     declare(node, {"seed": shell("exit ${CODE}"), "db": IDLE | {"depends_on": {"seed": after["seed"]}}})

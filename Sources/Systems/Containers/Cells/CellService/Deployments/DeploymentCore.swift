@@ -24,6 +24,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var awakeSince: Timestamp?
   /// By the uids of replicas. One that has moved, or lost its node, has the whole time again to get ready.
   private var stays: [String: (node: String?, since: Timestamp)] = [:]
+  /// The uids of the replicas that have been ready since they were started.
+  private var wereReady: Set<String> = []
   /// By the uids of ready replicas.
   private var sightings: [String: (readySince: Timestamp, at: Timestamp)] = [:]
 
@@ -59,6 +61,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       let stay = stays[replica.uid] ?? (replica.node, startedAt)
       new[replica.uid] = stay.node == replica.node ? stay : (replica.node, view.now)
     }
+    wereReady = Set(replicas.filter { $0.readySince != nil || wereReady.contains($0.uid) }.map(\.uid))
     let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
@@ -112,13 +115,13 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
     let overdue = wanted > 0 ? judgeRollout(replicas, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
-    if let missing, wanted > 0, revisions.latest?.template != spec.template {
+    if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
       plan.isTransient = true
       return Progress(phase: "Pending", waitingFor: missing)
     }
     if let end = end(of: replicas, wanted) { return end }
-    return overdue.map { Progress(phase: "Failed", reason: "RolloutFailed", message: $0, isUpdated: false) }
-      ?? progress(replicas, wanted, view)
+    if let overdue { return Progress(phase: "Failed", reason: "RolloutFailed", message: overdue, isUpdated: false) }
+    return progress(replicas, wanted, spec, view, &plan)
   }
 
   /// `nil` unless all replicas have ended for good, and no other follows.
@@ -133,12 +136,17 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return Progress(phase: "Failed", reason: "ContainerFailed", message: "\(failed.key.name): \(failed.problem)")
   }
 
+  /// An apply has found new images since the latest revision began.
+  private func hasNewImages(_ view: WorkloadView) -> Bool {
+    view.resource.metadata.imageUpdates != RevisionVersion.imageUpdates(of: revisions.latest?.version ?? "")
+  }
+
   /// Begins a revision if something has changed that replicas are made from.
   ///
   /// - Returns: the secret or config without which that cannot be said.
   private mutating func noteRevision(_ spec: Spec, hasEnded: Bool, _ view: WorkloadView) -> ValueReference? {
     // Work that is done is not repeated because of a new password.
-    if hasEnded, !isRestartWanted, revisions.latest?.template == spec.template { return nil }
+    if hasEnded, !isRestartWanted, !hasNewImages(view), revisions.latest?.template == spec.template { return nil }
     let values: String
     switch spec.references.version(in: view) {
     case .missing(let reference): return reference
@@ -147,13 +155,14 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if isRestartWanted { restartCount += 1 }
     defer { isRestartWanted = false }
     let approval = view.resource.metadata.approval ?? ""
-    let version = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)")).text
+    let fingerprint = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)"))
+    let version = RevisionVersion.text(fingerprint, imageUpdates: view.resource.metadata.imageUpdates)
     guard version != revisions.latest?.version else { return nil }
     let cause =
       if let latest = revisions.latest {
         latest.template != spec.template
           ? "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
-          : isRestartWanted ? "restart" : Self.valuesCause
+          : isRestartWanted ? "restart" : hasNewImages(view) ? "changed an image" : Self.valuesCause
       } else { "created" }
     revisions.add(version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, at: view.now)
     return nil
@@ -271,7 +280,19 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     replicas.isEmpty ? nil : command(.remove(replicas))
   }
 
-  private func progress(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView) -> Progress {
+  /// Whether a replica is on its way to being ready for the first time, and nothing has gone wrong so far.
+  private func isStarting(_ replica: Replica, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan) -> Bool {
+    let deadline = (stays[replica.uid]?.since ?? replica.createdAt) + spec.timeout
+    guard !wereReady.contains(replica.uid), replica.nodeProblem == nil, !replica.hasSetback, view.now < deadline else {
+      return false
+    }
+    plan.wake(at: deadline)
+    return true
+  }
+
+  private func progress(_ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan)
+    -> Progress
+  {
     guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
       return replicas.isEmpty
         ? Progress(phase: "Stopped", reason: "Stopped", message: "scaled to 0 replicas")
@@ -295,7 +316,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if let waiting, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
-    if latest.outcome == .rollingOut || replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted {
+    let isIncomplete = replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted
+    let areStarting = !unready.isEmpty && unready.allSatisfy { isStarting($0, spec, view, &plan) }
+    if latest.outcome == .rollingOut || isIncomplete || areStarting {
       return Progress(
         phase: "Progressing", reason: waiting?.nodeProblem ?? "RollingOut", message: message, isUpdated: false)
     }
