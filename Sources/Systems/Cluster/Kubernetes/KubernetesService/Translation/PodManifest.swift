@@ -68,6 +68,8 @@ struct PodManifest {
     let grace = workload.main.reduce(drain) { $0 + $1.process.processSpec.stop.gracePeriod.wholeSeconds }
     let hostname = (cell.cellSpec.hostname ?? ResourceName.leaf(cell.metadata.name)).lowercased()
     let hasInit = workload.containers.contains { $0.cell.cellSpec.hasInit == true }
+    // The pause container is then process 1, and reaps orphans.
+    let sharesPids: JSON? = hasInit ? .bool(true) : .none
     return try hardened().with([
       "initContainers": .list(initial), "containers": .array(main), "hostname": .string(hostname),
       "volumes": .list(volumes.members.map { $0.value.with(["name": .string($0.name)]) }),
@@ -75,8 +77,7 @@ struct PodManifest {
       // With 0, Kubernetes forgets a pod before its containers have ended.
       "terminationGracePeriodSeconds": .integer(max(1, grace)),
       "runtimeClassName": cell.cellSpec.isolation == .machine ? .string(settings.runtimeClass) : .none,
-      // The pause container is then process 1, and reaps orphans.
-      "shareProcessNamespace": hasInit ? .bool(true) : .none,
+      "shareProcessNamespace": sharesPids,
       "imagePullSecrets": .list(pullSecrets.map { ["name": .string($0)] }),
       "tolerations": Self.tolerations(patience: patience),
       "affinity": affinity, "dnsConfig": networking.resolver, "hostAliases": .list(networking.hosts),
