@@ -36,6 +36,7 @@ extension CellRoutes {
       (try? gateway.authorize(NodeRight.Request("spec", right), by: caller)) != nil
     }
     spec.capabilities = spec.capabilities.filter { mayGrant(.capability($0)) }
+    spec.setuidCapabilities = spec.setuidCapabilities.filter { mayGrant(.capability($0)) }
     if !mayGrant(.capability("SYS_RESOURCE")) { spec.ulimits.removeAll(where: \.resource.affectsNode) }
     if !mayGrant(.unconfined) { spec.seccomp = .default }
     var process = try driver.configuration("exec", main, spec)
@@ -52,6 +53,7 @@ extension ProcessConfiguration {
     secrets = process.secrets.filter { environment[$0.key] == nil }
     environment.merge(process.environment) { own, _ in own }
     if inherited.contains(.directory) { directory = process.directory }
+    setuidCapabilities = process.setuidCapabilities.union(process.capabilities)
     supplementaryGroups = process.supplementaryGroups
     seccomp = process.seccomp
     resourceLimits = process.resourceLimits
