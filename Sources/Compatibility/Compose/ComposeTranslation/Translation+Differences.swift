@@ -10,7 +10,7 @@ extension Translation {
   public static let generalDifferences = [
     "unlike in Docker, root is not the host's root, mounts are nosuid but never noexec, host names are not IDs, "
       + "the name server is 127.0.0.53, and there is no /.dockerenv",
-    "stop signals can reach child processes, /dev/shm outlives a restart, anonymous volumes outlive down, and all "
+    "unhandled stop signals end a service, /dev/shm outlives a restart, anonymous volumes outlive down, and all "
       + "services start after a reboot; see \"Differences from Docker\" in the Compose reference",
   ]
 
@@ -23,7 +23,7 @@ extension Translation {
     if let field = service["extra_hosts"], !field.items.isEmpty {
       findings.warn(field.place, "these names resolve by DNS, and are not in /etc/hosts")
     }
-    warnOfCapabilities(in: member)
+    if service["privileged"]?.flag != true { warnOfPrivileges(in: member) }
     for section in ["secrets", "configs"] {
       for item in service[section]?.items ?? [] where item["mode"] == nil {
         let declaration = project.declarations[section]?[item["source"]?.text ?? ""]
@@ -34,16 +34,21 @@ extension Translation {
     }
   }
 
-  private mutating func warnOfCapabilities(in member: Member) {
+  private mutating func warnOfPrivileges(in member: Member) {
     let service = member.service
-    guard let added = service["cap_add"], !added.items.isEmpty, service["privileged"]?.flag != true else { return }
-    if DockerSyntax.capabilityNames(added.words).contains("SYS_ADMIN"), !service.sharesUsers {
-      findings.warn(added.place, "SYS_ADMIN allows mount only with userns_mode: host")
+    let added = DockerSyntax.capabilityNames(service["cap_add"]?.words ?? [])
+    if added.contains("SYS_ADMIN"), !service.sharesUsers {
+      findings.warn(service["cap_add"]?.place, "SYS_ADMIN allows mount only with userns_mode: host")
     }
     let image = surroundings.images[member.container.image ?? ""]?.configuration
     let user = service["user"]?.filled?.text ?? image?.user ?? ""
-    if !["", "0", "root"].contains(user.prefix { $0 != ":" }) {
-      findings.warn(added.place, "the service's user holds these capabilities itself; in Docker, only root does")
+    if ["", "0", "root"].contains(user.prefix { $0 != ":" }) { return }
+    if !added.isEmpty {
+      findings.warn(
+        service["cap_add"]?.place, "the service's user holds these capabilities itself; in Docker, only root does")
+    }
+    if service.sharesUsers, member.container.noNewPrivileges != true {
+      findings.warn(service.place, "has the host's users, so setuid programs such as sudo have no effect")
     }
   }
 }

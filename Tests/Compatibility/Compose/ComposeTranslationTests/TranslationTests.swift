@@ -78,6 +78,15 @@ import Testing
     #expect(isReported || result.workloads[0].pod != plain.workloads[0].pod)
   }
 
+  @Test(arguments: [
+    ("read_only: true", 1), ("read_only: true, tmpfs: [/run, /tmp]", 0), ("extra_hosts: [a=192.0.2.1]", 1),
+    ("cap_add: [NET_ADMIN]", 0), ("cap_add: [NET_ADMIN], user: web", 1), ("network_mode: host", 0),
+    ("network_mode: host, user: web", 1),
+  ])
+  func differencesFromDocker(fields: String, warnings: Int) {
+    #expect(translation(fields).findings.warnings.count == warnings)
+  }
+
   @Test func nameServers() {
     let result = translation("dns: [127.0.0.11, 127.0.0.1, 192.0.2.53, 10.0.0.1]")
     #expect(result.workloads[0].spec.network?.dns == ["127.0.0.1", "192.0.2.53", "10.0.0.1"])

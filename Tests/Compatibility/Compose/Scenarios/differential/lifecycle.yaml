@@ -16,6 +16,8 @@ stop-signal-of-image:
 stop-without-handler:
   service: {command: sleep 1000, stop_grace_period: 1s}
   after: compose stop $S; state $S
+  difference: Stopping
+  aether: exited 143
 stop-with-init:
   service: {command: sleep 1000, init: true}
   after: compose stop $S; state $S

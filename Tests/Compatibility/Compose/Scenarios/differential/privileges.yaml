@@ -52,6 +52,11 @@ unconfined-root-of-the-host:
 sudo:
   service: {user: app}
   inside: status NoNewPrivs; /opt/sudo --reuid 0 --regid 0 --clear-groups id; /opt/capable --reuid 7 id -u
+sudo-with-users-of-the-host:
+  service: {user: app, userns_mode: host}
+  inside: can /opt/sudo --reuid 0 true
+  difference: sudo
+  aether: "no"
 no-new-privileges:
   service: {user: app, security_opt: ["no-new-privileges:true"]}
   inside: status NoNewPrivs; can /opt/sudo --reuid 0 true
