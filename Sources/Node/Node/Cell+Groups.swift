@@ -1,5 +1,6 @@
 import CLinux
 import Linux
+import System
 
 /// How programs learn the limits of their cell.
 ///
@@ -21,6 +22,17 @@ extension Cell {
   }
 
   func setOuterLimits(_ outer: CgroupLimits) { outerLimits = outer }
+
+  /// Makes the process limit of a container's command that of the whole container, as in Docker. It counts the
+  /// supervisor too, so a limit of 1 stays with the command.
+  func showProcessLimit(of command: ProcessConfiguration, isTethered: Bool) {
+    let count = command.limits.processesMax.flatMap { $0 > 1 ? $0 : nil }
+    // An earlier run of a declared command may have had one.
+    guard command.isMain, limits.processesMax == nil, count != nil || !isTethered, let group else { return }
+    let directory = group.legacyDirectory("pids") ?? group.unifiedDirectory
+    // Without that file there is nothing to show, and the command has its limit anyway.
+    try? Files.write(count.map { String($0) } ?? "max", to: directory + "/pids.max")
+  }
 
   /// Before limits change: cgroup v1 refuses a CPU limit that is below one further down.
   func removeCopiedLimits() {
