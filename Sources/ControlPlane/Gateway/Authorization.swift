@@ -1,5 +1,4 @@
 import Dialer
-import Glibc
 import HTTPServer
 import Model
 
@@ -87,28 +86,5 @@ extension Gateway {
     }
     let policy = caller.grant?.policy ?? configuration.policy
     try policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
-  }
-}
-
-extension HostPath {
-  /// Looks up a file or directory. All accounts must have access to every parent directory; devices, sockets and pipes
-  /// are never public, since a read-only mount does not prevent writing to them.
-  init?(at path: String) {
-    guard let resolved = realpath(path, nil) else { return nil }
-    defer { free(resolved) }
-    let real = String(cString: resolved)
-    var isPublic = true
-    var current = "/"
-    var parts = real.split(separator: "/")[...]
-    while true {
-      var status = stat()
-      guard lstat(current, &status) == 0 else { return nil }
-      let isFolder = status.st_mode & S_IFMT == S_IFDIR
-      let needed = parts.isEmpty ? (isFolder ? S_IROTH | S_IXOTH : S_IROTH) : S_IXOTH
-      if status.st_mode & needed != needed || !(isFolder || status.st_mode & S_IFMT == S_IFREG) { isPublic = false }
-      guard let next = parts.popFirst() else { break }
-      current += current == "/" ? String(next) : "/\(next)"
-    }
-    self.init(real: real, isPublic: isPublic)
   }
 }

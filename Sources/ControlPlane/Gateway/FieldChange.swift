@@ -21,6 +21,7 @@ struct FieldChange: Equatable {
     func declared(_ resource: Resource) -> JSON {
       var resource = resource
       resource.metadata.annotations[ResourceSet.proof] = nil
+      resource.metadata.pathLimit = nil
       let metadata = resource.json["metadata"]
       return JSON.object([:]).with([
         "labels": metadata?["labels"], "annotations": metadata?["annotations"], "approval": metadata?["approval"],

@@ -41,6 +41,8 @@ extension Gateway {
     guard kind.hasData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
     try requireDeclaredLimits(resource, kind)
     try authorize(resource, kind, previous: nil, by: caller)
+    resource.metadata.pathLimit = pathLimit(
+      of: resource, kind, previous: caller.isAdministrator ? earlier : nil, by: caller)
     if kind.approves { try await checkApproval(of: withoutApproval(resource), kind, previous: nil, by: caller) }
     try await requireApproval(toRedeclare: resource, from: earlier.key, by: caller)
     if let twin = try await store.all(kind: kind.kind).first(where: { $0.metadata.uid == resource.metadata.uid }) {

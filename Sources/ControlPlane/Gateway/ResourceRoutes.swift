@@ -207,9 +207,10 @@ extension Gateway {
       let key = ResourceKey(owner: resource.metadata.owner, kind: parentKind, name: parent)
       try await requireFormerRights(toEnter: key, by: caller)
     }
-    let whole = try await admitted(inheritingApproval(resource, previous: previous), previous: previous)
+    var whole = try await admitted(inheritingApproval(resource, previous: previous), previous: previous)
     // What it inherits needs the same rights as what it declares.
     if whole.spec != resource.spec { try authorize(whole, kind, previous: previous, by: caller) }
+    whole.metadata.pathLimit = pathLimit(of: whole, kind, previous: previous, by: caller)
     return whole
   }
 

@@ -7,6 +7,8 @@ public struct NodePolicy: Sendable, Equatable {
     struct Path: Sendable, Equatable {
       var path: String
       var isReadOnly: Bool
+      /// As the configuration has it, if its links were resolved.
+      var declared: String?
     }
 
     var paths: [Path] = []
@@ -39,6 +41,33 @@ public struct NodePolicy: Sendable, Equatable {
     "SETFCAP", "SETGID", "SETPCAP", "SETUID", "SYS_CHROOT",
   ]
 
+  private func rules(of user: String, roles held: Set<String>) -> [Rules] {
+    let own = users[Array(user.utf8)].map { [$0] } ?? []
+    return [everyone] + own + held.sorted().compactMap { roles[Array($0.utf8)] }
+  }
+
+  /// The paths in which anybody may write.
+  public var writablePaths: [String] {
+    let all = [everyone] + Array(users.values) + Array(roles.values)
+    return all.flatMap(\.paths).filter { !$0.isReadOnly }.flatMap { [$0.path, $0.declared ?? $0.path] }
+  }
+
+  public func pathLimit(of user: String, roles held: Set<String>) -> PathLimit {
+    let writable = writablePaths
+    var limit = PathLimit()
+    for rule in rules(of: user, roles: held).flatMap(\.paths) {
+      let declared = Rules.Path(path: rule.declared ?? rule.path, isReadOnly: rule.isReadOnly)
+      let resolved = Rules.Path(path: rule.path, isReadOnly: rule.isReadOnly)
+      limit.allowed += declared == resolved ? [declared] : [declared, resolved]
+      // There a cell can make links that belong to root.
+      let isInWritable = writable.contains { outer in
+        outer == "/" || declared.path.hasPrefix(outer + "/") || resolved.path.hasPrefix(outer + "/")
+      }
+      if !isInWritable { limit.followed.append(declared) }
+    }
+    return limit
+  }
+
   /// Rejects a request that no rule allows.
   ///
   /// - Parameter look: looks up a file or directory of the node; `nil` when it does not exist.
@@ -46,9 +75,7 @@ public struct NodePolicy: Sendable, Equatable {
   public func check(
     _ request: NodeRight.Request, user: String, roles held: Set<String>, look: (String) -> HostPath?
   ) throws(APIError) {
-    let rules =
-      [everyone] + [users[Array(user.utf8)]].compactMap { $0 }
-      + held.compactMap { roles[Array($0.utf8)] }
+    let rules = rules(of: user, roles: held)
     let problem: String
     let setting: String
     switch request.right {
@@ -134,7 +161,10 @@ extension NodePolicy {
 
 extension NodePolicy.Rules {
   fileprivate mutating func resolvePaths(_ look: (String) -> HostPath?) {
-    for index in paths.indices { paths[index].path = look(paths[index].path)?.real ?? paths[index].path }
+    for (index, rule) in paths.enumerated() {
+      guard let real = look(rule.path)?.real, real != rule.path else { continue }
+      paths[index] = Path(path: real, isReadOnly: rule.isReadOnly, declared: rule.path)
+    }
   }
 
   /// Whether the user may know that a path does not exist: it is allowed itself, or lies in an allowed directory.

@@ -31,16 +31,3 @@ public enum NodeRight: Sendable, Hashable {
     }
   }
 }
-
-/// A file or directory that exists on the node.
-public struct HostPath: Sendable, Equatable {
-  /// The path with all symbolic links resolved.
-  public var real: String
-  /// A regular file or directory that every account of the node can read, including all parent directories.
-  public var isPublic: Bool
-
-  public init(real: String, isPublic: Bool) {
-    self.real = real
-    self.isPublic = isPublic
-  }
-}

@@ -20,20 +20,6 @@ extension ProcessConfiguration {
   }
 }
 
-extension CellConfiguration {
-  /// A step of the mount plan as a container needs it, whose supervisor repeats the steps at each restart.
-  func adapted(_ step: MountStep) -> MountStep {
-    guard isContainer, step.operation == AI_MOUNT_BIND else { return step }
-    var step = step
-    // The links in these paths were resolved and checked when the cell was created. A later one could lead anywhere.
-    for case .bind(let source, _, _, _, _) in mounts where source == step.source {
-      step.options += ",nosymlinks"
-      return step
-    }
-    return step
-  }
-}
-
 extension CellDevice {
   /// Those that every cell has of its own.
   private static let own: Set = [

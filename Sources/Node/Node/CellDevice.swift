@@ -19,6 +19,8 @@ public struct CellDevice: Sendable, Equatable {
   public var group: UInt32?
   /// It was not asked for by name, so the cell does without it once it is unplugged.
   var isOptional = false
+  /// False once its links were resolved and checked.
+  var followsLinks = true
 
   public init(source: String, target: String) {
     self.source = source
@@ -87,7 +89,7 @@ extension MountPlan {
         let options = numbers + [device.isOptional || cell.exposure.isPrivileged ? "1" : "0"]
         return MountStep(
           AI_MOUNT_DEVICE, .create, source: device.source, target: device.target,
-          options: options.joined(separator: " "))
+          options: options.joined(separator: " ") + (device.followsLinks ? "" : MountStep.noSymlinks))
       }
   }
 }

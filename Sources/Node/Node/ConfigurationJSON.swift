@@ -1,5 +1,6 @@
 import JSON
 import Linux
+import Model
 
 // The stored form of configurations. Absent values have their defaults, so that older files stay readable.
 
@@ -133,6 +134,7 @@ extension CellConfiguration {
       ("hasGuestEntry", hasGuestEntry ? true : nil),
       ("isContainer", .bool(isContainer)), ("hasInit", .bool(hasInit)), ("isPrivileged", .bool(exposure.isPrivileged)),
       ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
+      ("pathLimit", pathLimit?.json),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
         "ports",
@@ -187,6 +189,7 @@ extension CellConfiguration {
     }
     mounts = (json["mounts"]?.arrayValue ?? []).compactMap { Mount(json: $0) }
     lentDirectories = (json["lentDirectories"]?.arrayValue ?? []).compactMap(\.stringValue)
+    pathLimit = json["pathLimit"].map { PathLimit(json: $0) }
     hostname = json["hostname"]?.stringValue
     ports = (json["ports"]?.arrayValue ?? []).compactMap { port in
       guard let address = port["hostAddress"]?.stringValue, let host = port["hostPort"]?.integerValue,

@@ -21,6 +21,9 @@ struct MountStep: Equatable {
     static let keep = Attributes(rawValue: AI_MOUNT_KEEP)
   }
 
+  /// An option for a source whose links were resolved and checked. A later link could lead anywhere.
+  static let noSymlinks = ",nosymlinks"
+
   var operation: ai_mount_op
   var attributes: Attributes
   var source: String
@@ -99,6 +102,9 @@ struct MountPlan {
     let isHost = cell.root.layers.contains("/")
     let isReadOnly = cell.root.mode == .readOnly
     var steps = rootSteps(cell.root)
+    for index in steps.indices where !cell.root.isImage && steps[index].operation != AI_MOUNT_ROOT_OVERLAY {
+      steps[index].options += MountStep.noSymlinks
+    }
     // Mounting a new proc or sysfs in a user namespace requires a pid or network namespace that this user namespace
     // owns.
     let ownProc = isPrivileged || cell.namespaces.contains(.pid)
@@ -211,7 +217,7 @@ struct MountPlan {
     }
     return ordered.flatMap { mount in
       var steps = cell.exposure.adjust(self.steps(mount))
-      if let first = steps.first, cell.isLent(first.source) { steps[0].options += ",nosymlinks" }
+      if case .bind = mount { steps[0].options += MountStep.noSymlinks }
       if cell.mayLoseOwners(mount) { steps[0].options += "," + AI_BIND_ANY_OWNERS }
       return steps
     }

@@ -265,9 +265,8 @@ public actor NodeRuntime {
     }
   }
 
-  /// Resolves the symbolic links in a path of the node, which must not lead into the daemon's own directories.
-  private func visible(_ path: String, field: String) throws(NodeError) -> String {
-    let real = Files.resolved(path)
+  /// Refuses a resolved path that leads into the daemon's own directories.
+  private func visible(_ real: String, field: String) throws(NodeError) -> String {
     guard let own = context.hidden.daemon.first(where: { real.isWithin($0) }) else { return real }
     throw .invalid(field: field, message: "\(own) belongs to the daemon and is hidden from cells")
   }
@@ -275,17 +274,24 @@ public actor NodeRuntime {
   /// The configuration with the values that depend on this node: user ids, device files, and mount sources with resolved links.
   private func placed(_ configuration: CellConfiguration) throws(NodeError) -> CellConfiguration {
     var placed = configuration
-    placed.devices = try configuration.devices.map { device throws(NodeError) in try device.files() }.flatMap { $0 }
+    for (index, device) in configuration.devices.enumerated()
+    where configuration.pathLimit?.applies(to: device.source) == true {
+      placed.devices[index].source = try configuration.resolve(device.source, isModest: false, field: "devices.source")
+      placed.devices[index].followsLinks = false
+    }
+    placed.devices = try placed.devices.map { device throws(NodeError) in try device.files() }.flatMap { $0 }
     if !configuration.root.isImage {
       placed.root.layers = try configuration.root.layers.map { layer throws(NodeError) in
-        try visible(layer, field: "root.path")
+        try visible(configuration.resolve(layer, isModest: false, field: "root.path"), field: "root.path")
       }
     }
     for (index, mount) in configuration.mounts.enumerated() {
       guard case .bind(let source, let target, let readOnly, let recursive, let keepsOwners) = mount else { continue }
       if configuration.isLent(source) { continue }
+      let field = configuration.sourceFields[source] ?? "mounts.source"
+      let real = try configuration.resolve(source, isModest: readOnly && keepsOwners != true, field: field)
       placed.mounts[index] = .bind(
-        source: try visible(source, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
+        source: try visible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)
     }
     if context.isRoot, configuration.namespaces.contains(.user) { try users.assign(to: &placed, among: cells.values) }

@@ -67,8 +67,10 @@ int mount_device(int root, const struct ai_mount *mount, int store, uint32_t num
   struct options given;
   errno = EINVAL;
   if (sscanf(mount->options, "%lld %lld %lld %d", &given.mode, &given.user, &given.group, &given.is_optional) != 4) return -1;
-  int source = open_trusted(mount->source), is_trusted = source >= 0, tree = -1, target = -1, result = -1;
-  if (!is_trusted) source = open_resolving(AT_FDCWD, mount->source, 0, RESOLVE_NO_MAGICLINKS);
+  int follows_links = !strstr(mount->options, "nosymlinks");
+  int source = follows_links ? open_trusted(mount->source) : open_resolving(AT_FDCWD, mount->source, 0, RESOLVE_NO_SYMLINKS);
+  int is_trusted = source >= 0, tree = -1, target = -1, result = -1;
+  if (!is_trusted && follows_links) source = open_resolving(AT_FDCWD, mount->source, 0, RESOLVE_NO_MAGICLINKS);
   if (source < 0 && errno == ENOENT && given.is_optional) return 0;
   if (source < 0 || fstat(source, &status)) goto end;
   errno = ENODEV;

@@ -510,7 +510,7 @@ static int make_public(const char *name) {
 }
 
 static int add_layer(const struct ai_mount *layer, const char *name) {
-  int tree = clone_tree(AT_FDCWD, layer->source, 0), result = -1;
+  int tree = clone_source(layer, 0), result = -1;
   if (tree < 0 || mkdir(name, 0755)) return -1;
   if (layer->attributes & AI_MOUNT_OWNERS && keep_owners(tree, 0))
     result = OWNERS_ARE_LOST;
@@ -596,8 +596,7 @@ static int mount_directory(const struct ai_setup *setup, int stage, int *is_open
   unsigned attributes = mount->attributes & AI_MOUNT_KERNEL_ATTRIBUTES;
   int recursive = (mount->attributes & AI_MOUNT_RECURSIVE) != 0;
   struct stat status;
-  int tree = mount->op == AI_MOUNT_FILE_SYSTEM ? new_mount(mount->source, mount->options, 0)
-                                               : clone_tree(AT_FDCWD, mount->source, recursive);
+  int tree = mount->op == AI_MOUNT_FILE_SYSTEM ? new_mount(mount->source, mount->options, 0) : clone_source(mount, recursive);
   if (tree < 0) return fail(failure, AI_STEP_ROOT, mount->source);
   if (mount->attributes & AI_MOUNT_OWNERS && keep_owners(tree, recursive) && !(attributes & MOUNT_ATTR_RDONLY))
     return fail(failure, AI_STEP_OWNERS, mount->source);

@@ -107,6 +107,7 @@ enum Daemon {
     for service in context.services { service.ready() }
     ServiceManager.notify("READY=1")
 
+    let limiting = Task { await gateway.limitStoredPaths() }
     let renewal = Task {
       await access.keepCertificatesValid { result in
         switch result {
@@ -121,6 +122,7 @@ enum Daemon {
       }
     }
     renewal.cancel()
+    limiting.cancel()
     logger.info("stopping", ["work": .string(configuration.onExit.rawValue)])
     gateway.setReady(false)
     for end in ends.reversed() { await end() }

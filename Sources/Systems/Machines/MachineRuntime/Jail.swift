@@ -63,6 +63,8 @@ final class Jail: Sendable {
     cell.root.isImage = true
     cell.mounts = layout.shared + layout.lent
     cell.lentDirectories = layout.cell.lentDirectories
+    cell.pathLimit = layout.cell.pathLimit
+    cell.sourceFields = layout.sourceFields
     cell.labels = layout.jailLabels
     cell.provided =
       (installation(of: program) + (fileServer?.arguments.prefix(1) ?? [])).map {

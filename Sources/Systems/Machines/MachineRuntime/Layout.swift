@@ -53,6 +53,14 @@ struct Layout {
       }
   }
 
+  var sourceFields: [String: String] {
+    var fields = [boot.kernel: "kernel.path"]
+    fields[boot.initrd] = "kernel.initrd"
+    for (index, disk) in boot.volumes.enumerated() { fields[disk.source] = "disks[\(index)].source" }
+    if sharesRoot, let root = cell.root.layers.first { fields[root] = "root.path" }
+    return fields
+  }
+
   var jailLabels: [String: String] { cell.labels.filter { $0.key == VolumeUser.label } }
 
   /// Processor and disk time are limited outside, where the guest has no say.

@@ -44,6 +44,7 @@ struct MachineDriver: Driver {
       let files = try await values.files(spec.dependencies.files, owner: key.owner)
       try await machine?.boot(spec.boot, labels: spec.labels, secrets: files, volumes: spec.dependencies.volumes) {
         ($0.mounts, $0.ports, $0.network) = (spec.mounts, spec.ports, spec.network?.network(of: key))
+        $0.pathLimit = spec.pathLimit
         VolumeUser(key).mark(&$0)
       }
     case .update(let key, let spec):

@@ -51,6 +51,7 @@ struct MachineSpec: WorkloadSpec {
   var removesItself: Bool
   /// Fingerprints of what needs a boot, and of what does not.
   var labels: [String: String]
+  var pathLimit: PathLimit?
 
   init(_ json: JSON) throws(APIError) {
     let spec = V1.Machine.schema.completed(try V1.Machine.schema.validated(json, as: V1.Machine.Spec.self))
@@ -93,6 +94,7 @@ struct MachineSpec: WorkloadSpec {
   /// With what depends on more than the specification.
   func resolved(in view: WorkloadView) -> MachineSpec {
     var spec = self
+    spec.pathLimit = view.resource.metadata.pathLimit
     let labels = network?.needsLink == true ? view.resource.metadata.labels : [:]
     spec.network?.labels = labels
     spec.labels[Label.member] = CellNetworkSpec.fingerprint(ofLabels: labels)

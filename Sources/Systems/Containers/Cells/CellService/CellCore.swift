@@ -163,6 +163,7 @@ struct CellCore: WorkloadCore {
     var spec = spec
     spec.hadFiles = layer.map { _ in view.resource.replicated == nil ? .own : .ofReplica }
     spec.pinnedImage = view.resource.pinnedImage
+    spec.pathLimit = view.resource.metadata.pathLimit
     switch spec.references.version(in: view) {
     case .known(let version): spec.filesVersion = version
     case .missing(let reference):

@@ -75,6 +75,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
   var hadFiles: EarlierFiles?
   /// Set by the core: the digest that the tag of its image means in its revision.
   var pinnedImage: String?
+  /// Set by the core, from the metadata.
+  var pathLimit: PathLimit?
 
   enum EarlierFiles { case own, ofReplica }
 

@@ -51,7 +51,12 @@ struct KernelAccess: Sendable, Equatable {
   func addNamedDevices(to cell: inout CellConfiguration) throws(NodeFailure) {
     let names = declared.map(\.source).filter(DeviceRegistry.isName)
     guard !names.isEmpty else { return }
-    do throws(CDIError) { try DeviceRegistry().edits(for: names).apply(to: &cell) } catch {
+    do throws(CDIError) {
+      let edits = try DeviceRegistry().edits(for: names)
+      edits.apply(to: &cell)
+      // The node's administrator has chosen these paths.
+      cell.pathLimit?.exempt += edits.devices.map(\.source)
+    } catch {
       throw NodeFailure(.node, code: "DeviceUnavailable", message: "spec.devices: \(error.message)")
     }
   }

@@ -20,6 +20,7 @@ extension CellDriver {
   func configuration(_ id: WorkloadID, _ key: ResourceKey, _ spec: CellSpec) throws(NodeError) -> CellConfiguration {
     var cell = CellConfiguration(id: id, name: key.name)
     cell.owner = key.owner
+    cell.pathLimit = spec.pathLimit
     // Which capabilities a process may have is decided by rights, which were checked when it was declared.
     cell.capabilities = .all
     cell.labels = [

@@ -268,6 +268,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     metadata.annotations[Gateway.madeBy] = "\(Template.definition.singular)/\(declared.key.name)"
     metadata.annotations[Replica.wholeAnnotation] = declared.workload
     metadata.approval = view.resource.metadata.approval
+    metadata.pathLimit = view.resource.metadata.pathLimit
     var parts = target.template.parts(metadata).map(\.resource)
     for index in parts.indices where !target.hasContainers && parts[index].kind == V1.Cell.kind {
       parts[index].cellSpec.container = nil

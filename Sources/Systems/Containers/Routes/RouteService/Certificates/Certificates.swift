@@ -1,7 +1,9 @@
 import ContainersSchema
 import Crypto
 import Gateway
+import Glibc
 import JSON
+import Linux
 import Logging
 import Model
 import OperationsSchema
@@ -74,7 +76,9 @@ actor Certificates {
       // A change is the way to try again at once.
       (entry.generation, entry.state.retryAt) = (route.metadata.generation, nil)
     }
-    do { try await refresh(&entry) } catch { entry.state.failure = CertificateProblem(error).message }
+    do { try await refresh(&entry, within: route.metadata.pathLimit) } catch {
+      entry.state.failure = CertificateProblem(error).message
+    }
     entries[uid] = entry
     return entry.state
   }
@@ -93,7 +97,7 @@ actor Certificates {
   }
 
   /// Does not suspend for ACME, whose orders change the entry as well.
-  private func refresh(_ entry: inout Entry) async throws {
+  private func refresh(_ entry: inout Entry, within limit: PathLimit?) async throws {
     let host = entry.state.host
     switch entry.state.source {
     case .acme: return
@@ -117,7 +121,8 @@ actor Certificates {
       entry.state.served = try ServedCertificate(chain: chain.exposed(), key: key, host: host)
     case .files(let certificate, let key):
       let previous = entry.version.take()
-      let (chain, key) = (try read(certificate).exposed(), try read(key))
+      let chain = try read(certificate, field: "certificate", within: limit).exposed()
+      let key = try read(key, field: "key", within: limit)
       entry.version = Digest.sha256(chain) + key.withBytes { Digest.sha256($0) }
       guard entry.version != previous else { return }
       entry.state.served = try ServedCertificate(chain: chain, key: key, host: host)
@@ -125,13 +130,26 @@ actor Certificates {
     entry.state.failure = nil
   }
 
-  private func read(_ path: String) throws -> Crypto.Secret {
-    let real = Files.resolved(path)
+  private func read(_ path: String, field: String, within limit: PathLimit?) throws -> Crypto.Secret {
+    var real = Files.resolved(path)
+    do throws(PathLimit.Refusal) { if let limit { real = try limit.resolve(path, isModest: false) } } catch {
+      throw CertificateProblem("tls.files.\(field): \(error.message)")
+    }
     guard !real.hasPrefix(Files.resolved(folders.state) + "/") else {
       throw CertificateProblem("\(path) belongs to the daemon, whose own keys no route may use")
     }
-    guard let content = try ProtectedFile.read(real) else { throw CertificateProblem("\(path) does not exist") }
-    return content
+    do {
+      // A link that has appeared since the checks is not followed.
+      let file = try FileDescriptor.directory("/").openBeneath("." + real, O_RDONLY | O_NONBLOCK)
+      let content = try ProtectedFile.read("/proc/self/fd/\(file.raw)")
+      withExtendedLifetime(file) {}
+      if let content { return content }
+    } catch let error as SystemError where error.errno != ENOENT {
+      throw CertificateProblem("cannot open \(path): \(SystemError.message(errno: error.errno))")
+    } catch CryptoError.file(_, _, let reason) {
+      throw CertificateProblem("cannot read \(path): \(reason)")
+    } catch is SystemError {}
+    throw CertificateProblem("\(path) does not exist")
   }
 
   // MARK: ACME
