@@ -160,6 +160,7 @@ import Testing
     try first.core.apply(spec, at: first.now)
     first.advance(20)
     let record = try first.core[spec.id]?.record()
+    await first.files.flush()
 
     let bench = try Bench(directory)
     bench.now = first.now
