@@ -22,10 +22,14 @@ enum Hardening {
 
   /// A container's `securityContext`.
   ///
-  /// - Parameter user: `nil`: that of the image.
-  static func container(user: Int64?, group: Int64?, isReadOnly: Bool, capabilities: [String] = []) -> JSON {
+  /// - Parameters:
+  ///   - user: `nil`: that of the image.
+  ///   - allowsSetuid: only `baseline` allows it.
+  static func container(
+    user: Int64?, group: Int64?, isReadOnly: Bool, capabilities: [String] = [], allowsSetuid: Bool = false
+  ) -> JSON {
     let kept = JSON.object(["drop": ["ALL"]]).with(["add": .list(capabilities.map(JSON.string))])
-    return JSON.object(["allowPrivilegeEscalation": false, "capabilities": kept]).with([
+    return JSON.object(["allowPrivilegeEscalation": .bool(allowsSetuid), "capabilities": kept]).with([
       "readOnlyRootFilesystem": .bool(isReadOnly), "runAsUser": user.map(JSON.integer),
       "runAsGroup": group.map(JSON.integer),
     ])

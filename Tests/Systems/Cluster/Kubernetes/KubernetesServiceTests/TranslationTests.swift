@@ -47,6 +47,39 @@ import Testing
     #expect(old.all(.pod)[0].at("spec.containers").arrayValue?.count == 3)
   }
 
+  @Test func setuidProgramsWorkInContainersWhereTheStandardAllowsThem() {
+    func spec(_ standard: KubernetesSettings.PodSecurity, _ cell: JSON) -> JSON {
+      var world = World { $0.settings.podSecurity = standard }
+      let process: JSON = [
+        "user": 1000, "capabilities": ["NET_BIND_SERVICE"], "setuidCapabilities": ["SETUID", "NET_RAW"],
+      ]
+      world.run("web", cell: cell, process)
+      world.settle()
+      return world.all(.pod).first?.at("spec") ?? .null
+    }
+    let open = spec(.baseline, ["container": true, "init": true])
+    #expect(open["shareProcessNamespace"] == true)
+    #expect(open.at("containers.0.securityContext.allowPrivilegeEscalation") == true)
+    #expect(open.at("containers.0.securityContext.capabilities.add") == ["NET_BIND_SERVICE", "SETUID"])
+    let closed = [
+      spec(.restricted, ["container": true]), spec(.baseline, [:]),
+      spec(.baseline, ["container": true, "noNewPrivileges": true]),
+    ]
+    for pod in closed {
+      #expect(pod.at("containers.0.securityContext.allowPrivilegeEscalation") == false)
+      #expect(pod.at("containers.0.securityContext.capabilities.add") == ["NET_BIND_SERVICE"])
+    }
+  }
+
+  @Test func noNewPrivilegesReplacesThePod() {
+    var world = World { $0.settings.podSecurity = .baseline }
+    world.run("web", cell: ["container": true])
+    world.settle()
+    world.run("web", cell: ["container": true, "noNewPrivileges": true])
+    world.settle()
+    #expect(world.all(.pod)[0].at("metadata.deletionTimestamp") != .null)
+  }
+
   static let refusals: [(cell: JSON, process: JSON, field: String)] = [
     (["root": [:]], [:], "spec.root.image"), (["root": ["image": "sha256:00"]], [:], "spec.root.image"),
     (["devices": [["source": "/dev/kvm"]]], [:], "spec.devices"), (["paused": true], [:], "spec.paused"),
@@ -58,6 +91,9 @@ import Testing
     ([:], ["user": "www"], "spec.user"), ([:], ["user": "0:0"], "spec.user"), ([:], ["stdin": "a"], "spec.stdin"),
     ([:], ["capabilities": ["CHOWN"]], "spec.capabilities[0]"), ([:], ["seccomp": "unconfined"], "spec.seccomp"),
     ([:], ["restart": ["limit": 1]], "spec.restart.limit"), ([:], ["stop": ["signal": "SIGINT"]], "spec.stop.signal"),
+    (["container": true, "privileged": true], [:], "spec.privileged"),
+    (["container": true, "noNewPrivileges": false], [:], "spec.noNewPrivileges"),
+    (["container": true], ["capabilities": [], "setuidCapabilities": ["NET_ADMIN"]], "spec.setuidCapabilities[0]"),
   ]
 
   @Test(arguments: refusals) func whatCannotBeMappedIsNamed(cell: JSON, process: JSON, field: String) {

@@ -66,8 +66,10 @@ extension Workload.Container {
       let reference: JSON = ["name": .string(ObjectKey(values: source).name), "key": .string(use.key ?? "")]
       return ["name": .string(name), "valueFrom": ["secretKeyRef": reference]]
     }
+    let allowsSetuid = try allowsSetuid(settings)
     let context = Hardening.container(
-      user: user, group: group, isReadOnly: root.mode == .readOnly, capabilities: try capabilities(settings))
+      user: user, group: group, isReadOnly: root.mode == .readOnly,
+      capabilities: try capabilities(settings, allowsSetuid: allowsSetuid), allowsSetuid: allowsSetuid)
     let (hasTerminal, hasInput) = (spec.tty, process.metadata.annotations[Self.inputAnnotation] != nil)
     func flag(_ isSet: Bool) -> JSON? { isSet ? .bool(true) : .none }
     return JSON.object(["name": .string(name), "imagePullPolicy": .string(pull), "securityContext": context]).with([
@@ -81,20 +83,39 @@ extension Workload.Container {
   /// Marks the process of a run whose client has input for it.
   static let inputAnnotation = "aether/input"
 
-  private func capabilities(_ settings: KubernetesSettings) throws(Refusal) -> [String] {
+  /// Where the process could be root anyway, a setuid program gives it nothing more.
+  private func allowsSetuid(_ settings: KubernetesSettings) throws(Refusal) -> Bool {
+    let spec = cell.cellSpec
+    guard spec.container == true else { return false }
+    if settings.podSecurity == .baseline { return spec.noNewPrivileges != true && spec.namespaces.user }
+    if spec.noNewPrivileges == false {
+      throw cell.fields["noNewPrivileges"].refusal(
+        "is false, but kubernetes.podSecurity: restricted forbids setuid programs", "remove it, or choose another node")
+    }
+    return false
+  }
+
+  /// Those of root. Kubernetes gives them to another user only through setuid programs and file capabilities.
+  private func capabilities(_ settings: KubernetesSettings, allowsSetuid: Bool) throws(Refusal) -> [String] {
     let allowed = settings.podSecurity == .restricted ? ["NET_BIND_SERVICE"] : Hardening.baselineCapabilities
+    func names(_ list: String, accepted: [String]) throws(Refusal) -> [String] {
+      try process.fields[list].items.map { field throws(Refusal) in
+        let name = LinuxCapability.plain(field.json.text)
+        guard accepted.contains(name) else {
+          throw field.refusal(
+            "is forbidden by kubernetes.podSecurity: \(settings.podSecurity)", "use " + allowed.joined(separator: ", "))
+        }
+        return name
+      }
+    }
+    // `--cap-add` lists root's default set there, of which a pod gets what the standard allows, as it does without a list.
+    let setuid = try names("setuidCapabilities", accepted: Hardening.baselineCapabilities + ["NET_RAW"])
     guard process.processSpec.has(.capabilities) else {
       // Entry points of images expect them, to prepare files and become another user.
       return settings.podSecurity == .baseline ? allowed : []
     }
-    return try process.fields["capabilities"].items.map { field throws(Refusal) in
-      let name = LinuxCapability.plain(field.json.text)
-      guard allowed.contains(name) else {
-        throw field.refusal(
-          "is forbidden by kubernetes.podSecurity: \(settings.podSecurity)", "use " + allowed.joined(separator: ", "))
-      }
-      return name
-    }
+    let own = try names("capabilities", accepted: allowed)
+    return own + allowed.filter { allowsSetuid && setuid.contains($0) && !own.contains($0) }
   }
 
   private func probe(_ role: V1.Process.Spec.Probes.Field) -> JSON? {

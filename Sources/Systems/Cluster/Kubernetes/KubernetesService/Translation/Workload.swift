@@ -65,7 +65,8 @@ struct Workload {
       cell.cellSpec.network?[.hosts] ?? [:],
     ]
     for container in containers {
-      parts += [container.cell.cellSpec.only(.root, .mounts, .hasInit).json, .string(container.fingerprint)]
+      let fixed = container.cell.cellSpec.only(.root, .mounts, .container, .hasInit, .noNewPrivileges)
+      parts += [fixed.json, .string(container.fingerprint)]
     }
     return Names.digest(.array(parts))
   }
