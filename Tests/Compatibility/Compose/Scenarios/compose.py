@@ -214,7 +214,8 @@ def images_are_pinned_until_up_or_apply(node):
     node.sh("aether image prune; aether scale my-app-a 1")
     node.apply("Cell", "fixed", root=root)
     same([version("fixed"), version("my-app-a/v1-1/a")], ["1", "1"])
-    node.apply("Secret", "my-app-a-environment", wait=None, data={"KEY": "two"})
+    secret = node.get("secret my-app-a-environment") | {"spec": {"data": {"KEY": "two"}}}
+    node.sh("aether apply -f -", json.dumps(secret))
     same(version("my-app-a/v2-1/a"), "1")
 
     node.apply("Cell", "fixed", root=root, hostname="other")
