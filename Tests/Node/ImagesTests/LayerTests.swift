@@ -233,6 +233,21 @@ import Testing
     #expect(try shell("cd \(outside); find . -type f | sort") == "./kept\n./sub/kept\n")
   }
 
+  @Test func keepsNamesInsideOfTheImage() async throws {
+    let outside = scratch("outside")
+    let above = String(repeating: "../", count: 20) + outside
+    try shell("mkdir \(outside); touch \(outside)/kept")
+    let layer = TarBytes.make { tar in
+      tar.add("..", type: "2", link: outside)
+      tar.add("a/\(above)/new", [1])
+      tar.add("again", type: "1", link: "\(above)/new")
+    }
+    try await mounted([layer]) { root throws in
+      #expect(try shell("ls \(root)\(outside); stat -c %h \(root)/again") == "new\n2\n")
+    }
+    #expect(try shell("ls \(outside)") == "kept\n")
+  }
+
   @Test func leavesOutDevices() async throws {
     let layer = TarBytes.make { tar in
       tar.add("sda", type: "4", mode: 0o666, device: (8, 0))
@@ -282,14 +297,13 @@ import Testing
   // MARK: Hostile layers
 
   static let hostile: [(String, [UInt8], String)] = [
-    ("parent", TarBytes.make { $0.add("a/../../x") }, "a/../../x points outside the layer"),
     ("whiteout of the parent", TarBytes.make { $0.add(".wh...") }, "names no file"),
     ("whiteout of itself", TarBytes.make { $0.add("a/.wh..") }, "names no file"),
     ("whiteout of nothing", TarBytes.make { $0.add(".wh.") }, "names no file"),
     ("link to itself", linked("a"), "links"),
     (
       "hard link to the parent", TarBytes.make { $0.add("a", type: "1", link: "../etc/passwd") },
-      "points outside the layer"
+      "is not a file of the image"
     ),
     (
       "hard link to nothing", TarBytes.make { $0.add("a", type: "1", link: "/etc/passwd") },

@@ -9,7 +9,7 @@ extension LayerWriter {
   private static let deviceFolder = Array("dev".utf8)[...]
 
   func add(_ entry: TarEntry, _ archive: TarReader) throws(ImageError) {
-    guard let path = TreePath(cleaning: entry.name) else {
+    guard let path = TreePath(cleaning: entry.name, staysAtTop: destination.isStacked) else {
       throw refused("\(String(showing: entry.name)) points outside the layer")
     }
     guard path.depth <= Limits.depthMax else {
@@ -17,8 +17,8 @@ extension LayerWriter {
     }
     ImageUsers.note(entry.attributes, in: &highOwners)
     if path.isTop {
-      guard entry.kind == .folder else { throw refused("its root is not a directory") }
-      folders[.top] = Folder(attributes: kept(entry.attributes), createdMode: 0o700)
+      guard entry.kind == .folder || destination.isStacked else { throw refused("its root is not a directory") }
+      if entry.kind == .folder { folders[.top] = Folder(attributes: kept(entry.attributes), createdMode: 0o700) }
       return
     }
     contents.entryCount += 1
@@ -89,7 +89,7 @@ extension LayerWriter {
   }
 
   private func addHardLink(_ path: TreePath, _ name: [UInt8]) throws(ImageError) {
-    guard let named = TreePath(cleaning: name), !named.isTop else {
+    guard let named = TreePath(cleaning: name, staysAtTop: destination.isStacked), !named.isTop else {
       throw refused("the hard link \(path) points outside the layer, to \(String(showing: name))")
     }
     let (path, target) = (try withoutLinks(path), try withoutLinks(named))

@@ -19,7 +19,8 @@ struct LayerContents: Codable, Sendable, Equatable {
 struct LayerPlace: Sendable {
   /// An empty one. After an error the caller removes it.
   var folder: String
-  /// Whether it is one of several layers, whose hard links may point to files of those below.
+  /// Whether it is one of several layers, whose hard links may point to files of those below. As in containerd,
+  /// `..` in its names ends at the root, and a file that would replace the root is left out.
   var isStacked = false
   /// Asked before bytes are written.
   var reserve: @Sendable (Int) throws(ImageError) -> Void

@@ -6,15 +6,16 @@ extension TreePath {
 
   /// Reads a name of an archive, in which `a/../b` stands for `b`.
   ///
+  /// - Parameter staysAtTop: `..` at the top stands for the top.
   /// - Returns: `nil` for a name that leads above the top.
-  init?(cleaning name: [UInt8]) {
+  init?(cleaning name: [UInt8], staysAtTop: Bool) {
     if let path = TreePath(name) {
       self = path
       return
     }
     var parts: [ArraySlice<UInt8>] = []
     for part in name.split(separator: Self.slash) where part != [0x2E] {
-      if part != Self.up { parts.append(part) } else if parts.popLast() == nil { return nil }
+      if part != Self.up { parts.append(part) } else if parts.popLast() == nil, !staysAtTop { return nil }
     }
     self.init(Array(parts.joined(separator: [Self.slash])))
   }
