@@ -29,20 +29,22 @@ extension Application {
   ///
   /// - Throws: if the daemon refuses the caller, or stays down.
   func podsAfterOutage() async throws -> [Pod] {
-    var deadline: ContinuousClock.Instant?
     while true {
       do {
         let found = try await pods()
-        if deadline != nil { Progress.print("the daemon answers again") }
+        if outageDeadline.update({ $0.take() }) != nil { Progress.print("the daemon answers again") }
         return found
       } catch {
         try Task.checkCancellation()
         let known = error as? APIError
         if known?.code == .unauthenticated || known?.code == .forbidden { throw error }
-        if let deadline, deadline < .now { throw error }
-        if deadline == nil {
+        let earlier: ContinuousClock.Instant? = outageDeadline.update { deadline in
+          defer { deadline = deadline ?? .now + Self.outageMax }
+          return deadline
+        }
+        if let earlier, earlier < .now { throw error }
+        if earlier == nil {
           Progress.warn("\(known?.message ?? "\(error)"); retrying for \(Self.outageMax.components.seconds) seconds")
-          deadline = .now + Self.outageMax
         }
       }
       try await Task.sleep(for: .seconds(1))

@@ -1,4 +1,5 @@
 import Arguments
+import Async
 import Bytes
 import Client
 import CommonSchema
@@ -12,6 +13,8 @@ import Model
 struct Application: ProjectAPI {
   let name: String
   let client: APIClient
+  /// When those who wait for the daemon give up; `nil` while it answers. They share it, so that one of them reports it.
+  let outageDeadline = Monitor<ContinuousClock.Instant?>(nil)
 
   init(_ name: String, _ arguments: ParsedArguments) async throws {
     self.name = name

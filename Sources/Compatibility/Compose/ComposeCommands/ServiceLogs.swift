@@ -1,4 +1,5 @@
 import Arguments
+import Async
 import Client
 import CommonSchema
 import ComposeFormat
@@ -64,31 +65,54 @@ struct ServiceLogs: Sendable {
     }
   }
 
+  private struct Stage: Sendable, Equatable {
+    var isWorking = true
+    /// How often the daemon has reported a change, or a log has ended.
+    var changeCount = 0
+  }
+
+  private enum Event {
+    case worked
+    /// - Parameter stage: as it was before they were read.
+    case listed([Pod], stage: Stage)
+    case ended(uid: String, at: Timestamp?)
+  }
+
   /// Also takes up processes that start later. Ends when `work` is done, and all have ended.
+  ///
+  /// - Throws: also if the daemon refuses the caller, or stays down.
   func follow(while work: @escaping @Sendable () async throws -> Void) async throws {
-    enum Event { case worked, tick, ended(uid: String, at: Timestamp?) }
+    let monitor = Monitor(Stage())
+    let list: @Sendable () async throws -> Event = {
+      let stage = monitor.value
+      return .listed(try await application.podsAfterOutage(), stage: stage)
+    }
     try await withThrowingTaskGroup(of: Event.self) { group in
       group.addTask {
         try await work()
         return .worked
       }
-      group.addTask { .tick }
-      var (isWorking, isFirst, followed) = (true, true, Set<String>())
+      group.addTask {
+        try await application.watch { monitor.update { $0.changeCount += 1 } }
+        throw CancellationError()
+      }
+      group.addTask(operation: list)
+      var isFirst = true
+      var followed = Set<String>()
       // A process that is started again is followed from where its last run ended.
       var printed: [String: (run: Timestamp?, until: Timestamp?)] = [:]
       while let event = try await group.next() {
         switch event {
-        case .worked: isWorking = false
+        case .worked: monitor.update { $0.isWorking = false }
         case .ended(let uid, let time):
           followed.remove(uid)
           if let time { printed[uid]?.until = time } else { printed[uid] = nil }
-        case .tick:
-          // The daemon may be away.
-          let pods = try? await application.pods()
-          var isBusy = isWorking || pods == nil
+          monitor.update { $0.changeCount += 1 }
+        case .listed(let pods, let stage):
+          var isBusy = stage.isWorking
           // The log of a stopped process stays open for its next start.
           var stopped = Set<String>()
-          for pod in pods ?? [] where services.isEmpty || pod.services.contains(where: services.contains) {
+          for pod in pods where services.isEmpty || pod.services.contains(where: services.contains) {
             let processes = pod.processes(of: services)
             isBusy = isBusy || !pod.resource.isObserved || pod.resource.phase == "Progressing" && processes.isEmpty
             for process in processes {
@@ -108,8 +132,10 @@ struct ServiceLogs: Sendable {
           isFirst = false
           guard isBusy || !followed.isSubset(of: stopped) else { return group.cancelAll() }
           group.addTask {
+            // Changes come in bursts.
             try await Task.sleep(for: .milliseconds(300))
-            return .tick
+            try await monitor.wait { $0 != stage }
+            return try await list()
           }
         }
       }

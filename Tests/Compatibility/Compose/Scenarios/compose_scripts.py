@@ -91,15 +91,21 @@ def exit_statuses(node):
 
     # An exit counts although the daemon was down when it happened.
     node.sh("aether compose down -t 0")
-    declare(node, {"tests": shell("until test -e /here/go; do sleep 0.1; done; exit 5", volumes=["./here:/here"])})
+    script = "echo begun; until test -e /here/go; do sleep 0.1; done; echo done; exit 5"
+    declare(node, {"tests": shell(script, volumes=["./here:/here"])})
     up = node.spawn("aether compose up --exit-code-from tests", stderr=subprocess.PIPE)
     said = Collected(up.stderr)
     said.until(lambda line: line == "service tests started\n")
+    logs = node.spawn("aether compose logs -f 2>&1", stdout=subprocess.PIPE)
+    shown = Collected(logs.stdout)
+    shown.until(lambda line: line == "tests | begun\n")
     node.kill()
-    said.until(lambda line: "retrying for 120 seconds" in line)
+    for output in [said, shown]:
+        output.until(lambda line: "retrying for 120 seconds" in line)
     node.sh("touch here/go")
     node.start()
-    same(up.wait(), 5)
+    same((up.wait(), logs.wait()), (5, 0))
+    shown.until(lambda line: line == "tests | done\n")
 
     node.sh("aether compose down -t 0")
     declare(node, {"seed": shell("exit ${CODE}"), "db": IDLE | {"depends_on": {"seed": after["seed"]}}})
