@@ -17,8 +17,10 @@ final class FileQueue: Sendable {
   /// Runs an operation later, after all earlier writes.
   func write(_ body: @escaping @Sendable () -> Void) { writer.async { body() } }
 
-  /// Runs an operation after all earlier writes and returns its result.
-  func writing<Result: Sendable>(_ body: @escaping @Sendable () -> Result) async -> Result {
+  /// Runs an operation after all earlier writes and returns its result. It is queued before the caller is suspended.
+  func writing<Result: Sendable>(
+    isolation: isolated (any Actor)? = #isolation, _ body: @escaping @Sendable () -> Result
+  ) async -> Result {
     await FileQueue.run(on: writer, body)
   }
 
@@ -44,7 +46,7 @@ final class FileQueue: Sendable {
   }
 
   private static func run<Result: Sendable>(
-    on queue: DispatchQueue, _ body: @escaping @Sendable () -> Result
+    on queue: DispatchQueue, isolation: isolated (any Actor)? = #isolation, _ body: @escaping @Sendable () -> Result
   ) async -> Result {
     await withCheckedContinuation { continuation in queue.async { continuation.resume(returning: body()) } }
   }

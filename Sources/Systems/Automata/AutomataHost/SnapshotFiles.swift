@@ -30,9 +30,11 @@ final class SnapshotFiles: Sendable {
     }
   }
 
+  /// Queued before the caller is suspended, so that a later removal cannot overtake it.
+  ///
   /// - Returns: whether all were written.
   @discardableResult
-  func write(_ records: [(id: String, bytes: [UInt8])]) async -> Bool {
+  func write(_ records: [(id: String, bytes: [UInt8])], isolation: isolated (any Actor)? = #isolation) async -> Bool {
     guard !records.isEmpty else { return true }
     return await queue.writing { [self] in
       var isComplete = true
