@@ -80,7 +80,11 @@ enum AppOnlineCommands {
       try await Task.sleep(for: steadyPause)
       app = try await settled(name, generation: generation, client, deadline)
     }
-    return app
+    // The status shows a crash only after it is on disk, which may take longer than these looks.
+    guard app.appStatus.phase == "Running",
+      let state = try? await client.call("GET", "/v1/apps/\(APIClient.segment(name))/state")
+    else { return app }
+    return try await settled(name, generation: generation, crashes: V1.AppState(state).crashes ?? 0, client, deadline)
   }
 
   private static let steadyLooks = 6
@@ -105,14 +109,14 @@ enum AppOnlineCommands {
 
   /// Waits until the node has applied a specification, or has reported why not.
   static func settled(
-    _ name: String, generation: Int64, _ client: APIClient, _ deadline: ContinuousClock.Instant
+    _ name: String, generation: Int64, crashes: Int64 = 0, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws -> V1.Resource {
     var resource = V1.Resource.empty
     try await Waiting.poll(deadline) {
       resource = try await client.resource("/v1/apps/\(APIClient.segment(name))")
       let status = resource.appStatus
       let phase = status.phase ?? "Pending"
-      let isSeen = status.observedGeneration ?? 0 >= generation
+      let isSeen = status.observedGeneration ?? 0 >= generation && status.crashes >= crashes
       let isUnderWay = ["Pending", "Starting"].contains(phase) || status.reason == "Installing"
       return (isSeen && !isUnderWay, "app \(name) is \(phase)")
     }
