@@ -158,12 +158,12 @@ private final class PlacedNoteDriver: Driver {
     let controller = Controller(store: store, drivers: [driver])
     try await controller.start()
 
-    /// Waits until exactly these texts are on the disk.
+    /// Waits until exactly these texts are on the disk. A file may be deleted between listing and reading.
     func expect(_ texts: [String], _ location: SourceLocation = #_sourceLocation) async throws {
       var found: [String] = []
       for _ in 0..<1000 {
         found = try FileManager.default.contentsOfDirectory(atPath: notes.path)
-          .map { try String(contentsOf: notes.appendingPathComponent($0), encoding: .utf8) }
+          .compactMap { try? String(contentsOf: notes.appendingPathComponent($0), encoding: .utf8) }
         if found == texts { return }
         try await Task.sleep(for: .milliseconds(20))
       }

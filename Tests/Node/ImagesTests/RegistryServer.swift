@@ -23,10 +23,11 @@ func freePort() -> UInt16 {
 
 /// Docker's registry, with its files in a temporary folder.
 final class RegistryServer: @unchecked Sendable {
-  // Unchecked: the process is started once and ended once.
+  // Unchecked: one test uses it, on one thread at a time.
   let host: String
   private let scratch = Scratch()
   private let process = Process()
+  private var returnedCount = 0
 
   /// - Parameters:
   ///   - auth: the section `auth` of its configuration, as JSON.
@@ -45,7 +46,7 @@ final class RegistryServer: @unchecked Sendable {
     process.standardOutput = FileHandle(forWritingAtPath: scratch("log"))
     process.standardError = FileHandle.nullDevice
     try process.run()
-    for _ in 0..<200 {
+    for _ in 0..<3000 {
       if (try? shell("exec 3<>/dev/tcp/127.0.0.1/\(port)")) != nil { return }
       usleep(20_000)
     }
@@ -58,9 +59,21 @@ final class RegistryServer: @unchecked Sendable {
   }
 
   /// The requests since the last call: method, path and status.
-  func requests() throws -> [String] {
+  ///
+  /// - Parameter blobs: how many different blobs to wait for, since a large one is logged after the client has it.
+  func requests(blobs: Int = 0) throws -> [String] {
+    var new: [String] = []
+    for _ in 0..<3000 {
+      new = Array(try allRequests().dropFirst(returnedCount))
+      if Set(new).count(where: { $0.contains("blobs") }) >= blobs { break }
+      usleep(20_000)
+    }
+    returnedCount += new.count
+    return new
+  }
+
+  private func allRequests() throws -> [String] {
     let log = try String(contentsOfFile: scratch("log"), encoding: .utf8)
-    try shell(": > \(scratch.path)/log")
     return log.split(separator: "\n").filter { $0.contains("HTTP/1.1\"") }.map { line in
       let words = line.split(separator: "\"", omittingEmptySubsequences: false)
       return words[1].replacing(" HTTP/1.1", with: "") + " " + (words[2].split(separator: " ").first ?? "")

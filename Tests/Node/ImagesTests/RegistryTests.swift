@@ -70,7 +70,7 @@ struct ToolImage {
     #expect(configuration.entrypoint + configuration.command == ["/bin/run", "go"])
     #expect(
       configuration.ports == [.init(80)] && configuration.stopSignal == "SIGINT" && configuration.labels["k"] == "v")
-    #expect(try server.requests().count == 4, "manifest, configuration and two layers")
+    #expect(try server.requests(blobs: 3).count == 4, "manifest, configuration and two layers")
     // An unchanged tag.
     #expect(try await store.pull(reference, owner: "anna") == pulled)
     #expect(try server.requests() == ["HEAD /v2/test/app/manifests/v1 200"])
@@ -84,15 +84,16 @@ struct ToolImage {
   @Test func sharesLayersButNotImages() async throws {
     let server = try RegistryServer()
     try push(server, "a/app:v1")
+    _ = try server.requests()
     let reference = try ImageReference("\(server.host)/a/app:v1")
     let anna = try await store.pull(reference, owner: "anna")
-    _ = try server.requests()
+    _ = try server.requests(blobs: 3)
     for name in [reference.description, anna.digest, String(anna.digest.dropFirst(7).prefix(12))] {
       #expect(await failure { try store.image(name, owner: "bert") }?.kind == .notFound)
     }
     let bert = try await store.pull(reference, owner: "bert")
     #expect(bert.layers == anna.layers)
-    #expect(try server.requests().filter { $0.contains("blobs") }.count == 3)
+    #expect(try server.requests(blobs: 3).filter { $0.contains("blobs") }.count == 3)
     #expect(try leftovers(scratch("store")) == "\(anna.layers.count)\n")
     // Anna has the layers, under any name.
     try push(server, "b/app:v2")
@@ -123,7 +124,7 @@ struct ToolImage {
     async let first = store.pull(reference, owner: "anna")
     async let second = store.pull(reference, owner: "anna")
     #expect(try await first == second)
-    let requests = try server.requests().filter { $0.contains("blobs") }
+    let requests = try server.requests(blobs: 3).filter { $0.contains("blobs") }
     #expect(Set(requests).count == 3 && requests.count <= 4, "\(requests)")
   }
 

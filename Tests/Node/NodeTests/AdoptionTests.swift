@@ -30,7 +30,18 @@ import Testing
     // Only one daemon may use the directories at a time.
     await #expect(throws: NodeError.inUse(test.directory + "/run")) { _ = try await test.start() }
     await node.shutdown()
-    try await Task.sleep(for: .milliseconds(500))
+    // Meanwhile the counter writes more lines, and the supervisor reaps the process that ends.
+    func lineCount() throws -> Int {
+      try Files.read(test.directory + "/state/cells/c/logs/counter.log").count { $0 == 0x0A }
+    }
+    let linesWanted = try lineCount() + 21
+    for _ in 0..<6000 {
+      if try lineCount() >= linesWanted { break }
+      try await Task.sleep(for: .milliseconds(10))
+    }
+    if case .running(let pid, _) = before.processes.first(where: { $0.configuration.id == "ends" })?.state {
+      for _ in 0..<6000 where Files.exists("/proc/\(pid)") { try await Task.sleep(for: .milliseconds(10)) }
+    }
     node = try await test.start()
 
     #expect(node.adoption == .init(adopted: ["c"]))

@@ -9,11 +9,19 @@ import Testing
     try await TestNode.with { node, _ in
       _ = try await node.createCell(CellConfiguration(id: "c"))
       let before = wallTime()
-      _ = try await node.run(
-        """
-        echo out; sleep 0.1; echo err >&2; sleep 0.1; printf part; sleep 0.1; printf 'ial\\r100 %%\\n'
+      let script = """
+        echo out; read go; echo err >&2; read go; printf part; sleep 0.1; printf 'ial\\r100 %%\\n'
         head -c 100000 /dev/zero | tr '\\0' x; echo; printf '\\000\\377'
-        """, cell: "c")
+        """
+      var writer = ProcessConfiguration(id: "p", arguments: ["/bin/sh", "-c", script])
+      writer.input = .open
+      try await node.startProcess(cell: "c", writer)
+      // Two pipes have no order between them, so the process goes on only when its line is in the log.
+      for await entry in try node.logs(cell: "c", process: "p", follow: true) {
+        try await node.write(cell: "c", process: "p", [0x0A])
+        if entry.stream == .errors { break }
+      }
+      _ = try await node.waitForExit(cell: "c", process: "p")
       var entries: [LogEntry] = []
       for await entry in try node.logs(cell: "c", process: "p") { entries.append(entry) }
       #expect(entries.map(\.text).prefix(3) == ["out", "err", "partial\r100 %"])

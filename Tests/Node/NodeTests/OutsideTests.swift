@@ -72,6 +72,11 @@ import Testing
       ip link set node up'
     ip route add default via 198.51.100.1
     ip -6 route add default via 2001:db8:1::1
+    # The servers have four TCP and two UDP ports.
+    for _ in $(seq 1200); do
+      [ "$(nsenter -t $outside -n ss -Hlntu | wc -l)" -lt 6 ] || break
+      sleep 0.05
+    done
     AETHER_OUTSIDE_WORLD=1 "$@"
     """
 

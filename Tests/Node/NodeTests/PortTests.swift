@@ -72,11 +72,9 @@ extension PortTests {
           except OSError: pass
         else: sys.exit("no answer")
         for s in (a, b): s.settimeout(10)
-        while True:
-          a.settimeout(0.3)
-          try: a.recv(9)
-          except socket.timeout: break
-        a.settimeout(10)
+        # Late answers to the questions above come before this one.
+        a.sendto(b"!", target)
+        while a.recv(9) != b"!": pass
         for size in (0, 1, 1472, 9000, 65000):
           a.sendto(b"a" * size, target); b.sendto(b"b" * size, target)
           assert b.recv(70000) == b"b" * size and a.recv(70000) == b"a" * size, size

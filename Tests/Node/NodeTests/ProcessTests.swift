@@ -216,6 +216,8 @@ import Testing
       await #expect(throws: NodeError.paused("c")) {
         _ = try await node.exec(cell: "c", ProcessConfiguration(id: "x", arguments: ["true"]))
       }
+      // The supervisor answers this after it has logged what was written before the pause.
+      try await node.signal(cell: "c", process: "tick", PosixSignal(rawValue: SIGCONT))
       let first = try await count(node, "tick")
       try await Task.sleep(for: .milliseconds(300))
       #expect(try await count(node, "tick") == first)
@@ -285,7 +287,8 @@ import Testing
         return String(decoding: await (try node.exec(cell: "c", command)).collect().output, as: UTF8.self)
       }
       // The descendant holds the output open, but the command has ended.
-      #expect(try await exec("sleep 4321 & echo begun") == "begun\n")
+      let script = "sleep 4321 & until grep -qa ^sleep /proc/$!/cmdline; do :; done; echo begun"
+      #expect(try await exec(script) == "begun\n")
       #expect(try await exec("ps -e -o args= | grep -c '^sleep 4321'") == "1\n")
     }
   }

@@ -221,11 +221,15 @@ import Wasmtime
       let guest = try instance(text, engine)
       return try guest.function("run").call(giving: Int32.self)
     }
+    let hasEnded = Atomic(false)
     let victim = Thread.result {
+      defer { hasEnded.store(true, ordering: .relaxed) }
       let guest = try instance(endlessLoop, engine, options: InstanceOptions(interrupter: stopped))
       return trap { _ = try guest.function("run").call(giving: Nothing.self) }?.reason
     }
-    for _ in 0..<20 {
+    // The engine has no clock here, so an instance notices only the stops that come after its creation.
+    for round in 0... {
+      if round >= 20, hasEnded.load(ordering: .relaxed) { break }
       usleep(2000)
       stopped.stop()
     }

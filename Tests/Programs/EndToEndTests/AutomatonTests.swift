@@ -48,15 +48,18 @@ import Testing
 
     // Killed and started again, it goes on.
     let folder = aether.root + "/automata"
-    try await aether.wait("a snapshot is written") {
-      try FileManager.default.contentsOfDirectory(atPath: folder + "/snapshots").contains { $0.hasSuffix(".snapshot") }
+    // A snapshot with this value was taken after the transition.
+    #expect(try aether.run("automaton", "set", "thermostat", "temp=17.3").status == 0)
+    let value = withUnsafeBytes(of: 17.3.bitPattern.bigEndian) { Data($0) }
+    try await aether.wait("a snapshot has the value") {
+      try FileManager.default.contentsOfDirectory(atPath: folder + "/snapshots").filter { $0.hasSuffix(".snapshot") }
+        .contains { try Data(contentsOf: URL(fileURLWithPath: "\(folder)/snapshots/\($0)")).range(of: value) != nil }
     }
-    try await Task.sleep(for: .seconds(2))
     aether.kill()
     try await aether.start()
     try await aether.wait("it goes on") { (try? state(aether, "thermostat")["execution"]) == "running" }
     let after = try state(aether, "thermostat")
-    #expect(after["state"] == "heating" && after["variables"]?["cycles"] == 1 && after["inputs"]?["temp"] == 17.5)
+    #expect(after["state"] == "heating" && after["variables"]?["cycles"] == 1 && after["inputs"]?["temp"] == 17.3)
     // The traces of both lives are kept, and each can be run again.
     let runs = try aether.run("automaton", "trace", "thermostat", "--runs").output.split(separator: "\n")
     #expect(runs.count == 3 && runs[1].hasSuffix("ended") && runs[2].hasSuffix("current"), "\(runs)")

@@ -122,8 +122,11 @@ import Testing
     #expect(after["pid"] == before["pid"])
     #expect(after["startedAt"] == before["startedAt"])
     #expect(after["restarts"]?.integerValue == 0)
-    let lines = try aether.run("logs", "long/counter").output.split(separator: "\n")
-    #expect(lines.count > 60)
+    var lines: [Substring] = []
+    try await aether.wait("it has written more than 60 lines") {
+      lines = try aether.run("logs", "long/counter").output.split(separator: "\n")
+      return lines.count > 60
+    }
     #expect(lines.enumerated().allSatisfy { $0.element == "line \($0.offset + 1)" })
     #expect(try aether.run("delete", "cell", "long").status == 0)
   }

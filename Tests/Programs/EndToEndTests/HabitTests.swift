@@ -29,6 +29,7 @@ import Testing
     #expect(try aether.run("get", "processes", "-o", path).output == "shop/api")
     let columns = try aether.run("get", "cell/shop", "-o", "custom-columns=N:.metadata.name,P:.status.phase")
     #expect(columns.output == "N     P\nshop  Running\n", "\(columns)")
+    try await aether.wait("it has written") { try !aether.run("logs", "shop/api").output.isEmpty }
     // The only process of the cell, and the home directory from its /etc/passwd.
     #expect(try aether.run("logs", "shop", "--since", "Tue Dec 1 10:00:00 UTC 2026").output == "/root\n")
 

@@ -61,6 +61,8 @@ import Testing
     }
 
     let automaton = release.automaton
+    // The phase above may still be the one that was stored.
+    try await aether.wait("\(automaton.name) runs") { try aether.run("automaton", "state", automaton.name).status == 0 }
     let trace = try aether.run("automaton", "trace", automaton.name, "--run", "1").output
     #expect(trace.components(separatedBy: #""kind":"transition""#).count == automaton.transitions + 1, "\(trace)")
     try trace.write(toFile: aether.root + "/trace.jsonl", atomically: true, encoding: .utf8)

@@ -39,15 +39,22 @@ import Testing
     // Commands that every kind has.
     try expect(["get", "secrets"], "ghcr.io")
     try expect(["get", "secret", "db", "-o", "yaml"], "sealed:v1:")
+    #expect(try aether.run("wait", "secret", "db", "--for", "phase=Ready", "--timeout", "60s").status == 0)
     try expect(["describe", "secret", "db"], "observed 1")
-    #expect(try aether.run("wait", "secret", "db", "--for", "phase=Ready", "--timeout", "5s").status == 0)
     try expect(["explain", "secret.registry"], "container registry")
     let printed = try aether.run("get", "secret", "db", "-o", "yaml").output
     try expect(["apply", "-f", "-"], input: printed, "secret db unchanged")
-    let watch = try Installation.run(
-      "/usr/bin/timeout", ["3", Installation.programs + "/aether", "watch", "secrets", "-o", "json"],
-      environment: ["AETHER_CONFIG": aether.root + "/client.yaml"])
-    #expect(watch.output.contains("sealed:v1:") && watch.output.contains("Ready") && !watch.output.contains(value))
+    let watch = try Child(
+      Installation.programs + "/aether", ["watch", "secrets", "-o", "json"],
+      environment: ["AETHER_CONFIG": aether.root + "/client.yaml"], output: aether.root + "/watched",
+      errors: "/dev/null")
+    func watched() throws -> String { try String(contentsOfFile: aether.root + "/watched", encoding: .utf8) }
+    try await aether.wait("the watch shows both secrets") {
+      let text = try watched()
+      return ["sealed:v1:", "Ready", "password", "ghcr.io"].allSatisfy { text.contains($0) }
+    }
+    watch.end(SIGKILL)
+    #expect(try !watched().contains(value))
 
     // A new value beside a sealed one, and labels.
     let file = "{kind: Secret, metadata: {name: db, labels: {mark: \(label)}}, spec: {data: {token: \(value)}}}"

@@ -18,7 +18,8 @@ public final class Devices: Sendable {
   public let ble: BLE
 
   public init(_ options: DeviceOptions = DeviceOptions()) {
-    screen = Screen(width: options.screenWidth, height: options.screenHeight)
+    screen = Screen(
+      width: options.screenWidth, height: options.screenHeight, flushMilliseconds: options.screenFlushMilliseconds)
     input = InputDevice(screen: screen)
     gpio = GPIO(options.gpio)
     i2c = I2C(options.i2c)
@@ -50,6 +51,8 @@ public struct DeviceOptions: Sendable {
   /// Pixels, 1 to ``Screen/sideMax``; other values are clamped.
   public var screenWidth = 320
   public var screenHeight = 240
+  /// After this time without drawing, what an app has not flushed is shown anyway.
+  public var screenFlushMilliseconds: Int64 = 50
   /// As many pins as the ESP32-S3 of AkiraOS's boards has.
   public var gpio = GPIO.Backend.simulated(pinCount: 49)
   /// By bus number.

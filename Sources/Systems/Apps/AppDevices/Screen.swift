@@ -4,10 +4,9 @@ import Glibc
 import Synchronization
 
 /// The node's screen. The first app that draws owns it until it ends. Drawing goes to a back buffer, which is shown by
-/// a flush, or ``flushMilliseconds`` after the last drawing.
+/// a flush, or ``DeviceOptions/screenFlushMilliseconds`` after the last drawing.
 public final class Screen: Sendable {
   public static let sideMax = 2048
-  public static let flushMilliseconds: Int64 = 50
 
   /// The shown image, or a part of it.
   public struct Frame: Sendable, Equatable {
@@ -61,13 +60,15 @@ public final class Screen: Sendable {
 
   public let width: Int
   public let height: Int
+  private let flushMilliseconds: Int64
   private let state: Mutex<State>
 
-  init(width: Int, height: Int) {
+  init(width: Int, height: Int, flushMilliseconds: Int64) {
     let width = min(max(width, 1), Self.sideMax)
     let height = min(max(height, 1), Self.sideMax)
     self.width = width
     self.height = height
+    self.flushMilliseconds = flushMilliseconds
     state = Mutex(
       State(canvas: Canvas(width: width, height: height), shown: [UInt16](repeating: 0, count: width * height)))
   }
@@ -156,12 +157,12 @@ public final class Screen: Sendable {
   /// Starts a thread that runs while the app keeps drawing.
   private func showLater() {
     let started: Void? = try? Thread.start(name: "app-screen", stackBytes: 128 << 10) { [self] in
-      var wait = Self.flushMilliseconds * 1_000_000
+      var wait = flushMilliseconds * 1_000_000
       while true {
         usleep(UInt32(clamping: wait / 1000 + 1))
         let rest: Int64? = state.withLock { state in
           let isDamaged = state.canvas.damage != nil
-          let rest = max(0, state.lastDraw + Self.flushMilliseconds * 1_000_000 - SystemClock.monotonic)
+          let rest = max(0, state.lastDraw + flushMilliseconds * 1_000_000 - SystemClock.monotonic)
           if !isDamaged || rest == 0 { state.isWaiting = false }
           return isDamaged ? rest : nil
         }

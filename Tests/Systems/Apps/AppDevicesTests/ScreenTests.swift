@@ -23,7 +23,9 @@ import Testing
   }
 
   @Test func belongsToTheFirstAppThatDraws() throws {
-    let devices = Self.devices()
+    var options = DeviceOptions()
+    options.screenFlushMilliseconds = 3_600_000
+    let devices = Devices(options)
     let first = DeviceUser(app: "first")
     let second = DeviceUser(app: "second")
     try devices.screen.draw(by: first) { $0.clear(7) }

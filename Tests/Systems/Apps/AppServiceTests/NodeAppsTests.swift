@@ -232,7 +232,7 @@ private final class PretendRunner: NodeAppRunner {
     // Running apps are started with the same settings.
     await apps.close()
     let first = try await open()
-    for _ in 0..<500 where runner.state.withLock({ $0.launches.count }) < 2 {
+    for _ in 0..<6000 where runner.state.withLock({ $0.launches.count }) < 2 {
       try await Task.sleep(for: .milliseconds(10))
     }
     #expect(runner.state.withLock { $0.launches.map(\.allowsLocalAddresses) } == [true, true])

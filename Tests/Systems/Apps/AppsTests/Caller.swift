@@ -99,6 +99,12 @@ final class Guest {
 
   deinit { host.close() }
 
+  /// Empties a bucket, which slow calls would never do.
+  func useUp(_ rate: RateClass) {
+    let now = SystemClock.monotonic / 1_000_000
+    while host.buckets.take(rate, now: now) {}
+  }
+
   func call(_ name: String, _ arguments: Int32...) throws -> Int32 {
     guard case .i32(let answer)? = try instance.function("env.\(name)").call(values: arguments.map { .i32($0) })
     else { throw Failure(text: "\(name) gave nothing") }

@@ -39,7 +39,7 @@ import Wasmtime
   }
 
   @Test func draws() throws {
-    let services = Self.services()
+    let services = Self.services { $0.screenFlushMilliseconds = 3_600_000 }
     let screen = services.devices.screen
     do {
       let first = try Guest(calling: Self.display, name: "first", services: services)
@@ -76,8 +76,11 @@ import Wasmtime
     guest.host.buckets = TokenBuckets(overrides: [.display: 50], now: SystemClock.monotonic / 1_000_000)
     for round in 0..<2000 { #expect(try guest.call("display_pixel", Int32(round % 64), 0, 1) == 0) }
     #expect(guest.counters.rateLimited.load(ordering: .relaxed) == 0)
-    for _ in 0..<55 { #expect(try guest.call("display_flush") == 0) }
-    for _ in 0..<5 { #expect(try guest.call("display_raw_write", 0, 0, 1, 1, 256, 2) == 0) }
+    for _ in 0..<5 {
+      guest.useUp(.display)
+      #expect(try guest.call("display_flush") == 0)
+      #expect(try guest.call("display_raw_write", 0, 0, 1, 1, 256, 2) == 0)
+    }
     #expect(guest.counters.rateLimited.load(ordering: .relaxed) > 0)
     guest.host.buckets = TokenBuckets(overrides: [.display: 0], now: SystemClock.monotonic / 1_000_000)
     #expect(try guest.call("display_flush") == -11)

@@ -90,7 +90,7 @@ final class Broker: @unchecked Sendable {
         host: "127.0.0.1", port: UInt16(port), retryDelay: .milliseconds(50), retryDelayMax: .milliseconds(200)))
   }
 
-  private static func waitUntil(_ what: String, _ body: () throws -> Bool) throws {
+  static func waitUntil(_ what: String, _ body: () throws -> Bool) throws {
     let end = SystemClock.monotonic + 30_000_000_000
     while try !body() {
       guard SystemClock.monotonic < end else { throw Failure(text: "never: \(what)") }
@@ -187,9 +187,10 @@ final class Broker: @unchecked Sendable {
           return answer != -EAGAIN
         }
         #expect(try guest.bytes(at: 4096, answer) == Array(message.utf8))
-        while try guest.call("mqtt_poll", 2048, 256, 4096, 256, 100) >= 0 {}
         broker.stop()
         try Self.waitUntil("lost") { !services.mqtt.isConnected }
+        // No more copies can arrive.
+        while try guest.call("mqtt_poll", 2048, 256, 4096, 256, 0) >= 0 {}
       }
       services.mqtt.disconnect()
     }

@@ -103,7 +103,7 @@ import Wasmtime
       module, sidecar: Array(#"{"name":"small","memory_quota":4096,"capabilities":["memory"]}"#.utf8))
     try await manager.start("small")
     for _ in 0..<3000 {
-      if case .stopped = try await manager.info("small").state { break }
+      if try await manager.info("small").state.phase != .running { break }
       try await Task.sleep(for: .milliseconds(10))
     }
     // Blocks need an exported memory.

@@ -112,6 +112,7 @@ import Testing
     let broker = try Broker()
     try bench.runtime.services.mqtt.connect(MQTTTests.options(broker.port))
     defer { bench.runtime.services.mqtt.disconnect() }
+    try MQTTTests.waitUntil("connected") { bench.runtime.services.mqtt.isConnected }
     let exits = Exits()
     let app = try await bench.runtime.start(
       try await bench.sdk(

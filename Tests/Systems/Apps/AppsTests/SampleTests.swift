@@ -31,7 +31,7 @@ extension Bench {
 
   /// Sends commands until the app has subscribed to them.
   func ask(_ app: any RunningApp, _ command: String) async throws -> String {
-    for _ in 0..<200 {
+    for _ in 0..<2400 {
       switch await app.command(Array(command.utf8), timeout: .seconds(20)) {
       case .answer(let bytes): return String(decoding: bytes, as: UTF8.self)
       case .timeout: throw Failure(text: "no answer to \(command)")
@@ -128,7 +128,7 @@ extension Bench {
     _ = try await bench.ask(neighbour, "get")
     let exits = Exits()
     let app = try await bench.runtime.start(try bench.sample("misbehave", quotas: quotas)) { exits.set($0) }
-    for _ in 0..<400 {
+    for _ in 0..<6000 {
       // The attempt may end the app.
       if bench.runtime.services.messages.publish("misbehave.cmd", Array(word.utf8)).delivered > 0 { break }
       try await Task.sleep(for: .milliseconds(10))

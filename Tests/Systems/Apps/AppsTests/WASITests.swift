@@ -355,7 +355,8 @@ import Wasmtime
     let file = try guest.open("file", ways: 1, Self.writing).descriptor
     let synced = try guest.open("synced", ways: 1, Self.writing, flags: 16).descriptor
     guest.host.buckets = TokenBuckets(overrides: [.storage: 20], now: SystemClock.monotonic / 1_000_000)
-    for _ in 0..<15 {
+    for _ in 0..<5 {
+      guest.useUp(.storage)
       #expect(try guest.wasi("fd_sync", file) == 0)
       #expect(try guest.wasi("fd_datasync", 3) == 0)
       #expect(try guest.write(synced, "x") == 0)
