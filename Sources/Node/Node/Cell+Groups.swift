@@ -36,10 +36,14 @@ extension Cell {
 
   /// Before limits change: cgroup v1 refuses a CPU limit that is below one further down.
   func removeCopiedLimits() {
-    for process in processes.values {
-      try? process.group?.update(process.configuration.limits.copies(of: passedLimits).lifted)
-    }
+    for process in processes.values { removeCopiedLimits(of: process) }
     try? group?.update(limits.copies(of: outerLimits).lifted)
+  }
+
+  /// Also when a process has ended, since nothing would update them. Its group stays as long as a descendant runs, and
+  /// the kernel keeps even a removed one for a moment.
+  func removeCopiedLimits(of process: Process) {
+    try? process.group?.update(process.configuration.limits.copies(of: passedLimits).lifted)
   }
 
   /// After limits have changed. A copy that cannot be written leaves the limit itself in effect.
