@@ -342,8 +342,11 @@ static int clone_source(const struct ai_mount *mount, int recursive) {
     if (connected[i].mount == mount) return connected[i].tree;
   if (!strstr(mount->options, "nosymlinks")) return clone_tree(AT_FDCWD, mount->source, recursive);
   // What is mounted is what was opened, whatever another cell puts at that path meanwhile (CVE-2021-25741).
-  struct open_how how = {.flags = O_PATH | O_CLOEXEC, .resolve = RESOLVE_NO_SYMLINKS};
+  // Without O_DIRECTORY an automount point would be opened as it is, not mounted.
+  struct open_how how = {.flags = O_PATH | O_CLOEXEC | O_DIRECTORY, .resolve = RESOLVE_NO_SYMLINKS};
   int source = (int)syscall(SYS_openat2, AT_FDCWD, mount->source, &how, sizeof how);
+  how.flags &= ~(uint64_t)O_DIRECTORY;
+  if (source < 0 && errno == ENOTDIR) source = (int)syscall(SYS_openat2, AT_FDCWD, mount->source, &how, sizeof how);
   if (source < 0) return -1;
   int tree = clone_tree(source, "", recursive), error = errno;
   close(source);
