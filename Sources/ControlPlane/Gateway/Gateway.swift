@@ -41,6 +41,7 @@ public final class Gateway: Sendable {
   public let controller: Controller
   public let configuration: Configuration
   public let membership: Membership
+  let userFolders: UserFolders
   public let services: [any Service]
   let approvers: [any Approver]
   /// Who callers are; gRPC services use it directly.
@@ -64,6 +65,7 @@ public final class Gateway: Sendable {
     approvers = services.compactMap { $0 as? any Approver }
     kinds = KindRegistry(services.flatMap { type(of: $0).kinds.map(\.definition) })
     store = context.store
+    userFolders = context.userFolders
     self.controller = controller
     self.access = access
     features = services.flatMap { type(of: $0).features() }.map(\.json)
@@ -71,7 +73,7 @@ public final class Gateway: Sendable {
     metrics = context.metrics
     requestMetrics = RequestMetrics(context.metrics)
     var resolved = configuration
-    resolved.policy.resolvePaths(HostPath.init(at:))
+    resolved.policy = configuration.policy.resolved(among: context.userFolders)
     self.configuration = resolved
     limiter = Mutex(
       RateLimiter(ratePerSecond: configuration.requestsPerSecond, burst: configuration.burst))

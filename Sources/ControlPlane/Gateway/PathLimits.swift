@@ -12,13 +12,15 @@ extension Gateway {
     let earlier = previous?.metadata.pathLimit
     let paths = kind.hostPaths(of: resource).map(\.path)
     guard !paths.isEmpty || earlier != nil else { return nil }
-    if let previous, kind.schema.fillingDefaults(previous.spec) == kind.schema.fillingDefaults(resource.spec) {
-      return earlier
+    let owner = resource.metadata.owner
+    let isOwn = caller.isAdministrator && owner.isExactly(caller.account)
+    if isOwn || earlier == nil && caller.isAdministrator && access.caller(owning: owner).isAdministrator {
+      // The next start could not tell an administrator of another issuer from a user.
+      return access.isListedAdministrator(owner) ? nil : .everything
     }
-    if caller.isAdministrator {
-      guard earlier != nil || !caller.user.isExactly(caller.account) else { return nil }
-      return administeredLimit(of: resource, kind, previous: previous)
-    }
+    let isSame = previous.map { kind.schema.fillingDefaults($0.spec) == kind.schema.fillingDefaults(resource.spec) }
+    if isSame == true, let earlier { return earlier }
+    if isSame == true || caller.isAdministrator { return administeredLimit(of: resource, kind, previous: previous) }
     let policy = caller.grant?.policy ?? configuration.policy
     var limit = policy.pathLimit(of: caller.account, roles: caller.roles)
     let exempt = earlier?.exempt ?? kind.hostPaths(of: previous).map(\.path)
@@ -26,37 +28,35 @@ extension Gateway {
     return limit
   }
 
-  /// The paths that an administrator adds are exempt, except those that lie and stay where the owner may write.
-  private func administeredLimit(of resource: Resource, _ kind: KindDefinition, previous: Resource?) -> PathLimit? {
+  /// The paths that an administrator adds for a user are exempt.
+  private func administeredLimit(of resource: Resource, _ kind: KindDefinition, previous: Resource?) -> PathLimit {
     let earlier = previous?.metadata.pathLimit
     let now = kind.hostPaths(of: resource)
     let before = kind.hostPaths(of: previous)
     let owner = access.caller(owning: resource.metadata.owner)
-    guard earlier != nil || !owner.isAdministrator else { return nil }
     var limit = earlier ?? configuration.policy.pathLimit(of: owner.account, roles: owner.roles)
     let added = earlier == nil ? now + before : now.filter { !before.contains($0) }
-    let free = added.filter {
-      !limit.isWritable($0.path) || (try? limit.resolve($0.path, isModest: $0.isModest)) == nil
-    }
-    guard earlier != nil || free.count < added.count else { return nil }
     var seen: Set<String> = []
-    let exempt = (free.map(\.path) + limit.exempt).filter { seen.insert($0).inserted }
+    let exempt = (added.map(\.path) + limit.exempt).filter { seen.insert($0).inserted }
     let paths = now.map(\.path)
     limit.exempt =
       exempt.filter { paths.contains($0) } + exempt.filter { !paths.contains($0) }.prefix(Self.formerPathsMax)
     return limit
   }
 
-  /// Gives a limit to resources that were stored without one, by an earlier version or before the policy allowed their
-  /// paths. Who has declared them is unknown, so they count as an administrator's.
+  /// Gives a limit to users' resources that an earlier version has stored. Who has declared them is unknown, so they
+  /// count as declared by an administrator.
   public func limitStoredPaths() async {
-    guard !configuration.policy.writablePaths.isEmpty, await membership.leadership() else { return }
-    for kind in kinds.kinds {
+    guard await membership.leadership(), !access.users.users.isEmpty || access.hasOtherIssuers else { return }
+    for kind in kinds.kinds where kind.fixedOwner == nil {
       do throws(StoreError) {
         var next: String?
         repeat {
           let page = try await store.list(kind: kind.kind, limit: Int(Self.pageSizeMax), continue: next)
-          for resource in page.items { try await limitPaths(of: resource, kind) }
+          let owners = Set(page.items.map(\.metadata.owner)).filter { !access.caller(owning: $0).isAdministrator }
+          for resource in page.items where owners.contains(resource.metadata.owner) {
+            try await limitPaths(of: resource, kind)
+          }
           next = page.continue
         } while next != nil
       } catch {
@@ -68,8 +68,10 @@ extension Gateway {
   private func limitPaths(of listed: Resource, _ kind: KindDefinition) async throws(StoreError) {
     var stored: Resource? = listed
     while var resource = stored, resource.metadata.pathLimit == nil, !resource.isDeleting {
-      guard !kind.hostPaths(of: resource).isEmpty, let limit = administeredLimit(of: resource, kind, previous: nil)
-      else { return }
+      let paths = kind.hostPaths(of: resource)
+      guard !paths.isEmpty else { return }
+      let limit = administeredLimit(of: resource, kind, previous: nil)
+      noteWritable(paths, by: resource.metadata.owner, within: limit)
       resource.metadata.pathLimit = limit
       do throws(StoreError) {
         _ = try await store.update(resource, expected: resource.metadata.revision)
@@ -80,6 +82,33 @@ extension Gateway {
         if stored?.metadata.revision == resource.metadata.revision { throw error }
       }
     }
+  }
+
+  /// The cells of an earlier version run already.
+  private func noteWritable(_ paths: [DeclaredPath], by owner: String, within limit: PathLimit) {
+    for declared in paths where !declared.isModest {
+      guard let real = try? userFolders.resolve(declared.path, isModest: false, within: limit) else { continue }
+      do { try userFolders.note(real, writableBy: owner, within: limit) } catch {
+        logger.error("cannot record a directory of a user", ["path": .string(real), "error": .init(error)])
+      }
+    }
+  }
+}
+
+extension NodePolicy {
+  /// With the links in `hostPaths` resolved, as far as no user can have made them.
+  func resolved(among folders: UserFolders) -> NodePolicy {
+    var policy = self
+    policy.resolvePaths { path in
+      let target = folders.protectedTarget(of: path)
+      if target == nil, HostPath(at: path) != nil {
+        Logger("gateway").warning(
+          "an entry of policy.hostPaths has a symbolic link that a user can change; list its target instead",
+          ["path": .string(path)])
+      }
+      return target
+    }
+    return policy
   }
 }
 

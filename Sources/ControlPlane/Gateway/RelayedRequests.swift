@@ -62,7 +62,7 @@ extension Gateway {
     if let policy = json["policy"] {
       grant.policy = try NodePolicy(policy, path: "policy")
       try grant.policy.access.resolveKinds(kinds)
-      grant.policy.resolvePaths(HostPath.init(at:))
+      grant.policy.resolvePaths(userFolders.protectedTarget)
     }
     var caller = Caller(
       user: json["account"].text, expiresAt: Timestamp(milliseconds: json["expiresAt"].whole),

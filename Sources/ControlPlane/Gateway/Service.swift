@@ -179,6 +179,7 @@ public struct ServiceContext: Sendable {
   /// Issues identities to workloads.
   public var certificates: CertificateIssuer?
   public var membership = Membership()
+  public var userFolders = UserFolders()
   /// It need not exist.
   public var configurationFile: String?
   /// The services that were started before.

@@ -75,6 +75,11 @@ extension Access {
   /// The roles that a user of the daemon's list has now; `nil` for others.
   public func roles(ofUser name: String) -> Set<String>? { users.user(named: name).map { Set($0.roles) } }
 
+  /// Whether the daemon knows without a token that this is an administrator.
+  func isListedAdministrator(_ name: String) -> Bool {
+    roles(ofUser: name)?.contains(Caller.administrator) ?? accounts.isAdministrator(named: name)
+  }
+
   /// An owner with the roles of this moment, for work that acts without a request.
   public func caller(owning name: String) -> Caller {
     let roles =

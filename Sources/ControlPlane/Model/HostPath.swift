@@ -2,10 +2,19 @@ import Glibc
 
 /// A file or directory that exists on the node.
 public struct HostPath: Sendable, Equatable {
+  /// A symbolic link on the way.
+  struct Link: Sendable, Equatable {
+    /// Where the link itself lies; no other link is in this path.
+    var path: String
+    /// No account of the node but root and the daemon's can replace it.
+    var isProtected: Bool
+  }
+
   /// The path with all symbolic links resolved.
   public var real: String
   /// A regular file or directory that every account of the node can read, including all parent directories.
   public var isPublic: Bool
+  var links: [Link] = []
 
   public init(real: String, isPublic: Bool) {
     self.real = real
@@ -14,54 +23,59 @@ public struct HostPath: Sendable, Equatable {
 }
 
 extension HostPath {
-  /// Looks up a file or directory. All accounts must have access to every parent directory; devices, sockets and pipes
-  /// are never public, since a read-only mount does not prevent writing to them.
-  public init?(at path: String) {
-    guard let resolved = realpath(path, nil) else { return nil }
-    defer { free(resolved) }
-    let real = String(cString: resolved)
-    var isPublic = true
-    var current = "/"
-    var parts = real.split(separator: "/")[...]
-    while true {
-      var status = stat()
-      guard lstat(current, &status) == 0 else { return nil }
-      let isFolder = status.st_mode & S_IFMT == S_IFDIR
-      let needed = parts.isEmpty ? (isFolder ? S_IROTH | S_IXOTH : S_IROTH) : S_IXOTH
-      if status.st_mode & needed != needed || !(isFolder || status.st_mode & S_IFMT == S_IFREG) { isPublic = false }
-      guard let next = parts.popFirst() else { break }
-      current += current == "/" ? String(next) : "/\(next)"
-    }
-    self.init(real: real, isPublic: isPublic)
-  }
+  /// As in the kernel.
+  private static let linksMax = 40
 
-  /// The path with its symbolic links resolved; `nil` if it is missing, or if another account than the daemon's or root
-  /// could have changed one of the links.
-  static func resolvingProtectedLinks(_ path: String) -> String? {
-    var real: [Substring] = []
-    var pending = Array(path.split(separator: "/").reversed())
+  /// Looks up an absolute path.
+  public init?(at path: String) {
+    guard path.utf8.first == UInt8(ascii: "/"), !path.utf8.contains(0) else { return nil }
+    var parts: [String] = []
+    var pending = Array(path.pathParts.reversed())
+    var links: [Link] = []
     var isProtected = true
-    var linkCount = 0
     while let part = pending.popLast() {
-      if part == ".." { _ = real.popLast() }
+      if part == ".." { _ = parts.popLast() }
       if part == ".." || part == "." { continue }
-      let next = "/" + (real + [part]).joined(separator: "/")
+      let next = "/" + (parts + [part]).joined(separator: "/")
       var status = stat()
       guard lstat(next, &status) == 0 else { return nil }
       if status.st_uid != 0, status.st_uid != geteuid() { isProtected = false }
       guard status.st_mode & S_IFMT == S_IFLNK else {
         if status.st_mode & (S_IWGRP | S_IWOTH) != 0, status.st_mode & S_ISVTX == 0 { isProtected = false }
-        real.append(part)
+        parts.append(part)
         continue
       }
       var target = [CChar](repeating: 0, count: Int(PATH_MAX))
       let count = readlink(next, &target, Int(PATH_MAX))
-      linkCount += 1
-      guard isProtected, count > 0, linkCount <= 40 else { return nil }
+      guard count > 0, links.count < Self.linksMax else { return nil }
+      links.append(Link(path: next, isProtected: isProtected))
+      if target[0] == CChar(UInt8(ascii: "/")) { parts = [] }
       let text = String(decoding: target[..<count].map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
-      if text.hasPrefix("/") { real = [] }
-      pending += text.split(separator: "/").reversed()
+      pending += text.pathParts.reversed()
     }
-    return "/" + real.joined(separator: "/")
+    self.init(real: "/" + parts.joined(separator: "/"), isPublic: Self.isPublic(parts))
+    self.links = links
   }
+
+  /// All accounts must have access to every parent directory. Devices, sockets and pipes are never public, since a
+  /// read-only mount does not prevent writing to them.
+  private static func isPublic(_ parts: [String]) -> Bool {
+    (0...parts.count).allSatisfy { count in
+      var status = stat()
+      guard lstat("/" + parts[..<count].joined(separator: "/"), &status) == 0 else { return false }
+      let isFolder = status.st_mode & S_IFMT == S_IFDIR
+      let needed = count == parts.count ? (isFolder ? S_IROTH | S_IXOTH : S_IROTH) : S_IXOTH
+      return status.st_mode & needed == needed && (isFolder || status.st_mode & S_IFMT == S_IFREG)
+    }
+  }
+}
+
+/// By bytes, as the kernel reads paths: a slash and an accent after it are one `Character`.
+extension String {
+  fileprivate var pathParts: [String] {
+    utf8.split(separator: UInt8(ascii: "/")).map { String(decoding: $0, as: UTF8.self) }
+  }
+
+  /// Whether this path is `folder` or lies below it.
+  func lies(in folder: String) -> Bool { folder == "/" || (self + "/").utf8.starts(with: (folder + "/").utf8) }
 }

@@ -46,14 +46,14 @@ public struct NodePolicy: Sendable, Equatable {
     return [everyone] + own + held.sorted().compactMap { roles[Array($0.utf8)] }
   }
 
-  /// The paths in which anybody may write.
-  public var writablePaths: [String] {
-    let all = [everyone] + Array(users.values) + Array(roles.values)
-    return all.flatMap(\.paths).filter { !$0.isReadOnly }.flatMap { [$0.path, $0.declared ?? $0.path] }
+  /// Where everyone may write, and where each user and each role may.
+  var writablePaths: [[String]] {
+    let common = everyone.writablePaths
+    return [common] + (Array(users.values) + Array(roles.values)).map { common + $0.writablePaths }
   }
 
   public func pathLimit(of user: String, roles held: Set<String>) -> PathLimit {
-    let writable = writablePaths
+    let writable = Set(writablePaths.joined())
     var limit = PathLimit()
     for rule in rules(of: user, roles: held).flatMap(\.paths) {
       let declared = Rules.Path(path: rule.declared ?? rule.path, isReadOnly: rule.isReadOnly)
@@ -179,10 +179,11 @@ extension NodePolicy.Rules {
   }
 
   func allows(_ path: String, isModest: Bool) -> Bool {
-    paths.contains { rule in
-      (isModest || !rule.isReadOnly)
-        && (rule.path == "/" || path == rule.path || path.hasPrefix(rule.path + "/"))
-    }
+    paths.contains { (isModest || !$0.isReadOnly) && path.lies(in: $0.path) }
+  }
+
+  var writablePaths: [String] {
+    paths.filter { !$0.isReadOnly }.flatMap { rule in [rule.path] + (rule.declared.map { [$0] } ?? []) }
   }
 }
 

@@ -1,7 +1,6 @@
 import Linux
 import Model
 import Net
-import System
 
 /// The configuration of a cell: namespaces, a root file system and limits that its processes share.
 public struct CellConfiguration: Sendable, Equatable {
@@ -51,7 +50,7 @@ public struct CellConfiguration: Sendable, Equatable {
   /// Directories of the daemon, such as volumes, that are or contain sources of `mounts`. Since cells write there, the
   /// path of such a source must not have a symbolic link.
   public var lentDirectories: [String] = []
-  /// Where the paths of `root`, `mounts` and `devices` may lead; nil: anywhere.
+  /// Where the paths of `root`, `mounts` and `devices` may lead; nil: they are an administrator's own.
   public var pathLimit: PathLimit?
   /// For errors: the fields that declare sources of `mounts`, by path, if those are not mounts to the user; not stored.
   public var sourceFields: [String: String] = [:]
@@ -117,14 +116,6 @@ public struct CellConfiguration: Sendable, Equatable {
   /// Compares bytes: as characters, a slash and a combining mark after it would be one.
   func isLent(_ source: String) -> Bool {
     lentDirectories.contains { (source + "/").utf8.starts(with: ($0 + "/").utf8) }
-  }
-
-  /// Resolves the symbolic links in a declared path of the node. The supervisor follows none that appear afterwards.
-  func resolve(_ path: String, isModest: Bool, field: String) throws(NodeError) -> String {
-    guard let pathLimit else { return Files.resolved(path) }
-    do throws(PathLimit.Refusal) { return try pathLimit.resolve(path, isModest: isModest) } catch {
-      throw .invalid(field: field, message: error.message)
-    }
   }
 
   /// The cell's control group, relative to the driver's parent.

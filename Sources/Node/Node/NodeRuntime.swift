@@ -2,6 +2,7 @@ import Dialer
 import System
 import Glibc
 import Linux
+import Model
 import Net
 
 /// Runs the cells and processes of one machine and reports their observed state.
@@ -22,6 +23,7 @@ public actor NodeRuntime {
     public var adopts = true
     /// The owner whose cells get nearly all user ids; nil: the first one to run a workload.
     public var allUsersFor: String?
+    public var userFolders = UserFolders()
 
     public init(
       directories: NodeDirectories, instance: String = "main", loopCount: Int = 2, network: NetworkOptions = .init(),
@@ -53,6 +55,7 @@ public actor NodeRuntime {
   private let logLoop: EventLoop
   private var cells: [String: Cell]
   private var users: UserAssignment
+  private let sources: HostSources
   /// Of the few cells that have one, by id.
   private var mountNotices: [String: String]
   private var next = 0
@@ -77,12 +80,13 @@ public actor NodeRuntime {
     let cells = options.adopts ? await adopt(context, group: group, portLoop: portLoop, into: &adoption) : [:]
     return NodeRuntime(
       context: context, group: group, portLoop: portLoop, logLoop: logLoop, cells: cells, adoption: adoption,
-      users: UserAssignment(preferred: options.allUsersFor, options.directories))
+      users: UserAssignment(preferred: options.allUsersFor, options.directories),
+      sources: HostSources(folders: options.userFolders, hidden: context.hidden.daemon))
   }
 
   private init(
     context: NodeContext, group: EventLoopGroup, portLoop: EventLoop, logLoop: EventLoop, cells: [String: Cell],
-    adoption: Adoption, users: UserAssignment
+    adoption: Adoption, users: UserAssignment, sources: HostSources
   ) {
     self.context = context
     self.group = group
@@ -91,6 +95,7 @@ public actor NodeRuntime {
     self.cells = cells
     self.adoption = adoption
     self.users = users
+    self.sources = sources
     mountNotices = cells.compactMapValues { $0.mountNotice() }
   }
 
@@ -265,35 +270,9 @@ public actor NodeRuntime {
     }
   }
 
-  /// Refuses a resolved path that leads into the daemon's own directories.
-  private func visible(_ real: String, field: String) throws(NodeError) -> String {
-    guard let own = context.hidden.daemon.first(where: { real.isWithin($0) }) else { return real }
-    throw .invalid(field: field, message: "\(own) belongs to the daemon and is hidden from cells")
-  }
-
   /// The configuration with the values that depend on this node: user ids, device files, and mount sources with resolved links.
   private func placed(_ configuration: CellConfiguration) throws(NodeError) -> CellConfiguration {
-    var placed = configuration
-    for (index, device) in configuration.devices.enumerated()
-    where configuration.pathLimit?.applies(to: device.source) == true {
-      placed.devices[index].source = try configuration.resolve(device.source, isModest: false, field: "devices.source")
-      placed.devices[index].followsLinks = false
-    }
-    placed.devices = try placed.devices.map { device throws(NodeError) in try device.files() }.flatMap { $0 }
-    if !configuration.root.isImage {
-      placed.root.layers = try configuration.root.layers.map { layer throws(NodeError) in
-        try visible(configuration.resolve(layer, isModest: false, field: "root.path"), field: "root.path")
-      }
-    }
-    for (index, mount) in configuration.mounts.enumerated() {
-      guard case .bind(let source, let target, let readOnly, let recursive, let keepsOwners) = mount else { continue }
-      if configuration.isLent(source) { continue }
-      let field = configuration.sourceFields[source] ?? "mounts.source"
-      let real = try configuration.resolve(source, isModest: readOnly && keepsOwners != true, field: field)
-      placed.mounts[index] = .bind(
-        source: try visible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
-        recursive: recursive, keepsOwners: keepsOwners)
-    }
+    var placed = try sources.resolved(configuration)
     if context.isRoot, configuration.namespaces.contains(.user) { try users.assign(to: &placed, among: cells.values) }
     return placed
   }

@@ -83,6 +83,8 @@ enum Daemon {
       folders: configuration.paths.services, store: store,
       audit: try AuditLog(directory: configuration.paths.audit), metrics: metrics)
     context.certificates = certificates
+    context.userFolders = try UserFolders(
+      policy: configuration.policy, file: configuration.paths.state + "/user-folders.json")
     context.configurationFile = configuration.paths.configuration
     context.membership = configuration.services.compactMap(\.membership).first ?? Membership()
     access.share(by: context.membership.files)

@@ -50,6 +50,7 @@ public struct CellService: Service, NodeProvider {
     state = context.folders.state
     var options = CellService.options(settings, context.folders)
     options.allUsersFor = context.service((any ImageProvider).self)?.allUsersFor
+    options.userFolders = context.userFolders
     node = try await NodeRuntime.start(options)
     Dialer.shared.isInside = node.isInside
     var supplies = CellSupplies(

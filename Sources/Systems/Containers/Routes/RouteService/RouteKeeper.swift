@@ -55,7 +55,8 @@ actor RouteKeeper {
     }
     secrets = context.service((any SecretSource).self)
     certificates = Certificates(
-      folders: context.folders, acme: settings.acme, proxy: link, store: store, secrets: secrets)
+      folders: context.folders, userFolders: context.userFolders, acme: settings.acme, proxy: link, store: store,
+      secrets: secrets)
   }
 
   /// Until the task is cancelled.

@@ -6,6 +6,7 @@ from node import free_port, main, same, scenario, until
 
 LIMIT = "aether/host-paths"
 REFUSAL = "leads outside of what policy.hostPaths allowed"
+PLANTED = "has a symbolic link that a user can change"
 
 
 def apply(node, aether, kind, name, annotations=None, **spec):
@@ -35,17 +36,21 @@ def outcome(node, aether, cell):
     return until(find)
 
 
-def require_refusal(message, field):
-    assert field in message and REFUSAL in message and "/other" not in message, message
+def require_refusal(message, field, reason=REFUSAL):
+    assert field in message and reason in message and "/other" not in message, message
 
 
 @scenario
 def a_link_gives_a_user_no_more(node):
-    """The user ada may use `shop` and `spare`, and read `public`. Nothing gives her `other`."""
-    folders = "shop/out shop/in shop/over shop/next shop/given shop/earlier shop/app shop/tls spare public other v1 v2"
+    """The user ada may use `shop` and `spare`, everyone `common`, and all can read `public`. Nothing gives her `other`."""
+    folders = "shop/out shop/in shop/over shop/next shop/given shop/earlier shop/app shop/tls shop/inner spare common/www"
+    folders += " lent lent/conf home/apps home/site public other v1 v2"
+    allowed = [
+        f"{node.folder}/{name}" for name in ["shop", "named", "shop/inner", "home/apps"]
+    ]
     node.sh(f"""umask 022; for name in {folders}; do mkdir -p $name; echo $name >$name/marker; done
         mkdir shop/root shop/dev; mknod shop/dev/zero c 1 5; mknod other/zero c 1 5
-        chmod 700 shop spare other v1 v2; ln -s v1 current; ln -s spare named""")
+        chmod 700 shop spare common lent other v1 v2; chown 1000 home; ln -s v1 current; ln -s spare named""")
 
     def mount(path, mode="readWrite"):
         return {
@@ -59,11 +64,8 @@ def a_link_gives_a_user_no_more(node):
         node.sh(f"aetherd end-work --root {node.root}; {script}")
         node.start(
             policy={
-                "users": {
-                    "ada": {
-                        "hostPaths": [node.folder + "/shop", node.folder + "/named"]
-                    }
-                }
+                "hostPaths": [node.folder + "/common"],
+                "users": {"ada": {"hostPaths": allowed}},
             },
             routes={
                 "http": f"127.0.0.1:{free_port()}",
@@ -128,15 +130,30 @@ def a_link_gives_a_user_no_more(node):
     apply(node, for_ada, "Cell", "given", **mount("shop/given"))
     apply(node, for_ada, "Cell", "release", **mount("current"))
     apply(node, admin, "Cell", "own", **mount("shop/out"))
+    apply(node, ada, "Cell", "www", **mount("common/www"))
+    apply(node, for_ada, "Cell", "site", **mount("home/site"))
+    # The policy does not name this folder, and the cell that has made the link is gone.
+    apply(node, for_ada, "Cell", "lent", **mount("lent"))
+    apply(node, for_ada, "Cell", "conf", **mount("lent/conf"))
+    same(outcome(node, ada, "lent"), "lent")
+    node.sh(
+        ada("exec cell/lent")
+        + " -- sh -c 'rm -r /mnt/conf; ln -s ../other /mnt/conf'; aether delete cell lent --owner ada"
+    )
 
-    reboot("""for name in out given earlier app tls root dev; do rm -r shop/$name; ln -s ../other shop/$name; done
+    reboot("""for name in out given earlier app tls root dev inner; do rm -r shop/$name; ln -s ../other shop/$name; done
         rm -r shop/in shop/over public; ln -s next shop/in; ln -s ../spare shop/over; ln -s other public
+        rm -r common/www home/*; ln -s ../spare common/www; ln -s ../other home/apps; ln -s ../other home/site
         ln -sfn v2 current""")
     require_refusal(outcome(node, ada, "out"), "mounts.source")
     # A change by an administrator does not lift the limit.
     apply(node, for_ada, "Deployment", "app", replicas=1, **app)
-    for cell in ["public", "given", "earlier", "app/v1-1"]:
+    apply(node, for_ada, "Cell", "later", **mount("shop/out"))
+    for cell in ["public", "app/v1-1"]:
         require_refusal(outcome(node, ada, cell), "mounts.source")
+    for cell in ["given", "earlier", "later", "conf", "site", "www"]:
+        require_refusal(outcome(node, ada, cell), "mounts.source", PLANTED)
+    require_refusal(outcome(node, admin, "own"), "mounts.source", PLANTED)
     require_refusal(outcome(node, ada, "root"), "root.path")
     require_refusal(outcome(node, ada, "device"), "devices.source")
     until(
@@ -151,7 +168,11 @@ def a_link_gives_a_user_no_more(node):
         [outcome(node, ada, cell) for cell in ["in", "over", "release"]],
         ["shop/next", "spare", "v2"],
     )
-    same(outcome(node, admin, "own"), "other")
+    # Neither entry of the policy that has become a link allows its target.
+    document = {"kind": "Cell", "metadata": {"name": "direct"}, "spec": mount("other")}
+    node.refuses(
+        ada("apply -f -"), "only administrators may mount", json.dumps(document)
+    )
 
 
 main()

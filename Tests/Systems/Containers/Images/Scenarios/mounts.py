@@ -186,6 +186,15 @@ def limits_are_visible(node):
             "while :; do sh -e /limits >/new; mv /new /seen; sleep 0.1; done",
         ],
     )
+    # What a command leaves behind does not keep the earlier limits.
+    until(
+        lambda: (
+            node.result(
+                "aether exec live -- sh -c 'sleep 1000 >/dev/null 2>&1 &'"
+            ).returncode
+            == 0
+        )
+    )
     for memory, cpu in [(96 << 20, 800), (32 << 20, 300)]:
         limit(memory, cpu)
         expected = [str(memory), str(cpu * 100)] * 2
@@ -207,7 +216,9 @@ def stand_in(node, *paths):
 @scenario
 def devices(node):
     stand_in(node, "ttyUSB0", "dri/card0", "dri/more/renderD128")
-    node.sh("mkdir empty closed; ln -s ../ttyUSB0 dri/link; touch dri/file")
+    node.sh(
+        "mkdir empty closed; ln -s ../ttyUSB0 dri/link; ln -s ttyUSB0 modem; touch dri/file"
+    )
     start_with_mounts(
         node,
         "mount -t tmpfs -o nodev none closed; mknod -m 666 closed/zero c 1 5",
@@ -230,8 +241,12 @@ def devices(node):
         + run(node, f"{stick} -u 1000 --group-add 44", reads),
         ["0", "1"],
     )
-    for source in ["dri/link", "closed/zero"]:
-        same(run(node, f"--device {node.folder}/{source}:/dev/ttyUSB0", reads), ["0"])
+    same(run(node, f"--device {node.folder}/closed/zero:/dev/ttyUSB0", reads), ["0"])
+    same(run(node, f"--device {node.folder}/modem:/dev/ttyUSB0", reads), ["1"])
+    node.refuses(
+        f"aether run --rm --device {node.folder}/dri/link box true",
+        "link that a user can change",
+    )
 
     ada = user(node, "ada")
     declare(node, video={"devices": [f"{node.folder}/dri:/dev/dri"]})

@@ -26,6 +26,7 @@ actor Certificates {
   private static let ordersAtOnceMax = 4
 
   private let folders: ServiceFolders
+  private let userFolders: UserFolders
   private let store: ResourceStore
   private let secrets: (any SecretSource)?
   private let acme: ACMEIssuer?
@@ -40,10 +41,12 @@ actor Certificates {
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   init(
-    folders: ServiceFolders, acme: RouteSettings.ACME?, proxy: ProxyLink, store: ResourceStore,
+    folders: ServiceFolders, userFolders: UserFolders, acme: RouteSettings.ACME?, proxy: ProxyLink,
+    store: ResourceStore,
     secrets: (any SecretSource)?
   ) {
     self.folders = folders
+    self.userFolders = userFolders
     self.store = store
     self.secrets = secrets
     self.acme = acme.map { ACMEIssuer($0, folder: folders.state + "/routes/acme", proxy: proxy) }
@@ -131,8 +134,8 @@ actor Certificates {
   }
 
   private func read(_ path: String, field: String, within limit: PathLimit?) throws -> Crypto.Secret {
-    var real = Files.resolved(path)
-    do throws(PathLimit.Refusal) { if let limit { real = try limit.resolve(path, isModest: false) } } catch {
+    let real: String
+    do throws(UserFolders.Refusal) { real = try userFolders.resolve(path, isModest: false, within: limit) } catch {
       throw CertificateProblem("tls.files.\(field): \(error.message)")
     }
     guard !real.hasPrefix(Files.resolved(folders.state) + "/") else {

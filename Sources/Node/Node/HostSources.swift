@@ -1,0 +1,65 @@
+import Model
+import System
+
+/// Resolves the paths of the node that a cell declares. The supervisor follows no link that appears afterwards.
+struct HostSources {
+  var folders: UserFolders
+  /// The daemon's own directories.
+  var hidden: [String]
+
+  /// The configuration with the real paths of its root, mounts and devices.
+  func resolved(_ cell: CellConfiguration) throws(NodeError) -> CellConfiguration {
+    var resolved = cell
+    var writable: [String] = []
+    resolved.devices = try cell.devices.map { device throws(NodeError) in try files(of: device, in: cell) }.flatMap {
+      $0
+    }
+    if !cell.root.isImage {
+      resolved.root.layers = try cell.root.layers.map { layer throws(NodeError) in
+        try visible(resolve(layer, isModest: false, in: cell, field: "root.path"), field: "root.path")
+      }
+      if cell.root.mode == .readWrite { writable += resolved.root.layers }
+    }
+    for (index, mount) in cell.mounts.enumerated() {
+      guard case .bind(let source, let target, let readOnly, let recursive, let keepsOwners) = mount else { continue }
+      if cell.isLent(source) { continue }
+      let field = cell.sourceFields[source] ?? "mounts.source"
+      let real = try resolve(source, isModest: readOnly && keepsOwners != true, in: cell, field: field)
+      resolved.mounts[index] = .bind(
+        source: try visible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
+        recursive: recursive, keepsOwners: keepsOwners)
+      if !readOnly { writable.append(real) }
+    }
+    guard let limit = cell.pathLimit else { return resolved }
+    do throws(SystemError) {
+      for path in writable { try folders.note(path, writableBy: cell.owner, within: limit) }
+    } catch { throw NodeError(error, step: "record writable directories") }
+    return resolved
+  }
+
+  private func files(of device: CellDevice, in cell: CellConfiguration) throws(NodeError) -> [CellDevice] {
+    var device = device
+    // The links of udev are followed at each start, since a device that is plugged in again may get another name.
+    let isOfUdev = device.source.isWithin("/dev") && !device.source.isWithin("/dev/shm")
+    if !isOfUdev || cell.pathLimit?.applies(to: device.source) == true {
+      device.source = try resolve(device.source, isModest: false, in: cell, field: "devices.source")
+      device.followsLinks = false
+    }
+    return try device.files()
+  }
+
+  private func resolve(_ path: String, isModest: Bool, in cell: CellConfiguration, field: String) throws(NodeError)
+    -> String
+  {
+    do throws(UserFolders.Refusal) {
+      return try folders.resolve(path, isModest: isModest, within: cell.pathLimit)
+    } catch {
+      throw .invalid(field: field, message: error.message)
+    }
+  }
+
+  private func visible(_ real: String, field: String) throws(NodeError) -> String {
+    guard let own = hidden.first(where: { real.isWithin($0) }) else { return real }
+    throw .invalid(field: field, message: "\(own) belongs to the daemon and is hidden from cells")
+  }
+}
