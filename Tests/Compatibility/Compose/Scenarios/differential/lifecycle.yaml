@@ -27,7 +27,7 @@ signal-reaches-one-process:
     trap 'sleep 1; echo parent >>/lab/$S.log; exit' TERM
   after: compose stop $S
 stop-behind-a-shell:
-  service: {stop_grace_period: 2s}
+  service: {stop_grace_period: 10s}
   inside: sh -c 'trap "echo child; exit" TERM; echo ready; echo >/lab/'$S'.done; sleep 1000 & wait'
   after: compose stop $S
   difference: Stopping

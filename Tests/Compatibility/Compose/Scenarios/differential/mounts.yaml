@@ -10,15 +10,12 @@ files-of-docker:
   service: {tty: true}
   docker: "yes; yes; yes; yes"
   source: Podman has no /.dockerenv. See daemon/initlayer/setup_unix.go in moby.
-  difference: Docker's own files
-  aether: "no; no; no; no"
 read-only:
   service: {read_only: true}
-  inside: for at in / /etc /tmp /run /dev/shm; do echo $at $(can touch $at/x); done
-  docker: "/ no; /etc no; /tmp no; /run no; /dev/shm yes"
+  inside: trap exit TERM; echo $(for at in / /etc /tmp /run /dev/shm; do can touch $at/x; done; can test -f /.dockerenv)
+  after: compose restart $S; await lines 2
+  docker: "no no no no yes yes; no no no no yes yes"
   source: Podman adds a tmpfs for each. Docker has only the mounts in moby's oci/defaults.go.
-  difference: read_only
-  aether: "/ no; /etc no; /tmp yes; /run yes; /dev/shm yes"
 shared-memory:
   inside: df -k /dev/shm | awk 'END {print $2}'
   docker: "65536"
@@ -34,13 +31,16 @@ tmpfs-programs:
   inside: options /a
   docker: "rw nosuid nodev noexec"
   source: Docker adds noexec; see WithMounts in moby's daemon/oci_linux.go.
-  difference: Mount flags
+  difference: tmpfs defaults
   aether: "rw nosuid nodev"
+tmpfs-over-a-folder:
+  service: {tmpfs: ["/seed:exec"]}
+  inside: stat -c %a /seed
+  difference: tmpfs defaults
+  aether: "1777"
 tmpfs-options:
-  service: {tmpfs: ["/a:mode=700"]}
-  inside: stat -c '%u %a' /a
-  difference: tmpfs options
-  aether: "0 1777"
+  service: {tmpfs: ["/a:mode=700,uid=1000,gid=50,noexec"], volumes: [{type: tmpfs, target: /b, tmpfs: {mode: 0750}}], user: app}
+  inside: stat -c '%u:%g %a' /a /b; options /a; can touch /a/x
 folder:
   before: mkdir data; echo host >data/file; chown 1000:50 data/file; chmod 640 data/file
   service: {volumes: ["./data:/data"]}
@@ -73,7 +73,7 @@ setuid-in-mounts:
   before: mkdir programs; install -m 4755 /usr/bin/setpriv programs/sudo
   service: {volumes: ["./programs:/programs"], user: app}
   inside: can /programs/sudo --reuid 0 true
-  difference: Mount flags
+  difference: Setuid in mounts
   aether: "no"
 new-volume:
   service: {volumes: ["empty:/empty"]}

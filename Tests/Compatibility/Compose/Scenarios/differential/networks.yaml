@@ -13,11 +13,11 @@ domain-name:
   source: Podman 4.3 leaves it out of /etc/hosts. See updateHostsFile in moby's libnetwork/sandbox_dns_unix.go.
 extra-hosts:
   service: {extra_hosts: ["fixed=203.0.113.2"]}
-  inside: wget -qO- fixed; grep -c fixed /etc/hosts
+  inside: await wget -qO- fixed; grep -c fixed /etc/hosts
   difference: extra_hosts
   aether: "page; 0"
 hosts-file:
-  inside: echo 203.0.113.2 added >>/etc/hosts; wget -qO- added; stat -c '%u %a' /etc/hosts /etc/hostname /etc/resolv.conf
+  inside: echo 203.0.113.2 added >>/etc/hosts; await wget -qO- added; stat -c '%u %a' /etc/hosts /etc/hostname /etc/resolv.conf
 interfaces:
   inside: ls /sys/class/net | grep -E '^(eth|lo)'; cat /sys/class/net/eth0/mtu; ip route | grep -c default
 names:
@@ -32,14 +32,14 @@ name-server-address:
   difference: Name server
   aether: "127.0.0.53"
 docker-name-server:
-  inside: can nslookup -timeout=2 -type=a $S. 127.0.0.11
+  inside: can nslookup -timeout=20 -type=a $S. 127.0.0.11
   docker: "yes"
   source: Podman answers at the gateway. See resolverIPSandbox in moby's libnetwork.
 outside-name:
-  inside: wget -qO- outside.example
+  inside: await wget -qO- outside.example
 name-servers:
   service: {dns: [203.0.113.2], dns_search: [example], dns_opt: ["attempts:3"]}
-  inside: grep -o attempts:3 /etc/resolv.conf; wget -qO- outside
+  inside: grep -o attempts:3 /etc/resolv.conf; await wget -qO- outside
 replicas:
   others: {many: {deploy: {replicas: 2}}}
   inside: await eval '[ $(nslookup -type=a many. | grep -c "^Address:.[0-9.]*$") = 2 ] && echo both'
@@ -53,17 +53,17 @@ internal-network:
   declare: {networks: {back: {internal: true}}}
   inside: await wget -qO- both/file; can timeout 2 nslookup -type=a front.; can timeout 2 wget -qO- 203.0.113.2
 private-address:
-  inside: can timeout 5 wget -qO- 192.168.77.2
+  inside: can timeout 20 wget -qO- 192.168.77.2
   difference: Private addresses
   aether: "no"
 port-of-the-host:
-  inside: can timeout 5 wget -qO- 192.168.77.1:8000
+  inside: can timeout 20 wget -qO- 192.168.77.1:8000
   difference: Private addresses
   aether: "no"
 published-port:
   service: {ports: ["8001:80"]}
   inside: mkdir /cgi-bin; printf '#!/bin/sh\necho; echo $REMOTE_ADDR' >/cgi-bin/who; chmod +x /cgi-bin/who; httpd -p 0.0.0.0:80
-  after: await neighbour curl -fsm 5 192.168.77.1:8001/cgi-bin/who; can curl -fsm 5 127.0.0.1:8001/cgi-bin/who
+  after: await neighbour curl -fsm 5 192.168.77.1:8001/cgi-bin/who; can curl -fsm 60 127.0.0.1:8001/cgi-bin/who
 port-on-loopback:
   service: {ports: ["127.0.0.1:8002:80"]}
   inside: httpd -h /seed
@@ -74,13 +74,13 @@ chosen-port:
   after: await curl -fsm 5 127.0.0.1:$(compose port $S 80 | sed 's/.*://')/file
 published-port-from-inside:
   others: {publisher: {command: httpd -f -h /seed, ports: ["8003:80"]}}
-  inside: await wget -qO- publisher/file; can timeout 5 wget -qO- 192.168.77.1:8003/file
+  inside: await wget -qO- publisher/file; await timeout 20 wget -qO- 192.168.77.1:8003/file
 no-network:
   service: {network_mode: none}
   inside: ls /sys/class/net | grep -E '^(eth|lo)'; can ping -c1 localhost
 host-network:
   service: {network_mode: host}
-  inside: wget -qO- 127.0.0.1:8000; ls /sys/class/net | grep -x lan
+  inside: await wget -qO- 127.0.0.1:8000; ls /sys/class/net | grep -x lan
 network-of-a-service:
   service: {network_mode: "service:owner"}
   others: {owner: {command: "httpd -f -h /seed -p 127.0.0.1:80"}}

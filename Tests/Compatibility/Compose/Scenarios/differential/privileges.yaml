@@ -85,7 +85,7 @@ memory-limit:
   inside: can dd if=/dev/zero of=/dev/null bs=4M count=1; (can dd if=/dev/zero of=/dev/null bs=64M count=1) 2>/dev/null
 process-limit:
   service: {pids_limit: 10}
-  inside: can sh -c 'for _ in 1 2 3; do sleep 1 & done; wait'; can sh -c 'for _ in $(seq 12); do sleep 1 & done'; sleep 2
+  inside: can sh -c 'for _ in 1 2 3; do sleep 1 & done; wait'; can sh -c 'for _ in $(seq 12); do sleep 1000 & done'; kill -9 -1
 cpuset:
   service: {cpuset: "0"}
   inside: status Cpus_allowed_list

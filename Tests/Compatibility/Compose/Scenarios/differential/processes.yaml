@@ -17,8 +17,6 @@ descriptors:
 open-input:
   service: {stdin_open: true}
   inside: timeout 1 cat 2>/dev/null && echo ended || echo open
-  difference: stdin_open
-  aether: "ended"
 terminal:
   service: {tty: true}
   inside: tty; echo $TERM

@@ -6,6 +6,7 @@ always:
 never:
   service: {restart: "no"}
   inside: trap exit TERM; echo ran
-  after: for _ in $(seq 10); do lines 2 || sleep 0.5; done
+  # Podman has started all that it will, while Aether does so in the background.
+  after: if [ $ENGINE = podman ]; then state $S; else await lines 2; fi
   difference: Reboot
   aether: "ran; ran"
