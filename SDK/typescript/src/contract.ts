@@ -391,6 +391,10 @@ export type CellSpec = {
   } | {
     /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
     /** Mount point inside the cell. */ target: string;
+    /** Mode of its top directory, in octal. Default: "1777". */ permissions?: string;
+    /** Owner of its top directory. Default: 0. */ user?: number;
+    /** Group of its top directory. Default: 0. */ group?: number;
+    /** Programs in it cannot be run. */ noexec?: boolean;
   }>;
   /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
   /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
@@ -402,6 +406,7 @@ export type CellSpec = {
   /** Run the image as container engines do: the process main is PID 1 and gets fresh mounts at each start, and setuid programs work within the user namespace. Set by aether run, and by pods. */ container?: boolean;
   /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
   /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+  /** In a container with a read-only root: /run and /tmp are the image's and read-only too, instead of empty and writable. */ strictReadOnly?: boolean;
   /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
   /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
   /** Marks the cell as one of several replicas NAME/... that share their ports. While ready, they resolve as NAME in their network. Set by deployments and pods. */ replica?: boolean;
@@ -550,6 +555,10 @@ export type DeploymentSpec = {
     } | {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
+      /** Mode of its top directory, in octal. Default: "1777". */ permissions?: string;
+      /** Owner of its top directory. Default: 0. */ user?: number;
+      /** Group of its top directory. Default: 0. */ group?: number;
+      /** Programs in it cannot be run. */ noexec?: boolean;
     }>;
     /** Hostname inside the cell or pod. Default: for a cell, the last component of its name; for a pod, its name followed by the revision and replica, such as shop-v1-1. */ hostname?: string;
     /** NIS domain name inside the cell. Default: the node's. */ domainname?: string;
@@ -561,6 +570,7 @@ export type DeploymentSpec = {
     /** Run the image as container engines do: the process main is PID 1 and gets fresh mounts at each start, and setuid programs work within the user namespace. Set by aether run, and by pods. */ container?: boolean;
     /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
     /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container with a read-only root: /run and /tmp are the image's and read-only too, instead of empty and writable. */ strictReadOnly?: boolean;
     /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Give the cell an identity and Aether's programs. A process without a command then runs a nested aetherd on port 7443. */ daemon?: boolean;
     /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
@@ -628,6 +638,7 @@ export type DeploymentSpec = {
     /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
     /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
+    /** Keep standard input open and empty, for programs that exit at its end. Ignored with stdin or tty. */ stdinOpen?: boolean;
     /** Allocate a terminal. */ tty?: boolean;
     /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
@@ -1034,6 +1045,7 @@ export type PodSpec = {
     /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
     /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
     /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container with a read-only root: /run and /tmp are the image's and read-only too, instead of empty and writable. */ strictReadOnly?: boolean;
     /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
@@ -1067,6 +1079,10 @@ export type PodSpec = {
     } | {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
+      /** Mode of its top directory, in octal. Default: "1777". */ permissions?: string;
+      /** Owner of its top directory. Default: 0. */ user?: number;
+      /** Group of its top directory. Default: 0. */ group?: number;
+      /** Programs in it cannot be run. */ noexec?: boolean;
     }>;
     /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
       /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
@@ -1086,6 +1102,7 @@ export type PodSpec = {
     /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
     /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
+    /** Keep standard input open and empty, for programs that exit at its end. Ignored with stdin or tty. */ stdinOpen?: boolean;
     /** Allocate a terminal. */ tty?: boolean;
     /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
@@ -1133,6 +1150,7 @@ export type PodSpec = {
     /** Makes the root file system read-only. If false, writes go to a layer that lasts as long as the replica. Default: false with an image, otherwise true. */ readOnly?: boolean;
     /** In a container: run a small init program as PID 1, which starts the command, forwards signals to it and reaps orphans. */ init?: boolean;
     /** In a container: setuid programs such as sudo, and file capabilities, have no effect. */ noNewPrivileges?: boolean;
+    /** In a container with a read-only root: /run and /tmp are the image's and read-only too, instead of empty and writable. */ strictReadOnly?: boolean;
     /** In a container: give it the node's users and devices, all capabilities, no seccomp filter, and writable /proc and /sys. Only for administrators. */ privileged?: boolean;
     /** Directories and files to mount, in this order, except that a parent is mounted before the mounts inside it. */ mounts?: Array<{
       /** Directory or file on the node. */ source: string;
@@ -1166,6 +1184,10 @@ export type PodSpec = {
     } | {
       /** Size of an in-memory file system, empty at the start. */ tmpfs: string | number;
       /** Mount point inside the cell. */ target: string;
+      /** Mode of its top directory, in octal. Default: "1777". */ permissions?: string;
+      /** Owner of its top directory. Default: 0. */ user?: number;
+      /** Group of its top directory. Default: 0. */ group?: number;
+      /** Programs in it cannot be run. */ noexec?: boolean;
     }>;
     /** Devices of the node that the cell may read and write. They have the same mode and owners as on the node. */ devices?: Array<{
       /** Device file on the node, a directory with such files, or a CDI name such as nvidia.com/gpu=all. */ source: string;
@@ -1185,6 +1207,7 @@ export type PodSpec = {
     /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
     /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
     /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
+    /** Keep standard input open and empty, for programs that exit at its end. Ignored with stdin or tty. */ stdinOpen?: boolean;
     /** Allocate a terminal. */ tty?: boolean;
     /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
     /** Limits for this process and its children, within those of the cell. */ limits?: {
@@ -1375,6 +1398,7 @@ export type ProcessSpec = {
   /** Group id. Default: the user's group in the cell's /etc/passwd, or the same number as the user id. */ group?: number;
   /** Supplementary group ids. */ supplementaryGroups?: Array<number>;
   /** Text passed on standard input, followed by end of file. Default: empty input. */ stdin?: string;
+  /** Keep standard input open and empty, for programs that exit at its end. Ignored with stdin or tty. */ stdinOpen?: boolean;
   /** Allocate a terminal. */ tty?: boolean;
   /** Keep background child processes running until the process is deleted or restarted. By default, they are killed when it exits. */ keepDescendants?: boolean;
   /** Limits for this process and its children, within those of the cell. */ limits?: {

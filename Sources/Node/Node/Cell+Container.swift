@@ -20,6 +20,25 @@ extension ProcessConfiguration {
   }
 }
 
+extension CellConfiguration {
+  /// The files that Docker adds to an image. Many programs look for /.dockerenv to learn that they are in a container.
+  ///
+  /// - Parameter directory: where the source of a mount may be created.
+  func engineFiles(in directory: String) throws(SystemError) -> [MountStep] {
+    guard exposure.hasEngineFiles, root.isImage else { return [] }
+    var marker = MountStep(AI_MOUNT_COPY, .create, source: "/dev/null", target: "/.dockerenv")
+    if root.mode == .readOnly {
+      marker = MountStep(AI_MOUNT_BIND, [.readOnly, .create], source: directory + "/dockerenv", target: marker.target)
+      try EtcFiles.write("", to: marker.source)
+    }
+    let table = MountStep(AI_MOUNT_LINK, source: "/proc/mounts", target: "/etc/mtab")
+    let queues = MountStep(
+      AI_MOUNT_FILE_SYSTEM, [.noSetUser, .noDevices, .noExecute, .create], source: "mqueue", target: "/dev/mqueue")
+    let steps = [marker, table] + (namespaces.contains(.ipc) ? [queues] : [])
+    return steps.filter { step in !mounts.contains { $0.target == step.target } }
+  }
+}
+
 extension CellDevice {
   /// Those that every cell has of its own.
   private static let own: Set = [

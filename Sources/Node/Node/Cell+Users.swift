@@ -34,6 +34,17 @@ extension Cell {
     return "expected \(map.insideText); \(more)a cell with namespaces.user: false accepts every id of the node"
   }
 
+  /// Rejects owners of a tmpfs that do not exist in the cell.
+  func checkOwnersOfMounts() throws(NodeError) {
+    guard hasUsers else { return }
+    for case .memory(_, _, let access) in configuration.mounts {
+      for (field, id, map) in [("user", access.user, userMap), ("group", access.group, groupMap)]
+      where map.outside(id) == nil {
+        throw .invalid(field: "mounts.\(field)", message: Cell.expectation(of: map))
+      }
+    }
+  }
+
   /// Rejects users that do not exist in the cell, and capabilities that would have no effect.
   func checkUser(_ process: ProcessConfiguration) throws(NodeError) {
     guard hasUsers, context.isRoot, supervisorUser == 0 else { return }

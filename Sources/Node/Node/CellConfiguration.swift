@@ -194,15 +194,25 @@ public enum Mount: Sendable, Equatable {
   /// unprivileged account of the node.
   case bind(source: String, target: String, readOnly: Bool = true, recursive: Bool = true, keepsOwners: Bool? = nil)
   /// An empty in-memory file system (tmpfs).
-  case memory(target: String, bytes: UInt64)
+  case memory(target: String, bytes: UInt64, access: MemoryAccess = MemoryAccess())
   /// One of the ``CellConfiguration/emptyDirs`` of the cell's pod.
   case emptyDir(name: String, target: String, readOnly: Bool = false)
 
   public var target: String {
     switch self {
-    case .bind(_, let target, _, _, _), .memory(let target, _), .emptyDir(_, let target, _): target
+    case .bind(_, let target, _, _, _), .memory(let target, _, _), .emptyDir(_, let target, _): target
     }
   }
+}
+
+/// The mode and owners of a tmpfs, and whether programs in it can be run.
+public struct MemoryAccess: Sendable, Equatable {
+  public var permissions: UInt32 = 0o1777
+  public var user: UInt32 = 0
+  public var group: UInt32 = 0
+  public var allowsPrograms = true
+
+  public init() {}
 }
 
 /// A port inside a cell that is reachable from the node.

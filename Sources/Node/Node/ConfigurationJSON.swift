@@ -246,8 +246,12 @@ extension Mount {
         ("source", .string(source)), ("target", .string(target)), ("readOnly", .bool(readOnly)),
         ("recursive", .bool(recursive)), ("keepsOwners", keepsOwners.map { .bool($0) }),
       ])
-    case .memory(let target, let bytes):
-      object([("target", .string(target)), ("bytes", number(bytes))])
+    case .memory(let target, let bytes, let access):
+      object([
+        ("target", .string(target)), ("bytes", number(bytes)), ("permissions", number(UInt64(access.permissions))),
+        ("user", number(UInt64(access.user))), ("group", number(UInt64(access.group))),
+        ("allowsPrograms", .bool(access.allowsPrograms)),
+      ])
     case .emptyDir(let name, let target, let readOnly):
       ["emptyDir": .string(name), "target": .string(target), "readOnly": .bool(readOnly)]
     }
@@ -256,7 +260,12 @@ extension Mount {
   fileprivate init?(json: JSON) {
     guard let target = json["target"]?.stringValue else { return nil }
     if let bytes = unsigned(json["bytes"]) {
-      self = .memory(target: target, bytes: bytes)
+      var access = MemoryAccess()
+      access.permissions = id32(json["permissions"]) ?? access.permissions
+      access.user = id32(json["user"]) ?? 0
+      access.group = id32(json["group"]) ?? 0
+      access.allowsPrograms = json["allowsPrograms"] != false
+      self = .memory(target: target, bytes: bytes, access: access)
     } else if let name = json["emptyDir"]?.stringValue {
       self = .emptyDir(name: name, target: target, readOnly: json["readOnly"] == true)
     } else if let source = json["source"]?.stringValue {

@@ -24,6 +24,8 @@ public struct Exposure: Sendable, Equatable {
   public var readOnly: [String]?
   /// Whether a read-only root gets an empty /run and /tmp in memory.
   public var hasScratch = true
+  /// Whether an image gets the files that Docker adds: /.dockerenv, /etc/mtab and /dev/mqueue.
+  public var hasEngineFiles = false
   /// By target.
   public var binds: [String: Bind] = [:]
 

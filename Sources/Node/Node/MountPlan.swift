@@ -144,7 +144,7 @@ struct MountPlan {
     steps += files
     steps += cell.defaults.directories.map { MountStep(AI_MOUNT_DIRECTORY, .create, target: $0) }
     steps += cell.driverFiles.steps(for: cell.root)
-    steps += cell.provided.flatMap { cell.exposure.adjust(self.steps($0)) } + declared(cell)
+    steps += cell.provided.flatMap { cell.exposure.adjust(self.steps($0, in: cell)) } + declared(cell)
     if cell.allowsNesting || cell.ownsKernel || cell.exposure.isPrivileged { return steps }
     steps += (cell.exposure.masked ?? hidden.kernel).map { MountStep(AI_MOUNT_MASK, target: $0) }
     let readOnly = cell.exposure.readOnly ?? MountPlan.readOnly
@@ -216,14 +216,14 @@ struct MountPlan {
       ordered.insert(mount, at: inner ?? ordered.count)
     }
     return ordered.flatMap { mount in
-      var steps = cell.exposure.adjust(self.steps(mount))
+      var steps = cell.exposure.adjust(self.steps(mount, in: cell))
       if case .bind = mount { steps[0].options += MountStep.noSymlinks }
       if cell.mayLoseOwners(mount) { steps[0].options += "," + AI_BIND_ANY_OWNERS }
       return steps
     }
   }
 
-  private func steps(_ mount: Mount) -> [MountStep] {
+  private func steps(_ mount: Mount, in cell: CellConfiguration) -> [MountStep] {
     switch mount {
     case .bind(let source, let target, let readOnly, let recursive, let keepsOwners):
       var attributes: MountStep.Attributes = [.noSetUser, .noDevices, .create]
@@ -237,7 +237,13 @@ struct MountPlan {
         MountStep(AI_MOUNT_MASK, target: target + $0)
       }
       return [MountStep(AI_MOUNT_BIND, attributes, source: source, target: target)] + inside
-    case .memory(let target, let bytes): return [MountStep(memory: bytes, at: target)]
+    case .memory(let target, let bytes, let access):
+      var step = MountStep(memory: bytes, at: target, mode: String(access.permissions, radix: 8))
+      if !access.allowsPrograms { step.attributes.insert(.noExecute) }
+      // A privileged supervisor mounts from outside of the cell's user namespace.
+      if access.user != 0 { step.options += ",uid=\(cell.userMap.outside(access.user) ?? access.user)" }
+      if access.group != 0 { step.options += ",gid=\(cell.groupMap.outside(access.group) ?? access.group)" }
+      return [step]
     case .emptyDir(let name, let target, let readOnly):
       return [
         MountStep(

@@ -1,5 +1,6 @@
 import Arguments
 import ContainersSchema
+import DockerSyntax
 import JSON
 import Model
 
@@ -38,9 +39,11 @@ extension ParsedArguments {
     let isReadOnly = try flag("readonly")
     switch type {
     case "tmpfs":
-      guard ["1777", "01777"].contains(fields["tmpfs-mode"] ?? "1777") else { throw fault("tmpfs-mode=1777") }
+      guard let mode = Int64(fields["tmpfs-mode"] ?? "1777", radix: 8), (0...0o7777).contains(mode) else {
+        throw fault("an octal tmpfs-mode, such as 1770")
+      }
       let size = try RunOptions.size(fields["tmpfs-size"] ?? RunOptions.tmpfsSize, option: "mount", self)
-      return .init(target: Self.mountPoint(target), tmpfs: size)
+      return .init(target: Self.mountPoint(target), permissions: DockerSyntax.Tmpfs.permissions(mode), tmpfs: size)
     case "bind":
       guard ["private", "rprivate"].contains(fields["bind-propagation"] ?? "private") else {
         throw fault("bind-propagation=private or rprivate")

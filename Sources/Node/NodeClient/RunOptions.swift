@@ -263,19 +263,15 @@ public struct RunOptions {
 
   /// `TARGET[:SIZE]`, or `TARGET:OPTION,...` as for mount(8).
   private func memory(_ text: String) throws(UsageError) -> V1.Cell.Spec.Mount {
-    let (target, options) = DockerSyntax.tmpfs(text)
-    guard target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
-    var size = Self.tmpfsSize
-    for option in options {
-      if option.hasPrefix("size=") || option.first?.isLetter == false {
-        size = String(option.trimmingPrefix("size="))
-      } else if ["noexec", "mode", "uid", "gid"].contains(DockerOptions.pair(option).name) {
-        Output.error("--tmpfs \(target): \(option) has no effect: everybody in the cell may write and run files there")
-      } else {
-        throw refusal("tmpfs", text, "a size after the target, such as /tmp:64m or /tmp:rw,size=64m")
-      }
+    let tmpfs = DockerSyntax.Tmpfs(text)
+    guard tmpfs.target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
+    guard tmpfs.others.allSatisfy({ $0.first?.isLetter == false }) else {
+      throw refusal("tmpfs", text, "a size after the target, such as /tmp:64m, or size=, mode=, uid=, gid= and noexec")
     }
-    return .init(target: target, tmpfs: try Self.size(size, option: "tmpfs", arguments))
+    let size = try Self.size(tmpfs.others.last ?? tmpfs.size ?? Self.tmpfsSize, option: "tmpfs", arguments)
+    return .init(
+      target: tmpfs.target, permissions: tmpfs.permissions, user: tmpfs.user, group: tmpfs.group, tmpfs: size,
+      noexec: tmpfs.noexec)
   }
 }
 

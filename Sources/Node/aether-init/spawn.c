@@ -1,5 +1,5 @@
 // Processes of the cell: starting, finding and reaping them.
-#include "init.h"
+#include "root.h"
 
 #include <errno.h>
 #include <fcntl.h>
@@ -456,6 +456,16 @@ static int watch(int fd, uint32_t slot, uint32_t which) {
   return watch_events(EPOLL_CTL_ADD, fd, EPOLLIN, slot, which);
 }
 
+// Init systems in images write to /dev/console. Other programs do without it, so a failure is not reported.
+static void make_console(int terminal) {
+  int dev = open_in_cell("/dev", O_PATH | O_DIRECTORY), tree = clone_tree(terminal, "", 0);
+  int console = openat(dev, "console", O_CREAT | O_EXCL | O_RDONLY | O_CLOEXEC, 0600);
+  if (console >= 0 && tree >= 0) attach(tree, console);
+  close_if_open(&console);
+  close_if_open(&tree);
+  close_if_open(&dev);
+}
+
 static int open_terminal(const struct ai_spawn *request, struct process *process, struct child *child) {
   // The user who opens a terminal owns it.
   setfsuid(outside_uid(request->uid));
@@ -472,6 +482,7 @@ static int open_terminal(const struct ai_spawn *request, struct process *process
   ioctl(master, TIOCSWINSZ, &size);
   child->standard[0] = child->standard[1] = child->standard[2] = terminal;
   child->is_terminal = 1;
+  if (request->flags & AI_SPAWN_FIRST) make_console(terminal);
   if (request->flags & AI_SPAWN_LOG) process->output = dup(master);
   if (process->output >= 0) fcntl(process->output, F_SETFD, FD_CLOEXEC);
   return 0;

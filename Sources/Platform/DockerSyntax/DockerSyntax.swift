@@ -17,11 +17,40 @@ public enum DockerSyntax {
     return (String(parts[0]), String(parts[1].filter { $0 != "[" && $0 != "]" }))
   }
 
-  /// `TARGET[:OPTION,...]`, without the options that hold for every tmpfs of a cell.
-  public static func tmpfs(_ text: String) -> (target: String, options: [String]) {
-    let parts = text.split(separator: ":", maxSplits: 1)
-    let options = parts.dropFirst().flatMap { $0.split(separator: ",") }.map(String.init)
-    return (String(parts.first ?? ""), options.filter { !["rw", "exec", "nosuid", "nodev", "mode=1777"].contains($0) })
+  /// `TARGET[:OPTION,...]`. What holds for a tmpfs of a cell anyway is `nil`.
+  public struct Tmpfs: Sendable {
+    public let target: String
+    public private(set) var size: String?
+    /// In octal.
+    public private(set) var permissions: String?
+    public private(set) var user: Int64?
+    public private(set) var group: Int64?
+    public private(set) var noexec: Bool?
+    /// Options that are unknown, or have no valid value.
+    public private(set) var others: [String] = []
+
+    public init(_ text: String) {
+      let parts = text.split(separator: ":", maxSplits: 1)
+      target = String(parts.first ?? "")
+      for option in parts.dropFirst().flatMap({ $0.split(separator: ",") }) {
+        let name = option.prefix { $0 != "=" }
+        let value = option.dropFirst(name.count + 1)
+        switch (name, UInt32(value), UInt32(value, radix: 8)) {
+        case ("size", _, _): size = String(value)
+        case ("mode", _, let mode?) where mode <= 0o7777: permissions = Self.permissions(Int64(mode))
+        case ("uid", let id?, _): user = Int64(id)
+        case ("gid", let id?, _): group = Int64(id)
+        case ("noexec", _, _): noexec = true
+        case ("exec", _, _): noexec = nil
+        case ("rw", _, _), ("nosuid", _, _), ("nodev", _, _): break
+        default: others.append(String(option))
+        }
+      }
+    }
+
+    public static func permissions(_ mode: Int64) -> String? {
+      mode == 0o1777 ? nil : String(String(0o10000 | mode & 0o7777, radix: 8).dropFirst())
+    }
   }
 
   /// The cgroup weight for a positive number of CPU shares. 1024 shares and a weight of 100 are the defaults.

@@ -137,12 +137,12 @@ enum ExecCommands {
     let cell = V1.Cell.Spec(spec.without(.replicas, .rollout, .containers, .services).json).with([
       .autoRemove: true, .root: root.json, .mounts: mounts.json, .devices: container[.devices], .network: network?.json,
       .container: true, .hasInit: container[.hasInit], .noNewPrivileges: container[.noNewPrivileges],
-      .privileged: container[.privileged],
+      .privileged: container[.privileged], .strictReadOnly: container[.strictReadOnly],
       .ports: arguments.flag("service-ports") || !arguments.publishedPorts.isEmpty ? spec[.ports] : .none,
     ])
     var process = V1.Process.Spec(
       container.without(.name, .image, .pull, .readOnly, .mounts, .devices, .restart, .stop, .probes, .log, .tty)
-        .without(.hasInit, .noNewPrivileges, .privileged).json)
+        .without(.hasInit, .noNewPrivileges, .privileged, .strictReadOnly, .stdinOpen).json)
     if !arguments.rest.isEmpty { process.args = arguments.rest }
     if let text = arguments.value("entrypoint") {
       guard let words = ShellWords.split(text)?.words else {

@@ -78,7 +78,7 @@ struct OneOff {
   ) async throws {
     let metadata = V1.Manifest.Metadata(
       name: name, labels: [Names.projectLabel: application.name, Self.label: service])
-    var process = command.with([.stop: container[.stop], .log: container[.log]])
+    var process = command.with([.stop: container[.stop], .log: container[.log], .stdinOpen: container[.stdinOpen]])
     process.restart.policy = .never
     if arguments.flag("tty") || container.tty { process.tty = true }
     let spec = arguments.flag("rm") ? cell : cell.without(.autoRemove)

@@ -131,7 +131,7 @@ enum UpCommand {
     }
     try await preparation.createShared()
     if try await preparation.application.pods().isEmpty {
-      for line in Translation.generalDifferences { Progress.print("note: " + line) }
+      Progress.print("note: " + Translation.noteOfDefaults)
     }
     let updates = workloads.map { workload in
       var update = PodUpdate(workload, preparation)

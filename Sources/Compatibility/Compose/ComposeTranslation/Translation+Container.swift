@@ -21,9 +21,8 @@ extension Translation {
     checkPlatform(service, image)
     var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
     if command == [] { (command, arguments) = (arguments.isEmpty ? image?.command ?? [] : arguments, []) }
-    if let open = service["stdin_open"], open.flag == true, service["tty"]?.flag != true {
-      findings.warn(open.place, "standard input is empty here; with tty: true it stays open")
-    }
+    let isReadOnly = service["read_only"]?.flag == true
+    let hasTerminal = service["tty"]?.flag == true
     let signal = service["stop_signal"]?.filled?.text.map { PosixSignal(name: $0)?.description ?? $0 }
     let grace = service["stop_grace_period"]?.milliseconds ?? 10_000
     let devices = devices(of: service)
@@ -34,12 +33,13 @@ extension Translation {
     return Container(fields: [
       .name: .string(Names.resource(name)), .image: .string(imageName),
       .pull: service["build"] != nil || service["pull_policy"]?.text == "never" ? "never" : .none,
-      .readOnly: service["read_only"]?.flag == true ? true : .none,
+      .readOnly: isReadOnly ? true : .none, .strictReadOnly: isReadOnly ? true : .none,
+      .stdinOpen: service["stdin_open"]?.flag == true && !hasTerminal ? true : .none,
       .command: command.flatMap { JSON.words($0).unlessEmpty }, .args: JSON.words(arguments).unlessEmpty,
       .environment: environment(name, service).unlessEmpty,
       .directory: service["working_dir"]?.filled?.text.map { .string(Paths.resolved($0)) },
       .user: service["user"]?.filled?.json, .supplementaryGroups: groups(service).unlessEmpty,
-      .tty: service["tty"]?.flag == true ? true : .none, .capabilities: granted.map { JSON.words($0.own) },
+      .tty: hasTerminal ? true : .none, .capabilities: granted.map { JSON.words($0.own) },
       .setuidCapabilities: granted.flatMap { JSON.words($0.setuid).unlessEmpty },
       .hasInit: service["init"]?.flag == true ? true : .none, .privileged: isPrivileged ? true : .none,
       .noNewPrivileges: options.contains(.noNewPrivileges) ? true : .none,

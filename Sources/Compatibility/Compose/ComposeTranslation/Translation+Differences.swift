@@ -6,20 +6,11 @@ import OperationsSchema
 /// What is accepted, but deliberately does not behave as in Docker. The manual has a table of these, against which
 /// compose_differential.py checks the messages.
 extension Translation {
-  /// The differences that no field asks for, and that every project therefore meets.
-  public static let generalDifferences = [
-    "unlike in Docker, root is not the host's root, mounts are nosuid but never noexec, host names are not IDs, "
-      + "the name server is 127.0.0.53, and there is no /.dockerenv",
-    "unhandled stop signals end a service, /dev/shm outlives a restart, anonymous volumes outlive down, and all "
-      + "services start after a reboot; see \"Differences from Docker\" in the Compose reference",
-  ]
+  /// For the differences that no field asks for, and that every project therefore meets.
+  public static let noteOfDefaults = "a few defaults are not Docker's; see \"Differences from Docker\" in the manual"
 
   mutating func warnOfDifferences(in member: Member) {
     let service = member.service
-    let targets = Set(member.container.mounts.map(\.target))
-    if let field = service["read_only"], field.flag == true, !targets.isSuperset(of: ["/run", "/tmp"]) {
-      findings.warn(field.place, "/run and /tmp stay writable, and start empty; list both in tmpfs to say so")
-    }
     if let field = service["extra_hosts"], !field.items.isEmpty {
       findings.warn(field.place, "these names resolve by DNS, and are not in /etc/hosts")
     }

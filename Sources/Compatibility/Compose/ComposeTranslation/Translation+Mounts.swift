@@ -114,7 +114,8 @@ extension Translation {
       ])
     case "tmpfs":
       let size = item.at("tmpfs.size")?.integer ?? 0
-      return Mount(fields: [.tmpfs: .integer(size > 0 ? size : Self.tmpfsBytes), .target: .string(target)])
+      let permissions = item.at("tmpfs.mode")?.integer.flatMap { $0 > 0 ? DockerSyntax.Tmpfs.permissions($0) : nil }
+      return Mount(target: target, permissions: permissions, tmpfs: .integer(size > 0 ? size : Self.tmpfsBytes))
     case let type?:
       findings.error(item.place, "is of the type \(type), which is not supported; write bind, volume or tmpfs")
     case nil: break
@@ -143,19 +144,15 @@ extension Translation {
 
   /// `TARGET[:OPTIONS]`
   private mutating func tmpfs(_ item: Value) -> Mount {
-    let (target, options) = DockerSyntax.tmpfs(item.text ?? "")
-    var size = Self.tmpfsBytes
-    for option in options {
-      if !option.hasPrefix("size=") {
-        findings.warn(
-          item.place, "\(option.prefix(80)) has no effect: everybody in the container may write and run files there")
-      } else if let bytes = Amounts.bytes(String(option.dropFirst(5))), bytes > 0 {
-        size = bytes
-      } else {
-        findings.error(item.place, "has no valid size; write size=64m")
-      }
+    let tmpfs = DockerSyntax.Tmpfs(item.text ?? "")
+    for option in tmpfs.others {
+      findings.warn(item.place, "\(option.prefix(80)) has no effect: a tmpfs takes size, mode, uid, gid and noexec")
     }
-    return Mount(fields: [.tmpfs: .integer(size), .target: .string(Paths.resolved(target))])
+    let size = tmpfs.size.map { Amounts.bytes($0) ?? 0 } ?? Self.tmpfsBytes
+    if size <= 0 { findings.error(item.place, "has no valid size; write size=64m") }
+    return Mount(
+      target: Paths.resolved(tmpfs.target), permissions: tmpfs.permissions, user: tmpfs.user, group: tmpfs.group,
+      tmpfs: .integer(size > 0 ? size : Self.tmpfsBytes), noexec: tmpfs.noexec)
   }
 
   /// - Parameter kind: `secret` or `config`.

@@ -98,7 +98,6 @@ struct Unsupported: Sendable {
       "bind.propagation", "is not supported: later mounts of the node are not seen; remove it",
       unless: ["private", "rprivate"]),
     refused("bind.recursive", "is not supported; remove it", unless: ["enabled"]),
-    ignored("tmpfs.mode", "everybody in the container may write there", unless: [0o1777]),
     ignored("volume.labels", "give them to a named volume"),
   ]
 }

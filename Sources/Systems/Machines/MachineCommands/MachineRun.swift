@@ -101,7 +101,9 @@ enum MachineRun {
     let cell = options.cell
     spec[.ports] = cell[.ports]
     spec[.network] = cell[.network]
-    spec[.mounts] = cell[.mounts]
+    let mounts = cell.mounts.map { $0.has(.tmpfs) ? $0.only(.tmpfs, .target) : $0 }
+    if mounts != cell.mounts { Output.error("--tmpfs: mode, uid, gid and noexec have no effect in a machine") }
+    spec[.mounts] = mounts.nonEmpty?.json
     if arguments.isGiven("image") {
       spec.image = cell.root.image
       spec[.pull] = cell.root[.pull]

@@ -77,7 +77,7 @@ extension Machine {
     inner.hasInit = cell.hasInit
     // They name processors and disks of the node.
     (inner.limits.cpus, inner.limits.memoryNodes, inner.limits.devices, inner.limits.ioWeight) = (nil, nil, [], nil)
-    if cell.root.mode == .readOnly || cell.root.layers == ["/"], cell.role != .kubernetes {
+    if cell.root.mode == .readOnly || cell.root.layers == ["/"], cell.role != .kubernetes, cell.exposure.hasScratch {
       inner.mounts = ["/run", "/tmp"].map { .memory(target: $0, bytes: UInt64(record.memoryBytes / 2)) }
     }
     inner.mounts += cell.mounts.filter { if case .bind = $0 { false } else { true } }

@@ -88,7 +88,7 @@ import Testing
   }
 
   @Test(arguments: [
-    ("read_only: true", 1), ("read_only: true, tmpfs: [/run, /tmp]", 0), ("extra_hosts: [a=192.0.2.1]", 1),
+    ("tmpfs: '/a:mode=700,uid=1,noexec'", 0), ("tmpfs: '/a:mode=9'", 1), ("extra_hosts: [a=192.0.2.1]", 1),
     ("cap_add: [NET_ADMIN]", 0), ("cap_add: [NET_ADMIN], user: web", 1), ("network_mode: host", 0),
     ("network_mode: host, user: web", 1),
   ])

@@ -142,6 +142,10 @@ enum CellKind {
     }
     try VolumeMount.check(declared.mounts, path: "spec.mounts")
     try ValueMount.check(declared.mounts)
+    for (index, mount) in declared.mounts.enumerated() where mount.has(.tmpfs) {
+      guard let text = mount.permissions, UInt32(text, radix: 8) == nil else { continue }
+      throw .invalid("spec.mounts[\(index)].permissions", "is \"\(text)\"", accepted: "\"000\" to \"7777\", in octal")
+    }
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {

@@ -28,6 +28,8 @@ public struct CellSpec: WorkloadSpec, Equatable {
     public var target: String
     /// `nil`: only if the cell can write there.
     public var keepsOwners: Bool?
+    /// Of a tmpfs.
+    public var access = MemoryAccess()
   }
 
   /// It runs in a virtual machine of its own.
@@ -116,7 +118,7 @@ public struct CellSpec: WorkloadSpec, Equatable {
     isInMachine = spec.isolation == .machine
     var fixed = spec.only(
       .namespaces, .root, .mounts, .hostname, .domainname, .daemon, .replica, .pod, .emptyDirs, .shmSize, .sysctls,
-      .devices, .container, .hasInit, .noNewPrivileges, .privileged)
+      .devices, .container, .hasInit, .noNewPrivileges, .privileged, .strictReadOnly)
     if isInMachine {
       // The limits decide the size of the machine.
       fixed.object = ["machine": fixed.json, "size": limits.only(.memory, .cpu, .cpuQuota, .cpuPeriod).json]
@@ -138,6 +140,10 @@ extension CellSpec.Mount {
   fileprivate init(spec: V1.Cell.Spec.Mount) {
     if let size = spec.tmpfs {
       self.init(source: .tmpfs(sizeBytes: size), target: spec.target)
+      access.permissions = UInt32(spec.permissions ?? "", radix: 8) ?? access.permissions
+      access.user = UInt32(clamping: spec.user ?? 0)
+      access.group = UInt32(clamping: spec.group ?? 0)
+      access.allowsPrograms = spec.noexec != true
     } else if let values = ValueMount(spec) {
       self.init(source: .values(values), target: spec.target)
     } else if let volume = VolumeMount(spec) {

@@ -5,16 +5,18 @@ import Node
 
 /// `container` of a cell, and the fields that need it.
 struct ContainerSettings: Sendable, Equatable {
-  static let fields: [V1.Cell.Spec.Field] = [.hasInit, .noNewPrivileges, .privileged]
+  static let fields: [V1.Cell.Spec.Field] = [.hasInit, .noNewPrivileges, .privileged, .strictReadOnly]
 
   let hasInit: Bool
   let isPrivileged: Bool
   let allowsNewPrivileges: Bool
+  let hasScratch: Bool
 
   init?(_ spec: V1.Cell.Spec) {
     guard spec.container == true else { return nil }
     hasInit = spec.hasInit == true
     isPrivileged = spec.privileged == true
+    hasScratch = spec.strictReadOnly != true
     // Without a user namespace, a set-user-id program would make a process root on the node.
     allowsNewPrivileges = spec.noNewPrivileges != true && (spec.namespaces.user || isPrivileged)
   }
@@ -37,6 +39,8 @@ struct ContainerSettings: Sendable, Equatable {
     cell.isContainer = true
     cell.hasInit = hasInit
     cell.allowsNewPrivileges = allowsNewPrivileges
+    cell.exposure.hasScratch = hasScratch
+    cell.exposure.hasEngineFiles = true
     guard isPrivileged else { return }
     cell.exposure.isPrivileged = true
     cell.capabilities.formIntersection(.effective)

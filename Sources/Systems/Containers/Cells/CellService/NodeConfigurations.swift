@@ -53,7 +53,7 @@ extension CellDriver {
       case .values, .volume: nil
       case .bind(let path, let isWritable):
         .bind(source: path, target: mount.target, readOnly: !isWritable, keepsOwners: mount.keepsOwners)
-      case .tmpfs(let size): .memory(target: mount.target, bytes: UInt64(size))
+      case .tmpfs(let size): .memory(target: mount.target, bytes: UInt64(size), access: mount.access)
       case .emptyDir(let name, let isWritable): .emptyDir(name: name, target: mount.target, readOnly: !isWritable)
       }
     }
@@ -79,7 +79,7 @@ extension CellDriver {
     process.user = spec.user
     process.group = spec.group
     process.supplementaryGroups = spec.supplementaryGroups
-    process.input = spec.stdin.map { .bytes(Array($0.utf8)) } ?? .none
+    process.input = spec.stdin.map { .bytes(Array($0.utf8)) } ?? (spec.isInputOpen ? .open : .none)
     process.terminal = spec.hasTerminal ? ProcessConfiguration.Terminal() : nil
     process.limits = CgroupLimits(
       cpuMillicores: spec.limits.cpu, cpuWeight: spec.limits.cpuWeight, memoryBytes: spec.limits.memory,

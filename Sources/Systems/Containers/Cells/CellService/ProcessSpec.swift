@@ -45,6 +45,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   public var supplementaryGroups: [UInt32]
   /// `nil`: empty input.
   public var stdin: String?
+  var isInputOpen: Bool
   public var hasTerminal: Bool
   public var keepsDescendants: Bool?
   public var limits: V1.Process.Spec.Limits
@@ -93,6 +94,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     group = spec.group.map { UInt32(clamping: $0) }
     supplementaryGroups = spec.supplementaryGroups.map { UInt32(clamping: $0) }
     stdin = spec.stdin
+    isInputOpen = spec.stdinOpen == true && !spec.tty
     keepsDescendants = spec.keepDescendants
     hasTerminal = spec.tty
     limits = spec.limits

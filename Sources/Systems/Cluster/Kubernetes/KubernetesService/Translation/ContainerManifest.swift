@@ -73,7 +73,8 @@ extension Workload.Container {
     return JSON.object(["name": .string(name), "imagePullPolicy": .string(pull), "securityContext": context]).with([
       "image": root[.image], "command": .list(spec.command.map(Names.literal)),
       "args": .list(spec.args.map(Names.literal)), "workingDir": spec[.directory], "env": .list(variables),
-      "tty": flag(hasTerminal), "stdin": flag(hasTerminal || hasInput), "stdinOnce": flag(hasInput),
+      "tty": flag(hasTerminal), "stdin": flag(hasTerminal || hasInput || spec.stdinOpen == true),
+      "stdinOnce": flag(hasInput),
       "startupProbe": probe(.startup), "readinessProbe": probe(.readiness), "livenessProbe": probe(.liveness),
     ])
   }

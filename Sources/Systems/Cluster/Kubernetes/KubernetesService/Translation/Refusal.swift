@@ -51,6 +51,7 @@ extension Resource {
     try fields.allow(
       "limits", "namespaces", "root", "mounts", "hostname", "sysctls", "replica", "pod", "initContainers", "containers",
       "emptyDirs", "shmSize", "autoRemove", "ports", "network", "isolation", "container", "init", "noNewPrivileges",
+      "strictReadOnly",
       only: ["paused": false, "stopped": false, "daemon": false, "privileged": false])
     try fields["limits"].allow("cpu", "memory")
     // A pod has the node's users, but is not root there unless the administrator allows it.
@@ -64,9 +65,12 @@ extension Resource {
       if V1.Cell.Spec.Mount(mount.json).source != nil {
         throw mount["source"].refusal("is a path of a node, which pods cannot mount", "use a volume or a config")
       }
+      if V1.Cell.Spec.Mount(mount.json).has(.tmpfs) {
+        try mount.allow("tmpfs", "target", only: ["user": 0, "group": 0, "noexec": false])
+      }
       try mount.allow(
         "target", "mode", "volume", "subPath", "secret", "config", "key", "permissions", "emptyDir", "tmpfs",
-        only: ["copy": false, "user": 0, "group": 0])
+        only: ["copy": false, "user": 0, "group": 0, "noexec": false])
     }
     if let name = cellSpec.hostname, !Names.isLabel(name.lowercased()) {
       throw fields["hostname"].refusal("is not a host name for Kubernetes", "use up to 63 of a-z, 0-9 and -")
@@ -84,7 +88,7 @@ extension Resource {
   func checkProcess() throws(Refusal) {
     try fields.allow(
       "command", "args", "environment", "directory", "user", "group", "supplementaryGroups", "tty", "limits",
-      "capabilities", "setuidCapabilities", "restart", "stop", "stopped", "probes", "onChange",
+      "capabilities", "setuidCapabilities", "restart", "stop", "stopped", "probes", "onChange", "stdinOpen",
       only: ["seccomp": "default", "keepDescendants": false])
     if processSpec.onChange == .reload {
       throw fields["onChange"].refusal("is reload, but Kubernetes sends no signals", "use restart or ignore")
