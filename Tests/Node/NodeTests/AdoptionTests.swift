@@ -32,7 +32,7 @@ import Testing
     await node.shutdown()
     // Meanwhile the counter writes more lines, and the supervisor reaps the process that ends.
     func lineCount() throws -> Int {
-      try Files.read(test.directory + "/state/cells/c/logs/counter.log").count { $0 == 0x0A }
+      try Files.readIfPresent(test.directory + "/state/cells/c/logs/counter.log")?.count { $0 == 0x0A } ?? 0
     }
     let linesWanted = try lineCount() + 21
     for _ in 0..<6000 {
