@@ -103,6 +103,8 @@ int hold(struct process *process, uint32_t signal) {
   static const uint64_t others = BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH) | BIT(SIGTSTP) |
                                  BIT(SIGTTIN) | BIT(SIGTTOU) | BIT(SIGSTOP) | BIT(SIGKILL);
   if (!is_first(process) || signal < 1 || signal > 64 || others & BIT(signal)) return 0;
+  // The init program forwards every signal, also the SIGCONT that would follow the check.
+  if (process->state.flags & AI_SPAWN_REAPER) return 0;
   if (process->held_for) return 1;
   int proc = own_proc(), is_stopped = 0;
   if (proc < 0) return 0;
