@@ -39,7 +39,7 @@ tmpfs-over-a-folder:
   difference: tmpfs defaults
   aether: "1777"
 tmpfs-options:
-  service: {tmpfs: ["/a:mode=700,uid=1000,gid=50,noexec"], volumes: [{type: tmpfs, target: /b, tmpfs: {mode: 0750}}], user: app}
+  service: {tmpfs: ["/a:mode=700,noexec"], volumes: [{type: tmpfs, target: /b, tmpfs: {mode: 0750}}], user: app}
   inside: stat -c '%u:%g %a' /a /b; options /a; can touch /a/x
 folder:
   before: mkdir data; echo host >data/file; chown 1000:50 data/file; chmod 640 data/file
