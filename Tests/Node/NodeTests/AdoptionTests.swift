@@ -31,12 +31,12 @@ import Testing
     await #expect(throws: NodeError.inUse(test.directory + "/run")) { _ = try await test.start() }
     await node.shutdown()
     // Meanwhile the counter writes more lines, and the supervisor reaps the process that ends.
-    func lineCount() throws -> Int {
-      try Files.readIfPresent(test.directory + "/state/cells/c/logs/counter.log")?.count { $0 == 0x0A } ?? 0
+    func lineCount() -> Int {
+      (try? Files.read(test.directory + "/state/cells/c/logs/counter.log"))?.count { $0 == 0x0A } ?? 0
     }
-    let linesWanted = try lineCount() + 21
+    let linesWanted = lineCount() + 21
     for _ in 0..<6000 {
-      if try lineCount() >= linesWanted { break }
+      if lineCount() >= linesWanted { break }
       try await Task.sleep(for: .milliseconds(10))
     }
     if case .running(let pid, _) = before.processes.first(where: { $0.configuration.id == "ends" })?.state {
