@@ -178,6 +178,7 @@ def podman(node):
         "podman --url $DOCKER_HOST stop --all; podman --url $DOCKER_HOST start --all --filter restart-policy=always"
     )
     write(folder + "/containers.conf", PODMAN)
+    write(folder + "/checked", "")
     write(folder + "/resolv.conf", f"nameserver {NEIGHBOUR}\n")
     node.environment |= {
         "DOCKER_HOST": f"unix://{folder}/podman.sock",

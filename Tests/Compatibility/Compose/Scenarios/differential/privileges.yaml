@@ -64,11 +64,11 @@ privileged:
   service: {privileged: true}
   inside: status Seccomp; can mount -t tmpfs none /tmp; can mknod /tmp/zero c 1 5; can head -c1 /tmp/zero; options /sys; can test -c /dev/kmsg
 device:
-  before: mknod -m 660 stick c 1 5
+  before: mknod stick c 1 5; chmod 660 stick
   service: {devices: ["${PWD}/stick:/dev/ttyUSB0"]}
   inside: stat -c '%F %t:%T %a %u' /dev/ttyUSB0; can head -c1 /dev/ttyUSB0; can sh -c 'echo >/dev/ttyUSB0'
 folder-of-devices:
-  before: mkdir dri; mknod -m 660 dri/renderD128 c 1 5; chgrp 44 dri/renderD128
+  before: mkdir dri; mknod dri/renderD128 c 1 5; chmod 660 dri/renderD128; chgrp 44 dri/renderD128
   service: {devices: ["${PWD}/dri:/dev/dri"], user: app, group_add: ["44"]}
   inside: ls /dev/dri; can head -c1 /dev/dri/renderD128
 ulimits:
