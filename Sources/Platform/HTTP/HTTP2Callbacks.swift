@@ -19,7 +19,7 @@ struct IncomingHeaders {
       return
     }
     guard name.first == UInt8(ascii: ":") else {
-      headers.addChecked(nameBytes: name, valueBytes: value)
+      headers.addChecked(nameBytes: name, valueBytes: Self.trimmed(value))
       return
     }
     // Unless that is turned off, nghttp2 has checked that the pseudo field is known, valid for the role and not duplicated.
@@ -33,6 +33,14 @@ struct IncomingHeaders {
     case (10, _): authority = String(decoding: value, as: UTF8.self)
     default: break
     }
+  }
+
+  /// Without the blanks at its ends, which a proxy must not pass on (RFC 9113 section 8.2.1).
+  private static func trimmed(_ value: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer {
+    func isBlank(_ byte: UInt8) -> Bool { byte == UInt8(ascii: " ") || byte == UInt8(ascii: "\t") }
+    var rest = value.drop(while: isBlank)
+    while let last = rest.last, isBlank(last) { rest = rest.dropLast() }
+    return UnsafeRawBufferPointer(rebasing: rest)
   }
 
   private mutating func setTarget(_ value: UnsafeRawBufferPointer) {

@@ -71,6 +71,8 @@ public final class HTTP2Session {
     nghttp2_option_set_no_auto_window_update(option, 1)
     nghttp2_option_set_no_closed_streams(option, 1)
     if !limits.checksMessages { nghttp2_option_set_no_http_messaging(option, 1) }
+    // gRPC libraries send error messages that end with a blank. `IncomingHeaders` trims values instead.
+    nghttp2_option_set_no_rfc9113_leading_and_trailing_ws_validation(option, 1)
     nghttp2_option_set_max_settings(option, limits.settingsEntries)
     nghttp2_option_set_max_outbound_ack(option, limits.queuedAcknowledgements)
     nghttp2_option_set_stream_reset_rate_limit(option, UInt64(limits.resetBurst), UInt64(limits.resetsPerSecond))

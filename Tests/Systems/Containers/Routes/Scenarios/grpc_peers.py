@@ -41,6 +41,9 @@ class Service(grpc.GenericRpcHandler):
     def refuse(self, _, context):
         context.abort(Code.NOT_FOUND, "no order é")
 
+    def trail(self, _, context):
+        context.abort(Code.INVALID_ARGUMENT, "unknown order: ")
+
     def endless(self, _, __):
         for _ in range(16384):
             self.sent += 65536

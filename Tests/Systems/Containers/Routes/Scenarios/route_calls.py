@@ -59,6 +59,8 @@ def check_messages(link):
     # Only trailers, while the client still sends.
     same(outcome(call(link, "refuse", iter(requests.get, None))), (Code.NOT_FOUND, "no order é"))
     requests.put(None)
+    # HTTP/2 forbids the blank at the end of this message.
+    same(outcome(call(link, "trail")), (Code.INVALID_ARGUMENT, "unknown order:"))
 
 
 def check_backpressure(link, service):
