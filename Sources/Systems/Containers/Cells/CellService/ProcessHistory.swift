@@ -13,6 +13,8 @@ struct ProcessHistory: Sendable, Equatable {
   /// Consecutive ends without a long run in between.
   private(set) var quickEnds: Int64 = 0
   private(set) var lastExit: ExitRecord?
+  /// The node still lists this run after a failed start, when `lastExit` no longer names it.
+  private var runBeforeFailedStart: ProcessRun?
   /// The run that was last seen running.
   private(set) var current: ProcessRun?
   /// Fingerprint of the specification of the last run.
@@ -54,7 +56,7 @@ struct ProcessHistory: Sendable, Equatable {
   }
 
   mutating func absorb(_ process: ProcessObservation?, _ spec: ProcessSpec?, cellMemoryLimit: Int64?) {
-    guard let process, process.run != lastExit?.run else { return }
+    guard let process, process.run != lastExit?.run, process.run != runBeforeFailedStart else { return }
     noteRun(process.run, process.fingerprint)
     guard let exit = process.exit else { return }
     let record = ExitRecord(
@@ -71,6 +73,7 @@ struct ProcessHistory: Sendable, Equatable {
   }
 
   mutating func noteFailedStart(_ failure: NodeFailure, _ spec: ProcessSpec, at now: Timestamp) {
+    runBeforeFailedStart = lastExit?.run ?? runBeforeFailedStart
     beginRun(spec.fingerprint)
     noteEnd(ExitRecord(startFailed: failure, at: now), spec)
   }

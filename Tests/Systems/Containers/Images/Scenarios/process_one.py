@@ -139,6 +139,12 @@ def a_restart_mounts_again(node):
     node.sh("rm app.conf; echo mended >app.conf")
     started("old", "asked", "crashed", "mended")
 
+    # The status keeps the cause of a failed start, not the end of the run before it.
+    node.sh("aether run -d --name once -v $PWD/other:/other:ro box sleep 1000")
+    node.sh("aether stop once; rm other; aether start once || true")
+    until(lambda: node.get("process once/main")["status"]["phase"] == "Failed")
+    same(node.get("process once/main")["status"]["reason"], "StartFailed")
+
 
 @scenario
 def privileges(node):
