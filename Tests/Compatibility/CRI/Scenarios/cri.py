@@ -210,7 +210,9 @@ def processes(cri, pod):
     same(len(cri.ExecSync(container_id=stubborn, cmd=["head", "-c", "6000000", "/dev/zero"]).stdout), 4 << 20)
     with fails("DEADLINE_EXCEEDED"):
         cri.ExecSync(container_id=stubborn, cmd=["sh", "-c", "sleep 1001 & sleep 1002"], timeout=1)
-    until(lambda: cri.sh(stubborn, "pidof sleep") == "")
+    # Process 1 inherits the killed ones, and cat does not reap them.
+    living = "ps -o stat,comm | grep -v ^Z | grep -ow -e cat -e sleep"
+    until(lambda: cri.sh(stubborn, living) == "cat")
     same(cri.sh(stubborn, "sleep 1000 & echo left"), "left")
     stub, request = cri.stub("StopContainer")
     patient = stub.future(request(container_id=stubborn, timeout=1 << 62))
