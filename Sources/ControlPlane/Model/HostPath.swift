@@ -20,6 +20,11 @@ public struct HostPath: Sendable, Equatable {
     self.real = real
     self.isPublic = isPublic
   }
+
+  /// Whether the way has a link that lies in `folder`, but ends outside of it.
+  public func hasLink(leadingOutOf folder: String) -> Bool {
+    !real.lies(in: folder) && links.contains { $0.path.lies(in: folder) }
+  }
 }
 
 extension HostPath {

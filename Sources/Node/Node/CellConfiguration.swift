@@ -52,6 +52,8 @@ public struct CellConfiguration: Sendable, Equatable {
   public var lentDirectories: [String] = []
   /// Where the paths of `root`, `mounts` and `devices` may lead; nil: they are an administrator's own.
   public var pathLimit: PathLimit?
+  /// By target: the sources of `mounts` as they were declared, where their links led elsewhere.
+  var declaredSources: [String: String] = [:]
   /// For errors: the fields that declare sources of `mounts`, by path, if those are not mounts to the user; not stored.
   public var sourceFields: [String: String] = [:]
   /// Whether processes can create cells of their own. Nothing in /proc and /sys is masked then, since the kernel would

@@ -134,7 +134,7 @@ extension CellConfiguration {
       ("hasGuestEntry", hasGuestEntry ? true : nil),
       ("isContainer", .bool(isContainer)), ("hasInit", .bool(hasInit)), ("isPrivileged", .bool(exposure.isPrivileged)),
       ("lentDirectories", lentDirectories.isEmpty ? nil : .array(lentDirectories.map { .string($0) })),
-      ("pathLimit", pathLimit?.json),
+      ("pathLimit", pathLimit?.json), ("declaredSources", declaredSources.isEmpty ? nil : labelsJSON(declaredSources)),
       ("mounts", .array(mounts.map(\.json))), ("hostname", hostname.map { .string($0) }),
       (
         "ports",
@@ -190,6 +190,7 @@ extension CellConfiguration {
     mounts = (json["mounts"]?.arrayValue ?? []).compactMap { Mount(json: $0) }
     lentDirectories = (json["lentDirectories"]?.arrayValue ?? []).compactMap(\.stringValue)
     pathLimit = json["pathLimit"].map { PathLimit(json: $0) }
+    declaredSources = labelsFrom(json["declaredSources"])
     hostname = json["hostname"]?.stringValue
     ports = (json["ports"]?.arrayValue ?? []).compactMap { port in
       guard let address = port["hostAddress"]?.stringValue, let host = port["hostPort"]?.integerValue,

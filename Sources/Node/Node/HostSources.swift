@@ -28,13 +28,53 @@ struct HostSources {
       resolved.mounts[index] = .bind(
         source: try visible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)
+      if real != source { resolved.declaredSources[target] = source }
       if !readOnly { writable.append(real) }
     }
-    guard let limit = cell.pathLimit else { return resolved }
+    try note(writable, of: cell)
+    return resolved
+  }
+
+  /// By target: the sources of a container's mounts whose links lead elsewhere than when it was created.
+  ///
+  /// A container can cause its own restart, so a link that a cell can change must not widen what it sees.
+  func moved(in cell: CellConfiguration, among cells: () -> [CellConfiguration]) throws(NodeError) -> [String: String] {
+    var moved: [String: String] = [:]
+    for case .bind(let first, let target, let readOnly, _, let keepsOwners) in cell.mounts where !cell.isLent(first) {
+      let declared = cell.declaredSources[target] ?? first
+      let field = cell.sourceFields[declared] ?? "mounts.source"
+      let real = try resolve(declared, isModest: readOnly && keepsOwners != true, in: cell, field: field)
+      guard real != first else { continue }
+      guard let found = HostPath(at: declared), found.real == real else {
+        throw .invalid(field: field, message: "\(declared) does not exist on the node")
+      }
+      // The masks in a mount were chosen for its first source.
+      let hasMasks = hidden.contains { $0.isWithin(real) || $0.isWithin(first) }
+      if hasMasks || cells().flatMap(Self.writablePaths).contains(where: found.hasLink(leadingOutOf:)) {
+        throw .invalid(
+          field: field,
+          message: "\(declared) has a changed symbolic link that a restart does not follow, since it leads out of a "
+            + "directory that a cell can write, or to one with the daemon's files; create the container again")
+      }
+      moved[target] = try visible(real, field: field)
+      if !readOnly { try note([real], of: cell) }
+    }
+    return moved
+  }
+
+  private static func writablePaths(of cell: CellConfiguration) -> [String] {
+    var paths = cell.root.mode == .readWrite ? cell.root.layers : []
+    for case .bind(let first, let target, false, _, _) in cell.mounts {
+      paths += [first, Files.resolved(cell.declaredSources[target] ?? first)]
+    }
+    return paths
+  }
+
+  private func note(_ writable: [String], of cell: CellConfiguration) throws(NodeError) {
+    guard let limit = cell.pathLimit else { return }
     do throws(SystemError) {
       for path in writable { try folders.note(path, writableBy: cell.owner, within: limit) }
     } catch { throw NodeError(error, step: "record writable directories") }
-    return resolved
   }
 
   private func files(of device: CellDevice, in cell: CellConfiguration) throws(NodeError) -> [CellDevice] {

@@ -463,7 +463,12 @@ public actor NodeRuntime {
   public func startProcess(
     cell id: String, _ configuration: ProcessConfiguration
   ) async throws(NodeError) -> ProcessStatus {
-    try await cell(id).startProcess(configuration)
+    let cell = try cell(id)
+    var moved: [String: String] = [:]
+    if cell.configuration.isContainer, configuration.isMain {
+      moved = try sources.moved(in: cell.configuration) { cells.values.map(\.configuration) }
+    }
+    return try await cell.startProcess(configuration, movedSources: moved)
   }
 
   /// Sends `signal`, waits for `grace`, then kills the process and everything it started. Returns how it ended. nil:

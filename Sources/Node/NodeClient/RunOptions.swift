@@ -28,7 +28,8 @@ public struct RunOptions {
         "volume", "v", "SOURCE:TARGET", "Mount a directory of the node, or a named volume; add :ro for read-only",
         isRepeatable: true),
       .value(
-        "tmpfs", nil, "TARGET[:SIZE]", "Mount an empty in-memory file system, of 64m by default", isRepeatable: true),
+        "tmpfs", nil, "TARGET[:OPTIONS]", "Mount an in-memory file system: size (64m), mode, uid, gid, noexec",
+        isRepeatable: true),
       .value("memory", "m", "SIZE", "Maximum memory, such as 512m"),
       .value("cpu", nil, "CORES", "Maximum CPU time in cores, such as 1.5").aliased("cpus"),
       .value("pids-limit", nil, "COUNT", "Maximum number of processes"),

@@ -169,7 +169,7 @@ int run_reaper(char **command);
 
 // remount.c
 int prepare_remount(struct ai_setup *setup, struct failure *failure);  // before the root is built
-int remount(struct ai_bytes roles, struct failure *failure);           // after a failure the earlier root stays
+int remount(const struct ai_spawn *start, struct failure *failure);    // after a failure the earlier root stays
 
 // files.c
 int copy_files(char **arguments);

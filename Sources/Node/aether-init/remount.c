@@ -41,14 +41,23 @@ int prepare_remount(struct ai_setup *setup, struct failure *failure) {
   return (own_mounts = open_mounts()) < 0 ? fail(failure, AI_STEP_NAMESPACE, "mount") : 0;
 }
 
+// The daemon resolves and checks the links of the sources that it has marked, and says where they lead now.
+static const char *present_source(const struct ai_mount *mount, const struct ai_spawn *start) {
+  if (mount->op != AI_MOUNT_BIND || !strstr(mount->options, "nosymlinks")) return mount->source;
+  for (uint32_t i = 0; i < start->moved_count; i++)
+    if (!strcmp(start->moved[i][0], mount->target)) return start->moved[i][1];
+  return mount->source;
+}
+
 // Secrets are mounted empty, since their values may have changed since the setup.
-static void choose_steps(struct ai_setup *setup) {
+static void choose_steps(struct ai_setup *setup, const struct ai_spawn *start) {
   setup->mount_count = 0;
   for (uint32_t i = 0; i < cell.setup->mount_count; i++) {
     const struct ai_mount *mount = &cell.setup->mounts[i];
     if (mount->op == AI_MOUNT_SECRET) continue;
     if (mount->op == AI_MOUNT_SECRET_FILE) memset((char *)mount->options, '0', strcspn(mount->options, " "));
-    setup->mounts[setup->mount_count++] = *mount;
+    setup->mounts[setup->mount_count] = *mount;
+    setup->mounts[setup->mount_count++].source = present_source(mount, start);
   }
 }
 
@@ -81,11 +90,11 @@ static int copy_values(int from, int to) {
 }
 
 // In a new copy of the node's mounts. `values` are the file systems with the secrets of the earlier root.
-static int rebuild(const int *values, struct failure *failure) {
+static int rebuild(const struct ai_spawn *start, const int *values, struct failure *failure) {
   static struct ai_setup setup;
   struct packet request = packet;
   setup = *cell.setup;
-  choose_steps(&setup);
+  choose_steps(&setup, start);
   packet = passed;
   for (uint32_t i = 0; i < packet.fd_count; i++) packet.fds[i] = fcntl(passed.fds[i], F_DUPFD_CLOEXEC, 3);
   int result = build_root(&setup, failure);
@@ -98,8 +107,8 @@ static int rebuild(const int *values, struct failure *failure) {
 
 static int is_open(int fd) { return fcntl(fd, F_GETFD) >= 0; }
 
-int remount(struct ai_bytes roles, struct failure *failure) {
-  int values[AI_KEPT_MAX], given = take_fd(roles, AI_FD_NODE_MOUNTS), mounts = -1, result = -1;
+int remount(const struct ai_spawn *start, struct failure *failure) {
+  int values[AI_KEPT_MAX], given = take_fd(start->roles, AI_FD_NODE_MOUNTS), mounts = -1, result = -1;
   uint32_t count = cell.kept_count;
   // Building a root does not clean up after a failure, and the start is tried again and again. It has few descriptors
   // open at a time, which are the lowest free ones.
@@ -114,7 +123,7 @@ int remount(struct ai_bytes roles, struct failure *failure) {
   else if (setns(node_mounts >= 0 ? node_mounts : given, CLONE_NEWNS) || unshare(CLONE_NEWNS) || (mounts = open_mounts()) < 0)
     fail(failure, AI_STEP_NAMESPACE, "mount");
   else
-    result = rebuild(values, failure);
+    result = rebuild(start, values, failure);
   close_all(&given, 1);
   if (result) {
     if (setns(own_mounts, CLONE_NEWNS)) _exit(1);

@@ -584,7 +584,7 @@ static int place(struct ai_spawn *request, struct process *process, struct child
 static int prepare_first(const struct ai_spawn *request, const struct process *first, struct failure *failure) {
   errno = first ? EBUSY : EINVAL;
   if (first || !cell.setup) return fail(failure, AI_STEP_CLONE, "as process 1");
-  if (cell.has_run) return remount(request->roles, failure);
+  if (cell.has_run) return remount(request, failure);
   cell.has_run = 1;
   return 0;
 }

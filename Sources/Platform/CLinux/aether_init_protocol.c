@@ -187,6 +187,12 @@ int ai_parse_spawn(const void *message, size_t count, struct ai_spawn *spawn) {
       case AI_TAG_USER_NAME:
         if (!(spawn->user_name = text(value))) return -1;
         break;
+      case AI_TAG_MOVED: {
+        if (spawn->moved_count == AI_MOUNTS_MAX) return -1;
+        const char **moved = spawn->moved[spawn->moved_count++];
+        if (!(moved[0] = take_text(&value)) || !(moved[1] = text(value))) return -1;
+        break;
+      }
       case AI_TAG_GROUPS:
         if (value.count % 4 || value.count / 4 > AI_GROUPS_MAX) return -1;
         spawn->group_count = (uint32_t)(value.count / 4);

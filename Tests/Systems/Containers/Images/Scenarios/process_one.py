@@ -126,18 +126,32 @@ def a_restart_mounts_again(node):
     started("old", "asked", "crashed")
     same(node.sh("aether exec web -- cat /run/secrets/db/password"), "hunter2")
 
-    # A link could lead to a file that its owner may not mount.
+    # A link is followed again, as for a renewed certificate.
     node.sh(
-        "echo private >other; ln -sf other app.conf; aether exec web -- touch /pids/end || true"
+        "echo first >one; echo second >other; ln -sf one app.conf; aether restart web"
+    )
+    started("old", "asked", "crashed", "first")
+    node.sh("mkdir live; ln -s ../one live/key; echo secret >private")
+    node.sh("aether run -d --name tls -v $PWD/live/key:/key:ro box sleep 1000")
+    node.kill()
+    node.start()
+    node.sh("ln -sf ../other live/key; aether restart tls")
+    same(node.sh("aether exec tls -- cat /key"), "second")
+
+    # A cell must not be able to choose what a restart mounts from outside of its directories.
+    node.sh("aether run -d --name writer -v $PWD/live:/live box sleep 1000")
+    node.sh(
+        "aether exec writer -- ln -sf ../private /live/key; aether restart tls || true"
     )
     until(
         lambda: (
-            "symbolic links"
-            in node.get("process web/main")["status"].get("message", "")
+            "symbolic link" in node.get("process tls/main")["status"].get("message", "")
         )
     )
-    node.sh("rm app.conf; echo mended >app.conf")
-    started("old", "asked", "crashed", "mended")
+    node.sh(
+        "aether exec writer -- sh -c 'echo third >/live/3; ln -sf 3 /live/key'; aether restart tls"
+    )
+    same(node.sh("aether exec tls -- cat /key"), "third")
 
     # The status keeps the cause of a failed start, not the end of the run before it.
     node.sh("aether run -d --name once -v $PWD/other:/other:ro box sleep 1000")
