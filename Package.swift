@@ -94,7 +94,10 @@ func rocksDBLinker() -> [LinkerSetting] {
   // They contain Swift's runtime in debug builds too, since loading that takes longer than most commands; so tests can
   // run them, but not import them.
   case "aetherd", "aether":
-    return [program] + (isSanitized ? [] : [.unsafeFlags(["-static-stdlib"], .when(configuration: .debug))])
+    if isSanitized { return [program] }
+    // At each start, the runtime searches all exported symbols, which took a third of a short command's time.
+    let unexported: [LinkerSetting] = module.name == "aether" ? [.unsafeFlags(["-Xlinker", "--no-export-dynamic"])] : []
+    return [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug))] + unexported
   case "aether-fuzz": return [program, .unsafeFlags(["-sanitize=fuzzer"])]
   default: break
   }
