@@ -39,8 +39,16 @@ extension ParsedArguments {
     // An absolute path may be one of another machine.
     guard source.hasPrefix("/") || Files.exists(source) else { return nil }
     return .init(
-      source: Files.resolved(source), target: mountPoint(target), mode: isReadOnly ? .readOnly : .readWrite,
+      source: absolutePath(source), target: mountPoint(target), mode: isReadOnly ? .readOnly : .readWrite,
       keepOwners: !isReadOnly || isAdministrator)
+  }
+
+  /// Links stay in it, so that a restart follows them again; only those before a `..` are resolved.
+  private static func absolutePath(_ path: String) -> String {
+    let parts = path.split(separator: "/").filter { $0 != "." }
+    let end = parts.lastIndex(of: "..").map { $0 + 1 } ?? 0
+    let start = Files.resolved((path.hasPrefix("/") ? "/" : "./") + parts[..<end].joined(separator: "/"))
+    return "/" + (start.split(separator: "/") + parts[end...]).joined(separator: "/")
   }
 
   /// Without doubled and trailing slashes.
