@@ -159,7 +159,9 @@ def nothing_stays_when_clients_vanish(node):
     pod = Pod(node)
 
     def sleepers():
-        return channels(websocket(pod.exec("cat /proc/[0-9]*/comm | grep -c ^sleep")))[1]
+        # Process 1 inherits a killed orphan, and this one does not reap.
+        count = "cat /proc/[0-9]*/stat | grep -F '(sleep) ' | grep -Fvc ') Z 1 '"
+        return channels(websocket(pod.exec(count)))[1]
 
     sleepers()
     before = descriptors(node)
