@@ -112,16 +112,11 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
         "hunter$2 web t0ken 400\nhello you",
     )
     node.refuses("aether compose exec web touch /x", "Read-only")
-    same(
-        node.sh("aether compose exec web sh -c 'ulimit -Sn; ulimit -Hn'").split(),
-        ["100", "200"],
-    )
+    same(node.sh("aether compose exec web sh -c 'ulimit -Sn; ulimit -Hn'").split(), ["100", "200"])
     same(node.sh("aether compose exec web hostname -f"), "www.example.test")
     address = node.sh("aether compose exec store hostname -i")
     for name in ["my_app-store-1", "store.my_app_back"]:
-        assert address in node.sh(
-            f"aether compose exec web nslookup -type=a {name} 127.0.0.11"
-        )
+        assert address in node.sh(f"aether compose exec web nslookup -type=a {name} 127.0.0.11")
     same(
         node.sh("aether compose -f compose.yaml logs migrate web").splitlines(),
         ["migrate | migrated", "web | 100", "web | 4096"],
@@ -187,11 +182,7 @@ services:
         return {name: row["health"] for name, row in states(node).items()}
 
     node.sh("aether compose up -d")
-    until(
-        lambda: node.succeeds(
-            "aether compose exec slow sh -c 'test $(wc -l </checks) -gt 3'"
-        )
-    )
+    until(lambda: node.succeeds("aether compose exec slow sh -c 'test $(wc -l </checks) -gt 3'"))
     until(lambda: health()["sick"] == "unhealthy")
     same(health(), {"late": "starting", "slow": "starting", "sick": "unhealthy"})
     node.sh("aether compose exec slow touch /up; aether compose up --wait slow")
@@ -204,31 +195,19 @@ def images_are_pinned_until_up_or_apply(node):
     start(node)
 
     def release(version):
-        node.sh(
-            f"echo {version} >files/version; aether image import ./files --name box; aether image prune"
-        )
+        node.sh(f"echo {version} >files/version; aether image import ./files --name box; aether image prune")
 
     def version(cell):
-        return until(
-            lambda: node.result(f"aether exec {cell} -- cat /version").stdout.strip()
-        )
+        return until(lambda: node.result(f"aether exec {cell} -- cat /version").stdout.strip())
 
     release(1)
-    compose(
-        node,
-        "services: {a: {image: box, command: sleep 1000, read_only: true, environment: {KEY: one}}}",
-    )
+    compose(node, "services: {a: {image: box, command: sleep 1000, read_only: true, environment: {KEY: one}}}")
     node.sh("aether compose up -d")
     root = {"image": "box", "mode": "readOnly"}
     node.apply("Cell", "fixed", root=root)
     node.apply("Cell", "fixed", wait="Stopped", root=root, stopped=True)
     node.sh("aether scale my-app-a 0")
-    until(
-        lambda: (
-            [cell["status"]["phase"] for cell in node.get("cells")["items"]]
-            == ["Stopped"]
-        )
-    )
+    until(lambda: [cell["status"]["phase"] for cell in node.get("cells")["items"]] == ["Stopped"])
     release(2)
     node.kill()
     node.start()
@@ -243,12 +222,7 @@ def images_are_pinned_until_up_or_apply(node):
     until(lambda: version("fixed") == "2")
     node.sh("aether restart my-app-a")
     same(version("my-app-a/v3-1/a"), "2")
-    until(
-        lambda: (
-            node.sh("aether image prune")
-            and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1
-        )
-    )
+    until(lambda: node.sh("aether image prune") and len(json.loads(node.sh("aether image list -o json"))["items"]) == 1)
 
     def revision():
         return node.get("pod my-app-a")["status"]["revision"]
@@ -259,10 +233,7 @@ def images_are_pinned_until_up_or_apply(node):
     node.sh("aether compose up -d --no-recreate")
     assert "a new revision" in node.sh("aether diff -f pod.yaml", status=1)
     same(revision(), 3)
-    same(
-        node.sh("aether apply -f pod.yaml; aether apply -f pod.yaml --wait"),
-        "pod my-app-a updated\npod my-app-a unchanged",
-    )
+    same(node.sh("aether apply -f pod.yaml; aether apply -f pod.yaml --wait"), "pod my-app-a updated\npod my-app-a unchanged")
     same((revision(), node.sh("aether exec my-app-a -- cat /version")), (4, "3"))
 
     # Going back from an update that is stuck takes the new image, in one rollout.
@@ -321,12 +292,8 @@ def failures_are_explained(node):
         ([], False),
     )
 
-    compose(
-        node, "services:\n  a:\n    image: box\n    x-aether: {isolaton: machine}\n"
-    )
-    node.refuses(
-        "aether compose convert", "compose.yaml:5: services.a.x-aether.isolaton"
-    )
+    compose(node, "services:\n  a:\n    image: box\n    x-aether: {isolaton: machine}\n")
+    node.refuses("aether compose convert", "compose.yaml:5: services.a.x-aether.isolaton")
 
     waiting = (
         "  b: {image: box, command: 'true', depends_on: {a: {condition: service_%s}}}\n"
@@ -350,10 +317,7 @@ def failures_are_explained(node):
     node.refuses("aether compose -p my-app up -d", "belongs to the project my_app")
 
     node.sh("aether user add vic --role viewer")
-    node.refuses(
-        "AETHER_TOKEN=$(aether user token vic) aether compose up -d",
-        "vic may not apply Pod",
-    )
+    node.refuses("AETHER_TOKEN=$(aether user token vic) aether compose up -d", "vic may not apply Pod")
 
     # In the foreground it ends with its services, or stops them at a signal.
     compose(node, "services:\n  c: {image: box, command: echo once}\n")

@@ -22,23 +22,10 @@ from engines import IMAGES, TOOLS, aether, podman, write_images
 from node import PROJECT, Skipped, main, read, same, scenario, until, write
 
 CASES = {
-    name.removesuffix(".yaml"): yaml.safe_load(
-        read(f"{os.path.dirname(__file__)}/differential/{name}")
-    )
+    name.removesuffix(".yaml"): yaml.safe_load(read(f"{os.path.dirname(__file__)}/differential/{name}"))
     for name in sorted(os.listdir(os.path.dirname(__file__) + "/differential"))
 }
-KEYS = {
-    "inside",
-    "service",
-    "others",
-    "declare",
-    "before",
-    "after",
-    "docker",
-    "source",
-    "difference",
-    "aether",
-}
+KEYS = {"inside", "service", "others", "declare", "before", "after", "docker", "source", "difference", "aether"}
 # For the scripts on both sides.
 FUNCTIONS = """
 can() { "$@" >/dev/null 2>&1 && echo yes || echo no; }
@@ -54,16 +41,8 @@ lines() { [ $(wc -l <lab/$S.log) -ge $1 ]; }
 
 def differences():
     """The rows of the manual's table: what the warning of each contains, by its name."""
-    section = (
-        read(PROJECT + "/docs/reference/compose.md")
-        .split("## Differences from Docker")[1]
-        .split("\n## ")[0]
-    )
-    rows = [
-        line.strip("| ").split(" | ")
-        for line in section.splitlines()
-        if line.startswith("| ")
-    ][1:]
+    section = read(PROJECT + "/docs/reference/compose.md").split("## Differences from Docker")[1].split("\n## ")[0]
+    rows = [line.strip("| ").split(" | ") for line in section.splitlines() if line.startswith("| ")][1:]
     return {row[0].replace("`", ""): row[-1].strip('"') for row in rows}
 
 
@@ -93,9 +72,7 @@ def write_project(engine, project, cases):
                 usual["command"] = ["sh", "-c", "while :; do sleep 1000; done"]
             if service == name and "inside" in case:
                 usual |= {"entrypoint": ["sh", f"/lab/{name}.sh"], "command": []}
-            document["services"][service] = (
-                usual | fields | {"volumes": ["./lab:/lab", *fields.get("volumes", [])]}
-            )
+            document["services"][service] = usual | fields | {"volumes": ["./lab:/lab", *fields.get("volumes", [])]}
         for section, declared in case.get("declare", {}).items():
             document.setdefault(section, {}).update(declared)
         for suffix in ("log", "done"):
@@ -118,10 +95,7 @@ def write_project(engine, project, cases):
 
 
 def mentions(line, name, case):
-    return any(
-        re.search(rf"services?[. ]{service}(?![\w-])", line)
-        for service in services(name, case)
-    )
+    return any(re.search(rf"services?[. ]{service}(?![\w-])", line) for service in services(name, case))
 
 
 def observe(engine, project, cases):
@@ -137,16 +111,9 @@ def observe(engine, project, cases):
             break
         # A case that does not start must not hide the results of the others.
         errors = [
-            line
-            for line in up.stderr.splitlines()
-            if not re.match(r"warning: |note: |service \S+ started", line)
+            line for line in up.stderr.splitlines() if not re.match(r"warning: |note: |service \S+ started", line)
         ]
-        refused = {
-            name: line
-            for line in errors
-            for name, case in cases.items()
-            if mentions(line, name, case)
-        }
+        refused = {name: line for line in errors for name, case in cases.items() if mentions(line, name, case)}
         assert refused, up.stderr[-3000:]
         seen |= refused
         node.sh(f"{compose} down -v -t 0")
@@ -161,10 +128,7 @@ def observe(engine, project, cases):
     try:
         until(lambda: not running())
     except TimeoutError:
-        seen |= {
-            name: "it has not finished: " + read(f"{folder}/lab/{name}.log")
-            for name in running()
-        }
+        seen |= {name: "it has not finished: " + read(f"{folder}/lab/{name}.log") for name in running()}
     if project == "reboot":
         engine.reboot()
     for name, case in cases.items():
@@ -174,14 +138,8 @@ def observe(engine, project, cases):
                 compose() {{ {engine.compose} --progress quiet "$@"; }}
                 neighbour() {{ {engine.neighbour} "$@"; }}\n{case["after"]}"""
             write(folder + "/after.sh", script)
-            output = node.result(
-                f"cd {folder}; {engine.host} bash after.sh 2>>{node.folder}/log"
-            ).stdout
-        lines = (
-            (read(f"{folder}/lab/{name}.log") + "\n" + output)
-            .replace(folder, ".")
-            .splitlines()
-        )
+            output = node.result(f"cd {folder}; {engine.host} bash after.sh 2>>{node.folder}/log").stdout
+        lines = (read(f"{folder}/lab/{name}.log") + "\n" + output).replace(folder, ".").splitlines()
         seen.setdefault(name, "; ".join(line.strip() for line in lines if line.strip()))
     return seen, up.stderr.splitlines()
 
@@ -197,11 +155,7 @@ def fault(name, case, ours, theirs, messages):
     if "difference" not in case:
         if ours != docker:
             return f"differs, and the manual does not say so\n    Docker: {docker}\n    Aether: {ours}"
-        false = [
-            line
-            for line in own
-            if any(warning in line for warning in differences().values())
-        ]
+        false = [line for line in own if any(warning in line for warning in differences().values())]
         return false and f"does not differ, but is warned of: {false[0]}"
     if ours == docker:
         return f"no longer differs; remove {case['difference']!r} from it and from the manual"
@@ -209,32 +163,22 @@ def fault(name, case, ours, theirs, messages):
         return f"differs in another way\n    Docker: {docker}\n    listed: {case['aether']}\n    Aether: {ours}"
     # No field asks for what holds for every container, so it is noted once for the project.
     warning = differences()[case["difference"]]
-    if not any(
-        warning in line
-        for line in own + [line for line in messages if line.startswith("note: ")]
-    ):
+    if not any(warning in line for line in own + [line for line in messages if line.startswith("note: ")]):
         return f"differs without the warning {warning!r}"
     return None
 
 
 def compare(node, project):
     if not os.path.exists(TOOLS + "/bin/docker-compose"):
-        raise Skipped(
-            "Docker Compose is missing; scripts/dependencies/setup-compose installs it"
-        )
+        raise Skipped("Docker Compose is missing; scripts/dependencies/setup-compose installs it")
     write_images(node)
     cases = CASES[project]
     with podman(node) as engine:
         theirs, _ = observe(engine, project, cases)
     with aether(node) as engine:
         ours, messages = observe(engine, project, cases)
-    faults = {
-        name: fault(name, case, ours[name], theirs[name], messages)
-        for name, case in cases.items()
-    }
-    assert not any(faults.values()), "".join(
-        f"\n  {name}: {text}" for name, text in faults.items() if text
-    )
+    faults = {name: fault(name, case, ours[name], theirs[name], messages) for name, case in cases.items()}
+    assert not any(faults.values()), "".join(f"\n  {name}: {text}" for name, text in faults.items() if text)
 
 
 @scenario
@@ -244,10 +188,7 @@ def the_manual_lists_the_differences(_):
     for case in cases:
         assert case.keys() <= KEYS and ("docker" in case) == ("source" in case), case
         assert ("difference" in case) == ("aether" in case), case
-    same(
-        sorted(differences()),
-        sorted({case["difference"] for case in cases if "difference" in case}),
-    )
+    same(sorted(differences()), sorted({case["difference"] for case in cases if "difference" in case}))
 
 
 @scenario

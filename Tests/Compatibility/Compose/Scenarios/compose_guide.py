@@ -11,26 +11,17 @@ from node import PROJECT, free_port, main, read, scenario, write
 @scenario
 def move_a_compose_application(node):
     node.start()
-    image = subprocess.check_output(
-        [PROJECT + "/scripts/testing/debian-image"], text=True
-    ).strip()
+    image = subprocess.check_output([PROJECT + "/scripts/testing/debian-image"], text=True).strip()
     node.sh(f"aether image import {image} --name redis:7")
     port = str(free_port())
 
     def here(path):
-        text = (
-            read(path)
-            .replace("/srv/shop", node.folder + "/srv")
-            .replace("8080", port)
-            .replace("sudo ", "")
-        )
+        text = read(path).replace("/srv/shop", node.folder + "/srv").replace("8080", port).replace("sudo ", "")
         # No notice is sent within the time of this test.
         return text.replace("  webhook:", "  groupWait: 1h\n  webhook:") + "\n"
 
     node.sh(f"cp -r {PROJECT}/Examples/compose/web .")
-    for path in glob.glob(PROJECT + "/Examples/shop/*") + [
-        PROJECT + "/Examples/compose/compose.yaml"
-    ]:
+    for path in glob.glob(PROJECT + "/Examples/shop/*") + [PROJECT + "/Examples/compose/compose.yaml"]:
         write(f"{node.folder}/{os.path.basename(path)}", here(path))
     follow(node, here(PROJECT + "/docs/guides/compose.md"))
 

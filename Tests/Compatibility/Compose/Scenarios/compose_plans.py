@@ -9,16 +9,8 @@ PRIVATE = "only-the-daemon-knows"
 
 
 def plan(user, text, others=(), status=200, **fields):
-    files = [
-        {"path": path, "text": content}
-        for path, content in ({"compose.yaml": text} | dict(others)).items()
-    ]
-    answer = user.call(
-        "POST",
-        "/v1/compose/plans",
-        {"action": "up", "name": "app", "files": files} | fields,
-        status,
-    )
+    files = [{"path": path, "text": content} for path, content in ({"compose.yaml": text} | dict(others)).items()]
+    answer = user.call("POST", "/v1/compose/plans", {"action": "up", "name": "app", "files": files} | fields, status)
     assert PRIVATE not in json.dumps(answer), answer
     return answer
 
@@ -26,10 +18,7 @@ def plan(user, text, others=(), status=200, **fields):
 def refused(user, text, message, others=()):
     answer = plan(user, text, others)
     errors = [each for each in answer["findings"] if each["severity"] == "error"]
-    assert any(message in each["message"] for each in errors), (
-        text[:200],
-        answer["findings"][:5],
-    )
+    assert any(message in each["message"] for each in errors), (text[:200], answer["findings"][:5])
     same(answer["steps"], [])
     return errors[0]
 
@@ -53,74 +42,31 @@ def files_and_variables(node, ada):
             f"include: [{place}private.yaml]",
         ]:
             refused(ada, text, "is not among the files")
-    refused(
-        ada,
-        "",
-        "is not among the files",
-        {".env": f"COMPOSE_FILE={node.folder}/private.yaml"},
-    )
-    refused(
-        ada,
-        service("secrets: [s]", "secrets: {s: {environment: LEAK}}"),
-        "LEAK is not set",
-    )
-    answer = plan(
-        ada,
-        service("environment: [LEAK, 'A=${LEAK}', 'B=${GIVEN}']"),
-        variables={"GIVEN": "b"},
-    )
+    refused(ada, "", "is not among the files", {".env": f"COMPOSE_FILE={node.folder}/private.yaml"})
+    refused(ada, service("secrets: [s]", "secrets: {s: {environment: LEAK}}"), "LEAK is not set")
+    answer = plan(ada, service("environment: [LEAK, 'A=${LEAK}', 'B=${GIVEN}']"), variables={"GIVEN": "b"})
     same(answer["unsetVariables"], ["LEAK"])
-    same(
-        answer["steps"][1]["resources"][0]["spec"]["containers"][0]["environment"],
-        {"A": "", "B": "b"},
-    )
+    same(answer["steps"][1]["resources"][0]["spec"]["containers"][0]["environment"], {"A": "", "B": "b"})
 
     for source in ["./data", ".", "../data", "~/data", "${HOME}/data", "${PWD}/data"]:
-        error = refused(
-            ada, service(f"volumes: ['{source}:/data']"), "aether compose up"
-        )
+        error = refused(ada, service(f"volumes: ['{source}:/data']"), "aether compose up")
         same((error["file"], error["line"]), ("compose.yaml", 4))
     folder = "volumes: {v: {driver_opts: {o: bind, device: ../data}}}"
     refused(ada, service("volumes: ['v:/data']", folder), "aether compose up")
     refused(ada, "services: {a: {build: .}}", "aether compose up")
-    refused(
-        ada,
-        service("configs: [c]", "configs: {c: {file: big}}"),
-        "aether compose up",
-        {"big": "x" * 600_000},
-    )
+    refused(ada, service("configs: [c]", "configs: {c: {file: big}}"), "aether compose up", {"big": "x" * 600_000})
 
 
 def limits(ada):
-    doubling = "A0=xxxxxxxxxxxxxxxx\n" + "".join(
-        f"A{n + 1}=$A{n}$A{n}\n" for n in range(17)
-    )
-    refused(
-        ada, service("tty: true"), "grow beyond", {".env": doubling + "B=$A17\n" * 1000}
-    )
-    refused(
-        ada,
-        service("command: '" + "${X:+$A17}" * 1000 + "'"),
-        "too large",
-        {".env": doubling},
-    )
+    doubling = "A0=xxxxxxxxxxxxxxxx\n" + "".join(f"A{n + 1}=$A{n}$A{n}\n" for n in range(17))
+    refused(ada, service("tty: true"), "grow beyond", {".env": doubling + "B=$A17\n" * 1000})
+    refused(ada, service("command: '" + "${X:+$A17}" * 1000 + "'"), "too large", {".env": doubling})
     many = "".join(f"  s{n}: *s\n" for n in range(100))
-    refused(
-        ada,
-        "services:\n  s: &s {image: box, environment: [A17]}\n" + many,
-        "too large",
-        {".env": doubling},
-    )
-    aliases = "x-0: &a0 [x]\n" + "".join(
-        f"x-{n + 1}: &a{n + 1} [*a{n}, *a{n}, *a{n}]\n" for n in range(25)
-    )
+    refused(ada, "services:\n  s: &s {image: box, environment: [A17]}\n" + many, "too large", {".env": doubling})
+    aliases = "x-0: &a0 [x]\n" + "".join(f"x-{n + 1}: &a{n + 1} [*a{n}, *a{n}, *a{n}]\n" for n in range(25))
     refused(ada, aliases, "")
     refused(ada, "include: [compose.yaml]", "refers back to itself")
-    refused(
-        ada,
-        "services:\n" + "".join(f"  s{n}: {{image: box}}\n" for n in range(129)),
-        "more than 128 services",
-    )
+    refused(ada, "services:\n" + "".join(f"  s{n}: {{image: box}}\n" for n in range(129)), "more than 128 services")
     plan(ada, "#" * (5 << 20), status=413)
     for fields, field in [
         ({"name": "a,b=c"}, "name"),
@@ -139,17 +85,11 @@ def permissions(node, ada):
     same(refused(bob, service(f"volumes: ['{node.root}:/state']"), "bob")["line"], 4)
     steps = plan(ada, service("tty: true"))["steps"]
     same([step["action"] for step in steps], ["apply", "apply", "wait"])
-    same(
-        [ada.call("GET", f"/v1/{kind}")["items"] for kind in ["pods", "networks"]],
-        [[], []],
-    )
+    same([ada.call("GET", f"/v1/{kind}")["items"] for kind in ["pods", "networks"]], [[], []])
     ada.call("POST", "/v1/apply?set=app", steps[0]["resources"])
     for user, names in [(ada, ["app-default"]), (bob, [])]:
         down = user.call("POST", "/v1/compose/plans", {"action": "down", "name": "app"})
-        same(
-            [target["name"] for step in down["steps"] for target in step["targets"]],
-            names,
-        )
+        same([target["name"] for step in down["steps"] for target in step["targets"]], names)
 
 
 @scenario

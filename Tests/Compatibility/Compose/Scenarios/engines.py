@@ -80,27 +80,12 @@ def write_images(node):
     """As images.tar, in the form of `docker save`."""
     node.sh(FILES)
     with open(node.folder + "/layer.tar", "rb") as layer:
-        layers = {
-            "type": "layers",
-            "diff_ids": ["sha256:" + hashlib.file_digest(layer, "sha256").hexdigest()],
-        }
+        layers = {"type": "layers", "diff_ids": ["sha256:" + hashlib.file_digest(layer, "sha256").hexdigest()]}
     architecture = node.sh("dpkg --print-architecture")
     for name, configuration in IMAGES.items():
-        image = {
-            "os": "linux",
-            "architecture": architecture,
-            "config": configuration,
-            "rootfs": layers,
-        }
+        image = {"os": "linux", "architecture": architecture, "config": configuration, "rootfs": layers}
         write(f"{node.folder}/{name}.json", json.dumps(image))
-    manifest = [
-        {
-            "Config": name + ".json",
-            "RepoTags": [name + ":latest"],
-            "Layers": ["layer.tar"],
-        }
-        for name in IMAGES
-    ]
+    manifest = [{"Config": name + ".json", "RepoTags": [name + ":latest"], "Layers": ["layer.tar"]} for name in IMAGES]
     write(node.folder + "/manifest.json", json.dumps(manifest))
     node.sh("tar -cf images.tar layer.tar *.json")
 
@@ -144,16 +129,10 @@ class Engine:
 @contextlib.contextmanager
 def aether(node):
     engine = Engine(node, "aether", "aether compose")
-    engine.connect(
-        hold(node, "unshare --net --mount sh -c 'echo; exec sleep infinity'")
-    )
+    engine.connect(hold(node, "unshare --net --mount sh -c 'echo; exec sleep infinity'"))
 
     def start():
-        node.start(
-            prefix=engine.mounts + " --net",
-            options="--on-exit stop",
-            network={"dns": [NEIGHBOUR]},
-        )
+        node.start(prefix=engine.mounts + " --net", options="--on-exit stop", network={"dns": [NEIGHBOUR]})
 
     def reboot():
         node.daemon.terminate()
@@ -180,10 +159,7 @@ def podman(node):
     write(folder + "/containers.conf", PODMAN)
     write(folder + "/checked", "")
     write(folder + "/resolv.conf", f"nameserver {NEIGHBOUR}\n")
-    node.environment |= {
-        "DOCKER_HOST": f"unix://{folder}/podman.sock",
-        "DOCKER_CONFIG": folder + "/docker",
-    }
+    node.environment |= {"DOCKER_HOST": f"unix://{folder}/podman.sock", "DOCKER_CONFIG": folder + "/docker"}
     write(
         folder + "/podman.sh",
         f"""for folder in /run /var/lib /var/cache /var/tmp /dev/shm; do mount -t tmpfs tmpfs $folder; done
@@ -198,9 +174,7 @@ def podman(node):
     pid = hold(node, unshare)
     child = node.children[-1]
     ended = threading.Event()
-    checks = threading.Thread(
-        target=check_health, args=[folder + "/podman.sock", ended]
-    )
+    checks = threading.Thread(target=check_health, args=[folder + "/podman.sock", ended])
     try:
         engine.connect(pid)
         until(lambda: os.path.exists(folder + "/podman.sock"))
@@ -209,14 +183,9 @@ def podman(node):
     finally:
         ended.set()
         child.kill()
-        roots = " ".join(
-            glob.glob(f"/sys/fs/cgroup/{group}")
-            + glob.glob(f"/sys/fs/cgroup/*/{group}")
-        )
+        roots = " ".join(glob.glob(f"/sys/fs/cgroup/{group}") + glob.glob(f"/sys/fs/cgroup/*/{group}"))
         until(
-            lambda: node.succeeds(
-                f"for root in {roots}; do [ ! -e $root ] || find $root -depth -type d -delete; done"
-            )
+            lambda: node.succeeds(f"for root in {roots}; do [ ! -e $root ] || find $root -depth -type d -delete; done")
         )
 
 
