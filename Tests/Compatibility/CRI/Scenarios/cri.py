@@ -211,7 +211,7 @@ def processes(cri, pod):
     with fails("DEADLINE_EXCEEDED"):
         cri.ExecSync(container_id=stubborn, cmd=["sh", "-c", "sleep 1001 & sleep 1002"], timeout=1)
     # Process 1 inherits the killed ones, and cat does not reap them.
-    living = "ps -o stat,comm | grep -v ^Z | grep -ow -e cat -e sleep"
+    living = "ps -o stat,ppid,comm | grep -vE '^Z +1 ' | grep -ow -e cat -e sleep"
     until(lambda: cri.sh(stubborn, living) == "cat")
     same(cri.sh(stubborn, "sleep 1000 & echo left"), "left")
     stub, request = cri.stub("StopContainer")
