@@ -180,6 +180,17 @@ class Node:
         result = self.result(command, text)
         assert result.returncode != 0 and message in result.stderr, result
 
+    def holds_nowhere(self, *texts, paths="state log"):
+        """No file holds one of the texts. A daemon renames and merges files, so only a search that missed none counts."""
+
+        def missed_none():
+            result = self.result(f"LC_ALL=C grep -rlF -D skip -f - {paths}", "\n".join(texts))
+            errors = [line for line in result.stderr.splitlines() if not line.endswith("No such file or directory")]
+            assert not result.stdout and not errors, result
+            return result.returncode == 1
+
+        until(missed_none)
+
     def apply(self, kind, name, wait="Running", **spec):
         self.sh("aether apply -f -", json.dumps({"kind": kind, "metadata": {"name": name}, "spec": spec}))
         if wait:

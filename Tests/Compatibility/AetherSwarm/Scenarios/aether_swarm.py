@@ -113,7 +113,7 @@ def sources(node):
     }
     node.refuses("aether swarm propose goods --title Copy -f -", "may hold a key", json.dumps({"tasks": [task]}))
     assert "hush" not in str(problems) + read(node.folder + "/log")
-    node.sh(f"grep -r hush {node.root}/swarms", status=1)
+    node.holds_nowhere("hush", paths="state/swarms")
 
     set_sources(node, "goods", [*good, source(feeds, "refusing")])
     node.refuses("aether swarm discoveries goods --scout", "source refusing: the response has HTTP status 429")

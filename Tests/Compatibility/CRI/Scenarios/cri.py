@@ -171,7 +171,7 @@ def every_call_in_both_versions(node):
     repository = registry(node)
     for version in ["v1", "v1alpha2"]:
         every_call_of(Runtime(node, version), repository)
-    node.sh("grep -rl -D skip sesame state log", status=1)
+    node.holds_nowhere("sesame")
 
     same(stat.S_IMODE(os.stat(node.root + "/run/cri.sock").st_mode), 0o600)
     path = node.root + "/run/cri.sock"

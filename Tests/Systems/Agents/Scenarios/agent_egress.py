@@ -214,7 +214,7 @@ def the_list_holds(node):
     node.sh(
         "aether secret create key --replace value=the-next-key; aether agent hibernate machine"
     )
-    node.sh(f"grep -rlF {key} {node.root} log", status=1)
+    node.holds_nowhere(key)
     ask(node, "machine", "fetch https://api.test")
     same(seen[-1][1]["authorization"], "Bearer the-next-key")
     eve = User(node, "eve")

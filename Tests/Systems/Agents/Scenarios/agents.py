@@ -79,7 +79,7 @@ def an_agent_lives_in_a_machine(node):
     until(lambda: node.get("agent scout")["status"]["phase"] == "Stopping")
     node.sh("aether agent delete scout scout-1 scout-2 late")
     nothing_is_left(node)
-    node.sh(f"grep -rlF {mark} {node.root}", status=1)
+    node.holds_nowhere(mark, paths="state")
     until(lambda: node.sh(f"grep -r erased {node.root}/audit | wc -l") == "7")
 
 
@@ -401,7 +401,7 @@ def images_bring_their_own_agents(node):
     same(get(port["url"].replace("-8080-", "-7079-") + "health").status_code, 404)
     node.sh("aether agent ports twin --revoke")
     same(get(port["url"] + "www/bytes").status_code, 404)
-    node.sh(f"grep -r {port['url'][-20:-1]} {node.root}/audit log", status=1)
+    node.holds_nowhere(port["url"][-20:-1], paths="state/audit log")
     node.sh("aether agent files twin www --rm; aether agent files twin www", status=4)
     node.sh("aether agent delete counter twin echo other broken")
     nothing_is_left(node)

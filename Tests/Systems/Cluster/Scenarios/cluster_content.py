@@ -209,7 +209,7 @@ def secrets_and_images_reach_their_node(_):
             "Cell", "e", placement={"node": "w1"}, root={"image": f"{host}/far:1"}
         )
         assert "far" not in leader.sh("aether image list")
-        worker.sh("grep -rl -D skip -e hunter2-value -e sesame state log", status=1)
+        worker.holds_nowhere("hunter2-value", "sesame")
 
         # Another owner's work does not get the image.
         leader.sh("aether user add ada")

@@ -279,7 +279,7 @@ def registry_and_secrets(node):
     node.start()
     assert node.sh("aether image prune").startswith("0 images")
     same(node.sh("aether exec shop -- cat /ok /www/index.html"), "13 shop\nhello")
-    node.sh("grep -rl -D skip -e hunter2-value -e sesame state log", status=1)
+    node.holds_nowhere("hunter2-value", "sesame")
     node.sh("aether delete cell shop")
     nothing_is_left(node)
     assert node.sh("aether image prune").startswith("0 images")

@@ -103,7 +103,7 @@ def what_is_pushed_is_what_others_pull(node):
     assert result.returncode == 0 and "docker-credential-missing: not found" in result.stderr, result
     docker(node, auths={host: {"auth": encoded("ada:stale")}})
     node.sh(f"aether image pull {host}/app:1; aether image push {host}/app:1")
-    node.sh("grep -rl -D skip -e sesame -e ada:stale state log", status=1)
+    node.holds_nowhere("sesame", "ada:stale")
 
 
 @scenario

@@ -453,7 +453,7 @@ def acme_over_http(node):
     node.apply("Route", "bad", wait="Failed", host="blocked.test", paths=WEB, tls={"issuer": "acme"})
     refused, certificate = status(node, "bad")["certificate"], served(node, host)
     assert "rejectedIdentifier" in refused["message"] and refused["retryAt"], refused
-    same(node.sh(f"find {node.root}/routes -perm /077"), "")
+    same(node.sh(f"find {node.root}/routes -ignore_readdir_race -perm /077"), "")
 
     # The next daemon has the certificate, and waits as long as this one would have.
     pebble.process.kill()
