@@ -232,9 +232,13 @@ def a_worker_gets_the_image_of_the_revision(_):
         until(lambda: leader.succeeds("aether get cell web/v1-1/main"))
         load(leader, "second")
         leader.sh("aether image prune")
-        leader.apply("Pod", "web", None, {"node": "w1"}, containers=[container], replicas=2)
+        leader.sh("EDITOR='sed -i s/w2/w1/' aether edit pod/web; aether scale pod/web 2")
         worker = arrived(cluster, "cell web/v1-2/main", "w1")
         same(inside(worker, "web/v1-2/main", "cat /www/page"), "first")
+        # Only an apply takes the tag's new image.
+        leader.apply("Pod", "web", None, {"node": "w1"}, containers=[container], replicas=2)
+        arrived(cluster, "cell web/v2-2/main", "w1")
+        same(inside(worker, "web/v2-2/main", "cat /www/page"), "second")
 
 
 FILL = """cd /data; mkdir -m 2750 folder; echo text >folder/file; chown -R 33:34 folder; ln folder/file same; ln -s /etc link
