@@ -2,6 +2,7 @@
 
 import glob
 import hashlib
+import itertools
 import json
 import os
 import queue
@@ -22,6 +23,7 @@ os.environ.setdefault("AETHER_INIT", PROJECT + "/.build/libexec/aether-init")
 # Where scripts/scenario finds modules.
 SEARCH_PATH = os.environ.get("PYTHONPATH", "")
 scenarios = []
+ports = iter(random.sample(range(20000, 32000), 12000))
 
 
 class Skipped(Exception):
@@ -62,7 +64,8 @@ def main():
 
 
 def free_port():
-    for port in random.sample(range(20000, 32000), 200):
+    """Never the same twice, since a port is chosen some time before it is bound."""
+    for port in itertools.islice(ports, 200):
         with socket.socket() as probe:
             try:
                 probe.bind(("127.0.0.1", port))
