@@ -44,6 +44,13 @@ const erasure = ({ bytes: size }: Item) => `Its data (${bytes(size)}) is erased 
 const mayRestore = ({ kind }: Item) => can("apply", kind);
 const mayErase = ({ kind }: Item) => can("delete", kind);
 
+/** The API lists an item until its data has moved back, which is after its resource has been declared again. */
+function withoutRestored(items: readonly Item[]): Item[] {
+  const resources = session.kinds.flatMap(({ kind }) => resourcesOf(kind));
+  const declared = new Set(resources.filter(({ metadata }) => !metadata.deletedAt).map(({ metadata }) => metadata.uid));
+  return items.filter(({ id }) => !declared.has(id));
+}
+
 const facts: Column<Item>[] = [
   { title: "Name", cell: ({ name }) => <span title={name}>{name}</span>, sortBy: ({ name }) => name },
   { title: "Kind", width: 140, from: 560, cell: ({ kind }) => label(kind), sortBy: ({ kind }) => kind },
@@ -73,7 +80,7 @@ export default function Trash() {
   const { dialog, open, close, confirm } = useDialog(reload);
   const [filter, setFilter] = useParameter("filter");
   useCommand(["trash", "list"]);
-  const items = [...data?.items ?? []].reverse();
+  const items = withoutRestored(data?.items ?? []).reverse();
   const rows = matching(items, filter, (item) => ({ text: titleOf(item) }));
   const selection = useSelection(rows, ({ id }) => id, titleOf);
   const action: Column<Item> = {

@@ -1,5 +1,6 @@
 """The pages of backups and of the trash."""
 
+import json
 import os
 import re
 
@@ -74,12 +75,17 @@ def trash(node, user):
     rows = user.go("trash?sort=name").get_by_role("table", name="Trash").locator("tbody tr")
     expect(rows).to_have_text([re.compile(f"^{name}Volume") for name in ["copy", "data", "spare"]])
     look(user, "trash")
+    # As on a slow disk, where the API lists the items for as long as their data takes to move back.
+    listed = node.sh("aether trash list -o json")
+    page.route("**/v1/trash", lambda route: route.fulfill(json=json.loads(listed) | {"unreachable": []}))
     for old, new in [("copy", "renamed"), ("data", "data")]:
         user.press("Restore", within=rows.filter(has_text=old))
         page.get_by_label("Restore as").fill(new)
         user.press("Restore")
+        expect(page.get_by_role("dialog")).to_have_count(0)
         expect(rows.filter(has_text=old)).to_have_count(0)
         same(note_in(node, new), "kept")
+    page.unroute("**/v1/trash")
     user.press("Erase", within=rows)
     expect(page.get_by_role("dialog")).to_contain_text("erased permanently")
     user.press("Erase")
