@@ -48,10 +48,10 @@ class Console:
         return self.page
 
     def press(self, name, role="button", within=None):
-        """Activates a button or link with the keyboard; in the open dialog if there is one."""
-        dialog = self.page.locator("dialog[open]")
-        scope = within or (dialog.last if dialog.count() else self.page.get_by_role("main"))
-        scope.get_by_role(role, name=name, exact=True).press("Enter")
+        """Activates a button or link with the keyboard, once it is enabled; in the open dialog if there is one."""
+        # One selector, so that the scope follows a dialog that opens or closes during the wait.
+        scope = within or self.page.locator("dialog[open], body:not(:has(dialog[open])) main").last
+        scope.get_by_role(role, name=name, exact=True, disabled=False).press("Enter")
 
     def command(self, line):
         expect(self.page.get_by_role("contentinfo").locator("code")).to_have_text(line)
