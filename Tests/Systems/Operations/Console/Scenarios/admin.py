@@ -122,8 +122,8 @@ def manage_images(user):
     submit(user, "Remove", within=rows(page, "Images").filter(has_text="mine:1"))
     expect(rows(page, "Images")).to_have_count(1)
     assert "mine:1" not in node.sh("aether image list")
-    submit(user, "Prune")
-    expect(page.get_by_text(re.compile(r"\d+ images? deleted"))).to_be_visible()
+    with user.expect_toast(r"\d+ images? deleted"):
+        submit(user, "Prune")
 
 
 def only_view(user):

@@ -2,6 +2,7 @@
 
 import contextlib
 import os
+import re
 
 from axe_playwright_python.sync_playwright import Axe
 from node import PROJECT, free_port, main, read, same, scenario, until, write
@@ -11,6 +12,11 @@ __all__ = ["PROJECT", "SITE", "console", "expect", "free_port", "main", "read", 
 expect.set_options(timeout=60_000)
 # AETHER_CONSOLE=.build/console/site tries changed pages without building the daemon again.
 SITE = {"folder": os.path.abspath(os.environ["AETHER_CONSOLE"])} if "AETHER_CONSOLE" in os.environ else {}
+RECORD_TEXTS = """(element) => {
+    const texts = [element.innerText];
+    new MutationObserver(() => texts.push(element.innerText)).observe(element, { childList: true });
+    return texts;
+}"""
 
 
 class Console:
@@ -52,6 +58,13 @@ class Console:
         # One selector, so that the scope follows a dialog that opens or closes during the wait.
         scope = within or self.page.locator("dialog[open], body:not(:has(dialog[open])) main").last
         scope.get_by_role(role, name=name, exact=True, disabled=False).press("Enter")
+
+    @contextlib.contextmanager
+    def expect_toast(self, pattern):
+        """The block causes a toast that matches. The page records toasts, since they go after a few seconds."""
+        texts = self.page.locator(".toasts").evaluate_handle(RECORD_TEXTS)
+        yield
+        until(lambda: any(re.search(pattern, text) for text in texts.json_value()))
 
     def command(self, line):
         expect(self.page.get_by_role("contentinfo").locator("code")).to_have_text(line)

@@ -257,8 +257,8 @@ def secrets(node, user):
     apply(user, "the value is not shown", "Used by cell shop")
     until(lambda: node.sh("aether exec shop -- cat /run/db/password") == "sealed:too\nline 2")
     user.press("Rotate the encryption key")
-    user.press("Rotate")
-    expect(page.get_by_text("Encrypted 1 secret with a new key")).to_be_visible()
+    with user.expect_toast("Encrypted 1 secret with a new key"):
+        user.press("Rotate")
     same(node.sh("aether exec shop -- base64 /run/db/salt"), "/wANCg==")
 
     user.go("cells/shop")

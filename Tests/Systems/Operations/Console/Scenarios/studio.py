@@ -219,8 +219,8 @@ def keep_drafts(studio):
             "Object.values(localStorage).some((draft) => draft.includes('later'))"
         )
     )
-    studio.user.press("Save again")
-    expect(page.get_by_text("Your version is now a draft of its own")).to_be_visible()
+    with studio.user.expect_toast("Your version is now a draft of its own"):
+        studio.user.press("Save again")
     studio.shows("mine_")
     assert (
         "later" in other.text()

@@ -149,8 +149,8 @@ def look_back(user):
     expect(rows(page, "Outcomes").first).to_have_text("executed2")
     expect(page.get_by_role("region", name="Time to decision")).to_contain_text("3 decisions")
     user.press("Discoveries", "link")
-    user.press("Scout now")
-    expect(page.get_by_text("local: 1 found, 0 new")).to_be_visible()
+    with user.expect_toast("local: 1 found, 0 new"):
+        user.press("Scout now")
 
 
 def verify_receipts(user):
