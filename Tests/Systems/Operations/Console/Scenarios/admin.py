@@ -44,6 +44,7 @@ def manage_users(user):
     user.command("aether user allow ada --actions get,logs --kinds cells")
     rule = {"actions": ["get", "logs"], "kinds": ["Cell"]}
     same(caller(node, bearer), {"name": "ada", "owner": "lab", "team": "lab", "roles": ["ops", "viewer"], "access": [rule]})
+    expect(page.get_by_role("region", name="Quotas of lab")).to_be_visible()
     memory = rows(page, "Quotas").filter(has_text="Memory")
     submit(user, "Change", within=memory, Limit="8Gi")
     expect(memory).to_contain_text("8.0 GiB")

@@ -138,6 +138,7 @@ def record(user):
     user.press("Take a checkpoint")
     page.keyboard.type("early\n")
     expect(table.get_by_role("row").nth(1)).to_contain_text("Checkpointearly")
+    expect(page.get_by_role("dialog")).to_have_count(0)
     node.sh("aether agent chat scout -m 'write notes.txt second'")
     expect(table).to_contain_text("write notes.txt second")
     page.get_by_label("Timeline").press("Home")

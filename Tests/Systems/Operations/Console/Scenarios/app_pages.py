@@ -53,6 +53,7 @@ def apps(node):
 
         # It ends without the privileged capability.
         expect(body).to_contain_text("that it does not have: settings")
+        expect(body.get_by_role("button", name="Start", exact=True)).to_be_visible()
         user.press("Capabilities", "link")
         user.press("Grant settings")
         expect(body.get_by_role("button", name="Revoke settings")).to_be_focused()

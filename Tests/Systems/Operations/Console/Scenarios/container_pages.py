@@ -147,6 +147,7 @@ def operate(node, user, port):
     expect(page.locator(".page-head .badge")).to_have_text("Stopped")
     press("Start")
     expect(services).to_contain_text("webRunning")
+    until(lambda: node.sh("aether compose logs web").count("serving one") >= 2)
     press("Restart web")
     until(lambda: node.sh("aether compose logs web").count("serving one") == 3)
 

@@ -88,6 +88,7 @@ def bulk_actions(node, user):
     user.press("Start")
     user.press("Start")
     expect(page.get_by_text("Nothing matches the filter")).to_be_visible()
+    expect(dialog).to_have_count(0)
     node.sh("aether wait process idle/main --for phase=Running --timeout 60s")
 
     # A selected row that the filter hides is left alone.
@@ -99,6 +100,7 @@ def bulk_actions(node, user):
     expect(dialog).to_contain_text("aether delete cell/dead cell/idle")
     user.press("Delete")
     expect(page.get_by_text("Nothing matches the filter")).to_be_visible()
+    expect(dialog).to_have_count(0)
     page.get_by_role("searchbox").fill("")
     expect(names(page)).to_have_text(["pool", "thermostat", "web"])
     expect(entry(page, "Workloads")).to_have_text("Workloads")
@@ -148,6 +150,7 @@ def overview(node):
         page.keyboard.type("cell shop")
         user.check()
         page.keyboard.press("Enter")
+        expect(page.get_by_role("heading", level=1)).to_have_text("Cells / shop")
         user.press("Delete")
         expect(page.get_by_role("dialog")).to_contain_text("aether delete cell shop")
         page.keyboard.press("Enter")

@@ -59,8 +59,11 @@ def pods(node, user):
     user.command("aether logs -f shop")
     user.press("Terminal", "link")
     page.get_by_role("combobox", name="Container").select_option("shop/v3-2/api")
+    # The terminal takes the focus when it has connected, and drops what is typed before.
+    typing = page.get_by_role("textbox", name="Terminal in shop/v3-2/api")
+    expect(typing).to_be_focused()
     user.press("Screen reader")
-    page.get_by_role("textbox", name="Terminal in shop/v3-2/api").focus()
+    typing.focus()
     page.keyboard.type("echo answer-$(cat /tmp/data/answer)\n")
     expect(page.locator(".xterm-accessibility-tree")).to_contain_text("answer-42")
 
