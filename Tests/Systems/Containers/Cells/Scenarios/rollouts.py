@@ -100,8 +100,8 @@ def no_request_fails(node):
     node.start()
     same(node.sh("aether rollout status web"), "deployment web runs revision 3")
 
-    broken = web(port, command=["/bin/sh", "-c", "exit 3"])
-    node.apply("Deployment", "web", wait=None, replicas=2, rollout=rollout | {"timeout": "1s"}, **broken)
+    broken = web(port, command=["/bin/sh", "-c", "exit 3"], restart={"policy": "never"})
+    node.apply("Deployment", "web", wait=None, replicas=2, rollout=rollout, **broken)
     node.refuses("aether rollout status web", "revision 4 was rolled back to 3: web/v4-1 did not become ready")
     assert "returns to revision 3" in node.sh("aether rollout undo web")
     same(status(node, "deployment web")["replicas"]["cells"], ["web/v3-1", "web/v3-2"])
@@ -289,7 +289,7 @@ def failed_rollouts_end(node):
     node.sh("aether user quota root processes=4")
     sleep = {"command": ["/bin/sleep", "600"]}
     node.apply("Deployment", "many", wait="Failed", replicas=9, process=sleep, rollout={"timeout": "1100ms"})
-    assert 0 < status(node, "deployment many")["replicas"]["ready"] < 9
+    assert until(lambda: status(node, "deployment many")["replicas"]["ready"]) < 9
 
 
 @scenario
