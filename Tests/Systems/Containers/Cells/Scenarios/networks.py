@@ -281,6 +281,9 @@ def a_replica_takes_the_place_of_another(node):
     world = World(node)
     networks = ["my-lan", "plain"]
 
+    def replicas_of(net):
+        return node.get(f"deployment of-{net}")["status"].get("replicas", {}).get("cells")
+
     def roll_out(revision, replicas):
         process = {"command": ["sleep", f"60{revision}"]}
         spec = {"replicas": replicas, "rollout": {"surge": 0, "minReady": "0s"}, "process": process}
@@ -289,14 +292,16 @@ def a_replica_takes_the_place_of_another(node):
             world.apply(document("Deployment", f"of-{net}", spec | {"cell": cell}))
         for net in networks:
             names = [f"of-{net}/v{revision}-{n + 1}" for n in range(replicas)]
-            until(lambda net=net, names=names: node.get(f"deployment of-{net}")["status"]["replicas"]["cells"] == names)
+            until(lambda net=net, names=names: replicas_of(net) == names)
             world.cells(*names)
         return [[client.resolve(f"of-{net}-{n}") for n in (1, 2)] for client, net in zip(clients, networks)]
 
     world.apply(network("my-lan"), *(cell(f"in-{net}", net) for net in networks))
     clients = world.cells("in-my-lan", "in-plain")
     before = roll_out(1, 2)
-    same([sorted(one + two) for one, two in before], [c.resolve(f"of-{net}") for c, net in zip(clients, networks)])
+    # The name of a deployment has only the replicas whose processes are ready.
+    addresses = [sorted(one + two) for one, two in before]
+    until(lambda: [c.resolve(f"of-{net}") for c, net in zip(clients, networks)] == addresses)
     for name in ["of_my-lan-1", "of-my-lan-1.my_lan", "of-my-lan-v1-1"]:
         same(clients[0].resolve(name), before[0][0])
     same(clients[0].resolve("of-plain-1"), None)
