@@ -170,7 +170,7 @@ def requests_pass(node):
         assert "is in use" in status(node, "shop")["message"]
         serve(node)
     node.apply("Route", "any", wait="Ready", host="*.shop.test", timeout="200ms", paths=[{"path": "/never"} | WEB[0]])
-    same(status(node, "shop")["message"], "deployment/web does not exist")
+    until(lambda: status(node, "shop")["message"] == "deployment/web does not exist")
     assert not is_open(node.https)
     with concurrent.futures.ThreadPoolExecutor() as pool:
         closed = pool.submit(ask, node, "/api/closed")
@@ -180,8 +180,9 @@ def requests_pass(node):
         check_streams(node)
         same(closed.result()[:2], (502, "the target does not accept connections on its port"))
 
-    figures = User(node, "root", role="admin").send("GET", "/metrics").text
-    assert re.search(r'aether_route_requests_total\{owner="\w+",route="any",code="5xx"\} 1\n', figures), figures
+    # Counts that the proxy reports late are in the next scrape.
+    root, counted = User(node, "root", role="admin"), r'aether_route_requests_total\{owner="\w+",route="any",code="5xx"\} (.*)\n'
+    same(until(lambda: re.search(counted, root.send("GET", "/metrics").text))[1], "1")
     node.sh("aether delete route shop; aether delete route any")
     until(lambda: not is_open(node.http))
 
