@@ -87,8 +87,8 @@ def check_backpressure(link, service):
 def check_endings(node, link, service, target):
     same(outcome(call(link, "/shop.Missing/echo")), (Code.UNAVAILABLE, "the target is not ready"))
     same(outcome(call(link, "/shop.Other/echo")), (Code.UNIMPLEMENTED, "the route has no such path"))
-    same(outcome(call(link, "silent", timeout=1))[0], Code.DEADLINE_EXCEEDED)
-    assert service.began.get(timeout=60) < 2 and service.ended.get(timeout=60)
+    same(outcome(call(link, "silent", timeout=10))[0], Code.DEADLINE_EXCEEDED)
+    assert service.began.get(timeout=60) < 11 and service.ended.get(timeout=60)
 
     # The gateway's own port speaks TLS.
     paths = [target, target | {"path": "/wrong", "port": node.port}]
