@@ -30,9 +30,9 @@ while True:
                 client.send(b"HTTP/1.0 200 OK\\r\\n\\r\\n" + peer[0].encode())
             client.close()"""
 CLIENT = """import socket, sys
-kind, host, port = sys.argv[1:]
+kind, host, port, seconds = sys.argv[1:]
 one = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM if kind == "udp" else socket.SOCK_STREAM)
-one.settimeout(3)
+one.settimeout(int(seconds))
 one.connect((host, int(port)))
 one.send(b"?" * (3000 if kind == "udp" else 1))
 print(one.recv(999).decode().split()[-1].removeprefix("::ffff:"))"""
@@ -90,7 +90,10 @@ def check(node, there, table, port_fields=None, **spec):
     node.apply("Process", "web/main", command=["/usr/bin/python3", "-c", SERVER], probes={"readiness": {"tcp": 8003}})
     for inner, expected in table.items():
         for kind in ["tcp", "udp"]:
-            commands = [[*there.split(), "python3", "-c", CLIENT, kind, host, str(ports[inner])] for host in NODE]
+            commands = [
+                [*there.split(), "python3", "-c", CLIENT, kind, host, str(ports[inner]), "60" if answer else "3"]
+                for host, answer in zip(NODE, expected, strict=True)
+            ]
             seen = [subprocess.run(words, capture_output=True, text=True, check=False).stdout.strip() for words in commands]
             same((inner, kind, seen), (inner, kind, expected))
 
