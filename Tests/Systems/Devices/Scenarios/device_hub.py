@@ -1,7 +1,6 @@
 """Transports, enrolment, keys and commands of devices."""
 
 import asyncio
-import glob
 import json
 import os
 import random
@@ -153,10 +152,7 @@ def life_of_an_enrolled_device(node):
     fleet.declare("m-pump", keyLifetime="1s")
     until(lambda: commands()[4]["state"] == "Done" and fleet.status("m-pump")["keyIssuedAt"] > issued)
 
-    for path in glob.glob(node.root + "/store/*") + glob.glob(node.root + "/audit/*") + [node.folder + "/log"]:
-        with open(path, "rb") as file:
-            content = file.read()
-        assert token.split(".")[1].encode() not in content and b"set mark" not in content, path
+    node.holds_nowhere(token.split(".")[1], "set mark", paths="state/store state/audit log")
     node.sh("aether delete device m-pump")
     fleet.declare("m-pump")
     until(lambda: "does not belong to any device" in json.dumps(fleet.call("GET", "/v1/device-discoveries")))
