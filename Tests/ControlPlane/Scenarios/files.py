@@ -202,7 +202,8 @@ def failures_end_the_wait(node):
         )
 
     once = {"restart": {"policy": "never"}}
-    result = apply("w", "exit 3", **once)
+    # Without a probe it would be ready until it exits.
+    result = apply("w", "exit 3", probes={"readiness": {"exec": ["false"]}}, **once)
     assert result.returncode == 1 and "process w/main is Failed" in result.stderr, (
         result
     )
