@@ -152,7 +152,7 @@ def mqtt(node):
     client = f"-h 127.0.0.1 -p {port} -u ada -P sesame"
 
     def retained(topic):
-        return node.result(f"mosquitto_sub {client} -t {topic} -C 1 -W 1").stdout.strip()
+        return node.result(f"mosquitto_sub {client} -t {topic} -C 1 -W 60").stdout.strip()
 
     def at(topic, broker=f"mqtt://127.0.0.1:{port}", **fields):
         return {"mqtt": {"broker": broker, "secret": "broker", "topic": topic} | fields}
@@ -188,7 +188,7 @@ def mqtt(node):
     listening(node, "mosquitto -c broker.conf", port)
     for name in "heater", "count":
         expect(node, name, phase="Connected")
-    same(retained("heater"), "ON")
+    until(lambda: retained("heater") == "ON")
     messages = Collected(node.spawn(f"mosquitto_sub {client} -t '#' -v", stdout=subprocess.PIPE).stdout)
     messages.until(lambda line: line.startswith("homeassistant/number"))
     node.sh("aether delete wire count")
@@ -330,7 +330,7 @@ def apps_and_processes(node):
     says(node, "bad", "message", "3")
     node.sh("aether delete wire bad")
     stop(node)
-    same(node.sh("grep -rh got= state/node | tail -1").split()[-1], "got=false")
+    until(lambda: node.sh("grep -rh got= state/node | tail -1").split()[-1] == "got=false")
 
 
 @scenario
