@@ -190,6 +190,7 @@ def watching(node):
 
     files = "cd /srv/deep/src; find . -type f"
     becomes(files, ["./first"])
+    becomes("cat /starts", ["start"])
     node.sh("cd app/src; mkdir -p new/inner; touch cache/b .first.swp; mv first new/inner/moved")
     becomes(files, ["./new/inner/moved"])
     node.sh("cd app; mkdir later; echo hook >later/a; echo 2 >next; mv next settings")
