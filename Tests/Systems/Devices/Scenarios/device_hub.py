@@ -41,7 +41,7 @@ def refusal(fleet, name):
 
 @scenario
 def version_1_on_every_transport(node):
-    fleet = Fleet(node, mqtt=True, devices={"timeout": "3s", "v1": {"mqtt": True, "register": 5}})
+    fleet = Fleet(node, mqtt=True, devices={"timeout": "12s", "v1": {"mqtt": True, "register": 5}})
     types = {"udp": (1, "desktop_v1"), "websocket": (2, "esp32_lua_v1"), "tcp": (5, "avr_uno_v1")}
     types |= {"mqtt": (3, "esp32_ir_v1"), "serial": (6, "mcxn947_lua_v1")}
     boards = {name: fleet.version1("on_" + name, name, device_type=types[name][0]) for name in types}

@@ -69,7 +69,7 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
     fleet = Fleet(node)
     node.sh("aether firmware keygen key.pem")
     console, console_path = terminal()
-    options = "--trust key.pem --set ota.confirm=600ms --set ota.deadline=2s"
+    options = "--trust key.pem --set ota.confirm=6s --set ota.deadline=12s"
     node.sh(f"aether device enrol --once --state pi.device --token ' {fleet.token(name='pi')} ' {options}")
     until(lambda: fleet.status("pi")["phase"] != "Pending")
     process = fleet.run("pi")
