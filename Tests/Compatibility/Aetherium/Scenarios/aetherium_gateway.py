@@ -128,7 +128,7 @@ def the_ide_deploys_watches_and_rewinds(node):
             (stranger.joins[0]["reason"], stranger.ask(AUTOMATA, "list_automata")),
             (reason, {"reason": "unmatched topic"}),
         )
-    brief = Client(port, signed(role="operator", exp=int(time.time()) + 3), [GATEWAY])
+    brief = Client(port, signed(role="operator", exp=int(time.time()) + 15), [GATEWAY])
 
     fleet.linux("pi", "websocket")
     with fleet.version1("esp") as esp:
