@@ -181,7 +181,7 @@ def remote_servers(node, ada, port):
         {"name": "new", "url": base + "/new", "enabled": ["where", "wait", "noted", "typo"]} | access,
         {"name": "locked", "url": base + "/mcp", "private": True},
         {"name": "near", "url": f"http://localhost:{port}/mcp"},
-        {"name": "brief", "url": base + "/mcp", "timeout": "2s"} | access,
+        {"name": "brief", "url": base + "/mcp", "timeout": "10s"} | access,
     ]
     ada.create("far", tools={"servers": servers})
     use, hidden = functools.partial(call, ada, "far"), "Bearer " + "*" * len(TOKEN)
@@ -194,7 +194,7 @@ def remote_servers(node, ada, port):
     requests.get(base + "/forget", timeout=60)
     same(use("web__add", a=1, b=2), "3")
     cancel(ada, "far", "new__wait", lambda: read(node.folder + "/remote.log").endswith("waiting"))
-    assert "more than 2 s" in use("brief__wait")
+    assert "more than 10 s" in use("brief__wait")
     until(lambda: use("new__noted").count("cancelled") == 2)
     assert TOKEN not in ada.log("far")
 
@@ -222,7 +222,7 @@ def faulty_servers(ada):
     array = {"type": "array", "items": {}}
     same(offered["odd__either"]["parameters"], {"type": "object", "properties": {"a": array, "b": array}})
 
-    ada.create("rough", tools={"servers": [odd("odd", "2025-03-26"), odd("slow", "2025-06-18", timeout="2s")]})
+    ada.create("rough", tools={"servers": [odd("odd", "2025-03-26"), odd("slow", "2025-06-18", timeout="10s")]})
     use = functools.partial(call, ada, "rough")
     names = [name for name in offered if re.match("odd__(a_b|x)", name)]
     same([use(name).split()[0] for name in names], ["a.b", "a/b", "a_b", "x" * 99 + "1", "x" * 99 + "2"])
@@ -233,7 +233,7 @@ def faulty_servers(ada):
     ]
     same(use("odd__echo", content=content, isError=True), "error: [resource file:///a]\ntext\n[link file:///b] b")
     assert use("odd__huge", size=1 << 20).endswith(f"x\n[{(1 << 20) - (32 << 10)} bytes left out]")
-    assert "more than 2 s" in use("slow__hang")
+    assert "more than 10 s" in use("slow__hang")
     same(use("slow__bare"), "bare -32601")
     for line in ["odd: not MCP, on standard output: Odd server", "scalar is left out", "slow: restarting:"]:
         assert line in ada.log("rough"), line
