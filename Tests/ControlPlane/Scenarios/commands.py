@@ -66,7 +66,7 @@ def all_systems_follow_the_same_rules(node):
     start(node)
     documents = [
         document("Deployment", "web", process={"command": ["sleep", "999"]}, rollout={"minReady": "0s"}),
-        document("Job", "chores/once", command=["true"], schedule="0 0 1 1 *"),
+        document("Job", "chores/once", command=["true"], schedule="0 0 29 2 *"),
         document("Agent", "scout", isolation="cell"),
         document("Volume", "data"),
         document("Secret", "password", data={"value": "x"}),
