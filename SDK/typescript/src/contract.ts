@@ -21,9 +21,17 @@ export type AgentSpec = {
     /** The type of API; openai is any chat completions API. */ provider: "scripted" | "openai" | "anthropic";
     /** The provider's name for the model. */ name?: string;
     /** The base URL, as for the provider's SDK. Default: the provider's own. */ url?: string;
+    /** For openai: chat completions or the Responses API. Default: chat, unless the model asks for responses. */ api?: "chat" | "responses";
     /** The system prompt. */ instructions?: string;
     /** Maximum number of tokens in one answer. Default: 8192 for anthropic, otherwise the provider's default. */ maxTokens?: number;
-    /** Maximum size of the conversation history sent to the model, up to 8Mi. Default: 256Ki. */ context?: string | number;
+    /** Size at which the conversation is summarised even if it fits the window, up to 8Mi. Default: 256Ki, or 2Mi with window. */ context?: string | number;
+    /** The model's context window in tokens. Default: learned from the model's refusals. */ window?: number;
+    /** How long a request is retried while the provider is unreachable, loading or rate limiting, up to 24h. Default: 5m. */ retryFor?: string | number;
+    /** Limits of one turn, checked before each model step. */ budget?: {
+      /** Input and output tokens of all requests, as the provider counts them. Default: no limit. */ tokens?: number;
+      /** Time since the turn began, from 1s to 30d. Default: no limit. */ time?: string | number;
+      /** How often the same calls may return the same results in a row; at most 5 times if they all fail. Default: 25. */ repeats?: number;
+    };
     /** Additional fields for each request, such as temperature; null removes a field. */ options?: Record<string, unknown>;
     /** Allows a URL on the node, on a private network or with an IP address, as in egress. */ private?: boolean;
     /** The Secret with the API key, which the egress proxy adds. */ secret?: string;

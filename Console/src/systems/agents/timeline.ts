@@ -50,6 +50,12 @@ function describe(entry: Entry): [title: string, text: string, tone: Tone] {
       return ["Error", word(fields.error), "bad"];
     case "retry":
       return ["Retry", word(fields.reason), "warn"];
+    case "compacted":
+      return fields.summary ? ["Summary", word(fields.summary), "idle"] : ["Cleared", "", "idle"];
+    case "spent":
+      return ["Extra request", tokens(entry), "idle"];
+    case "profile":
+      return ["Model profile", fields.window ? `Window of ${word(fields.window)} tokens` : "", "idle"];
     case "cancelled":
       return ["Cancelled", "", "warn"];
     case "rolled_back":

@@ -8,7 +8,8 @@ from typing_extensions import Required, TypedDict
 from .resource import DeclaredMetadata, Resource, ResourceOf, ResourceWith
 
 AgentSpecFrom = TypedDict("AgentSpecFrom", {"agent": Required[str], "checkpoint": str}, total=False)
-AgentSpecModel = TypedDict("AgentSpecModel", {"provider": Required[Literal["scripted", "openai", "anthropic"]], "name": str, "url": str, "instructions": str, "maxTokens": int, "context": str | int, "options": dict[str, Any], "private": bool, "secret": str, "key": str, "header": str}, total=False)
+AgentSpecModelBudget = TypedDict("AgentSpecModelBudget", {"tokens": int, "time": str | float, "repeats": int}, total=False)
+AgentSpecModel = TypedDict("AgentSpecModel", {"provider": Required[Literal["scripted", "openai", "anthropic"]], "name": str, "url": str, "api": Literal["chat", "responses"], "instructions": str, "maxTokens": int, "context": str | int, "window": int, "retryFor": str | float, "budget": AgentSpecModelBudget, "options": dict[str, Any], "private": bool, "secret": str, "key": str, "header": str}, total=False)
 AgentSpecToolsServersItemSecretsValue = TypedDict("AgentSpecToolsServersItemSecretsValue", {"secret": Required[str], "key": str}, total=False)
 AgentSpecToolsServersItemEgressItem = TypedDict("AgentSpecToolsServersItemEgressItem", {"host": Required[str], "private": bool, "secret": str, "key": str, "header": str, "user": str, "prefix": str}, total=False)
 AgentSpecToolsServersItem = TypedDict("AgentSpecToolsServersItem", {"name": Required[str], "enabled": list[str], "timeout": str | float, "image": str, "command": list[str], "environment": dict[str, str], "secrets": dict[str, AgentSpecToolsServersItemSecretsValue], "egress": list[AgentSpecToolsServersItemEgressItem], "memory": str | int, "cpu": str | float, "url": str, "headers": dict[str, str], "private": bool, "secret": str, "key": str, "header": str, "prefix": str}, total=False)

@@ -131,10 +131,10 @@ final class Agent: Sendable {
 
   /// Between turns. It writes no more than the record has grown by.
   func summarize() throws {
-    let limit = configuration.contextBytes
+    let configuration = configuration
     let summary = state.withLock { state -> JSON? in
       let head = record.head
-      state.conversation.forget(beyond: limit)
+      state.conversation.forget(beyond: configuration.contextBytes, onlyCompacted: configuration.usesProvider)
       let byteCount = state.conversation.pastBytes + state.conversation.apartBytes
       guard head.offset - state.summarizedOffset > max(byteCount, 256 << 10) else { return nil }
       state.summarizedOffset = head.offset

@@ -11,6 +11,9 @@ struct Configuration {
   var proxy: String { json["proxy"].text }
   var model: JSON { json["model"] ?? [:] }
   var tools: JSON { json["tools"] ?? [:] }
+  /// The runtime itself talks to a provider: the agent is neither scripted nor somebody else's program.
+  var usesProvider: Bool { json["speaks"] == nil && model["provider"] != nil && model["provider"] != "scripted" }
+  var retryTime: Duration { .milliseconds(model["retryFor"]?.integerValue ?? 300_000) }
   var contextBytes: Int { Int(model["context"]?.integerValue ?? 256 << 10) }
   var callsMax: Int { Int(tools["maxCalls"]?.integerValue ?? 100) }
   var toolTime: Duration { .milliseconds(tools["timeout"]?.integerValue ?? 60_000) }

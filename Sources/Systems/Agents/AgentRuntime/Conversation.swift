@@ -21,6 +21,9 @@ struct Conversation {
     private var followsCall = false
     /// Known once it has ended.
     fileprivate var byteCount = 0
+    /// Of all its requests, including summaries and answers that were discarded.
+    private(set) var inputTokens: Int64 = 0
+    private(set) var outputTokens: Int64 = 0
 
     init(_ prompt: JSON) { entries = [prompt] }
 
@@ -44,6 +47,10 @@ struct Conversation {
     }
 
     mutating func take(_ entry: JSON) {
+      if Conversation.billed.contains(entry["type"] ?? "") {
+        inputTokens &+= entry["input_tokens"].whole
+        outputTokens &+= entry["output_tokens"].whole
+      }
       switch entry["type"].text {
       case "text_delta":
         let text = entry["text"].text
@@ -53,6 +60,7 @@ struct Conversation {
         followsCall = true
         entries.append(entry)
       case "thinking_delta", "tool_output", "retry", "tool_update", "plan", "usage", "notice": break
+      case "spent", "compacted", "profile": break
       case "step_start", "step_end":
         // A program's text is only in its deltas.
         let lacksText = isApart && entry["type"] == "step_end" && entry["text"] == nil
@@ -71,6 +79,7 @@ struct Conversation {
   }
 
   static let endings: [JSON] = ["turn_complete", "error", "cancelled"]
+  private static let billed: [JSON] = ["step_end", "spent"]
   private static let keysMax = 1024
   private static let pastBytesMax = 8 << 20
   private static let apartBytesMax = 2 << 20
@@ -87,6 +96,10 @@ struct Conversation {
   private(set) var usage: JSONObject = ["turns": 0, "tool_calls": 0, "input_tokens": 0, "output_tokens": 0]
   /// The last idempotency keys, with their turns.
   private var keys: [JSON] = []
+  private(set) var compaction = Compaction()
+  private(set) var profile = ModelProfile()
+  /// Of the last request whose tokens the model has counted.
+  private(set) var tokenCount: Window.Count?
 
   init() {}
 
@@ -100,9 +113,12 @@ struct Conversation {
     switch type {
     case "turn_start": count("turns", 1)
     case "tool_start": count("tool_calls", 1)
-    case "step_end": for name in ["input_tokens", "output_tokens"] { count(name, entry[name].whole) }
+    case "step_end": tokenCount = Window.Count(entry) ?? tokenCount
+    case "compacted": compaction = Compaction(entry)
+    case "profile": profile = ModelProfile(entry)
     default: break
     }
+    if Self.billed.contains(type) { for name in ["input_tokens", "output_tokens"] { count(name, entry[name].whole) } }
     open[index].take(entry)
     guard Self.endings.contains(type) else { return }
     var turn = open.remove(at: index)
@@ -141,8 +157,12 @@ struct Conversation {
   private mutating func count(_ name: String, _ amount: Int64) { usage[name] = .integer(usage[name].whole &+ amount) }
 
   /// Drops the oldest turns, but never the last one.
-  mutating func forget(beyond bytes: Int) {
-    while pastBytes > bytes, past.count > 1 { pastBytes -= past.removeFirst().byteCount }
+  ///
+  /// - Parameter onlyCompacted: it keeps those that the summary does not cover.
+  mutating func forget(beyond bytes: Int, onlyCompacted: Bool = false) {
+    while pastBytes > bytes, past.count > 1, !onlyCompacted || past[0].id < compaction.firstTurn {
+      pastBytes -= past.removeFirst().byteCount
+    }
   }
 
   func turn(withKey key: JSON) -> Int64? { keys.last { $0["key"] == key }?["turn"].whole }
@@ -151,6 +171,7 @@ struct Conversation {
   var summary: JSON {
     [
       "usage": .object(usage), "keys": .array(keys), "entries": .array((past + apart + open).flatMap(\.entries)),
+      "compaction": compaction.json, "profile": profile.json,
       "places": .array(
         places.map { ["digest": .string($0.digest), "turn": .integer($0.turn), "kept": .integer($0.kept)] }),
     ]
@@ -159,6 +180,8 @@ struct Conversation {
   init(summary: JSON) {
     for entry in summary["entries"].items { apply(entry) }
     (usage, keys) = (summary["usage"]?.objectValue ?? usage, summary["keys"].items)
+    compaction = Compaction(summary["compaction"] ?? [:])
+    profile = ModelProfile(summary["profile"] ?? [:])
     places = summary["places"].items.map {
       Place(digest: $0["digest"].text, turn: $0["turn"].whole, kept: $0["kept"].whole)
     }

@@ -44,7 +44,13 @@ final class Worker {
       switch turn.next {
       case .begin: try agent.add(["type": "turn_start"])
       case .ask where configuration.json["speaks"] != nil: try program.answer(turn)
-      case .ask(let step): try ModelStep(agent, turn, number: step).run()
+      case .ask(let step):
+        if let command = ChatCommand(turn) {
+          try command.run(turn, in: agent)
+        } else {
+          if configuration.usesProvider { try Budget(configuration).check(turn) }
+          try ModelStep(agent, turn, number: step).run()
+        }
       case .run where turn.all("tool_start").count >= configuration.callsMax:
         return Failure(
           "the turn has made \(configuration.callsMax) tool calls, the limit spec.tools.maxCalls", code: "TURN_ERROR",
@@ -101,7 +107,6 @@ final class Worker {
       }
     }
     let steps = turn?.all("step_end") ?? []
-    func sum(_ name: String) -> JSON { .integer(steps.reduce(0) { $0 &+ $1[name].whole }) }
     // A client that has brought its conversation takes an answer that was cut short, and is told why.
     let (calls, failure) = (turn?.clientCalls ?? [], turn?.isApart == true ? error as? Failure : nil)
     let stopReason =
@@ -111,8 +116,9 @@ final class Worker {
       switch error {
       case nil:
         JSON.null.with([
-          "type": "turn_complete", "steps": .integer(Int64(steps.count)), "input_tokens": sum("input_tokens"),
-          "output_tokens": sum("output_tokens"), "calls": calls.isEmpty ? .none : .array(calls),
+          "type": "turn_complete", "steps": .integer(Int64(steps.count)),
+          "input_tokens": .integer(turn?.inputTokens ?? 0), "output_tokens": .integer(turn?.outputTokens ?? 0),
+          "calls": calls.isEmpty ? .none : .array(calls),
           "stop_reason": stopReason.map(JSON.string),
         ])
       case let failure as Failure where failure == .cancelled: ["type": "cancelled"]

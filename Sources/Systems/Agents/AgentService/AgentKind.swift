@@ -86,6 +86,10 @@ package enum AgentKind {
       throw .invalid(
         "spec.permissions", "is ask, but only a program that speaks acp asks", accepted: "allow, or spec.speaks: acp")
     }
+    if fields.speaks != nil, fields.model?.budget != nil {
+      throw .invalid(
+        "spec.model.budget", "cannot limit a program that uses the model itself", accepted: "no spec.speaks")
+    }
     if fields.speaks != nil, !fields.has(.command), fields.image == nil {
       throw .invalid("spec.speaks", "needs spec.command or spec.image")
     }

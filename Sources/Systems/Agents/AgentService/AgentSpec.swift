@@ -83,9 +83,18 @@ package struct ModelSpec {
     guard model.name != nil else {
       throw .invalid(path + ".name", "is missing", accepted: "the provider's name of a model")
     }
-    let context = model.context ?? 256 << 10
+    let context = model.context ?? (model.window == nil ? 256 << 10 : 2 << 20)
     guard (1024...8 << 20).contains(context) else {
       throw .invalid(path + ".context", "is \(context) bytes", accepted: "1Ki to 8Mi")
+    }
+    if model.api != nil, model.provider != .openai {
+      throw .invalid(path + ".api", "has no effect with the provider anthropic", accepted: "the provider openai")
+    }
+    if let time = model.retryFor, !(.zero ... .seconds(86_400)).contains(time) {
+      throw .invalid(path + ".retryFor", "is out of range", accepted: "0s to 24h")
+    }
+    if let time = model.budget?.time, !(.seconds(1) ... .seconds(30 * 86_400)).contains(time) {
+      throw .invalid(path + ".budget.time", "is out of range", accepted: "1s to 30d")
     }
     var url = model.url ?? standard
     // Without what the provider's SDKs add themselves.
@@ -97,10 +106,15 @@ package struct ModelSpec {
       url: url, Endpoint(model.json), path, header: model.provider == .anthropic ? "x-api-key" : "authorization",
       owner: owner)
     let base = url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map { "/" + $0 }.joined()
-    if isShared { rule.paths = ["/chat/completions", "/v1/messages"].map { base + $0 } }
+    // That API also reads what the account has stored, so a shared key reaches it only on request.
+    let paths = ["/chat/completions", "/v1/messages"] + (model.api == .responses ? ["/responses"] : [])
+    if isShared { rule.paths = paths.map { base + $0 } }
     self.rule = rule
-    var told = model.only(.provider, .name, .instructions, .maxTokens, .options)
+    var told = model.only(.provider, .name, .api, .instructions, .maxTokens, .window, .options)
+    if isShared, model.provider == .openai { told.api = model.api ?? .chat }
     told.url = url
+    told[.retryFor] = model.retryFor?.inMilliseconds.json
+    told[.budget] = model.budget.map { $0.json.with(["time": $0.time?.inMilliseconds.json]) }
     told[.context] = context.json
     fields = told
   }

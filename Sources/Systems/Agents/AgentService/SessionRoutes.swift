@@ -67,7 +67,10 @@ extension AgentAPI {
         case "step_start": text = ""
         case "text_delta" where text.utf8.count < 1 << 20: text += event["text"].text
         case "turn_complete": return text
-        case "error", "cancelled": throw APIError.unavailable("the turn has failed: \(event["error"].text.prefix(200))")
+        case "cancelled": throw APIError.unavailable("the turn was cancelled")
+        case "error":
+          // The runtime has retried what was worth it, and a second turn would repeat the tool calls.
+          throw APIError(.failedPrecondition, "the turn has failed: \(event["error"].text.prefix(2000))")
         default: break
         }
       }

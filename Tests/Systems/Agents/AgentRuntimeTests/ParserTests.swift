@@ -32,7 +32,7 @@ import Testing
   @Test func randomInput() throws {
     var random = SeededNumbers.forTest("parsers")
     let words =
-      "type index choices delta message tool_calls function name usage content content_block content_block_start content_block_delta tool_use prompt request_id"
+      "type index choices delta message tool_calls function name usage content content_block content_block_start content_block_delta tool_use prompt request_id response response.completed response.output_item.done item output error code"
       .split(separator: " ").map(String.init)
     func json(_ depth: Int) -> JSON {
       switch random.next() % (depth == 0 ? 2 : 6) {
@@ -43,6 +43,7 @@ import Testing
       }
     }
     var (openAI, anthropic, events) = (OpenAIDialect(), AnthropicDialect(), EventStream())
+    var responses = ResponsesDialect(model: "m")
     for _ in 0..<1000 {
       let (event, bytes) = (
         json(4),
@@ -54,6 +55,7 @@ import Testing
         openAI.take(event), anthropic.take(event), anthropic.reply, try? ChatProtocol.prompt(event),
         try events.add("data:".utf8 + bytes)
       )
+      _ = (responses.take(event), responses.reply, Refusal(event: event)?.overflow, ModelProfile(event))
       var (frames, decoder) = (Frames(), TextDecoder())
       frames.add(bytes)
       while (try? frames.next()) != nil {}

@@ -21,6 +21,10 @@ import Testing
       "a ftp://a http://a https://u:p@a https://*.a"
     ),
     ("model", #"{"provider": "openai", "name": "m", "context": %}"#, #"1024 "8Mi""#, #"1023 "9Mi""#),
+    ("model", #"{"provider": "openai", "name": "m", "window": %}"#, "256 100000000", #"255 "8k""#),
+    ("model", #"{"provider": "openai", "name": "m", "retryFor": "%"}"#, "0s 24h", "25h soon"),
+    ("model", #"{"provider": "openai", "name": "m", "budget": {"time": "%"}}"#, "1s 30d", "999ms 31d"),
+    ("model", #"{"provider": "%", "name": "m", "api": "responses"}"#, "openai", "anthropic scripted"),
     ("model", #"{"provider": "%"}"#, "scripted", "openai other"), ("environment", #"{"%": ""}"#, "A", #"A=B \u0000"#),
     ("command", "%", "", #"["a"]"#), ("speaks", "%", "", #""text""#),
     ("permissions", #""%""#, "allow", "ask never"), ("permissionTimeout", #""%""#, "1s 24h", "999ms 25h"),

@@ -297,10 +297,12 @@ def models_stream_retry_and_use_tools(node):
     )
     answers[:] = [
         (400, {}, "maximum context length"),
+        stream(chunk("stop", content="We said hello.")),
         (401, {}, json.dumps({"error": {"message": "bad " + key}})),
     ]
     assert ada.turn("a", "again")[-1]["error"].endswith("bad " + "*" * len(key))
-    same(json.loads(seen[-1][3])["messages"], [{"role": "user", "content": "again"}])
+    (only,) = json.loads(seen[-1][3])["messages"]
+    assert only["role"] == "user" and only["content"].endswith("We said hello.\n</summary>\n\nagain"), only
 
     answers[:] = [
         stream(chunk("content_filter", content="No")),
@@ -322,10 +324,11 @@ def models_stream_retry_and_use_tools(node):
             ],
         )
     )
-    answers[:] = [count, count, (413, {}, ""), stream(chunk("stop", content="Done"))]
+    summary = stream(chunk("stop", content="Counted once."))
+    answers[:] = [count, count, (413, {}, ""), summary, stream(chunk("stop", content="Done"))]
     same(ada.ask("a", "the task"), "Done")
     same(
-        [seen[-1][3].count(text) for text in [b"the task", b"998", b"lack of room"]],
+        [seen[-1][3].count(text) for text in [b"the task", b"998", b"Counted once."]],
         [1, 1, 1],
     )
 

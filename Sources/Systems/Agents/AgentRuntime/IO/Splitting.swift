@@ -53,3 +53,12 @@ extension [UInt8] {
 extension Collection<UInt8> {
   var text: String { String(decoding: self, as: UTF8.self) }
 }
+
+extension String {
+  /// Its start and its end, with about that many bytes together.
+  func clipped(to byteCount: Int) -> String {
+    let excess = utf8.count - byteCount
+    guard excess > 32 else { return self }
+    return utf8.prefix(byteCount / 2).text + "\n[\(excess) bytes left out]\n" + utf8.suffix(byteCount / 2).text
+  }
+}

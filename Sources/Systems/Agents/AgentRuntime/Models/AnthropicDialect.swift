@@ -18,23 +18,21 @@ struct AnthropicDialect: ModelDialect {
         messages.append((role, content))
       }
     }
-    let tools =
-      request.ownTools.map { tool -> JSON in
-        ["name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "input_schema": tool.schema]
-      }
-      + request.clientTools.map { tool in
-        JSON.null.with([
-          "name": tool["name"], "description": tool["description"],
-          "input_schema": (tool["parameters"] ?? [:]).with(["type": "object"]),
-        ])
-      }
+    let tools = request.functions.map { tool in
+      JSON.null.with([
+        "name": tool["name"], "description": tool["description"],
+        "input_schema": (tool["parameters"] ?? [:]).with(["type": "object"]),
+      ])
+    }
+    // Writing to the cache costs more than plain input.
+    let isCached = !request.isAside && !request.quirks.contains(.refusesCacheControl)
     let (settings, options) = (request.settings, request.options)
     let system = request.instructions + request.entries.filter { $0["type"] == "system" }.map { $0["text"].text }
     let schema = options["response_format"]?["json_schema"]?["schema"]
     let body = JSON.null.with([
       "model": settings["name"], "system": system.isEmpty ? .none : .string(system.joined(separator: "\n\n")),
-      "max_tokens": request.maxTokens ?? 8192,
-      "stream": true,
+      "max_tokens": request.maxTokens.map { .integer(Int64($0)) },
+      "stream": true, "cache_control": isCached ? ["type": "ephemeral"] : .none,
       "messages": .array(messages.map { ["role": $0, "content": .array($1)] }),
       "tools": tools.isEmpty ? .none : .array(tools), "tool_choice": tools.isEmpty ? .none : Self.choice(options),
       "temperature": options["temperature"], "top_p": options["top_p"], "stop_sequences": options["stop"],

@@ -10,27 +10,25 @@ struct OpenAIDialect: ModelDialect {
 
   func encode(_ request: ModelRequest) -> (path: String, headers: HTTPHeaders, body: JSON) {
     let settings = request.settings
-    let tools =
-      request.ownTools.map { tool -> JSON in
-        ["name": .string(Tool.wireName(tool.name)), "description": .string(tool.summary), "parameters": tool.schema]
-      } + request.clientTools
+    let tools = request.functions
     // Some chat templates take only one.
     let instructions = request.instructions.joined(separator: "\n\n")
     let system: [JSON] = instructions.isEmpty ? [] : [["role": "system", "content": .string(instructions)]]
     // OpenAI's newer models refuse the older name, which is the only one that many other servers know.
-    let limit =
-      [".openai.com", ".azure.com"].contains { settings["url"].text.contains($0) }
-      ? "max_completion_tokens" : "max_tokens"
+    let isOpenAI = [".openai.com", ".azure.com"].contains { settings["url"].text.contains($0) }
+    let limit = isOpenAI || request.quirks.contains(.needsCompletionTokens) ? "max_completion_tokens" : "max_tokens"
+    let messages = request.entries.compactMap { Self.message($0, request.quirks) }
     let body = request.options.with(["max_tokens": .none]).with([
-      "model": settings["name"], "messages": .array(system + request.entries.compactMap(Self.message)),
+      "model": settings["name"], "messages": .array(system + messages),
       "tools": tools.isEmpty ? .none : .array(tools.map { ["type": "function", "function": $0] }),
       "parallel_tool_calls": tools.isEmpty ? .none : request.options["parallel_tool_calls"],
-      limit: request.maxTokens, "stream": true, "stream_options": ["include_usage": true],
+      limit: request.maxTokens.map { .integer(Int64($0)) }, "stream": true,
+      "stream_options": request.quirks.contains(.refusesStreamOptions) ? .none : ["include_usage": true],
     ])
     return ("/chat/completions", [:], body)
   }
 
-  private static func message(_ entry: JSON) -> JSON? {
+  private static func message(_ entry: JSON, _ quirks: Set<ModelProfile.Quirk>) -> JSON? {
     switch entry["type"].text {
     case "system": return ["role": "system", "content": entry["text"] ?? ""]
     case "prompt": return JSON.null.with(["role": "user", "content": entry["prompt"] ?? "", "name": entry["name"]])
@@ -44,10 +42,14 @@ struct OpenAIDialect: ModelDialect {
           "function": ["name": .string(Tool.wireName(call["name"].text)), "arguments": .string(arguments)],
         ])
       }
-      let message = JSON.null.with(["role": "assistant", "content": entry["text"] ?? "", "name": entry["name"]])
-      if calls.isEmpty { return entry["text"].text.isEmpty ? .none : message }
-      return message.with([
-        "tool_calls": .array(calls), "reasoning_content": entry["opaque"]?.stringValue.map(JSON.string),
+      if calls.isEmpty, entry["text"].text.isEmpty { return .none }
+      // Most servers that want reasoning back need it only with calls.
+      var reasoning = calls.isEmpty ? nil : entry["opaque"]?.stringValue
+      if quirks.contains(.needsAllReasoning) { reasoning = entry["opaque"].text }
+      if quirks.contains(.refusesReasoning) { reasoning = nil }
+      return JSON.null.with([
+        "role": "assistant", "content": entry["text"] ?? "", "name": entry["name"],
+        "tool_calls": calls.isEmpty ? .none : .array(calls), "reasoning_content": reasoning.map(JSON.string),
       ])
     default: return .none
     }
@@ -63,7 +65,7 @@ struct OpenAIDialect: ModelDialect {
     for part in delta["tool_calls"].items { take(call: part) }
     if !choice["finish_reason"].text.isEmpty || choice["message"] != nil {
       reply.stopReason = choice["finish_reason"].text
-      if !reasoning.isEmpty, !reply.calls.isEmpty { reply.opaque = .string(reasoning) }
+      if !reasoning.isEmpty { reply.opaque = .string(reasoning) }
     }
     let text = delta["content"]?.stringValue ?? delta["content"].items.map { $0["text"].text }.joined()
     return [

@@ -74,6 +74,9 @@ struct Tool: Sendable {
       let names = try offered(to: workspace.agent).map(\.name)
       throw Failure("there is no tool \(name); accepted: \(names.joined(separator: ", "))")
     }
+    if json["is_cut"] == true {
+      throw Failure("the call reached the limit of tokens for one answer and was not run; send less at a time")
+    }
     guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace)
     if let names = tool.parameters?.map(\.name), let unknown = arguments.names.first(where: { !names.contains($0) }) {
@@ -92,9 +95,6 @@ struct Tool: Sendable {
 
   /// The start and the end of a long text.
   static func shortened(_ text: String) -> String {
-    let excess = text.utf8.count - resultBytesMax
-    guard excess > 1024 else { return text }
-    return text.utf8.prefix(resultBytesMax / 2).text + "\n[\(excess) bytes left out]\n"
-      + text.utf8.suffix(resultBytesMax / 2).text
+    text.utf8.count > resultBytesMax + 1024 ? text.clipped(to: resultBytesMax) : text
   }
 }

@@ -1,0 +1,103 @@
+import HTTP
+import JSON
+
+/// OpenAI's Responses API. The provider stores nothing, so reasoning travels encrypted with the conversation.
+struct ResponsesDialect: ModelDialect {
+  private let model: String
+  private var ending = ModelReply()
+  private var items: [JSON] = []
+  private var hasText = false
+
+  init(model: String) { self.model = model }
+
+  /// Of options that were written for chat completions.
+  static func translated(_ options: JSON) -> JSON {
+    guard let effort = options["reasoning_effort"] else { return options }
+    return options.with([
+      "reasoning_effort": .none, "reasoning": (options["reasoning"] ?? [:]).with(["effort": effort]),
+    ])
+  }
+
+  func encode(_ request: ModelRequest) -> (path: String, headers: HTTPHeaders, body: JSON) {
+    let options = Self.translated(request.options)
+    let instructions = request.instructions.joined(separator: "\n\n")
+    let carriesReasoning = !request.quirks.contains(.refusesReasoning)
+    let input = request.entries.flatMap { items(of: $0, withReasoning: carriesReasoning) }
+    // Unlike chat completions, it is strict by default, and would make every parameter required.
+    let tools = request.functions.map {
+      $0.with([
+        "type": "function", "strict": $0["strict"] ?? false, "parameters": $0["parameters"] ?? ["type": "object"],
+      ])
+    }
+    let choice = options["tool_choice"].map { choice -> JSON in
+      choice["function"].map { $0.with(["type": "function"]) } ?? choice
+    }
+    let format = options["response_format"].map { ($0["json_schema"] ?? [:]).with(["type": $0["type"]]) }
+    let body = options.with(["max_tokens": .none, "response_format": .none]).with([
+      "model": .string(model), "instructions": instructions.isEmpty ? .none : .string(instructions),
+      "input": .array(input), "tools": tools.isEmpty ? .none : .array(tools), "tool_choice": choice,
+      "parallel_tool_calls": tools.isEmpty ? .none : options["parallel_tool_calls"],
+      "text": format.map { ["format": $0] }, "max_output_tokens": request.maxTokens.map { .integer(Int64($0)) },
+      "include": carriesReasoning ? ["reasoning.encrypted_content"] : .none, "store": false, "stream": true,
+    ])
+    return ("/responses", [:], body)
+  }
+
+  private func items(of entry: JSON, withReasoning: Bool) -> [JSON] {
+    switch entry["type"].text {
+    case "system": return [["role": "system", "content": entry["text"] ?? ""]]
+    case "prompt": return [["role": "user", "content": entry["prompt"] ?? ""]]
+    case "tool_complete":
+      return [["type": "function_call_output", "call_id": entry["tool_id"] ?? "", "output": entry["result"] ?? ""]]
+    case "step_end":
+      let text: [JSON] = entry["text"].text.isEmpty ? [] : [["role": "assistant", "content": entry["text"] ?? ""]]
+      let calls = entry["calls"].items.map { call -> JSON in
+        [
+          "type": "function_call", "call_id": call["id"] ?? "", "name": .string(Tool.wireName(call["name"].text)),
+          "arguments": .string(JSON.object(call["args"]?.objectValue ?? [:]).text()),
+        ]
+      }
+      // No other model can read it, and it is refused without the output that it led to.
+      let isWanted = withReasoning && entry["opaque"]?["model"] == .string(model) && !(text + calls).isEmpty
+      return (isWanted ? (entry["opaque"]?["reasoning"]).items : []) + text + calls
+    default: return []
+    }
+  }
+
+  mutating func take(_ event: JSON) -> [Delta] {
+    switch event["type"].text {
+    case "response.output_text.delta", "response.refusal.delta":
+      hasText = true
+      return [.text(event["delta"].text)]
+    case "response.reasoning_summary_text.delta", "response.reasoning_text.delta":
+      return [.thinking(event["delta"].text)]
+    case "response.output_item.done":
+      items.append(event["item"] ?? [:])
+      return []
+    case "response.completed", "response.incomplete": return end(event["response"] ?? [:])
+    default: return event["output"] == nil ? [] : end(event)
+    }
+  }
+
+  private mutating func end(_ response: JSON) -> [Delta] {
+    if !response["output"].items.isEmpty { items = response["output"].items }
+    ending.stopReason = response["incomplete_details"]?["reason"]?.stringValue ?? "completed"
+    ending.inputTokens = (response["usage"]?["input_tokens"]).whole
+    ending.outputTokens = (response["usage"]?["output_tokens"]).whole
+    guard !exchange(&hasText, with: true) else { return [] }
+    let parts = items.filter { $0["type"] == "message" }.flatMap { $0["content"].items }
+    return parts.map { .text($0["text"].text + $0["refusal"].text) }
+  }
+
+  var reply: ModelReply {
+    var reply = ending
+    reply.calls = items.filter { $0["type"] == "function_call" }.map {
+      ModelReply.Call(id: $0["call_id"].text, name: $0["name"].text, arguments: $0["arguments"].text)
+    }
+    let reasoning = items.filter { $0["type"] == "reasoning" && !$0["encrypted_content"].text.isEmpty }
+    if !reasoning.isEmpty {
+      reply.opaque = ["model": .string(model), "reasoning": .array(reasoning.map { $0.with(["status": .none]) })]
+    }
+    return reply
+  }
+}
