@@ -21,7 +21,9 @@ private func refusal(_ status: Int, _ message: String, headers: HTTPHeaders = [:
       (400, "request (2100 tokens) exceeds the available context size (2048 tokens)", 2048, 2100),
       (429, "Request too large on tokens per min (TPM): Limit 30000, Requested 32000.", 30000, nil),
       (400, "maximum context length is 128k tokens", nil, nil), (413, "the limit of 1048576 bytes", nil, nil),
-      (500, "Context size has been exceeded.", nil, nil),
+      (400, "Requested token count exceeds the maximum context length of 163840 tokens", 163_840, nil),
+      (400, "The prompt is too long: 267657, model maximum context length: 262143", 262_143, 267_657),
+      (400, "length of prompt_tokens (163280) must be less than max_seq_len (32768).", 32768, nil),
     ] as [(Int, String, Int?, Int?)])
   func overflows(_ status: Int, _ message: String, _ limit: Int?, _ tokens: Int?) throws {
     let overflow = try #require(refusal(status, message).overflow)
@@ -34,6 +36,8 @@ private func refusal(_ status: Int, _ message: String, headers: HTTPHeaders = [:
       (429, "Rate limit reached on tokens per min: Limit 30000. Please try again in 1m1.5s.", 61.5),
       (429, "Please retry in 250ms", 0.25), (503, "Loading model", 0), (500, "context deadline exceeded", 0),
       (429, "insufficient_quota", nil), (400, "Your credit balance is too low", nil), (401, "expired", nil),
+      (500, "Context size has been exceeded.", 0), (400, "Invalid schema for function 'context7_query'", nil),
+      (400, "max_tokens must be less than or equal to 8192, which is less than the context_window", nil),
       (400, "Invalid 'tools[0].name': string too long", nil), (400, "max_tokens is too large: 99999", nil),
     ] as [(Int, String, Double?)])
   func otherErrors(_ status: Int, _ message: String, _ seconds: Double?) {
@@ -48,6 +52,22 @@ private func refusal(_ status: Int, _ message: String, headers: HTTPHeaders = [:
     var headers = HTTPHeaders()
     headers.add(name, value)
     #expect(refusal(429, "", headers: headers).failure(blamesClient: false).retryAfter == .seconds(seconds))
+  }
+
+  @Test func causesInsideOfOtherErrors() {
+    let wrapped: JSON = ["message": "Provider returned error", "metadata": ["raw": "context length is 4096 tokens"]]
+    #expect(Refusal(event: ["error": wrapped])?.overflow?.limit == 4096)
+    let echo = refusal(422, "reasoning_content: Extra inputs are not permitted; input: a file is missing")
+    #expect(echo.quirk(of: [:]) == .refusesReasoning)
+  }
+
+  @Test(
+    arguments: [(1700, 348, 2048), (1700, 347, 2047), (2933, 1024, nil), (3072, 1024, nil), (2933, 700, nil)]
+      as [(Int64, Int64, Int?)])
+  func answersThatAreCut(_ input: Int64, _ output: Int64, _ window: Int?) {
+    let reply = ModelReply(inputTokens: input, outputTokens: output, stopReason: "length")
+    let request = ModelRequest(settings: [:], entries: [], tools: [])
+    #expect(Overflow(reply, to: request, in: Window(tokens: nil, count: nil))?.limit == window)
   }
 
   /// Every answer and result is either summarised or kept, never both, also after a restart from the cached state.

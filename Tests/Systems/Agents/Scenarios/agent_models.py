@@ -91,15 +91,31 @@ def the_window_and_the_summary_outlast_the_runtime(node):
     assert "password is heron" in text and text.endswith("Next"), text
 
     # A prompt that can never fit costs neither the conversation nor the next turn.
+    count = len(provider.answered)
     same(ada.turn("a", "long " * 5000)[-1]["code"], "context_too_long")
     ada.ask("a", "Short")
-    assert "password is heron" in provider.answered[-1].text
+    same([[text for _, _, text in each.parts] for each in provider.answered[count:]], [[text, "word " * 400, "Short"]])
 
     assert "is cleared" in node.sh(f"AETHER_TOKEN={ada.token} aether agent chat a -m /clear")
     ada.control("a", "hibernate")
     ada.ask("a", "Fresh")
     same(provider.answered[-1].parts, [("user", None, "Fresh")])
     assert "The password is heron" in ada.send("GET", "/v1/agents/a/record").text
+
+
+@scenario
+def a_summary_replaces_nothing_unless_it_is_whole_and_helps(node):
+    ada = start(node)
+    script = []
+    provider = Provider(lambda request: script.pop(0) if script else Answer("Notes" if request.wants_summary else "Yes"))
+    ada.create("a", model=provider.model())
+    ada.ask("a", "The password is heron. " + "More. " * 300)
+    script += [Refusal(400, "The input is too long"), Answer("Notes"), Refusal(401, "The key has expired")]
+    same(ada.turn("a", "Fails")[-1]["type"], "error")
+    ada.ask("a", "Again")
+    same([kind for kind, _, _ in provider.answered[-1].parts], ["user", "assistant", "user"])
+    script.append(Answer("The user", is_cut=True))
+    assert "password is heron" in ada.ask("a", "/compact")
 
 
 @scenario

@@ -61,9 +61,11 @@ struct Context {
   }
 
   /// The summary is part of the first prompt, since many chat templates demand that user and assistant alternate.
-  var entries: [JSON] {
+  var entries: [JSON] { entries(summaryBytes: .max) }
+
+  func entries(summaryBytes: Int) -> [JSON] {
     guard !compaction.summary.isEmpty, let first = kept.first else { return kept }
-    let notes = "<summary>\n\(compaction.summary)\n</summary>"
+    let notes = "<summary>\n\(compaction.summary.clipped(to: summaryBytes))\n</summary>"
     let text =
       first["seq"].whole == compaction.firstTurn && compaction.firstEntry > 0
       ? "\(first["prompt"].text)\n\nYou have begun this work. These are your own notes on all that came before:\n\(notes)"

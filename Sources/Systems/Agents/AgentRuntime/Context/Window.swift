@@ -9,14 +9,28 @@ struct Overflow: Error {
 }
 
 extension Overflow {
-  /// An answer that was cut short although it had reached no usual limit for answers.
+  /// An answer that was cut short by the end of the window, and not by a limit for answers.
   init?(_ reply: ModelReply, to request: ModelRequest, in window: Window) {
     guard reply.isCut, let input = Window.plausible(Int(reply.inputTokens)),
-      (0..<Int64(min(input, request.wantedTokens ?? 4096))).contains(reply.outputTokens)
+      (0..<Int64(min(input, request.wantedTokens ?? .max))).contains(reply.outputTokens)
     else { return nil }
-    let failure = Failure("the answer reached the end of the model's window", code: "context_too_long")
     let output = Int(reply.outputTokens)
-    self.init(failure: failure, limit: output == request.maxTokens ? window.tokens : input + output, tokens: input)
+    // Both kinds of limit are round numbers. Servers differ in how they count the last token.
+    func isRound(_ count: Int, within margin: Int) -> Bool {
+      [256, 500].contains { (count + margin) % $0 <= 2 * margin }
+    }
+    let limit: Int
+    if let known = window.tokens, input + output >= known * 9 / 10 {
+      limit = known
+    } else if reply.stopReason == "model_context_window_exceeded" {
+      limit = input + output
+    } else if isRound(input + output, within: 2), output == 0 || !isRound(output, within: 0) {
+      limit = input + output
+    } else {
+      return nil
+    }
+    let failure = Failure("the answer reached the end of the model's window", code: "context_too_long")
+    self.init(failure: failure, limit: limit, tokens: input)
   }
 }
 
@@ -93,7 +107,9 @@ struct Window {
       // If nothing else explains the refusal, the estimate was too low.
       if byteCount <= bytes(for: request), !isLimitLower { count = Count(bytes: byteCount, tokens: limit) }
     } else {
-      tokens = max(16, min(tokens ?? .max, estimate(bytes: byteCount)) * 3 / 4)
+      // The server may have added the limit of the answer to the input.
+      let refused = estimate(bytes: byteCount) + min(request.maxTokens ?? 0, 1 << 30)
+      tokens = max(16, min(tokens ?? refused, refused) * 3 / 4)
     }
     overflowCount += 1
     return overflowCount <= Self.overflowsMax

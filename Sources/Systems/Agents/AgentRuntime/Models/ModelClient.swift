@@ -26,8 +26,11 @@ final class ModelClient {
   }
 
   /// After an answer, which confirms what was guessed from refusals.
-  func remember() throws {
-    let profile = ModelProfile(model: known.model, window: window.tokens, quirks: quirks)
+  ///
+  /// - Parameter includingWindow: not for what a client's own request has provoked.
+  func remember(includingWindow: Bool) throws {
+    let profile = ModelProfile(
+      model: known.model, window: includingWindow ? window.tokens : known.window, quirks: quirks)
     if profile != known { try agent.add(profile.json.with(["type": "profile"])) }
   }
 

@@ -9,6 +9,8 @@ final class ModelStep {
   private let number: Int64
   private let turn: Conversation.Turn
   private let client: ModelClient
+  /// Its summary enters the record only with an answer, so that a request that fails anyway costs no history.
+  private var context: Context
   /// What clients have got of this step, and how much of that the present attempt has repeated.
   private var sent: [UInt8]
   private var repeated = 0
@@ -18,11 +20,13 @@ final class ModelStep {
     self.turn = turn
     self.number = number
     client = ModelClient(agent)
+    context = turn.isApart ? Context([], Compaction()) : Context(turn, in: agent)
     sent = Array(turn.partial.utf8)
   }
 
   func run() throws {
     if !turn.isInsideStep { try agent.add(["type": "step_start", "step": .integer(number)]) }
+    let earlier = context.compaction
     var request = try fittingRequest()
     var mayAskAgain = !turn.isApart
     while true {
@@ -42,7 +46,8 @@ final class ModelStep {
         request = smaller
         continue
       }
-      if !reply.isCut { try client.remember() }
+      if !reply.isCut { try client.remember(includingWindow: !turn.isApart) }
+      if context.compaction != earlier { try agent.add(context.compaction.json.with(["type": "compacted"])) }
       return try end(reply, request)
     }
   }
@@ -62,21 +67,32 @@ final class ModelStep {
       let history = try History(of: turn.prompt, in: agent, stepBytes: configuration.contextBytes)
       request.entries = history.entries + Context.messages(turn.entries.dropFirst())
     } else if configuration.usesProvider {
-      var context = Context(turn, in: agent)
-      let promptBytes = ModelRequest.byteCount(of: [turn.prompt])
-      let room = min(client.window.bytes(for: request) - request.byteCount - promptBytes, configuration.contextBytes)
-      if ModelRequest.byteCount(of: context.entries) - promptBytes > room {
-        context = try Summariser(agent, client).compact(context, room: room)
-      }
+      try compactIfFull(beside: request)
       request.entries = context.entries
     } else {
       // The scripted model would take the lines of a summary for orders.
-      request.entries = Context(turn, in: agent).kept
+      request.entries = context.kept
     }
     guard client.window.tokens != nil else { return request }
-    request.entries = Context.shortened(request.entries, by: request.byteCount - client.window.bytes(for: request))
+    let room = client.window.bytes(for: request)
+    let whole = request
+    request.entries = Context.shortened(whole.entries, by: whole.byteCount - room)
+    if case let excess = request.byteCount - room, excess > 0, !context.compaction.summary.isEmpty {
+      let entries = context.entries(summaryBytes: max(context.compaction.summary.utf8.count - excess, 0))
+      request.entries = Context.shortened(entries, by: whole.byteCount - room)
+    }
     request.tokensLeft = client.window.tokensLeft(by: request)
     return request
+  }
+
+  /// - Parameter bare: a request without entries.
+  private func compactIfFull(beside bare: ModelRequest) throws {
+    let bareBytes = bare.byteCount
+    let promptBytes = ModelRequest.byteCount(of: [turn.prompt])
+    let room = min(client.window.bytes(for: bare) - bareBytes, agent.configuration.contextBytes + promptBytes)
+    let canFit = client.window.estimate(bytes: bareBytes + promptBytes) < client.window.tokens ?? .max
+    guard canFit, ModelRequest.byteCount(of: context.entries) > room else { return }
+    context = try Summariser(agent, client).compact(context, room: room, promptBytes: promptBytes)
   }
 
   private func end(_ reply: ModelReply, _ request: ModelRequest) throws {

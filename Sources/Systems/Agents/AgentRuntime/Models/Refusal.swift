@@ -5,9 +5,14 @@ import JSON
 struct Refusal: Error {
   private static let overflowPhrases = ["context length", "context size", "context window", "request too large"]
   /// They mean an overflow only with status 400.
-  private static let vaguePhrases = ["context", "too long", "token count", "maximum prompt length"]
+  private static let vaguePhrases = [
+    "context limit", "maximum context", "too long", "token count", "maximum prompt length", "max seq len",
+  ]
+  /// Of errors that only resemble one: a long name, a high `max_tokens`, and a cache that other requests have filled.
+  private static let otherPhrases = ["string too long", "less than or equal to", "context size has been exceeded"]
   private static let beforeLimit = [
-    "context length is ", "prompt length is ", "context size (", "tokens allowed (", "limit of ", " > ", "limit ",
+    "context length is ", "context length of ", "context length: ", "max seq len (",
+    "prompt length is ", "context size (", "tokens allowed (", "limit of ", " > ", "limit ",
   ]
   private static let beforeCount = [
     "resulted in ", "too long: ", "token count (", "request has ", "request (", "context limit: ",
@@ -27,7 +32,7 @@ struct Refusal: Error {
     self.status = status
     self.headers = headers
     error = envelope["error"] ?? envelope
-    message = String((error["message"]?.stringValue ?? error.stringValue ?? body.text).prefix(2000))
+    message = Self.message(of: error, or: body.text)
   }
 
   init?(event: JSON) {
@@ -35,7 +40,14 @@ struct Refusal: Error {
     guard let found, !found.isNull else { return nil }
     status = nil
     error = found
-    message = String((found["message"]?.stringValue ?? found.stringValue ?? found.text()).prefix(2000))
+    message = Self.message(of: found, or: found.text())
+  }
+
+  private static func message(of error: JSON, or whole: String) -> String {
+    var text = error["message"]?.stringValue ?? error.stringValue ?? whole
+    // OpenRouter has the provider's own error there.
+    if let cause = error["metadata"]?["raw"], !cause.isNull { text += ": " + (cause.stringValue ?? cause.text()) }
+    return String(text.prefix(2000))
   }
 
   private var code: Int { status?.code ?? Int(error["code"].whole) }
@@ -49,14 +61,15 @@ struct Refusal: Error {
 
   var overflow: Overflow? {
     let words = words
-    let isVague = code == 400 && !words.contains("string too long") && Self.vaguePhrases.contains(where: words.contains)
+    if Self.otherPhrases.contains(where: words.contains) { return nil }
+    let isVague = code == 400 && Self.vaguePhrases.contains(where: words.contains)
     guard code == 413 || isVague || Self.overflowPhrases.contains(where: words.contains) else { return nil }
     func number(_ field: String, after markers: [String]) -> Int? {
       let stated = markers.lazy.compactMap { marker in
         words.firstRange(of: marker).flatMap { Self.number(in: words[$0.upperBound...]) }
       }
       // Other limits are in bytes.
-      let tokens = words.contains("token") ? stated.first : nil
+      let tokens = words.contains("token") || words.contains("context") ? stated.first : nil
       return (error[field]?.integerValue.map(Int.init) ?? tokens).flatMap(Window.plausible)
     }
     return Overflow(
@@ -72,8 +85,10 @@ struct Refusal: Error {
     if words.contains("v1/responses") { return settings["api"] == nil ? .needsResponses : nil }
     if words.contains("max completion tokens") { return .needsCompletionTokens }
     if words.contains("stream options") { return .refusesStreamOptions }
-    if words.contains("encrypted content") { return .refusesReasoning }
+    if words.contains("encrypted content") || words.contains("not persisted") { return .refusesReasoning }
     guard words.contains("reasoning content") else { return nil }
+    // Such an error repeats the reasoning, which may have any word.
+    if words.contains("not permitted") { return .refusesReasoning }
     return ["missing", "must be passed", "required"].contains(where: words.contains)
       ? .needsAllReasoning : .refusesReasoning
   }
