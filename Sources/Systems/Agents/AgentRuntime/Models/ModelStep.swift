@@ -55,7 +55,10 @@ final class ModelStep {
   private func smallerRequest(than refused: ModelRequest, after overflow: Overflow) throws -> ModelRequest? {
     guard client.window.learn(from: overflow, of: refused) else { return nil }
     let request = try fittingRequest()
-    return request.byteCount < refused.byteCount || request.maxTokens ?? 0 < refused.maxTokens ?? 0 ? request : nil
+    if request.byteCount < refused.byteCount { return request }
+    // A guess is no reason to cut the answer that a client has asked for.
+    guard overflow.limit != nil || !turn.isApart else { return nil }
+    return request.maxTokens ?? 0 < refused.maxTokens ?? 0 ? request : nil
   }
 
   /// Summarises old steps if need be. The messages of a client are never changed.
