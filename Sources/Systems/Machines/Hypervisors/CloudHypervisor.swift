@@ -17,6 +17,10 @@ public struct CloudHypervisor: Hypervisor {
 
   public init() {}
 
+  public func versions(insteadOf version: HypervisorVersion) -> String? {
+    version.isBefore(52) ? "52 or later" : nil
+  }
+
   public func arguments(_ hardware: Hardware, restores: Bool) -> [String] {
     ["--api-socket", "path=" + HTTPAPI.socketPath]
   }

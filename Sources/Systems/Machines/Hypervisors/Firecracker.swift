@@ -15,6 +15,11 @@ public struct Firecracker: Hypervisor {
 
   public init() {}
 
+  public func versions(insteadOf version: HypervisorVersion) -> String? {
+    let isBroken = version.isBefore(1, 14) || (!version.isBefore(1, 16) && version.isBefore(1, 16, 2))
+    return isBroken ? "1.14 or later, except 1.16.0 and 1.16.1" : nil
+  }
+
   public func arguments(_ hardware: Hardware, restores: Bool) -> [String] {
     // Its log shares the standard output with the console.
     ["--api-sock", HTTPAPI.socketPath, "--level", "Error"] + (hardware.isForeign ? ["--enable-pci"] : [])

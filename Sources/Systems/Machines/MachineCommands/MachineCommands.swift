@@ -90,8 +90,18 @@ public enum MachineCommands {
     ) { arguments in
       let client = try APIClient(arguments)
       let paths = arguments.allOperands("MACHINE").map { "/v1/machines/" + APIClient.segment($0) }
-      for path in paths { _ = try await client.call("POST", path + "/control", body: ["action": .string(action)]) }
-      for path in paths { try await settle(path, client) }
+      var losses: [String: JSON] = [:]
+      for path in paths {
+        if action == "wake" { losses[path] = try await client.resource(path).machineStatus[.lastLoss] ?? .null }
+        _ = try await client.call("POST", path + "/control", body: ["action": .string(action)])
+      }
+      for (name, path) in zip(arguments.allOperands("MACHINE"), paths) {
+        try await settle(path, client)
+        guard let earlier = losses[path], let loss = try await client.resource(path).machineStatus[.lastLoss] else {
+          continue
+        }
+        if loss != earlier { Output.error("machine \(name): \(loss["message"].text)") }
+      }
       return 0
     }
   }

@@ -98,6 +98,7 @@ struct Layout {
         + (boot.usesKvm ? [] : ["mitigations=off"])
       // Sandboxes are killed and booted again by their system. See guest-init/init.c.
       if record.isSandbox { hardware.kernelArguments.append("aether_journal=data") }
+      if record.isGrowing { hardware.kernelArguments.append("aether_grow=yes") }
       hardware.disks = ownDisks
       // A machine that is never saved keeps its memory, with a cell's secrets, off the disk.
       if driver.features.contains(.memoryFile), !record.isCell, shared.isEmpty {

@@ -33,6 +33,7 @@ extension Machine {
       describe(&cell)
       do {
         try await machine.mount(volumes, in: &cell)
+        try await machine.beginGrowth()
         let usesKVM = machine.fleet.options.usesKVM
         try machine.change {
           ($0.cell, $0.boot, $0.memoryBytes, $0.cpuCount) = (cell.json.bytes(), boot, boot.memoryBytes, boot.cpuCount)
@@ -66,12 +67,14 @@ extension Machine {
     if !record.isForeign { try await fleet.base.linkGuest(from: fleet.options.guestFolder(), into: folder) }
     if hardware.memory == .ownFile { try SparseFile.create(folder.memory, bytes: hardware.memoryBytes, mode: 0o666) }
     try await launch(layout, restores: false) { [driver] up in
+      record.platform = fleet.options.platform(of: driver)
       try await Thread.attempt(name: "machine") { [folder] in
         if hardware.memory == .ownFile { try SparseFile.reserve(folder.memory) }
         try driver.boot(hardware, up.jail.sockets)
       }
       if !record.isForeign {
         _ = try await Thread.attempt(name: "machine") { try up.control.order(nil, within: Machine.bootTime) }
+        if record.isGrowing { try change(isDurable: true) { $0.isGrowing = false } }
         try await announce()
         var request = layout.guestCell
         request.secrets = secrets.map(Wire.Secret.init)
@@ -153,13 +156,16 @@ extension Machine {
     guard let up else { return }
     let isAsked = record.state == .running && !record.isForeign
     // A guest that does not answer must not prevent it.
-    let isFrozen = try await Thread.attempt(name: "machine") { [driver] in
+    let (isFrozen, isSynced) = try await Thread.attempt(name: "machine") { [driver] in
       let isFrozen = isAsked && (try? up.control.order(.freeze(.init()), within: .seconds(10))) != nil
-      if isFrozen { _ = try? up.control.order(.sync(.init()), within: Machine.bootTime) }
+      let isSynced = isFrozen && (try? up.control.order(.sync(.init()), within: Machine.bootTime)) != nil
       try driver.setPaused(true, up.jail.sockets)
-      return isFrozen
+      return (isFrozen, isSynced)
     }
-    if isAsked { record.isFrozen = isFrozen }
+    guard isAsked else { return }
+    record.isFrozen = isFrozen
+    // Guests of version 0.1.0 confirm the order without knowing it.
+    record.isSynced = isSynced && record.boot?.hasEntry == true
   }
 
   public func resume() async throws {

@@ -84,21 +84,59 @@ extension Machine {
     }
   }
 
-  public func wake() async throws {
-    try await enqueue { if $0.record.state == .hibernated { try await $0.restore() } }.value
+  /// Saved memory does not fit the node's hypervisor or processor.
+  private struct Incompatible: Error, CustomStringConvertible { let description: String }
+
+  /// - Parameter mayLoseMemory: if the platform has changed and cannot load the memory, the machine is left stopped.
+  ///   That is done only if all of its files are on its disk.
+  /// - Returns: why it has lost its memory.
+  @discardableResult
+  public func wake(mayLoseMemory: Bool = false) async throws -> String? {
+    try await enqueue { machine in
+      guard machine.record.state == .hibernated else { return nil }
+      // One failure may have another cause, such as a lack of memory.
+      do {
+        try await machine.restore()
+        return nil
+      } catch is Incompatible {}
+      do { try await machine.restore() } catch let error as Incompatible {
+        guard mayLoseMemory, machine.record.isSynced else {
+          throw MachineError("\(error); stopping it discards its memory")
+        }
+        let reason = "it has booted from its disk, without its processes: \(error)"
+        try machine.noteStopped(loss: reason)
+        machine.note { $0.loss?.count = 0 }
+        return reason
+      }
+      return nil
+    }.value
   }
 
   func restore() async throws {
     let layout = try layout
     let hardware = layout.hardware
     guard !hardware.usesKVM || fleet.options.usesKVM else {
-      throw MachineError("it was saved with KVM, which this node does not use now")
+      throw Incompatible(description: "it was saved with KVM, which this node does not use now")
     }
     guard volumeStamps == record.volumeStamps else {
       throw MachineError(
         "a file of spec.disks changed while it was hibernated; aether machine stop discards its memory")
     }
+    let platform = fleet.options.platform(of: driver)
+    var hasLaunched = false
+    do {
+      try await load(layout, on: platform) { hasLaunched = true }
+    } catch {
+      guard hasLaunched, record.state == .hibernated, !["", platform].contains(record.platform) else { throw error }
+      throw Incompatible(description: "its memory was saved by \(record.platform), and \(platform) says: \(error)")
+    }
+    try folder.discardSaved()
+  }
+
+  private func load(_ layout: Layout, on platform: String, onLaunch: () -> Void) async throws {
+    let hardware = layout.hardware
     try await launch(layout, restores: true) { [driver, folder] up in
+      onLaunch()
       try await Thread.attempt(name: "machine") {
         // Before the devices, which read their queues from the memory.
         if Files.exists(folder.pages) {
@@ -107,9 +145,9 @@ extension Machine {
         try driver.restore(hardware, from: folder.saved, up.jail.sockets)
       }
       record.unsyncedIn = ""
+      record.platform = platform
       try await proceed(isRestored: true, writingFirst: true, isDurable: !record.workload.isEmpty)
     }
-    try folder.discardSaved()
   }
 
   /// Copies the machine, which is halted meanwhile.

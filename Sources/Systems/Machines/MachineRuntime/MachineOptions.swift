@@ -62,6 +62,7 @@ public struct MachineOptions: Sendable {
       throw MachineError(
         "the program \(driver.program) is not installed" + (name == "qemu" ? " (package qemu-system-x86)" : ""))
     }
+    if let problem = Self.versionProblem(of: name) { throw MachineError(problem) }
     guard Disks.formatter != nil else { throw MachineError("the program mke2fs is not installed (package e2fsprogs)") }
     guard usesKVM || (accelerator != .kvm && driver.features.contains(.emulation)) else {
       throw MachineError(

@@ -43,6 +43,7 @@ public struct MachineSandboxes: MachineSandboxHost {
   }
 
   public func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws {
+    if let machine = fleet.machine(id) { return try await machine.grow(to: diskBytes) }
     var cell = CellConfiguration(id: id, name: Self.name(id))
     (cell.owner, cell.root.mode) = (owner, .overlay(upper: nil))
     if let image {
@@ -60,7 +61,7 @@ public struct MachineSandboxes: MachineSandboxHost {
     if try await machine.record.cellConfiguration().network != supplies.network {
       try await machine.update { $0.network = supplies.network }
     }
-    try await machine.wake()
+    if let loss = try await machine.wake(mayLoseMemory: true) { throw MachineError(loss) }
     if await machine.record.state == .stopped {
       try await waitUntilBuilt()
       let boot = Wire.Boot(memoryBytes: size.memoryBytes, cpuCount: UInt32((size.millicores + 999) / 1000))

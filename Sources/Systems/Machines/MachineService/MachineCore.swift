@@ -63,7 +63,7 @@ struct MachineCore: WorkloadCore {
     }
     let (booted, wanted) = (record.boot ?? .init(), spec.boot)
     if differs(MachineSpec.Label.devices) || wanted.memoryBytes > booted.memoryBytes
-      || wanted.cpuCount > booted.cpuCount
+      || wanted.cpuCount > booted.cpuCount || spec.ownDiskBytes > record.diskBytes
     {
       return .stop
     }
@@ -102,7 +102,7 @@ struct MachineCore: WorkloadCore {
       plan.isTransient = true
       return waiting
     }
-    if case .boot = next, view.inFlight == nil, let loss = record?.loss {
+    if case .boot = next, view.inFlight == nil, let loss = record?.loss, loss.count > 0 {
       let due = Timestamp(wall: loss.time) + Self.restartBackoff.delay(failures: Int(loss.count))
       if due > view.now, due - view.now <= Self.restartBackoff.last {
         plan.wakeAt = due

@@ -42,6 +42,7 @@ struct MachineDriver: Driver {
     case .boot(let key, let spec):
       try await MachineOptions.guestBuild.wait()
       let files = try await values.files(spec.dependencies.files, owner: key.owner)
+      try await machine?.grow(to: spec.ownDiskBytes)
       try await machine?.boot(spec.boot, labels: spec.labels, secrets: files, volumes: spec.dependencies.volumes) {
         ($0.mounts, $0.ports, $0.network) = (spec.mounts, spec.ports, spec.network?.network(of: key))
         $0.pathLimit = spec.pathLimit
@@ -69,7 +70,7 @@ struct MachineDriver: Driver {
     case .pause: try await machine?.pause()
     case .resume: try await machine?.resume()
     case .hibernate: try await machine?.hibernate()
-    case .wake: try await machine?.wake()
+    case .wake: try await machine?.wake(mayLoseMemory: true)
     case .stop: try await machine?.stop()
     case .free: try await fleet.remove(id)
     case .snapshot(let key):

@@ -70,12 +70,18 @@ enum MachineKind {
     guard let previous, let old = try? MachineSpec(previous.spec) else { return }
     let changes =
       [V1.Machine.Spec.Field.image, .from, .driver].map { ($0.rawValue, declared[$0] != previous.machineSpec[$0]) } + [
-        ("kernel", (spec.origin == .kernel) != (old.origin == .kernel)), ("disk", spec.diskBytes != old.diskBytes),
+        ("kernel", (spec.origin == .kernel) != (old.origin == .kernel))
       ]
     if let (field, _) = changes.first(where: \.1) {
       throw .invalid(
         "spec.\(field)", "cannot be changed, since the machine's disk depends on it",
         accepted: "the earlier value; or delete the machine first")
+    }
+    if spec.diskBytes < old.diskBytes {
+      throw .invalid("spec.disk", "cannot shrink", accepted: "\(old.diskBytes >> 20)Mi or more")
+    }
+    if spec.diskBytes > old.diskBytes, let driver = previous.machineStatus.driver ?? spec.driver, driver != "qemu" {
+      throw .invalid("spec.disk", "cannot grow with the driver \(driver)", accepted: "\(old.diskBytes >> 20)Mi")
     }
   }
 
@@ -135,6 +141,7 @@ enum MachineKind {
       let booted = previous.machineStatus.booted,
       new.labels[MachineSpec.Label.devices] != old.labels[MachineSpec.Label.devices]
         || new.boot.memoryBytes > booted.memory || new.boot.cpuCount > booted.cpus
+        || new.diskBytes > old.diskBytes
     else { return nil }
     return "the machine is rebooted: it keeps its disk, and loses what it has in memory"
   }

@@ -17,6 +17,9 @@ extension MachineOptions {
       let fix = Distribution.current.install(missing.map(\.package))
       return [Diagnosis("machines", "missing: " + missing.map(\.name).joined(separator: ", "), .warning(fix: fix))]
     }
+    if let problem = Self.versionProblem(of: driver) {
+      return [Diagnosis("machines", problem, .warning(fix: "install another version"))]
+    }
     do { _ = try guestFolder() } catch {
       return [Diagnosis("machines", "\(error)", .warning(fix: "make guest-image"))]
     }

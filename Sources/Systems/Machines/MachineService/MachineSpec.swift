@@ -40,6 +40,8 @@ struct MachineSpec: WorkloadSpec {
   var origin: Origin
   var driver: String?
   var diskBytes: Int64
+  /// 0 for a clone, which has the disk of its snapshot.
+  var ownDiskBytes: Int64 { if case .snapshot = origin { 0 } else { diskBytes } }
   var boot: Wire.Boot
   /// Without those of ``dependencies``.
   var mounts: [Mount]

@@ -5,6 +5,7 @@
 #include <errno.h>
 #include <fcntl.h>
 #include <glob.h>
+#include <sched.h>
 #include <stdio.h>
 #include <stdlib.h>
 #include <string.h>
@@ -14,6 +15,8 @@
 #include <sys/stat.h>
 #include <sys/statvfs.h>
 #include <sys/syscall.h>
+#include <sys/sysmacros.h>
+#include <sys/wait.h>
 #include <termios.h>
 #include <unistd.h>
 
@@ -71,11 +74,42 @@ static void keep_reserve(const char *path) {
   close(file);
 }
 
+// Runs a program of the guest's root on the second disk, and fails unless it exits with at most that status.
+static void run_on_disk(const char *program, const char *options, int status_max) {
+  pid_t child = fork();
+  if (!child) {
+    char *environment[] = {"EXT2FS_NO_MTAB_OK=1", "RESIZE2FS_FORCE_LAZY_ITABLE_INIT=1", NULL};
+    if (!unshare(CLONE_NEWNS) && !mount("/dev", "/root/dev", NULL, MS_BIND, NULL) && !chroot("/root"))
+      execle(program, program, options, "/dev/vdb", NULL, environment);
+    _exit(127);
+  }
+  int status;
+  if (child < 0 || waitpid(child, &status, 0) < 0) fail("start", program);
+  errno = EIO;
+  if (!WIFEXITED(status) || WEXITSTATUS(status) > status_max) fail("grow the disk with", program);
+}
+
+// The kernel loads their modules when they are first opened.
+static void make_devices(void) {
+  mkdir("/dev/net", 0755);
+  mode_t mask = umask(0);
+  mknod("/dev/fuse", S_IFCHR | 0666, makedev(10, 229));
+  mknod("/dev/net/tun", S_IFCHR | 0666, makedev(10, 200));
+  mknod("/dev/loop-control", S_IFCHR | 0660, makedev(10, 237));
+  umask(mask);
+}
+
 int main(void) {
   attach("devtmpfs", "/dev", "devtmpfs", MS_NOSUID, NULL);
   attach("sysfs", "/sys", "sysfs", PLAIN, NULL);
   load_drivers();
   attach("/dev/vda", "/root", "ext4", MS_RDONLY, NULL);
+  make_devices();
+  // The kernel cannot grow a mounted file system with sparse_super2.
+  if (getenv("aether_grow")) {
+    run_on_disk("/usr/sbin/e2fsck", "-fy", 2);
+    run_on_disk("/usr/sbin/resize2fs", "-f", 0);
+  }
   // By default ext4 may commit the new size of a file before the bytes that were appended to its last block, so that a
   // crash leaves zeros in it. With data in the journal both are committed together, but everything is written twice.
   const char *options = getenv("aether_journal") ? "noinit_itable,discard,data=journal" : "noinit_itable,discard";
