@@ -28,7 +28,7 @@ public enum Program {
 
   /// The headings of the help, with their commands in order.
   private static let groups: KeyValuePairs<String, String> = [
-    "run workloads": "run apply compose ps logs exec cp port-forward top",
+    "run workloads": "run apply compose ps logs exec ssh cp port-forward top",
     "control workloads": "start stop restart reload scale rollout wait",
     "inspect and change any resource": "get describe events watch edit diff delete explain",
     "kinds of workloads": "job machine agent app automaton swarm device firmware",
