@@ -13,7 +13,7 @@ export type AgentSpec = {
   };
   /** Memory, from 128Mi to 8Gi. A change restarts the agent. */ memory?: string | number;
   /** CPU limit, from 100m to 4. A change restarts the agent. */ cpu?: string | number;
-  /** Writable disk space, from 256Mi to 100Gi. */ disk?: string | number;
+  /** Writable disk space, from 256Mi to 100Gi. It can grow, which restarts the agent. */ disk?: string | number;
   /** Desired state. It is set to hibernated when the agent is idle, and any request to the agent sets it back. */ state?: "running" | "hibernated" | "stopped";
   /** Idle time before the agent hibernates; 0s for never. */ sleepAfter?: string | number;
   /** Changing this value restarts the agent. */ restartedAt?: string;
@@ -76,8 +76,9 @@ export type AgentSpec = {
       /** Same as in the agent's egress. */ prefix?: string;
     }>;
   };
-  /** Hosts that the agent may reach over HTTP or TLS, in addition to its model's host. */ egress?: Array<{
+  /** Hosts that the agent may reach, in addition to its model's host. */ egress?: Array<{
     /** NAME, *.NAME, or * for any public host. Allows ports 80 and 443, unless you append :PORT. */ host: string;
+    /** Allows any protocol, such as SSH or PostgreSQL, instead of only HTTP and TLS. Needs HOST:PORT without a wildcard. */ tcp?: boolean;
     /** Allows the host to be the node, on a private network, or an IP address. Needs permission to use the node's network. */ private?: boolean;
     /** A Secret whose value the proxy adds to each request. Only HTTPS is then allowed. */ secret?: string;
     /** Key within the Secret. Default: its only key. */ key?: string;
@@ -142,7 +143,16 @@ export type AgentSpec = {
   };
   /** Marks a snapshot or built template of E2B's API, from which sandboxes are forked. */ e2bTemplate?: {
     /** Name in E2B's API. */ name: string;
+    /** Tags in E2B's API. Default: default. */ tags?: Array<string>;
+    /** Set until the build is complete. */ building?: boolean;
   };
+  /** What a template of E2B's API sets for the processes of its sandboxes. */ e2bProcess?: {
+    /** The user of commands that name none. Default: user. */ user?: string;
+    /** The working directory of commands that name none. Default: the user's home. */ directory?: string;
+    /** A shell command that is started at each boot. */ start?: string;
+    /** A shell command that is repeated after that until it succeeds. */ ready?: string;
+  };
+  /** The hosts of those rules in the daemon's agents.e2b.egress setting that apply in addition to egress. */ e2bEgress?: Array<string>;
   /** Name in Aura Swarm's API. Default: metadata.name. */ displayName?: string;
   /** The runtime_version given at creation in Aura Swarm's API. */ runtimeVersion?: string;
   /** CPU and memory, spelled as for every kind. */ limits?: {
@@ -909,7 +919,7 @@ export type MachineSpec = {
   };
   /** Memory, at least 128Mi. Default: 512Mi. Growing beyond the boot size needs a reboot. */ memory?: string | number;
   /** Number of virtual CPUs. Default: 1. Growing beyond the boot count needs a reboot. */ cpus?: number;
-  /** Writable disk space, from 256Mi to 4Ti. Only written data takes space on the node. Default: 16Gi. */ disk?: string | number;
+  /** Writable disk space, from 256Mi to 4Ti. It can grow, which reboots the machine. Only written data takes space on the node. Default: 16Gi. */ disk?: string | number;
   /** The hypervisor. Default: the daemon's machines.driver setting. */ driver?: "qemu" | "firecracker" | "cloud-hypervisor";
   /** Desired state. */ state?: "running" | "paused" | "hibernated" | "stopped";
   /** A program to start at each boot; {} runs the image's command. */ process?: {

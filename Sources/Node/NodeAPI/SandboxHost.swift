@@ -92,7 +92,7 @@ public protocol SandboxHost: SandboxRunner {
   /// The folder that has all of its data.
   func folder(_ id: String) -> String
 
-  /// Makes a stopped one.
+  /// Makes a stopped one. One that exists must be stopped; it keeps its files, and gets the larger disk.
   func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws
   /// Wakes it, or boots it with that size; then starts `main` unless the main process runs.
   ///

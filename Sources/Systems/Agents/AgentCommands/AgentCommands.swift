@@ -14,13 +14,13 @@ public enum AgentCommands {
       "agent", "Create, chat with and fork AI agents",
       discussion: "`aether explain agent` lists the fields of an agent.",
       subcommands: [Creation.create, KindCommands.list("agents"), Chat.command] + actions.map(control) + [
-        Creation.fork, checkpoint, rollback, delete, exec,
+        Creation.fork, checkpoint, rollback, delete, exec, ModelTrial.command,
       ] + Inspection.all)
   ])
 
-  /// Adds a command of another module to `aether agent`.
-  package static func extended(by command: Command) -> CommandSet {
-    CommandSet([Command("agent", "", subcommands: [command])])
+  /// Adds commands of another module to `aether agent`.
+  package static func extended(by commands: Command...) -> CommandSet {
+    CommandSet([Command("agent", "", subcommands: commands)])
   }
 
   static let resources = "/v1/resources/agents"
@@ -59,10 +59,15 @@ public enum AgentCommands {
     Command(action, summary, operands: [operands]) { arguments in
       let (client, names) = (try APIClient(arguments), arguments.allOperands("AGENT"))
       for name in names.dropFirst() { _ = try await client.call("GET", resource(name)) }
+      var faults: [String: JSON] = [:]
       for name in names {
+        if action == "wake" { faults[name] = try await client.call("GET", path(name) + "/state")["lastFault"] ?? .null }
         _ = try await client.call("POST", path(name) + "/control", body: ["action": .string(action)])
       }
-      for name in names { try await settle(name, client) }
+      for name in names {
+        guard let fault = try await settle(name, client).json["lastFault"], let earlier = faults[name] else { continue }
+        if fault != earlier { Output.error("agent \(name): \(fault["message"].text)") }
+      }
       return 0
     }
   }

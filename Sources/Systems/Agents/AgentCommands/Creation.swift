@@ -15,7 +15,8 @@ enum Creation {
       examples:
         aether agent create scout
         aether agent create coder --image python:3.12 --model anthropic/claude-sonnet-4-5 --secret anthropic --egress github.com
-        aether agent create local --model openai/llama3.2 --model-url http://localhost:11434/v1
+        aether agent create claude --model anthropic/claude-sonnet-4-5 --key-env ANTHROPIC_API_KEY
+        aether agent create local --model ollama/qwen3
         aether agent create mine --image mine.tar -- my-agent --print
         aether agent create theirs --image theirs.tar --speaks acp --permissions ask
         aether agent create helper --mcp time=image:mcp/time --mcp docs=https://docs.example/mcp
@@ -29,10 +30,7 @@ enum Creation {
       .value("memory", "m", "SIZE", "Memory [default: 512Mi]"),
       .value("cpu", nil, "CORES", "CPU limit [default: 500m]").aliased("cpus"),
       .value("disk", nil, "SIZE", "Writable disk space [default: 10Gi]"),
-      .value(
-        "model", nil, "PROVIDER/NAME", "Model: openai/NAME for any chat completions server, anthropic/NAME, or scripted"
-      ),
-      .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
+    ] + ModelOptions.all + [
       .value(
         "secret", nil, "SECRET",
         "Secret with the model's API key, which never enters the sandbox; VARIABLE=NAME:KEY instead sets an "
@@ -43,10 +41,12 @@ enum Creation {
         isRepeatable: true, completion: .dynamic("kind:secrets")),
       .value("volume", "v", "VOLUME:TARGET", "Mount a named volume; add :ro for read-only", isRepeatable: true),
       .value("network", nil, "NAME", "Join a private network shared with cells, machines and other agents"),
-      .value("instructions", nil, "TEXT", "System prompt"),
       .value(
         "egress", nil, "HOST",
         "Allow outbound connections to this host; HOST=SECRET adds a bearer token, HOST=USER:SECRET a password",
+        isRepeatable: true),
+      .value(
+        "egress-tcp", nil, "HOST:PORT", "Allow connections of any protocol, such as SSH or a database's, to this port",
         isRepeatable: true),
       .flag(
         "private", nil,
@@ -66,19 +66,11 @@ enum Creation {
     ] + RunOptions.all.filter { $0.name == "env-file" } + ToolServerOptions.all,
     operands: [Operand("AGENT", "name of the new agent")]
   ) { arguments in
+    let name = arguments.operand("AGENT") ?? ""
+    let model = try ModelOptions(arguments, for: name)
     var (spec, client) = (try spec(arguments), try APIClient(arguments))
+    spec["model"] = model.json
     let fields = V1.Agent.Spec(object: spec)
-    for secret in ([fields.model?.secret] + fields.egress.map(\.secret)).compactMap(\.self) {
-      do { _ = try await client.call("GET", "/v1/secrets/" + APIClient.segment(secret)) } catch let error as APIError
-        where [.notFound, .invalid].contains(error.code)
-      {
-        // It may be the key itself.
-        throw APIError(
-          .notFound,
-          "there is no secret \(secret.count > 16 ? secret.prefix(6) + "…" : secret[...]); aether secret create NAME key=- makes one"
-        )
-      }
-    }
     if let source = arguments.value("image").map(ImageSource.init), source.isPath {
       spec["image"] = try await source.load(nil, client)["digest"]
     }
@@ -91,9 +83,26 @@ enum Creation {
       }
     }
     if !servers.isEmpty { spec["tools"] = ["servers": .array(servers)] }
-    try await NamedVolume.prepare(fields.mounts.compactMap(\.volume), client)
-    try await make([arguments.operand("AGENT") ?? ""], .object(spec), client)
+    try await model.withKey(client) {
+      try await checkSecrets(of: fields, client)
+      try await NamedVolume.prepare(fields.mounts.compactMap(\.volume), client)
+      try await make([name], .object(spec), client)
+    }
     return 0
+  }
+
+  static func checkSecrets(of fields: V1.Agent.Spec, _ client: APIClient) async throws {
+    for secret in ([fields.model?.secret] + fields.egress.map(\.secret)).compactMap(\.self) {
+      do { _ = try await client.call("GET", "/v1/secrets/" + APIClient.segment(secret)) } catch let error as APIError
+        where [.notFound, .invalid].contains(error.code)
+      {
+        // It may be the key itself.
+        throw APIError(
+          .notFound,
+          "there is no secret \(secret.count > 16 ? secret.prefix(6) + "…" : secret[...]); aether secret create NAME key=- makes one"
+        )
+      }
+    }
   }
 
   static let fork = Command(
@@ -136,7 +145,7 @@ enum Creation {
     return 0
   }
 
-  private static func resource(_ name: String, _ spec: JSON) -> JSON {
+  static func resource(_ name: String, _ spec: JSON) -> JSON {
     ["kind": .string(V1.Agent.kind), "metadata": ["name": .string(name)], "spec": spec]
   }
 
@@ -165,7 +174,7 @@ enum Creation {
     try Output.write(printsJSON ? JSON.object(["items": .array(items)]).text(.pretty) + "\n" : report)
   }
 
-  private static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {
+  static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {
     let host = authority.prefix { $0 != ":" && $0 != "/" }
     return arguments.flag("private") || host == "localhost" || host.hasPrefix("[") || inet_addr(String(host)) != .max
       ? true : .none
@@ -204,50 +213,23 @@ enum Creation {
       (spec["command"], spec["speaks"]) = (.array(arguments.rest.map(JSON.string)), text("speaks") ?? "text")
     }
     for member in try dependencies(arguments).object.members { spec[member.name] = member.value }
-    let keys = arguments.all("secret").filter { !$0.contains("=") }
-    guard keys.count <= 1 else {
-      throw UsageError("--secret names the model's API key twice; --mount-secret mounts a secret", path: arguments.path)
+    var rules = arguments.all("egress").flatMap { $0.split(separator: ",") }.map { text in
+      let parts = text.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+      let credential = parts.dropFirst().flatMap {
+        $0.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+      }.map { JSON.string(String($0)) }
+      return JSON.null.with([
+        "host": .string(String(parts[0])), "secret": credential.last, "user": credential.dropLast().first,
+        "private": isPrivate(parts[0], arguments),
+      ])
     }
-    let hosts = arguments.all("egress").flatMap { $0.split(separator: ",") }.map {
-      $0.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
+    rules += arguments.all("egress-tcp").flatMap { $0.split(separator: ",") }.map {
+      JSON.null.with(["host": .string(String($0)), "tcp": true, "private": isPrivate($0, arguments)])
     }
-    if !hosts.isEmpty {
-      spec["egress"] = .array(
-        hosts.map {
-          let credential = $0.dropFirst().flatMap {
-            $0.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
-          }.map { JSON.string(String($0)) }
-          return JSON.null.with([
-            "host": .string(String($0[0])), "secret": credential.last, "user": credential.dropLast().first,
-            "private": isPrivate($0[0], arguments),
-          ])
-        })
+    if !rules.isEmpty { spec["egress"] = .array(rules) }
+    if arguments.flag("private"), rules.isEmpty, !["model", "mcp", "mcp-config"].contains(where: arguments.isGiven) {
+      throw UsageError("--private needs --model", path: arguments.path)
     }
-    guard let model = arguments.value("model")?.split(separator: "/", maxSplits: 1).map({ JSON.string(String($0)) })
-    else {
-      let hasHosts = !hosts.isEmpty || ["mcp", "mcp-config"].contains(where: arguments.isGiven)
-      guard keys.isEmpty else {
-        throw UsageError(
-          "--secret needs --model; to let the agent read a secret, use --secret VARIABLE=NAME:KEY or --mount-secret",
-          path: arguments.path)
-      }
-      if let option = (["model-url", "instructions"] + (hasHosts ? [] : ["private"])).first(
-        where: arguments.isGiven)
-      {
-        throw UsageError("--\(option) needs --model", path: arguments.path)
-      }
-      return spec
-    }
-    guard model == ["scripted"] || (model.count == 2 && ["openai", "anthropic"].contains(model[0])) else {
-      throw UsageError(
-        "--model is \"\(text("model").text)\"; accepted: openai/NAME, anthropic/NAME, scripted", path: arguments.path)
-    }
-    spec["model"] = JSON.null.with([
-      "provider": model.first, "name": model.dropFirst().first, "url": text("model-url"),
-      "secret": keys.first.map(JSON.string),
-      "instructions": text("instructions"),
-      "private": arguments.value("model-url").flatMap { isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
-    ])
     return spec
   }
 }

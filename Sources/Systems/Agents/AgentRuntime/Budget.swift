@@ -22,8 +22,9 @@ struct Budget {
   /// - Throws: why the turn may not take another step.
   func check(_ turn: Conversation.Turn, now: Int64 = Int64(SystemClock.wall / 1_000_000)) throws {
     func end(_ reason: String) -> Failure { Failure(reason, code: "TURN_ERROR", stopReason: "max_turn_requests") }
-    if let tokens, case let used = turn.inputTokens &+ turn.outputTokens, used >= tokens {
-      throw end("the turn has used \(used) tokens, and spec.model.budget.tokens is \(tokens)")
+    if let tokens, case let used = turn.inputTokens &+ turn.outputTokens &+ turn.estimatedTokens, used >= tokens {
+      let about = turn.estimatedTokens > 0 ? "about " : ""
+      throw end("the turn has used \(about)\(used) tokens, and spec.model.budget.tokens is \(tokens)")
     }
     if let milliseconds, let start = turn.entries.first(where: { $0["type"] == "turn_start" })?["time"]?.integerValue,
       now &- start >= milliseconds

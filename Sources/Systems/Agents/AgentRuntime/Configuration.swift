@@ -10,6 +10,8 @@ struct Configuration {
   /// `IPV4:PORT` of the egress proxy, which also takes heartbeats and calls of the node's tools.
   var proxy: String { json["proxy"].text }
   var model: JSON { json["model"] ?? [:] }
+  /// What a template of E2B's API sets: `user`, `directory`, `start` and `ready`.
+  var e2bProcess: JSON { json["e2bProcess"] ?? [:] }
   var tools: JSON { json["tools"] ?? [:] }
   /// The runtime itself talks to a provider: the agent is neither scripted nor somebody else's program.
   var usesProvider: Bool { json["speaks"] == nil && model["provider"] != nil && model["provider"] != "scripted" }

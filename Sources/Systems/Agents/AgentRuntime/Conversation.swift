@@ -24,6 +24,8 @@ struct Conversation {
     /// Of all its requests, including summaries and answers that were discarded.
     private(set) var inputTokens: Int64 = 0
     private(set) var outputTokens: Int64 = 0
+    /// For what the provider has not counted.
+    private(set) var estimatedTokens: Int64 = 0
 
     init(_ prompt: JSON) { entries = [prompt] }
 
@@ -50,6 +52,7 @@ struct Conversation {
       if Conversation.billed.contains(entry["type"] ?? "") {
         inputTokens &+= entry["input_tokens"].whole
         outputTokens &+= entry["output_tokens"].whole
+        estimatedTokens &+= entry["estimated_tokens"].whole
       }
       switch entry["type"].text {
       case "text_delta":

@@ -73,22 +73,25 @@ final class Worker {
   private func run(_ call: JSON, in turn: Conversation.Turn) throws {
     try begin(call)
     try agent.record.sync()
-    let (result, isError): (String, Bool)
+    let result: (text: String, images: [JSON])
+    var isError = false
     do {
-      (result, isError) = (try Tool.run(call, in: Workspace(turn.prompt["workspace"]?.stringValue, of: agent)), false)
+      result = try Tool.run(call, in: Workspace(turn.prompt["workspace"]?.stringValue, of: agent))
     } catch {
-      (result, isError) = ("\(error)", true)
+      result = ("\(error)", [])
+      isError = true
     }
     if Tool.writing.contains(call["name"].text) { try agent.syncOwnDisk() }
-    try complete(call, result, isError: isError)
+    try complete(call, result.text, images: result.images, isError: isError)
   }
 
-  private func complete(_ call: JSON, _ result: String, isError: Bool) throws {
+  private func complete(_ call: JSON, _ result: String, images: [JSON] = [], isError: Bool) throws {
     agent.log("tool \(call["name"].text) \(isError ? "failed" : "succeeded")")
-    try agent.add([
-      "type": "tool_complete", "tool_id": call["id"] ?? "", "result": .string(Tool.shortened(result)),
-      "is_error": .bool(isError),
-    ])
+    try agent.add(
+      JSON.null.with([
+        "type": "tool_complete", "tool_id": call["id"] ?? "", "result": .string(Tool.shortened(result)),
+        "is_error": .bool(isError), "images": images.isEmpty ? .none : .array(images),
+      ]))
   }
 
   private func end(_ error: (any Error)?) throws {

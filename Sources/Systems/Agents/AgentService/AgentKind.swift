@@ -2,6 +2,7 @@ import AgentsSchema
 import AppsSchema
 import AutomataSchema
 import Control
+import Egress
 import Gateway
 import Images
 import JSON
@@ -14,7 +15,7 @@ package enum AgentKind {
   /// What a fork takes from its source unless it says otherwise.
   static let inherited: [V1.Agent.Spec.Field] = [
     .image, .isolation, .disk, .memory, .cpu, .model, .tools, .egress, .speaks, .command, .environment, .sleepAfter,
-    .permissions, .permissionTimeout, .mounts,
+    .permissions, .permissionTimeout, .mounts, .e2bProcess,
   ]
 
   static let definition: KindDefinition = {
@@ -98,17 +99,38 @@ package enum AgentKind {
     if let name = fields.displayName, let problem = PlatformName.problem(name) {
       throw .invalid("spec.displayName", problem)
     }
-    _ = try spec.egressRules(owner: "")
+    var rules = try spec.egressRules(owner: "")
     _ = try ToolServerSpec.all(of: fields, owner: "")
-    if let model = fields.model { _ = try ModelSpec(model, path: "spec.model", owner: "") }
+    if let model = fields.model, let rule = try ModelSpec(model, path: "spec.model", owner: "").rule {
+      rules.append(rule)
+    }
+    try checkLocalPorts(of: rules)
 
     guard let old = earlier.flatMap({ try? AgentSpec($0) }) else { return }
     let fixed: [V1.Agent.Spec.Field] = [.image, .isolation, .from, .displayName]
-    if let field = fixed.first(where: { fields[$0] != old.fields[$0] })
-      ?? (spec.diskBytes == old.diskBytes ? nil : .disk)
-    {
+    if spec.diskBytes < old.diskBytes {
+      throw .invalid("spec.disk", "cannot shrink", accepted: "\(old.diskBytes >> 20)Mi or more")
+    }
+    if let field = fixed.first(where: { fields[$0] != old.fields[$0] }) {
       throw .invalid(
         "spec.\(field)", "cannot be changed", accepted: "\(old.fields[field]?.text() ?? "no value"); or a new agent")
+    }
+  }
+
+  /// Destinations without a name of their own are all reached at localhost.
+  private static func checkLocalPorts(of rules: [EgressRule]) throws(APIError) {
+    func ports(_ rule: EgressRule) -> Set<Int64> {
+      Set(rule.forwards.filter { $0["name"] == nil }.map { $0["port"].whole })
+    }
+    for (index, rule) in rules.enumerated() where rule.isRaw {
+      guard
+        let other = rules.first(where: {
+          $0.destination != rule.destination && !ports($0).isDisjoint(with: ports(rule))
+        })
+      else { continue }
+      throw .invalid(
+        "spec.egress[\(index)].host", "would be reached at the same port of localhost as \(other.destination)",
+        accepted: "a name instead of an address")
     }
   }
 
@@ -160,7 +182,7 @@ package enum AgentKind {
     var all = [("spec.model", Endpoint(spec[.model]))] + items(spec.egress, "spec.egress")
     for (index, server) in (spec.tools?.servers ?? []).enumerated() {
       let path = "spec.tools.servers[\(index)]"
-      all += [(path, Endpoint(server.json))] + items(server.egress, path + ".egress")
+      all += [(path, Endpoint(server.json))] + items(server.egress.map { Endpoint($0.json) }, path + ".egress")
       for (_, secret) in server.secrets { all.append((path + ".secrets", Endpoint(secret.json))) }
     }
     return all
@@ -169,12 +191,14 @@ package enum AgentKind {
   @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {
     endpoints(resource.agentSpec).filter { $1.private == true }.map {
       .init($0.field + ".private", .namespace("network"))
-    } + (writesOverNode(resource.agentSpec) ? [.init("spec.e2b", .overlay)] : [])
+    }
+      + (writesOverNode(resource.agentSpec)
+        ? [.init(resource.agentSpec.e2b == nil ? "spec.e2bTemplate" : "spec.e2b", .overlay)] : [])
   }
 
   /// Scripts for E2B install packages, and write anywhere.
   static func writesOverNode(_ spec: V1.Agent.Spec) -> Bool {
-    spec.e2b != nil && spec.isolation == .cell && spec.image == nil && spec.from == nil
+    spec.isForE2B && spec.isolation == .cell && spec.image == nil && spec.from == nil
   }
 
   static func accesses(of json: JSON, isNew: Bool) -> [ResourceAccess] {
@@ -189,7 +213,9 @@ package enum AgentKind {
   }
 
   @Sendable private static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    let boots = [resource, previous].map { (try? AgentSpec($0.spec).wish).map { $0.boot + $0.restartedAt } }
+    let boots = [resource, previous].map {
+      (try? AgentSpec($0.spec).wish).map { "\($0.boot) \($0.diskBytes) \($0.restartedAt)" }
+    }
     return boots[0] == boots[1]
       ? nil : "the agent is restarted: it keeps its files and its conversation, and loses its processes"
   }

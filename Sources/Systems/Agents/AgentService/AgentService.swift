@@ -61,6 +61,15 @@ public struct AgentService: Service {
     // A file without the field does not ask for another restart.
     var spec = resource.agentSpec
     if spec.restartedAt == nil { spec.restartedAt = previous?.agentSpec.restartedAt }
+    // Agents that have had them keep working.
+    for field in [V1.Agent.Spec.Model.Field.window, .retryFor] where spec.speaks != nil {
+      guard let value = spec.model?[field], value != previous?.agentSpec.model?[field] else { continue }
+      throw .invalid(
+        "spec.model.\(field)", "has no effect on a program that uses the model itself", accepted: "no spec.speaks")
+    }
+    if let previous, previous.agentStatus.controlPlane != nil, spec.disk > previous.agentSpec.disk {
+      throw .invalid("spec.disk", "cannot grow on Kubernetes", accepted: "\(previous.agentSpec.disk >> 20)Mi")
+    }
     if let from = spec.from {
       var earlier =
         if let previous { previous.agentSpec } else {

@@ -40,11 +40,12 @@ package struct AgentSpec: WorkloadSpec {
     let mounts = fields.mounts.isEmpty ? "" : " " + Fingerprint(fields.only(.mounts).json).text
     let program = fields.speaks == .websocket ? Fingerprint(fields.only(.command, .environment).json).text : ""
     let configuration = fields.only(
-      .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout, .network)
+      .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout, .network,
+      .e2bProcess, .e2bEgress)
     wish = Wish(
       goal: Wish.Goal(rawValue: fields.state.rawValue) ?? .running,
       boot: "\(size.memoryBytes) \(size.millicores) \(program)\(mounts)",
-      configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
+      diskBytes: diskBytes, configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
       sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)
   }
 
@@ -55,6 +56,8 @@ package struct AgentSpec: WorkloadSpec {
 }
 
 extension V1.Agent.Spec {
+  /// It is a sandbox or a template of E2B's API.
+  var isForE2B: Bool { e2b != nil || e2bTemplate != nil }
   var dependencies: Dependencies { Dependencies(mounts: self[.mounts], environment: self[.environment]) }
 }
 
@@ -131,6 +134,13 @@ extension EgressRule {
           accepted: "NAME, *.NAME, * or NAME:PORT, in ASCII and without a scheme")
       }
       try rule.read(item, field, header: "authorization", owner: owner)
+      rule.isRaw = item.tcp == true
+      if rule.isRaw, rule.isWildcard || rule.destination.port == nil {
+        throw .invalid(field + ".host", "is \"\(host.prefix(80))\", but tcp is set", accepted: "HOST:PORT, without *")
+      }
+      if rule.isRaw, rule.credential != nil {
+        throw .invalid(field + ".secret", "cannot be added to connections with tcp", accepted: "one of them")
+      }
       return rule
     }
   }

@@ -156,6 +156,7 @@ extension Lease {
   package func forward(_ request: HTTPRequest, as head: HTTPRequestHead, toPort port: UInt16, capitalizes: Bool = false)
     async throws -> HTTPResponse
   {
+    try await agent.refuseVisitors(atPort: port)
     var head = head
     if request.headers.contains("upgrade", token: "websocket") { head.headers.set("upgrade", "websocket") }
     var link = link

@@ -64,6 +64,8 @@ public struct EgressRule: Codable, Sendable, Equatable {
   public let isWildcard: Bool
   /// The host may be this machine or in a private network.
   public var isPrivate = false
+  /// Connections are passed on unread, whatever their protocol.
+  public var isRaw = false
   public var credential: Credential?
   /// The credential is sent without TLS, too.
   public var allowsPlainText = false

@@ -373,7 +373,8 @@ def models_stream_retry_and_use_tools(node):
     answer = json.loads(node.sh("aether agent chat b -m go -o json"))
     same(
         (answer["text"], answer["input_tokens"], seen[-1][1]["x-api-key"], seen[-1][2]),
-        ("Done", 14, key, "/v1/messages"),
+        # The answer that broke off is charged for, too.
+        ("Done", 21, key, "/v1/messages"),
     )
     _, call, result = json.loads(seen[-1][3])["messages"]
     same(

@@ -1,12 +1,14 @@
 """Long tasks, and the ways of model providers."""
 
+import base64
 import itertools
 import json
 import os
 import re
 
 from chats import FAST, User, said
-from node import main, same, scenario
+from guides import follow
+from node import PROJECT, free_port, main, read, same, scenario, until
 from strict_provider import Answer, Provider, Refusal, tokens
 
 APIS = ["chat", "responses", "anthropic"]
@@ -227,6 +229,124 @@ def runaways_end_with_the_reason(node):
         same(ada.ask(name, "Stop"), "Calm")
     refusal = ada.declare("program", 400, speaks="text", command=["cat"], model=provider.model(budget={"tokens": 1}))
     same(refusal["error"]["field"], "spec.model.budget")
+
+    provider = Provider(lambda _: Answer(command="date +%N"))
+    provider.counts = False
+    ada.create("uncounted", model=provider.model(budget={"tokens": 3000}))
+    assert "used about" in ada.turn("uncounted", "Go")[-1]["error"] and len(provider.answered) < 10
+
+
+@scenario
+def a_summary_is_paid_for_once(node):
+    ada = start(node)
+    failures = []
+    provider = Provider(lambda request: Answer("Notes") if request.wants_summary else failures.pop() if failures else Answer("Yes"))
+    ada.create("a", model=provider.model(window=2000))
+    ada.ask("a", "word " * 800)
+    failures += [Refusal(401, "The key has expired")] * 3
+    same([ada.turn("a", "more " * 300)[-1]["type"] for _ in range(4)], ["error"] * 3 + ["turn_complete"])
+    same(sum(request.wants_summary for request in provider.answered), 1)
+
+
+def picture(node, name):
+    """Only its first bytes are those of a PNG file."""
+    content = b"\x89PNG\r\n\x1a\n" + name.encode() * 100
+    with open(f"{node.folder}/{name}.png", "wb") as file:
+        file.write(content)
+    return base64.b64encode(content).decode()
+
+
+@scenario
+def models_see_images(node):
+    ada = start(node)
+    node.environment["AETHER_TOKEN"] = ada.token
+    one, two = picture(node, "one"), picture(node, "two")
+
+    def looks(request):
+        wanted = re.search(r"Read (\S+)$", request.text)
+        return Answer(tool=("fs_read", {"path": wanted[1]})) if wanted else Answer(f"{len(request.images)} images")
+
+    for api in APIS:
+        provider = Provider(looks)
+        ada.create(api, model=provider.model(api))
+        same(node.sh(f"aether agent chat {api} -m Look --image one.png"), "1 images")
+        node.sh(f"aether agent files {api} --put two.png; aether agent hibernate {api}")
+        same(ada.ask(api, "Read two.png"), "2 images")
+        same((provider.answered[-1].images, provider.refused), ([one, two], []))
+    node.refuses("aether agent chat chat -m Look --image aetherd.yaml", "accepted: PNG, JPEG, GIF or WebP")
+
+    # The conversation goes on without an image that is refused, and the user is told.
+    provider.think = lambda request: Refusal(400, "Could not process image") if two in request.images else looks(request)
+    assert "Could not process image" in node.result("aether agent chat anthropic -m Again").stderr
+    same((ada.ask("anthropic", "Again"), len(provider.refused)), ("1 images", 1))
+    assert "an image is left out" in provider.answered[-1].text
+
+    reply = {"content": [{"type": "image", "mimeType": "image/png", "data": one}]}
+    server = SERVER.replace("REPLY", repr(reply))
+    provider = Provider(lambda request: Answer("Seen") if request.images else Answer(tool=("camera__shoot", {})))
+    ada.create("mcp", model=provider.model(), tools={"servers": [{"name": "camera", "command": ["/usr/bin/python3", "-c", server]}]})
+    same((ada.ask("mcp", "Shoot"), provider.answered[-1].images), ("Seen", [one]))
+
+
+SERVER = """
+import json, sys
+tools = {"tools": [{"name": "shoot", "inputSchema": {"type": "object"}}]}
+hello = {"protocolVersion": "2025-06-18", "capabilities": {"tools": {}}, "serverInfo": {"name": "c", "version": "1"}}
+for call in map(json.loads, sys.stdin):
+    result = {"initialize": hello, "tools/list": tools, "tools/call": REPLY}.get(call["method"])
+    if "id" in call:
+        answer = {"result": result} if result else {"error": {"code": -32601, "message": "unknown"}}
+        print(json.dumps({"jsonrpc": "2.0", "id": call["id"]} | answer), flush=True)
+"""
+
+
+@scenario
+def one_command_tries_a_model_and_one_makes_an_agent(node):
+    start(node)
+    node.environment["MY_KEY"] = "sk-0123456789abcdef"
+    provider = Provider(lambda request: Answer(command="uname -s") if request.text.endswith("uname -s") else Answer("ready"))
+    options = f"--model openai/m --model-url http://localhost:{provider.server_port}/v1 --key-env MY_KEY"
+    report = node.sh("aether agent try-model " + options)
+    assert re.fullmatch(r"answer +ok in \d+ ms: ready\ntokens +ok: .*\ntool call +ok", report), report
+    same((node.get("agents")["items"], node.get("secrets")["items"]), ([], []))
+    node.sh("aether agent create first " + options + " --isolation cell")
+    same(node.sh("aether agent chat first -m Hello"), "ready")
+    assert "with secret first-key" in node.sh("aether agent logs first --source egress")
+    node.holds_nowhere(node.environment["MY_KEY"])
+
+    provider.think = lambda _: Answer("I cannot")
+    assert "made no valid call" in node.sh("aether agent try-model first", status=1)
+    provider.think = lambda _: Refusal(401, "The key has expired")
+    assert "The key has expired" in node.sh("aether agent try-model first", status=1)
+    assert "no model" in node.sh("aether agent try-model", status=1)
+    node.refuses("aether agent create other --model openai/m --key-env sk-secret", "names no variable that is set")
+    node.refuses(f"aether agent create other {options} --memory 1Mi", "too small")
+    same([each["metadata"]["name"] for each in node.get("secrets")["items"]], ["first-key"])
+    node.sh("aether agent create local --model ollama/qwen3 --isolation cell")
+    same(node.get("agent local")["spec"]["model"], {"provider": "openai", "name": "qwen3", "url": "http://localhost:11434/v1", "window": 4096, "private": True})
+
+
+@scenario
+def the_guide_for_a_repository(node):
+    start(node)
+    node.environment["ANTHROPIC_API_KEY"] = "sk-0123456789abcdef"
+    fix = "cd project; sed -i s/teh/the/ README.md; git commit -qam 'Correct a word'"
+    provider = Provider(lambda request: Answer(command=fix) if request.parts[-1][0] == "user" else Answer("Done"))
+    node.sh("""git init -q own; cd own; echo teh >README.md; git add .; git -c user.name=a -c user.email=a@b commit -qm First
+        git clone -q --bare . ../project.git; git -C ../project.git update-server-info""")
+    port = free_port()
+    node.spawn(f"python3 -m http.server --bind 127.0.0.1 {port} 2>/dev/null >&2")
+    until(lambda: node.succeeds(f"curl -fs --noproxy '*' 127.0.0.1:{port}"))
+    page = read(PROJECT + "/docs/guides/coding-agent.md")
+    for written, used in [
+        ("--image python:3.12", f"--isolation cell --model-url http://localhost:{provider.server_port}"),
+        ("--egress github.com ", f"--egress localhost:{port} "),
+        ("https://github.com/OWNER/PROJECT", f"http://localhost:{port}/project"),
+    ]:
+        assert written in page, written
+        page = page.replace(written, used)
+    follow(node, page)
+    same(node.sh("cd own; git -c user.name=a -c user.email=a@b am -q ../work.patch; cat README.md"), "the")
 
 
 main()

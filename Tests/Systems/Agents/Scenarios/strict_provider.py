@@ -86,12 +86,17 @@ class Request:
             return "call", block["id"], json.dumps(block["input"])
         if block["type"] == "tool_result":
             return "result", block["tool_use_id"], block["content"]
-        return role, None, block["text"]
+        return role, None, block.get("text", "[image]")
 
     @property
     def text(self):
         """In the order in which the model reads it."""
         return "\n".join([json.dumps(self.body.get("tools", [])), *(f"<{kind}> {text}" for kind, _, text in self.parts)])
+
+    @property
+    def images(self):
+        """In Base64."""
+        return re.findall(r'(?:base64,|"data": ")([^"]+)', json.dumps(self.body))
 
     @property
     def limit(self):
@@ -117,6 +122,7 @@ class Answer:
     command: str | None = None
     reasoning: str = ""
     is_cut: bool = False
+    tool: tuple[str, dict] | None = None
 
 
 @dataclasses.dataclass
@@ -129,8 +135,8 @@ class Refusal:
 
 def chat_events(answer, call, arguments, usage):
     delta = {"content": answer.text} | ({"reasoning_content": answer.reasoning} if answer.reasoning else {})
-    if answer.command:
-        delta["tool_calls"] = [{"index": 0, "id": call, "function": {"name": "cmd_run", "arguments": arguments}}]
+    if answer.command or answer.tool:
+        delta["tool_calls"] = [{"index": 0, "id": call, "function": {"name": answer.tool[0] if answer.tool else "cmd_run", "arguments": arguments}}]
     yield {"choices": [{"delta": delta, "finish_reason": "length" if answer.is_cut else "stop"}]}
     yield {"choices": [], "usage": {"prompt_tokens": usage["input_tokens"], "completion_tokens": usage["output_tokens"]}}
 
@@ -140,8 +146,8 @@ def responses_events(answer, call, arguments, usage):
     if answer.text:
         yield {"type": "response.output_text.delta", "delta": answer.text}
         items.append({"type": "message", "content": [{"type": "output_text", "text": answer.text}]})
-    if answer.command:
-        items.append({"type": "function_call", "call_id": call, "name": "cmd_run", "arguments": arguments})
+    if answer.command or answer.tool:
+        items.append({"type": "function_call", "call_id": call, "name": answer.tool[0] if answer.tool else "cmd_run", "arguments": arguments})
     details = {"reason": "max_output_tokens"} if answer.is_cut else None
     response = {"output": items, "usage": usage, "error": None, "incomplete_details": details}
     yield {"type": "response.incomplete" if answer.is_cut else "response.completed", "response": response}
@@ -149,8 +155,8 @@ def responses_events(answer, call, arguments, usage):
 
 def anthropic_events(answer, call, arguments, usage):
     yield {"type": "content_block_start", "index": 0, "content_block": {"type": "text", "text": answer.text}}
-    if answer.command:
-        block = {"type": "tool_use", "id": call, "name": "cmd_run", "input": {}}
+    if answer.command or answer.tool:
+        block = {"type": "tool_use", "id": call, "name": answer.tool[0] if answer.tool else "cmd_run", "input": {}}
         yield {"type": "content_block_start", "index": 1, "content_block": block}
         yield {"type": "content_block_delta", "index": 1, "delta": {"partial_json": arguments}}
     yield {"type": "message_delta", "delta": {"stop_reason": "max_tokens" if answer.is_cut else "end_turn"}, "usage": usage}
@@ -175,7 +181,7 @@ class Provider(http.server.ThreadingHTTPServer):
     def __init__(self, think, window=1_000_000):
         super().__init__(("127.0.0.1", free_port()), Handler)
         self.think, self.window, self.numbers = think, window, itertools.count()
-        self.answered, self.refused, self.billed = [], [], 0
+        self.answered, self.refused, self.billed, self.counts = [], [], 0, True
         threading.Thread(target=self.serve_forever, daemon=True).start()
 
     def model(self, api=None, **fields):
@@ -202,9 +208,10 @@ class Provider(http.server.ThreadingHTTPServer):
             self.refused.append(answer.message)
             return answer.status, answer.headers, json.dumps({"error": {"message": answer.message} | answer.fields})
         self.answered.append(request)
-        arguments = json.dumps({"command": answer.command})[: -3 if answer.is_cut else None]
+        arguments = json.dumps(answer.tool[1] if answer.tool else {"command": answer.command})[: -3 if answer.is_cut else None]
         usage = {"input_tokens": count, "output_tokens": tokens(answer.text + (answer.command or ""))}
         self.billed += sum(usage.values())
+        usage = usage if self.counts else dict.fromkeys(usage, 0)
         encode = {"chat": chat_events, "responses": responses_events, "anthropic": anthropic_events}[api]
         events = encode(answer, f"c{next(self.numbers)}", arguments, usage)
         return 200, {"content-type": "text/event-stream"}, "".join(f"data: {json.dumps(event)}\n\n" for event in events)

@@ -15,6 +15,7 @@ enum Chat {
         aether agent chat scout
         aether agent chat scout -m 'list the files in the workspace' -o json
         aether agent chat scout <task.txt
+        aether agent chat scout -m 'what is wrong with this page?' --image page.png
         git diff | aether agent chat scout -i -m 'review this'
 
       With a single message, the answer goes to standard output and tool calls go to standard error.
@@ -24,13 +25,18 @@ enum Chat {
       """,
     options: [
       .value("message", "m", "TEXT", "Send this message, print the answer and exit"),
+      .value(
+        "image", nil, "FILE", "Send this image with the message; it is stored in attachments/ in the workspace",
+        isRepeatable: true, completion: .files),
       .flag("stdin", "i", "Append standard input to the message"), .json,
     ],
     operands: [Operand("AGENT", "agent name", .optional, completion: .dynamic("kind:agents"))]
   ) { arguments in
     let (client, isJSON) = (try SocketClient(APIClient(arguments)), arguments.wantsJSON)
     if !arguments.isGiven("message"), !arguments.flag("stdin"), isatty(STDIN_FILENO) == 1 {
-      guard isatty(STDOUT_FILENO) == 1, !isJSON else { throw UsageError("--message is missing", path: arguments.path) }
+      guard isatty(STDOUT_FILENO) == 1, !isJSON, !arguments.isGiven("image") else {
+        throw UsageError("--message is missing", path: arguments.path)
+      }
       try await ChatTerminal.run(client, first: arguments.operand("AGENT"))
       return 0
     }
@@ -41,13 +47,28 @@ enum Chat {
       throw APIError.invalid("standard input", "is not text in UTF-8", accepted: "UTF-8; iconv converts to it")
     }
     let text = [arguments.value("message") ?? "", piped].filter { !$0.isEmpty }.joined(separator: "\n\n")
-    let turn = try await ask(ChatLink.prompt(text), ChatLink(name, client, followsAll: false), isQuiet: isJSON)
+    let images = try await upload(arguments.all("image"), to: name, client.client)
+    let prompt = try ChatLink.prompt(text).with(["images": images.isEmpty ? .none : .array(images)])
+    let turn = try await ask(prompt, ChatLink(name, client, followsAll: false), isQuiet: isJSON)
     if isJSON { try Output.write(turn.text(.pretty) + "\n") }
     if turn["type"] == "error" { Output.error(Readable.plain((turn["error"] ?? turn["message"]).text)) }
     return ["turn_complete": 0, "cancelled": 128 + SIGINT][turn["type"].text] ?? 1
   }
 
-  private static func ask(_ prompt: JSON, _ link: ChatLink, isQuiet: Bool) async throws -> JSON {
+  /// - Returns: their paths in the workspace.
+  private static func upload(_ files: [String], to name: String, _ client: APIClient) async throws -> [JSON] {
+    var paths: [JSON] = []
+    for (index, file) in files.enumerated() {
+      let bytes = try File.read(file, sizeMax: 10 << 20) ?? []
+      let base = file.split(separator: "/").last ?? ""
+      let path = "attachments/" + (paths.contains(.string("attachments/\(base)")) ? "\(index)-" : "") + base
+      _ = try await client.call("PUT", AgentCommands.path(name) + "/file?path=" + APIClient.segment(path), bytes: bytes)
+      paths.append(.string(path))
+    }
+    return paths
+  }
+
+  static func ask(_ prompt: JSON, _ link: ChatLink, isQuiet: Bool) async throws -> JSON {
     let state = Mutex((transcript: Transcript(), isInsideLine: false, step: JSON?.none))
     let question = PermissionPrompt(link)
     state.withLock { $0.transcript.take(prompt) }

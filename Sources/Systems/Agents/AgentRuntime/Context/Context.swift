@@ -109,7 +109,12 @@ struct Context {
     return entries.enumerated().map { index, entry in
       // What a client has sent has no number.
       guard excess > 0, entry["seq"] != nil else { return entry }
-      if let result = entry["result"] { return entry.with(["result": shortened(result, isNew: index > lastStep)]) }
+      if let result = entry["result"] {
+        let short = entry.with(["result": shortened(result, isNew: index > lastStep)])
+        guard excess > 0, case let count = entry["images"].items.count, count > 0 else { return short }
+        excess -= count * Images.equivalentBytes
+        return Images.noting("for lack of room", in: short.with(["images": .none]))
+      }
       guard let calls = entry["calls"]?.arrayValue else { return entry }
       let short = calls.map { call in
         guard call["for_client"] == nil, let members = call["args"]?.objectValue?.members else { return call }

@@ -55,7 +55,7 @@ struct Window {
   /// The most room that is kept for an answer.
   static let answerTokensMax = 8192
   /// Below that of prose and code, so that estimates are rather too high.
-  private static let bytesPerToken = 3
+  static let bytesPerToken = 3
   private static let overflowsMax = 12
 
   /// `nil` while it is unknown.

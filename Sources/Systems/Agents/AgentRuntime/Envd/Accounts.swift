@@ -76,10 +76,16 @@ struct Accounts {
   func hasUser(_ name: String) -> Bool { users.contains { $0.fields[0] == name } }
   func groupID(_ name: String) -> gid_t? { groups.first { $0.fields[0] == name }?.id }
 
-  func named(_ name: String) throws -> Account {
-    guard let user = users.first(where: { $0.fields[0] == name }), let primary = gid_t(user.fields[3]) else {
-      throw Failure(.unauthenticated, "there is no user \"\(name.prefix(80))\"; accepted: a name in /etc/passwd")
+  /// - Parameter text: `USER` or `USER:GROUP`, each a name or a number.
+  func named(_ text: String) throws -> Account {
+    let parts = text.split(separator: ":", maxSplits: 1).map(String.init)
+    let found = users.first { $0.fields[0] == parts.first } ?? users.first { $0.fields[2] == parts.first }
+    guard let user = found,
+      let primary = parts.count == 2 ? groupID(parts[1]) ?? gid_t(parts[1]) : gid_t(user.fields[3])
+    else {
+      throw Failure(.unauthenticated, "there is no user \"\(text.prefix(80))\"; accepted: a name in /etc/passwd")
     }
+    let name = user.fields[0]
     let others = groups.filter { $0.id != primary && $0.fields[3].split(separator: ",").contains(name[...]) }
     return Account(
       name: name, id: user.id, groups: [primary] + others.map(\.id), home: user.fields[5], shell: user.fields[6])

@@ -32,17 +32,18 @@ final class Command: Sendable {
   let progress: Signal
 
   init(
-    _ request: JSON, as account: Account, environment: [String: String], deadline: SuspendingClock.Instant?,
-    onEnd: @escaping @Sendable () -> Void
+    _ request: JSON, as account: Account, in usual: String = "", environment: [String: String],
+    deadline: SuspendingClock.Instant?, onEnd: @escaping @Sendable () -> Void
   ) throws {
     let process = request["process"] ?? [:]
     let (size, own) = (try Self.size(request), try process.variables("envs"))
-    let environment = environment.merging(account.variables) { $1 }.merging(own) { $1 }
-    let directory = try account.resolve(process.string("cwd") ?? "")
+    var environment = environment.merging(account.variables) { $1 }.merging(own) { $1 }
+    let directory = try account.resolve(process.string("cwd") ?? usual)
     guard Files.isDirectory(directory) else { throw Failure("cwd \(directory) does not exist, or is not a directory") }
     guard var program = try process.string("cmd"), !program.isEmpty else { throw Failure("process.cmd is missing") }
     if program == "/bin/bash", !Files.exists(program) { program = Spawned.find("bash", environment) ?? "/bin/sh" }
     let arguments = try process.strings("args")
+    Preparation.keepPath(of: &environment, for: arguments)
     (tag, hasTerminal) = (try request.string("tag"), size != nil)
     configuration = JSON.null.with([
       "cmd": process["cmd"], "args": .array(arguments.map(JSON.string)), "envs": JSON(own), "cwd": process["cwd"],

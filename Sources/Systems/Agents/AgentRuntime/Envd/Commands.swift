@@ -17,8 +17,10 @@ final class Commands: Sendable {
     guard all.withLock({ $0.count(where: \.isRunning) }) < Self.runningMax else {
       throw Failure(.resourceExhausted, "\(Self.runningMax) commands are running already")
     }
-    let environment = agent.configuration.environment
-    let command = try Command(request, as: account, environment: environment, deadline: deadline, onEnd: forgetOld)
+    let configuration = agent.configuration
+    let command = try Command(
+      request, as: account, in: configuration.e2bProcess["directory"].text, environment: configuration.environment,
+      deadline: deadline, onEnd: forgetOld)
     all.withLock { $0.append(command) }
     try command.follow(call, isStart: true, of: agent)
   }

@@ -13,6 +13,9 @@ final class Envd: Sendable {
   private let agent: Agent
   private let (commands, watchers, metrics) = (Commands(), Watchers(), Metrics())
   private let isPrepared = Mutex(false)
+  private let startup = Mutex<Startup?>(nil)
+  /// The step of a build that was started last.
+  private let step = Mutex<(id: JSON, script: Script)?>(nil)
 
   init(_ agent: Agent) {
     self.agent = agent
@@ -79,9 +82,52 @@ final class Envd: Sendable {
     }
   }
 
-  private func account(_ call: EnvdCall) throws -> Account {
+  private func account(_ call: EnvdCall) throws -> Account { try account(named: call.userName) }
+
+  private func account(named name: String?) throws -> Account {
     try prepare()
-    return try Accounts().named(call.userName ?? Account.usual)
+    return try Accounts().named(name ?? agent.configuration.e2bProcess["user"]?.stringValue ?? Account.usual)
+  }
+
+  // MARK: Templates
+
+  /// Runs the start command, unless the same one has been started since the boot.
+  func followConfiguration() throws {
+    let commands = agent.configuration.e2bProcess.with(["user": .none, "directory": .none])
+    try startup.withLock { startup in
+      guard commands != startup?.commands ?? [:] else { return }
+      startup?.stop()
+      startup = try Startup(commands) { [self] text, isLogged in
+        let configuration = agent.configuration
+        return try Script(
+          text, as: account(named: nil), in: configuration.e2bProcess["directory"]?.stringValue,
+          environment: configuration.environment
+        ) { [agent] bytes in
+          for line in isLogged ? bytes.split(separator: 10) : [] { agent.log("start command: " + line.text) }
+        }
+      }
+    }
+  }
+
+  func startupProgress() throws -> JSON {
+    try startup.withLock { $0 }?.progress(within: .seconds(10)) ?? ["isOver": true]
+  }
+
+  /// Starts the step of a build if its `id` is new, and waits a moment for its `status`.
+  func run(step request: JSON) throws -> JSON {
+    let id = request["id"] ?? .null
+    let script = try step.withLock { step in
+      if let step, step.id == id { return step.script }
+      step?.script.stop()
+      let environment = agent.configuration.environment.merging(try request.variables("environment")) { $1 }
+      let script = try Script(
+        request["command"].text, isLogin: request["isLogin"] == true, as: account(named: request.string("user")),
+        in: request.string("directory"), environment: environment)
+      step = (id, script)
+      return script
+    }
+    let status = try script.status(within: .seconds(1))
+    return JSON.null.with(["status": status.map { .whole($0) }, "output": .string(script.takeOutput().text)])
   }
 }
 

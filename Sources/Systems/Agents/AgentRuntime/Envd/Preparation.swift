@@ -7,10 +7,16 @@ struct Preparation {
   private static let spareBash = "/usr/lib/aether/bash"
   /// In PATH it comes before an image's own, which may ask for a password, and fails in a cell.
   private static let sudo = "/usr/local/bin/sudo"
+  private static let profile = "/etc/profile.d/00-aether-path.sh"
 
   let state: String
 
   var socket: String { state + "/sudo.sock" }
+
+  /// /etc/profile of most distributions replaces PATH. The file in /etc/profile.d puts it back from this variable.
+  static func keepPath(of environment: inout [String: String], for arguments: [String]) {
+    if arguments.contains("-l"), Files.exists(profile) { environment["AETHER_PATH"] = environment["PATH"] }
+  }
 
   func run() throws {
     guard access("/", W_OK) == 0 else {
@@ -26,9 +32,14 @@ struct Preparation {
     if case let accounts = Accounts(), !accounts.hasUser(Account.usual) {
       let (name, id, group) = (Account.usual, accounts.freeID, accounts.groupID(Account.usual))
       if group == nil { try append("\(name):x:\(id):", to: "/etc/group") }
-      try append("\(name):x:\(id):\(group ?? id)::/home/\(name):\(shell)", to: "/etc/passwd")
+      // With x, su would look for it in /etc/shadow.
+      try append("\(name):*:\(id):\(group ?? id)::/home/\(name):\(shell)", to: "/etc/passwd")
     }
     for account in try ["root", Account.usual].map(Accounts().named) { try account.makeDirectories(account.home) }
+    if Files.isDirectory(Self.profile.parent), !Files.exists(Self.profile) {
+      let text = "[ -z \"${AETHER_PATH-}\" ] || PATH=$AETHER_PATH\nunset AETHER_PATH\n"
+      try Files.replace(Self.profile, with: Array(text.utf8), mode: 0o644, durable: false)
+    }
 
     let program = Files.runningExecutable() ?? "aether-agent"
     let script = Array("#!/bin/sh\nexec \(program) sudo \(socket) \"$@\"\n".utf8)

@@ -19,9 +19,13 @@ final class Child {
   /// What it left in its pipes, which hold 1 MiB at most, is read before its exit is reported.
   private var readsAfterExit = 0
 
-  init(_ words: [String], in directory: String, environment: [String: String]) throws {
+  init(_ words: [String], in directory: String, environment: [String: String], as account: Account? = nil) throws {
     let pipes = try [true, false, false].map(Stream.pipe)
-    let spawned = try Spawned(words, in: directory, environment: environment, on: pipes.map(\.theirs))
+    // Programs open them again, as /dev/stdout.
+    if let account { for pipe in pipes { fchown(pipe.theirs.descriptor.raw, account.id, account.groups[0]) } }
+    let spawned = try Spawned(
+      words, in: directory, environment: environment, on: pipes.map(\.theirs), user: account?.id ?? 0,
+      groups: account?.groups ?? [])
     (pid, process) = (spawned.pid, spawned.process)
     (input, outputs) = (pipes[0].ours, [pipes[1].ours, pipes[2].ours])
   }

@@ -60,12 +60,16 @@ struct AnthropicDialect: ModelDialect {
       json.text.allSatisfy(\.isWhitespace) ? [] : [["type": "text", "text": json ?? ""]]
     }
     func word(_ json: JSON?) -> JSON { .string(Tool.wireName(json.text)) }
+    let images = entry["images"].items.map { image -> JSON in
+      ["type": "image", "source": ["type": "base64", "media_type": image["type"] ?? "", "data": image["data"] ?? ""]]
+    }
     switch entry["type"].text {
-    case "prompt": return text(entry["prompt"])
+    case "prompt": return images + text(entry["prompt"])
     case "tool_complete":
+      let content = images.isEmpty ? entry["result"] ?? "" : .array(text(entry["result"]) + images)
       return [
         [
-          "type": "tool_result", "tool_use_id": word(entry["tool_id"]), "content": entry["result"] ?? "",
+          "type": "tool_result", "tool_use_id": word(entry["tool_id"]), "content": content,
           "is_error": entry["is_error"] ?? false,
         ]
       ]

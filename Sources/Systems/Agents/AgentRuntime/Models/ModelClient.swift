@@ -14,6 +14,7 @@ final class ModelClient {
   private let agent: Agent
   private let known: ModelProfile
   private var quirks: Set<ModelProfile.Quirk>
+  private var refusedImages: [String]
   private var answerCount = 0
 
   init(_ agent: Agent) {
@@ -22,6 +23,7 @@ final class ModelClient {
     let conversation = agent.state.withLock { $0.conversation }
     known = conversation.profile.of(settings)
     quirks = known.quirks
+    refusedImages = known.refusedImages
     window = Window(tokens: known.window, count: conversation.tokenCount)
   }
 
@@ -30,16 +32,16 @@ final class ModelClient {
   /// - Parameter includingWindow: not for what a client's own request has provoked.
   func remember(includingWindow: Bool) throws {
     let profile = ModelProfile(
-      model: known.model, window: includingWindow ? window.tokens : known.window, quirks: quirks)
+      model: known.model, window: includingWindow ? window.tokens : known.window, quirks: quirks,
+      refusedImages: refusedImages.suffix(64))
     if profile != known { try agent.add(profile.json.with(["type": "profile"])) }
   }
 
+  /// Whether the window is what it was known to be, and no guess from a refusal.
+  var isWindowConfirmed: Bool { window.tokens == known.window }
+
   /// Counts the tokens of an answer that does not become a step.
-  func bill(_ reply: ModelReply) throws {
-    try agent.add([
-      "type": "spent", "input_tokens": .integer(reply.inputTokens), "output_tokens": .integer(reply.outputTokens),
-    ])
-  }
+  func bill(_ reply: ModelReply) throws { try agent.add(reply.usage.with(["type": "spent"])) }
 
   /// - Throws: an ``Overflow`` if the request must be smaller.
   func ask(_ request: ModelRequest, onAttempt: () -> Void, emit: (Delta) throws -> Void) throws -> ModelReply {
@@ -49,13 +51,22 @@ final class ModelClient {
     while true {
       onAttempt()
       var failure: Failure
+      var request = request
+      request.entries = Images(of: agent).loaded(into: request.entries, without: refusedImages)
       do {
         return try send(request, emit: emit)
       } catch let refusal as Refusal {
-        if let overflow = refusal.overflow { throw overflow }
+        let image = request.entries.flatMap { $0["images"].items }.last
+        if let overflow = refusal.overflow, image == nil || !refusal.isAboutBytes { throw overflow }
         let quirk = refusal.quirk(of: request.settings)
         if let quirk, quirks.insert(quirk).inserted { continue }
         failure = refusal.failure(blamesClient: request.prompt["messages"] != nil)
+        // The older ones were taken, or are found out in turn. That is remembered only if it helps.
+        if let image, refusal.mayBeAboutImage {
+          refusedImages.append(image["sha256"].text)
+          try agent.add(["type": "notice", "text": .string("the model does not get an image: \(failure)")])
+          continue
+        }
       } catch {
         let broken = Failure("the connection to the model has failed: \(error)", code: "model_error", retryAfter: .zero)
         failure = error as? Failure ?? broken
@@ -70,6 +81,7 @@ final class ModelClient {
         throw failure
       }
       try agent.add(["type": "retry", "reason": .string(failure.description)])
+      if let turn = agent.state.withLock({ $0.conversation.open.first }) { try Budget(agent.configuration).check(turn) }
       try agent.cancel.pause(pause)
       backoff = min(backoff * 2, Self.pauseMax)
     }
@@ -117,7 +129,33 @@ final class ModelClient {
       throw Refusal(response.status, headers: headers, body: (try? response.collect(upTo: 64 << 10)) ?? [])
     }
     answerCount += 1
+    var outputBytes = 0
+    /// Providers charge also for answers that they do not count, or that break off before the count.
+    func counted(_ given: ModelReply) -> ModelReply {
+      var reply = given
+      let answerBytes = reply.calls.reduce(outputBytes) { $0 + $1.arguments.utf8.count }
+      if reply.inputTokens <= 0 { reply.estimatedTokens += Int64(window.estimate(bytes: request.byteCount)) }
+      if reply.outputTokens <= 0 { reply.estimatedTokens += Int64(answerBytes / Window.bytesPerToken) }
+      return reply
+    }
+    do {
+      try read(response, into: &dialect, from: request.settings["url"].text) { delta in
+        switch delta {
+        case .text(let text), .thinking(let text): outputBytes += text.utf8.count
+        }
+        try emit(delta)
+      }
+    } catch {
+      if outputBytes > 0 || !dialect.reply.calls.isEmpty { try bill(counted(dialect.reply)) }
+      throw error
+    }
+    return counted(dialect.reply)
+  }
 
+  private func read(
+    _ response: Incoming, into dialect: inout some ModelDialect, from url: String, emit: (Delta) throws -> Void
+  ) throws {
+    let headers = response.message.response?.headers ?? [:]
     func take(_ data: [UInt8]) throws {
       guard let event = try? JSON.parse(data) else {
         throw Failure("the model has sent this instead of JSON: \(data.prefix(200).text)", code: "model_error")
@@ -128,20 +166,19 @@ final class ModelClient {
     guard headers["content-type"]?.lowercased().hasPrefix("text/event-stream") == true else {
       try take(response.collect(upTo: Lines.bytesMax))
       guard dialect.reply.isComplete else {
-        throw Failure("the response of \(request.settings["url"].text) is not a model response", code: "model_error")
+        throw Failure("the response of \(url) is not a model response", code: "model_error")
       }
-      return dialect.reply
+      return
     }
     var events = EventStream()
     while !events.hasEnded {
       for data in try events.add(response.next()) {
-        if data.elementsEqual("[DONE]".utf8) { return dialect.reply }
+        if data.elementsEqual("[DONE]".utf8) { return }
         try take(data)
       }
     }
     guard dialect.reply.isComplete else {
       throw Failure("the model's response was cut off", code: "model_error", retryAfter: .zero)
     }
-    return dialect.reply
   }
 }

@@ -17,6 +17,8 @@ struct ModelProfile: Equatable {
   /// In tokens.
   var window: Int?
   var quirks: Set<Quirk> = []
+  /// The digests of the last images that the model has not taken.
+  var refusedImages: [String] = []
 
   /// This one, or a new one if the settings have changed.
   func of(_ settings: JSON) -> ModelProfile {
@@ -30,6 +32,7 @@ struct ModelProfile: Equatable {
     JSON.null.with([
       "model": model, "window": window.map { .integer(Int64($0)) },
       "quirks": .array(quirks.map(\.rawValue).sorted().map(JSON.string)),
+      "refused_images": refusedImages.isEmpty ? .none : .array(refusedImages.map(JSON.string)),
     ])
   }
 }
@@ -39,5 +42,6 @@ extension ModelProfile {
     model = json["model"] ?? []
     window = json["window"]?.integerValue.map(Int.init).flatMap(Window.plausible)
     quirks = Set(json["quirks"].words.compactMap(Quirk.init))
+    refusedImages = json["refused_images"].words
   }
 }

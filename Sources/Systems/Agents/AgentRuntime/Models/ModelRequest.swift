@@ -56,6 +56,7 @@ struct ModelRequest {
     var count = 0
     for entry in entries {
       count += framingBytes + (entry["prompt"] ?? entry["text"] ?? entry["result"]).text.utf8.count
+      count += entry["images"].items.count * Images.equivalentBytes
       for call in entry["calls"].items { count += framingBytes + (call["args"]?.bytes().count ?? 0) }
     }
     return count
@@ -76,11 +77,20 @@ struct ModelReply {
   var calls: [Call] = []
   var inputTokens: Int64 = 0
   var outputTokens: Int64 = 0
+  /// For what the provider has not counted.
+  var estimatedTokens: Int64 = 0
   /// What the provider wants back with the step: its reasoning.
   var opaque: JSON?
   /// Why it has ended, in the provider's word.
   var stopReason: String?
 
+  /// As fields of an entry.
+  var usage: JSON {
+    JSON.null.with([
+      "input_tokens": .integer(inputTokens), "output_tokens": .integer(outputTokens),
+      "estimated_tokens": estimatedTokens > 0 ? .integer(estimatedTokens) : .none,
+    ])
+  }
   var isComplete: Bool { stopReason != nil }
   var isCut: Bool {
     ["length", "max_tokens", "max_output_tokens", "model_context_window_exceeded"].contains(stopReason)

@@ -9,7 +9,7 @@ final class ModelStep {
   private let number: Int64
   private let turn: Conversation.Turn
   private let client: ModelClient
-  /// Its summary enters the record only with an answer, so that a request that fails anyway costs no history.
+  /// Its summary enters the record only after the request, so that one that never fits costs no history.
   private var context: Context
   /// What clients have got of this step, and how much of that the present attempt has repeated.
   private var sent: [UInt8]
@@ -37,6 +37,10 @@ final class ModelStep {
         guard let smaller = try smallerRequest(than: request, after: overflow) else { throw overflow.failure }
         request = smaller
         continue
+      } catch {
+        // The next turn would pay for the same summary again.
+        if client.isWindowConfirmed { try recordCompaction(after: earlier) }
+        throw error
       }
       // Servers such as llama.cpp do not refuse a request that leaves too little room, but end the answer early.
       if exchange(&mayAskAgain, with: false), let overflow = Overflow(reply, to: request, in: client.window),
@@ -47,9 +51,13 @@ final class ModelStep {
         continue
       }
       if !reply.isCut { try client.remember(includingWindow: !turn.isApart) }
-      if context.compaction != earlier { try agent.add(context.compaction.json.with(["type": "compacted"])) }
+      try recordCompaction(after: earlier)
       return try end(reply, request)
     }
+  }
+
+  private func recordCompaction(after earlier: Compaction) throws {
+    if context.compaction != earlier { try agent.add(context.compaction.json.with(["type": "compacted"])) }
   }
 
   private func smallerRequest(than refused: ModelRequest, after overflow: Overflow) throws -> ModelRequest? {
@@ -123,9 +131,8 @@ final class ModelStep {
       try agent.add(["type": "notice", "text": .string(text)])
     }
     try agent.add(
-      JSON.null.with([
+      reply.usage.with([
         "type": "step_end", "text": .string(sent.text), "calls": .array(goesOn ? calls : []), "opaque": reply.opaque,
-        "input_tokens": .integer(reply.inputTokens), "output_tokens": .integer(reply.outputTokens),
         "input_bytes": count.map { .integer(Int64($0.bytes)) },
       ]))
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }

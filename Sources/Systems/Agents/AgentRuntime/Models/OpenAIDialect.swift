@@ -17,7 +17,7 @@ struct OpenAIDialect: ModelDialect {
     // OpenAI's newer models refuse the older name, which is the only one that many other servers know.
     let isOpenAI = [".openai.com", ".azure.com"].contains { settings["url"].text.contains($0) }
     let limit = isOpenAI || request.quirks.contains(.needsCompletionTokens) ? "max_completion_tokens" : "max_tokens"
-    let messages = request.entries.compactMap { Self.message($0, request.quirks) }
+    let messages = Self.messages(request.entries, request.quirks)
     let body = request.options.with(["max_tokens": .none]).with([
       "model": settings["name"], "messages": .array(system + messages),
       "tools": tools.isEmpty ? .none : .array(tools.map { ["type": "function", "function": $0] }),
@@ -28,10 +28,30 @@ struct OpenAIDialect: ModelDialect {
     return ("/chat/completions", [:], body)
   }
 
+  /// Only users can send images, so those of tools follow the last result of their step.
+  private static func messages(_ entries: [JSON], _ quirks: Set<ModelProfile.Quirk>) -> [JSON] {
+    var (all, waiting) = ([JSON](), [JSON]())
+    for (index, entry) in entries.enumerated() {
+      if let message = message(entry, quirks) { all.append(message) }
+      guard entry["type"] == "tool_complete" else { continue }
+      waiting += entry["images"].items
+      guard !waiting.isEmpty, entries[(index + 1)...].first?["type"] != "tool_complete" else { continue }
+      all.append(["role": "user", "content": content("The images of these results:", exchange(&waiting, with: []))])
+    }
+    return all
+  }
+
+  private static func content(_ text: JSON, _ images: [JSON]) -> JSON {
+    let parts = images.map { image -> JSON in ["type": "image_url", "image_url": ["url": Images.url(of: image)]] }
+    return parts.isEmpty ? text : .array([["type": "text", "text": text]] + parts)
+  }
+
   private static func message(_ entry: JSON, _ quirks: Set<ModelProfile.Quirk>) -> JSON? {
     switch entry["type"].text {
     case "system": return ["role": "system", "content": entry["text"] ?? ""]
-    case "prompt": return JSON.null.with(["role": "user", "content": entry["prompt"] ?? "", "name": entry["name"]])
+    case "prompt":
+      let content = content(entry["prompt"] ?? "", entry["images"].items)
+      return JSON.null.with(["role": "user", "content": content, "name": entry["name"]])
     case "tool_complete":
       return ["role": "tool", "tool_call_id": entry["tool_id"] ?? "", "content": entry["result"] ?? ""]
     case "step_end":

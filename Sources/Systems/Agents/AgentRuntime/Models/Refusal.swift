@@ -77,6 +77,14 @@ struct Refusal: Error {
       tokens: number("n_prompt_tokens", after: Self.beforeCount))
   }
 
+  var isAboutBytes: Bool { code == 413 && !words.contains("token") }
+
+  /// Servers for text alone refuse the form of the message, in any words. llama.cpp names the cause, with status 500.
+  var mayBeAboutImage: Bool {
+    [400, 413, 415, 422].contains(code) && !Self.creditPhrases.contains(where: words.contains)
+      || [404, 500].contains(code) && words.contains("image")
+  }
+
   /// A way to make the same request that the server may accept. Options of the user are never dropped.
   func quirk(of settings: JSON) -> ModelProfile.Quirk? {
     guard [400, 404, 422].contains(code) else { return nil }

@@ -44,11 +44,18 @@ struct ResponsesDialect: ModelDialect {
   }
 
   private func items(of entry: JSON, withReasoning: Bool) -> [JSON] {
+    func content(_ field: String) -> JSON {
+      let images = entry["images"].items.map { image -> JSON in
+        ["type": "input_image", "image_url": Images.url(of: image), "detail": "auto"]
+      }
+      let text = entry[field] ?? ""
+      return images.isEmpty ? text : .array([["type": "input_text", "text": text]] + images)
+    }
     switch entry["type"].text {
     case "system": return [["role": "system", "content": entry["text"] ?? ""]]
-    case "prompt": return [["role": "user", "content": entry["prompt"] ?? ""]]
+    case "prompt": return [["role": "user", "content": content("prompt")]]
     case "tool_complete":
-      return [["type": "function_call_output", "call_id": entry["tool_id"] ?? "", "output": entry["result"] ?? ""]]
+      return [["type": "function_call_output", "call_id": entry["tool_id"] ?? "", "output": content("result")]]
     case "step_end":
       let text: [JSON] = entry["text"].text.isEmpty ? [] : [["role": "assistant", "content": entry["text"] ?? ""]]
       let calls = entry["calls"].items.map { call -> JSON in

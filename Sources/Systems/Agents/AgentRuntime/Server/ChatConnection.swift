@@ -80,7 +80,9 @@ final class ChatConnection {
       case "prompt", "user_message", "conversation":
         if dialect == .stream, message["type"] == "user_message" { dialect = .chat }
         let (turn, start) = try agent.submit(
-          message["type"] == "conversation" ? History.prompt(message, in: agent) : ChatProtocol.prompt(message))
+          message["type"] == "conversation"
+            ? History.prompt(message, in: agent)
+            : agent.attach(imagesOf: message, to: ChatProtocol.prompt(message)))
         if turns?.isEmpty == false, turns?.contains(turn) == false, start < offset {
           try replay(turn, from: start)
         } else {

@@ -62,3 +62,25 @@ enum ChatProtocol: String {
     ])
   }
 }
+
+extension Agent {
+  private static let promptImagesMax = 8
+
+  /// Adds the images that a client's message names by their paths in the workspace to the entry of its prompt.
+  func attach(imagesOf message: JSON, to prompt: JSON) throws -> JSON {
+    guard let given = message["images"], ![.null, []].contains(given) else { return prompt }
+    guard case let paths = Optional(given).words, (1...Self.promptImagesMax).contains(paths.count),
+      paths.count == given.arrayValue?.count
+    else { throw Failure("images must be a list of up to \(Self.promptImagesMax) paths in the workspace") }
+    guard configuration.usesProvider else {
+      throw Failure("images need an agent with a model of openai or anthropic, and without spec.speaks")
+    }
+    let workspace = try Workspace(prompt["workspace"]?.stringValue, of: self)
+    let images = try paths.map { path in
+      do { return try Images(of: self).keep(Tool.contents(of: workspace.resolve(path))) } catch {
+        throw Failure("images has \(path.prefix(200)): \(error)")
+      }
+    }
+    return prompt.with(["images": .array(images)])
+  }
+}

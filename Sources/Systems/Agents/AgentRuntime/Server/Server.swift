@@ -9,6 +9,8 @@ import System
 /// Only the node and the agent's own programs can reach it, so it authenticates nobody.
 public struct Server {
   private let agent: Agent
+  private let envd: Envd
+  private let forwards: Forwards
   private let request: Incoming
   private let head: HTTPRequestHead
 
@@ -22,12 +24,13 @@ public struct Server {
     setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files)
     let agent = try Agent(directory: state)
     let envd = Envd(agent)
+    let forwards = Forwards(agent)
     _ = try Worker.start(agent)
     if let configuration { try agent.configure(configuration) }
     Stream.accept(from: listener) { stream in
       guard let request = try? Incoming(.requests, from: stream), let head = request.message.request else { return }
       if head.path.hasPrefix(Envd.prefix + "/") { return envd.serve(request, head) }
-      Server(agent: agent, request: request, head: head).serve()
+      Server(agent: agent, envd: envd, forwards: forwards, request: request, head: head).serve()
     }
   }
 
@@ -61,10 +64,19 @@ public struct Server {
       get throws { try Workspace(head.query("workspace").first, of: agent, creates: head.method == .put) }
     }
     switch (head.method, head.path) {
+    case (.get, "/health") where head.query == "features": try respond(["forwards": true])
     case (.get, "/health"): try respond(agent.health(takesLogs: head.query == "logs"))
     case (.put, "/configuration"):
-      try agent.configure(JSON.parse(request.collect(upTo: 4 << 20)))
+      let configuration = try JSON.parse(request.collect(upTo: 4 << 20))
+      forwards.apply(configuration)
+      try agent.configure(configuration)
+      try envd.followConfiguration()
       try respond(agent.health(takesLogs: true))
+    case (.put, "/forwards"):
+      forwards.apply(try JSON.parse(request.collect(upTo: 1 << 20)))
+      try respond(["destinations": .array(forwards.destinations.map(JSON.string))])
+    case (.get, "/startup"): try respond(envd.startupProgress())
+    case (.post, "/step"): try respond(envd.run(step: JSON.parse(request.collect(upTo: 4 << 20))))
     case (.get, "/rehearsal"): try rehearse()
     case (.get, "/tools"): try respond(["items": .array(Tool.enabled(by: agent.configuration).map(\.json))])
     case (.get, "/record"):
@@ -84,7 +96,9 @@ public struct Server {
       try agent.declare(task: Workspace.checked(head.query("name").first ?? "", "name"), for: .seconds(seconds))
       agent.sendHeartbeat()
       try respond([:])
-    case (.get, "/ports"): try respond(["items": .array(Self.listeningPorts.map { .integer($0) })])
+    case (.get, "/ports"):
+      let own = Self.listeningPorts.filter { port in !forwards.destinations.contains { $0.hasSuffix(":\(port)") } }
+      try respond(["items": .array(own.map { .integer($0) })])
     case (.get, "/files"): try respond(["items": .array(workspace.list(path))])
     case (.get, "/file"): try respond(file: workspace.resolve(path))
     case (.put, "/file"):

@@ -19,13 +19,18 @@ extension Tool {
       return names.isEmpty ? "(no files)" : names.joined(separator: "\n")
     },
     Tool(
-      "fs.read", "Read a text file. The middle of a long text is left out; read that by lines.",
+      "fs.read", "Read a text file or look at an image. The middle of a long text is left out; read that by lines.",
       [
         path, .optional("line", "integer", "The first line, from 1"),
         .optional("count", "integer", "How many lines, at least 1"),
       ]
     ) { call in
-      try text(of: call.workspace.resolve(call["path"].text)).split(separator: 10, omittingEmptySubsequences: false)
+      let bytes = try contents(of: call.workspace.resolve(call["path"].text))
+      if let type = Images.mediaType(of: bytes), call.agent.configuration.usesProvider {
+        try call.show(bytes)
+        return "[\(type), \(bytes.count) bytes]"
+      }
+      return try text(of: bytes).split(separator: 10, omittingEmptySubsequences: false)
         .dropFirst(Int(call["line"]?.integerValue ?? 1) - 1).prefix(Int(call["count"]?.integerValue ?? 1 << 40)).map(
           \.text
         ).joined(separator: "\n")
@@ -60,8 +65,7 @@ extension Tool {
   }
 
   /// As UTF-8, also from UTF-16 with a byte order mark. Other bytes are taken for Windows-1252.
-  private static func text(of path: String) throws -> [UInt8] {
-    let bytes = try contents(of: path)
+  private static func text(of bytes: [UInt8]) throws -> [UInt8] {
     if bytes.count > 3, bytes[2...3] != [0, 0], let high = [[0xfe, 0xff], [0xff, 0xfe]].firstIndex(of: bytes[..<2]) {
       let units = stride(from: 2, to: bytes.count - 1, by: 2).map {
         UInt16(bytes[$0 + high]) << 8 | UInt16(bytes[$0 + 1 - high])
@@ -112,7 +116,7 @@ extension Tool {
         waiting += try Files.names(in: path).filter { $0 != ".git" }.sorted(by: >).map { "\(path)/\($0)" }
       }
       // Whatever is not a text file is passed over.
-      guard let text = try? text(of: path) else { continue }
+      guard let text = try? text(of: contents(of: path)) else { continue }
       for (index, line) in text.split(separator: 10, omittingEmptySubsequences: false).enumerated()
       where found.count <= matchesMax && regexec(&pattern, line.dropLast(line.last == 13 ? 1 : 0).text, 0, nil, 0) == 0
       {

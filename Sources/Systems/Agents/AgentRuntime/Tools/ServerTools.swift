@@ -1,3 +1,4 @@
+import Bytes
 import HTTP
 import JSON
 
@@ -38,7 +39,13 @@ extension Tool {
     Tool(name, summary, schema: schema) { call in
       let result = try ask(["name": .string(name), "arguments": call.arguments], for: call.agent)
       if result["isError"] == true { throw Failure(result["text"].text) }
-      return result["text"].text
+      var text = result["text"].text
+      for image in call.agent.configuration.usesProvider ? result["images"].items : [] {
+        // Of one in another format, the note says that it is not shown.
+        guard (try? call.show(Base64.decode(image["data"].text))) != nil else { continue }
+        text.replace(image["note"].text, with: "[image]", maxReplacements: 1)
+      }
+      return text
     }
   }
 

@@ -20,6 +20,8 @@ struct Tool: Sendable {
     var id: JSON
     var arguments: JSON
     var workspace: Workspace
+    /// Shows the model an image with the result.
+    var show: ([UInt8]) throws -> Void = { _ in }
 
     var agent: Agent { workspace.agent }
     subscript(name: String) -> JSON? { arguments[name].flatMap { $0.isNull ? .none : $0 } }
@@ -66,7 +68,7 @@ struct Tool: Sendable {
       ? "_" : String(name.prefix(64).map { $0.isASCII && ($0.isLetter || $0.isNumber || $0 == "-") ? $0 : "_" })
   }
 
-  static func run(_ json: JSON, in workspace: Workspace) throws -> String {
+  static func run(_ json: JSON, in workspace: Workspace) throws -> (text: String, images: [JSON]) {
     let (name, configuration) = (json["name"].text, workspace.agent.configuration)
     guard
       let tool = enabled(by: configuration).first(where: { $0.name == name }) ?? served(named: name, by: configuration)
@@ -78,7 +80,10 @@ struct Tool: Sendable {
       throw Failure("the call reached the limit of tokens for one answer and was not run; send less at a time")
     }
     guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
-    let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace)
+    var images: [JSON] = []
+    let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace) {
+      images.append(try Images(of: workspace.agent).keep($0))
+    }
     if let names = tool.parameters?.map(\.name), let unknown = arguments.names.first(where: { !names.contains($0) }) {
       throw Failure("there is no argument \(unknown); accepted: \(names.joined(separator: ", "))")
     }
@@ -90,7 +95,8 @@ struct Tool: Sendable {
       default: throw Failure("the argument \(parameter.name) must be of type \(parameter.type): \(parameter.summary)")
       }
     }
-    return try tool.body(call)
+    let text = try tool.body(call)
+    return (text, images)
   }
 
   /// The start and the end of a long text.

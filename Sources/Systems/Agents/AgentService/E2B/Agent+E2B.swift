@@ -7,6 +7,7 @@ import Model
 import NodeAPI
 import Store
 import Synchronization
+import System
 
 /// What the node holds in memory for an agent that is a sandbox of E2B's API.
 package struct E2BState {
@@ -18,6 +19,9 @@ package struct E2BState {
 
   var timer: (endsAt: Timestamp, task: Task<Void, any Error>)?
   package var samples: [Sample] = []
+  var calls = TokenBucket()
+  /// The start or wake after which its start command was last waited for.
+  var readySince: Timestamp?
 }
 
 /// The timeout, tokens and metrics of a sandbox.
@@ -25,6 +29,7 @@ extension Agent {
   package enum Token: String { case envd, traffic }
 
   private static let samplesMax = 120
+  private static let delayMax = Duration.seconds(10)
 
   package var sandbox: E2BSandbox? { isErased ? nil : E2BSandbox(resource) }
 
@@ -108,6 +113,43 @@ extension Agent {
       if isLeaving { throw E2BSandbox.missing(key.name) }
       if life.state == .error { throw APIError(.failedPrecondition, life.message(facts)) }
       return life.isSettled
+    }
+  }
+
+  // MARK: Calls
+
+  /// Delays a call into the sandbox that exceeds the rate, and refuses one that would wait too long.
+  package func pace(perSecond: Double, burst: Double) async throws {
+    var bucket = e2b.calls
+    let delay = bucket.reserve(perSecond: perSecond, burst: burst, now: SystemClock.monotonic)
+    guard delay <= Self.delayMax else {
+      throw APIError(
+        .rateLimited, "more than \(Int(perSecond)) calls per second to this sandbox", retryAfterSeconds: 1)
+    }
+    e2b.calls = bucket
+    if delay > .zero { try await Task.sleep(for: delay) }
+  }
+
+  /// Waits until the ready command of its template has succeeded, unless that was waited for since it started.
+  ///
+  /// - Throws: why the start command has failed, to the first caller.
+  package func untilStartCommandIsReady(_ lease: Lease) async throws {
+    guard spec.fields.e2bProcess?.only(.start, .ready).object.isEmpty == false else { return }
+    while case let since = upSince, e2b.readySince != since {
+      let answer = try await lease.run { try await lease.link.call(.get, "/startup") }
+      if answer["isOver"] == true { e2b.readySince = since }
+      if let failure = answer["failure"]?.stringValue { throw APIError(.failedPrecondition, failure.printable(3000)) }
+    }
+  }
+
+  /// For a sandbox that has started before. Its files and other ports must stay within reach if the command hangs or
+  /// fails now; its log tells of that.
+  package func awaitStartCommandBriefly(_ lease: Lease) async {
+    guard spec.fields.e2bProcess != nil, case let since = upSince, e2b.readySince != since else { return }
+    do { try await within(.seconds(45)) { try await self.untilStartCommandIsReady(lease) } } catch {
+      guard !Task.isCancelled else { return }
+      e2b.readySince = since
+      journal.add("its start command is not ready: \(error.reason)", level: "warn")
     }
   }
 

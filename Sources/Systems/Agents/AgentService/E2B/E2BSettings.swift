@@ -1,3 +1,5 @@
+import Egress
+import Gateway
 import Identity
 import JSON
 import Model
@@ -8,6 +10,14 @@ package struct E2BSettings: Sendable {
   package private(set) var size: JSON = [:]
   /// The hosts that stand for E2B's access to the Internet.
   package private(set) var egress: [String] = []
+  /// Whole rules, which the node applies for every owner: their secrets are the daemon's own.
+  private var shared: [Endpoint] = []
+  /// Of all sandboxes, and of the steps of builds.
+  package private(set) var environment: [String: String] = [:]
+  /// What the built-in templates are built from; `nil`: they are not built.
+  package private(set) var baseImage: String? = "debian:13-slim"
+  /// As for the image builder.
+  package private(set) var buildNetwork = "default"
   /// Images by the names of templates.
   package private(set) var templates: [String: String] = [:]
   /// Ports of sandboxes have the names below it.
@@ -21,7 +31,16 @@ package struct E2BSettings: Sendable {
       "isolation": reader.optional("isolation"), "memory": reader.optional("memory"), "cpu": reader.optional("cpu"),
       "disk": reader.optional("disk"),
     ])
-    egress = try reader.stringArray("egress")
+    let rules = try reader.array("egress").map { $0.stringValue == nil ? $0 : ["host": $0] }
+    let isPlain = { (rule: JSON) in rule.objectValue?.count == 1 }
+    egress = rules.filter(isPlain).map { $0["host"].text }
+    shared = rules.filter { !isPlain($0) }.map(Endpoint.init)
+    environment = try reader.stringMap("environment")
+    if let image = try reader.optionalString("baseImage") { baseImage = image == "none" ? nil : image }
+    buildNetwork = try reader.optionalString("buildNetwork") ?? buildNetwork
+    guard ["default", "host", "none"].contains(buildNetwork) else {
+      throw .invalid(reader.path("buildNetwork"), "is \"\(buildNetwork.prefix(80))\"", accepted: "default, host, none")
+    }
     templates = try reader.stringMap("templates")
     domain = try reader.optionalString("domain")?.lowercased() ?? domain
     try reader.refuseUnknown()
@@ -29,7 +48,8 @@ package struct E2BSettings: Sendable {
       throw .invalid(
         reader.path("domain"), "is \"\(domain.prefix(80))\"", accepted: "a name with a dot, such as sandboxes.example")
     }
-    try Self.check(size.with(["egress": Self.rules(egress)]), from: "spec", as: path)
+    try Self.check(size.with(["egress": .array(rules), "environment": variables]), from: "spec", as: path)
+    if let baseImage { try Self.check(["image": .string(baseImage)], from: "spec.image", as: reader.path("baseImage")) }
     for (name, image) in templates {
       try Self.check(["image": .string(image)], from: "spec.image", as: reader.path("templates.\(name)"))
     }
@@ -37,6 +57,16 @@ package struct E2BSettings: Sendable {
 
   /// As `spec.egress`.
   package static func rules(_ hosts: [String]) -> JSON { .array(hosts.map { ["host": .string($0)] }) }
+
+  /// As `spec.environment`.
+  package var variables: JSON { .object(JSONObject(environment.sorted(by: <).map { ($0, .string($1)) })) }
+
+  /// As in `spec.e2bEgress`.
+  package var sharedHosts: [String] { shared.map(\.host) }
+
+  func sharedRules(for hosts: [String]) throws(APIError) -> [EgressRule] {
+    try EgressRule.all(shared.filter { hosts.contains($0.host) }, "agents.e2b.egress", owner: Access.ownAccount)
+  }
 
   /// Only this machine finds such names.
   package var isDomainLocal: Bool { domain.hasSuffix(".localhost") }

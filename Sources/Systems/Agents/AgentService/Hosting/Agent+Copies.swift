@@ -1,5 +1,6 @@
 import Model
 import NodeAPI
+import Synchronization
 
 /// Forks, checkpoints and rollbacks. Each is a copy of a sandbox, so files, processes and the record go together.
 extension Agent {
@@ -27,20 +28,20 @@ extension Agent {
     }
     try await host.discarding(id) {
       try await host.copy(source.id, to: id)
-      try keep(Kept.Copy(id: id, boot: source.boot, takenAt: Timestamp.now().milliseconds))
+      try keep(Kept.Copy(id: id, boot: source.boot, takenAt: Timestamp.now().milliseconds, diskBytes: source.diskBytes))
     }
   }
 
   /// - Returns: a sandbox for another agent.
   package func fork(_ checkpoint: String?) async throws -> (Kept.Copy, Kept.Lineage) {
     let id = Templates.newID()
-    let boot = try checkpoint.map { try self.checkpoint(named: $0).boot }
+    let made = Mutex(Kept.Copy())
     try await perform(.copy) { agent in
       try await agent.copy(checkpoint == nil ? agent.record.sandbox : agent.checkpoint(named: checkpoint), as: id) {
-        _ in
+        copy in made.withLock { $0 = copy }
       }
     }
-    return (Kept.Copy(id: id, boot: boot ?? facts.boot), record.lineage ?? .init())
+    return (made.withLock { $0 }, record.lineage ?? .init())
   }
 
   /// Replaces one of that name.
@@ -55,7 +56,9 @@ extension Agent {
       try await agent.copy(agent.record.sandbox) { copy in
         try agent.save { record in
           record.discard(checkpoint: name)
-          record.checkpoints.append(Kept.Copy(id: copy.id, boot: copy.boot, name: name, takenAt: copy.takenAt))
+          var named = copy
+          named.name = name
+          record.checkpoints.append(named)
         }
       }
       agent.journal.add("checkpoint \(name) taken")

@@ -27,9 +27,14 @@ extension Agent: EgressDelegate {
 
   /// If it throws, nothing is allowed.
   func updateRules(of server: EgressProxy?) throws {
-    guard let server, case let rules = try spec.egressRules(owner: key.owner) + [model(spec).rule].compactMap(\.self),
-      rules != server.rules
-    else { return }
+    guard let server else { return }
+    // First, so that a plain rule for the same host does not hide one.
+    let shared = try fleet.settings.e2b.sharedRules(for: spec.fields.isForE2B ? spec.fields.e2bEgress : [])
+    let rules = try shared + spec.egressRules(owner: key.owner) + [model(spec).rule].compactMap(\.self)
+    guard rules != server.rules else { return }
+    for host in spec.fields.e2bEgress where !fleet.settings.e2b.sharedHosts.contains(host) {
+      journal.add("agents.e2b.egress of this node has no rule for \(host)", from: .egress, level: "warn")
+    }
     do { server.replace(rules, authority: rules.contains { $0.credential != nil } ? try authority() : nil) } catch {
       server.replace([], authority: nil)
       throw error

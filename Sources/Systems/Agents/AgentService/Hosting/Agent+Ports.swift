@@ -12,6 +12,7 @@ extension AgentService: PortProvider {
     guard port != RuntimeLink.port, !servesItself || port != RuntimeLink.foreignPort else {
       throw APIError(.forbidden, "port \(port) is used by the runtime")
     }
+    try await agent.refuseVisitors(atPort: port)
     let ends = try Descriptor.pair()
     let client = try await ByteStream(adopting: ends.1.duplicate(), on: loop)
     Task(executorPreference: loop) {
@@ -29,6 +30,12 @@ extension AgentService: PortProvider {
 }
 
 extension Agent {
+  /// In a pod they come from loopback, so the runtime would take them for the agent's own programs.
+  func refuseVisitors(atPort port: UInt16) throws(APIError) {
+    guard remote != nil, forwarded.contains(where: { $0.hasSuffix(":\(port)") }) else { return }
+    throw APIError(.forbidden, "port \(port) is used for spec.egress")
+  }
+
   /// Tells routes whether the agent takes requests. One that hibernates does.
   func noteServing() {
     let isOn = isHere && !isLeaving && wish.goal != .stopped && record.sandbox != nil && facts.supply.obstacle == nil

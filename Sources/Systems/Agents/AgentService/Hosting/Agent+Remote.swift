@@ -45,7 +45,7 @@ extension Agent {
 
   private func keepRemote(isMachine: Bool, reason: String) throws {
     try save {
-      $0.sandbox = Kept.Copy(id: Self.remoteID(uid), boot: spec.wish.boot)
+      $0.sandbox = Kept.Copy(id: Self.remoteID(uid), boot: spec.wish.boot, diskBytes: spec.diskBytes)
       $0.lineage = Kept.Lineage(isMachine: isMachine, reason: reason, directory: spec.fields.image == nil ? "" : ".")
       $0.restartedAt = spec.wish.restartedAt
     }
@@ -82,7 +82,7 @@ extension Agent {
       ("spec.from", spec.fields.from != nil, "a pod cannot be copied"),
       ("spec.mounts", !spec.fields.mounts.isEmpty, "its pod has only its own volume"),
       ("spec.network", spec.network != nil, "its pod has no network"),
-      ("spec.e2b", spec.fields.e2b != nil, "the commands of E2B's clients need root"),
+      ("spec.e2b", spec.fields.e2b != nil || spec.fields.e2bProcess != nil, "the commands of E2B's clients need root"),
       ("spec.tools.servers[\(local ?? 0)]", local != nil, "only servers with a url can be used there"),
     ]
     for (field, applies, reason) in refusals where applies {

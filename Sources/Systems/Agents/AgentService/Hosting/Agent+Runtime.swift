@@ -17,7 +17,7 @@ extension Agent {
   package func model(_ spec: AgentSpec) throws -> ModelSpec {
     if let own = spec.fields.model { return try ModelSpec(own, path: "spec.model", owner: key.owner) }
     // The code in a sandbox of E2B's API has no claim to the daemon's key, nor to a way out.
-    return spec.fields.e2b == nil ? fleet.settings.model : ModelSpec()
+    return spec.fields.isForE2B ? ModelSpec() : fleet.settings.model
   }
 
   /// What leads programs to a proxy with these rules.
@@ -49,7 +49,10 @@ extension Agent {
   package func environment(_ spec: AgentSpec) throws -> [String: String] {
     let (url, model) = ("http://" + EgressProxy.address, try model(spec).fields)
     var all = RuntimeLink.main.environment.merging(["AGENT_ID": id, "USER_ID": userID, "CONTROL_PLANE_URL": url]) { $1 }
-    all.merge(Self.proxyVariables(for: proxy?.server.rules ?? [], network: spec.network?.name)) { $1 }
+    let proxied = (proxy?.server.rules ?? []).filter { rule in
+      rule.forwards.isEmpty || !rule.forwards.allSatisfy { forwarded.contains($0["destination"].text) }
+    }
+    all.merge(Self.proxyVariables(for: proxied, network: spec.network?.name)) { $1 }
     // The node's root is read-only, and so is a pod's.
     if spec.fields.image == nil || remote != nil { all["HOME"] = RuntimeLink.state + "/home" }
     if spec.servesItself { all["AURA_LISTEN_ADDR"] = "0.0.0.0:\(RuntimeLink.foreignPort)" }
@@ -84,6 +87,7 @@ extension Agent {
       }
     }
     secretVariables = supplied
+    let forwards = try await forward(for: spec)
     let variables = try environment(spec).merging(secretVariables) { $1 }
     let configuration = JSON.null.with([
       "agentId": .string(id), "proxy": .string(EgressProxy.address), "ownsDisk": .bool(lineage.isMachine),
@@ -98,7 +102,7 @@ extension Agent {
       "permissions": spec.fields[.permissions], "permissionTimeout": spec.fields.permissionTimeout?.inMilliseconds.json,
       "directory": lineage.directory.isEmpty ? .none : .string(lineage.directory),
       "environment": .object(JSONObject(variables.map { ($0, .string($1)) })),
-      "authority": authorities.map(JSON.string),
+      "authority": authorities.map(JSON.string), "forwards": .array(forwards), "e2bProcess": spec.fields[.e2bProcess],
     ])
     take(
       report: try await link.untilAnswered(on: host) {
@@ -106,6 +110,25 @@ extension Agent {
       })
     guard spec.servesItself else { return }
     try await link.untilAnswered(on: host) { try await link.call(.get, "/health", port: RuntimeLink.foreignPort) }
+  }
+
+  /// Asks the runtime first which ports it can forward, since the environment depends on that.
+  private func forward(for spec: AgentSpec) async throws -> [JSON] {
+    let (link, wanted) = (link, (proxy?.server.rules ?? []).flatMap(\.forwards))
+    let free = wanted.filter { !spec.servesItself || $0["port"].whole != RuntimeLink.foreignPort }
+    guard !free.isEmpty else {
+      forwarded = []
+      return []
+    }
+    let health = try await link.untilAnswered(on: host) { try await link.call(.get, "/health?features") }
+    guard health["forwards"] == true else {
+      forwarded = []
+      journal.add("its runtime is too old to forward ports for spec.egress; restart the agent", level: "warn")
+      return []
+    }
+    let request: JSON = ["proxy": .string(EgressProxy.address), "forwards": .array(free)]
+    forwarded = try await link.call(.put, "/forwards", body: request)["destinations"].words
+    return free
   }
 
   // MARK: Heartbeats
@@ -211,5 +234,20 @@ extension Agent {
     journal.add("evicted: the node has less memory available than agents.freeMemory", level: "warn")
     facts.isEvicted = true
     changed()
+  }
+}
+
+extension EgressRule {
+  /// The ports on which the runtime listens for programs that do not use the proxy: those of TCP rules, and those of the
+  /// node's loopback, whose other ports are the agent's own.
+  var forwards: [JSON] {
+    let isLoopback = ["localhost", "127.0.0.1"].contains(destination.host)
+    guard isRaw || isLoopback else { return [] }
+    return (destination.port.map { [$0] } ?? [80, 443]).map { port in
+      JSON.null.with([
+        "destination": .string(destination.description + (destination.port == nil ? ":\(port)" : "")),
+        "port": .integer(Int64(port)), "name": isLoopback || destination.isAddress ? .none : .string(destination.host),
+      ])
+    }
   }
 }

@@ -132,9 +132,10 @@ extension Agent {
     if let damage { throw APIError(.failedPrecondition, damage) }
     if let remote { return try await createRemotely(on: remote) }
     let spec = spec
-    var (sandbox, lineage) = (Kept.Copy(id: Templates.newID(), boot: spec.wish.boot), Kept.Lineage())
+    var sandbox = Kept.Copy(id: Templates.newID(), boot: spec.wish.boot, diskBytes: spec.diskBytes)
+    var lineage = Kept.Lineage()
     if let from = spec.fields.from {
-      (sandbox, lineage) = try await fleet.source(from, owner: key.owner).fork(from.checkpoint)
+      (sandbox, lineage) = try await arrivedSource(from).fork(from.checkpoint)
     } else {
       if spec.fields.isolation != .cell { try await fleet.machines.waitUntilBuilt() }
       do { lineage.isMachine = try spec.fields.isolation != .cell && !fleet.machines.edition().isEmpty } catch
@@ -179,6 +180,19 @@ extension Agent {
         ?? "created in a \(lineage.isMachine ? "machine" : "cell")")
   }
 
+  /// A fork may have drawn its source to this node, whose files then arrive later.
+  private func arrivedSource(_ from: V1.Agent.Spec.From) async throws -> Agent {
+    let deadline = ContinuousClock.now + .seconds(600)
+    while true {
+      let source = try await fleet.source(from, owner: key.owner)
+      let hasRun = await source.resource.agentStatus.isolation != nil
+      guard fleet.membership.node != nil, hasRun, await source.record.sandbox == nil, .now < deadline else {
+        return source
+      }
+      try await Task.sleep(for: .milliseconds(200))
+    }
+  }
+
   private func start() async throws {
     try checkPlacement()
     let (spec, before, supply) = (spec, facts.presence, facts.supply)
@@ -190,6 +204,7 @@ extension Agent {
         $0.restartedAt = spec.wish.restartedAt
       }
     }
+    if before == .stopped, facts.diskBytes < spec.diskBytes { try await grow(to: spec.diskBytes) }
     var isUp = false
     if remote == nil, case .up(main: .running)? = await localHost.state(link.sandbox) { isUp = true }
     // A cell that is made again has another network.
@@ -197,8 +212,16 @@ extension Agent {
     if let remote {
       try await startRemotely(on: remote)
     } else {
-      try await localHost.start(
-        link.sandbox, spec.size, main: RuntimeLink.main, supplies(spec, labels: supply.labels, isUp: isUp))
+      do {
+        try await localHost.start(
+          link.sandbox, spec.size, main: RuntimeLink.main, supplies(spec, labels: supply.labels, isUp: isUp))
+      } catch {
+        guard before == .asleep, !Task.isCancelled, case .stopped(let loss?) = await localHost.state(link.sandbox)
+        else {
+          throw error
+        }
+        return try await boot(afterLosingMemory: loss)
+      }
     }
     if before != .ready { facts.presence = .started }
     try await openProxy()
@@ -214,6 +237,33 @@ extension Agent {
     )
     if before != .ready { beginHeartbeats() }
     journal.add(before == .ready ? "configured" : before == .asleep ? "woke" : "started")
+  }
+
+  private func boot(afterLosingMemory reason: String) async throws {
+    report(reason)
+    facts.presence = .stopped
+    facts.configuration = ""
+    try await start()
+  }
+
+  private func grow(to bytes: Int64) async throws {
+    do {
+      // A sandbox whose files are missing must not be replaced by an empty one.
+      if remote == nil, await localHost.state(link.sandbox) != nil {
+        try await localHost.create(link.sandbox, owner: key.owner, image: nil, diskBytes: bytes)
+      }
+      journal.add("its disk grows to \(bytes >> 20)Mi")
+    } catch {
+      // Its files must stay within reach.
+      report("its disk keeps its size: \(error.reason)")
+    }
+    try save { $0.sandbox?.diskBytes = bytes }
+  }
+
+  /// Clients that wait for the agent get no error; its status and its log tell of it.
+  private func report(_ fault: String) {
+    journal.add(fault, level: "warn")
+    facts.fault = Facts.Fault(message: fault, at: .now(), generation: -1, count: 0)
   }
 
   /// - Parameter isUp: it keeps the files of a secret that has been deleted, and still follows its network.

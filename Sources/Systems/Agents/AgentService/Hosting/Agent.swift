@@ -36,6 +36,8 @@ package actor Agent {
   var isServing = false
   /// The values of `spec.environment` that come from secrets and configs, as the runtime has them.
   var secretVariables: [String: String] = [:]
+  /// The destinations of its egress rules that the runtime forwards from local ports.
+  var forwarded: [String] = []
   var sessions: [String: Session] = [:]
   var leases: [Int: (purpose: Lease.Purpose, end: AsyncStream<StreamEnd>.Continuation)] = [:]
   /// These exist while it is up.
@@ -96,6 +98,7 @@ package actor Agent {
           throw APIError(.internal, "its version is \(stored.version); this daemon reads \(Self.version)")
         }
         use(stored)
+        if stored.sandbox?.diskBytes == 0 { noteDiskOfOldRecord() }
       } else if resource.agentStatus.isolation != nil, !resource.isDeleting {
         throw APIError(.internal, "it is missing; restore the folders agents and machines, or delete the agent")
       }
@@ -107,6 +110,15 @@ package actor Agent {
     }
     changed()
     return damage == nil ? record.sandboxes : nil
+  }
+
+  /// Its disk could not change when it was written.
+  private func noteDiskOfOldRecord() {
+    var new = record
+    new.sandbox?.diskBytes = spec.diskBytes
+    for index in new.checkpoints.indices { new.checkpoints[index].diskBytes = spec.diskBytes }
+    use(new)
+    do { try save { _ in } } catch { warn("cannot write the record", error) }
   }
 
   /// Nothing changes if it cannot be written.
@@ -127,6 +139,7 @@ package actor Agent {
       if let sandbox = new.sandbox { index.bySandbox[sandbox.id] = self }
     }
     (record, facts.boot, facts.restartedAt) = (new, new.sandbox?.boot ?? "", new.restartedAt)
+    facts.diskBytes = new.sandbox?.diskBytes ?? 0
   }
 
   package func warn(_ message: String, _ error: any Error) {

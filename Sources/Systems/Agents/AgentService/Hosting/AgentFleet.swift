@@ -37,7 +37,7 @@ package final class AgentFleet: Driver {
   let node: NodeRuntime
   package let images: any ImageProvider
   let secrets: any SecretSource
-  let volumes: any VolumeProvider
+  package let volumes: any VolumeProvider
   package let machines: any MachineSandboxHost
   let cells: CellSandboxes
   let remote: (any RemoteSandboxHost)?

@@ -13,6 +13,7 @@ struct CellSandboxes: SandboxHost {
   private static let processesMax: UInt64 = 4096
   /// Folders of a sandbox whose root is writable, by the directories of the node that a cell must not see.
   private static let homes = ["/home": "homes", "/root": "root-home"]
+  private static let hosts = "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n127.0.1.1 sandbox\n"
 
   let directory: String
   let node: NodeRuntime
@@ -45,6 +46,10 @@ struct CellSandboxes: SandboxHost {
   }
 
   func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws {
+    if let known = try Files.readIfPresent(folder(id) + "/origin.json") {
+      let origin = try JSON.parse(known).with(["disk": .integer(diskBytes)])
+      return try Files.replace(folder(id) + "/origin.json", with: origin.bytes(), durable: true)
+    }
     if let image { try images.hold(image, by: id) }
     try lay(out: folder(id), owner: owner, image: image, diskBytes: diskBytes)
     try Files.sync(directory: directory)
@@ -87,6 +92,10 @@ struct CellSandboxes: SandboxHost {
     if Self.homes.values.allSatisfy({ Files.exists("\(folder(id))/\($0)") }) {
       cell.root = RootFileSystem(layers: ["/"], mode: .overlay(upper: folder(id) + "/root"))
       cell.provided += Self.homes.map { .bind(source: "\(folder(id))/\($1)", target: $0, readOnly: false) }
+    } else if origin.image == nil {
+      // The runtime adds the names of its TCP rules, and the root is read-only.
+      try Files.replace(folder(id) + "/hosts", with: Array(Self.hosts.utf8), mode: 0o644, durable: false)
+      cell.provided.append(.bind(source: folder(id) + "/hosts", target: "/etc/hosts", readOnly: false))
     }
     main.resourceLimits = [ResourceLimit(.fileSize, soft: origin.diskBytes, hard: origin.diskBytes)]
     cell.network = supplies.network

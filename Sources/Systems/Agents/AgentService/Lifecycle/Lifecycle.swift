@@ -10,6 +10,7 @@ package struct Wish: Equatable {
   var generation: Int64 = 0
   /// Fingerprints of what needs a boot, and of what the runtime is told.
   var boot = ""
+  var diskBytes: Int64 = 0
   var configuration = ""
   var restartedAt = ""
   /// `nil`: never.
@@ -43,6 +44,7 @@ package struct Facts: Equatable {
   package var presence = Presence.absent
   /// What is in effect of the wish.
   var boot = ""
+  var diskBytes: Int64 = 0
   var configuration = ""
   var restartedAt = ""
   var supply = Supply()
@@ -141,6 +143,7 @@ package struct Lifecycle: Equatable {
     case (.running, .stopped): .start
     case _ where facts.missedHeartbeats >= missedHeartbeatsMax: .kill
     case _ where facts.boot != wish.boot || facts.restartedAt != wish.restartedAt: .stop
+    case _ where facts.diskBytes < wish.diskBytes: .stop
     case _ where facts.supplied != facts.supply.version: .start
     default: facts.presence == .ready && facts.configuration == wish.configuration ? nil : .start
     }

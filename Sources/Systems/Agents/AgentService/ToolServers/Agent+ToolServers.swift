@@ -62,8 +62,7 @@ extension Agent {
       let server = try currentToolServers().first(where: { name.hasPrefix($0.spec.name + ToolServerSpec.separator) })
     else { throw APIError(.forbidden, "that is not a call for a server of spec.tools.servers") }
     do {
-      let (text, isError) = try await server.call(name, arguments)
-      return ["text": .string(text), "isError": .bool(isError)]
+      return try await server.call(name, arguments)
     } catch {
       return ["text": .string("MCP server \(server.spec.name): \(error.reason)"), "isError": true]
     }

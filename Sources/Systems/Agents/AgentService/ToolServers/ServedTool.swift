@@ -113,9 +113,10 @@ struct ToolList: Sendable {
   }
 }
 
-/// The result of `tools/call` for a model that reads only text.
+/// The result of `tools/call` for a model.
 enum ToolResult {
   private static let bytesMax = 32 << 10
+  private static let imageBytesMax = 2 << 20
 
   static func text(of result: JSON) -> String {
     let content = result["content"].items
@@ -127,6 +128,15 @@ enum ToolResult {
       parts.append(structured.text())
     }
     return parts.allSatisfy(\.isEmpty) ? "[no content]" : parts.joined(separator: "\n")
+  }
+
+  /// Each has its `data` in Base64, and the `note` that stands for it in the text.
+  static func images(of result: JSON) -> [JSON] {
+    var room = imageBytesMax
+    return result["content"].items.filter { $0["type"] == "image" }.prefix(4).compactMap { block in
+      room -= block["data"].text.utf8.count
+      return room < 0 ? .none : ["data": .string(block["data"].text), "note": .string(text(ofBlock: block))]
+    }
   }
 
   static func shortened(_ text: String) -> String {

@@ -40,7 +40,8 @@ actor ToolServer {
   }
 
   /// - Parameter name: as the model knows it.
-  func call(_ name: String, _ arguments: JSON) async throws -> (text: String, isError: Bool) {
+  /// - Returns: `text`, `isError` and `images`.
+  func call(_ name: String, _ arguments: JSON) async throws -> JSON {
     guard callCount < Self.callsMax else { throw APIError(.rateLimited, "it has \(Self.callsMax) calls in progress") }
     callCount += 1
     defer { callCount -= 1 }
@@ -60,9 +61,7 @@ actor ToolServer {
     client.log.add("stopped")
   }
 
-  private func call(_ name: String, _ arguments: JSON, _ client: ToolClient, _ list: ToolList) async throws -> (
-    text: String, isError: Bool
-  ) {
+  private func call(_ name: String, _ arguments: JSON, _ client: ToolClient, _ list: ToolList) async throws -> JSON {
     guard let tool = list.tools.first(where: { $0.name == name }) else {
       throw APIError(
         .notFound, "it has no tool \(name.printable(80)); accepted: \(list.tools.map(\.name).joined(separator: ", "))")
@@ -71,7 +70,10 @@ actor ToolServer {
     defer { sentCount -= 1 }
     do {
       let result = try await within(spec.timeout) { try await client.call(tool, arguments) }
-      return (ToolResult.shortened(client.log.hide(ToolResult.text(of: result))), result["isError"] == true)
+      return [
+        "text": .string(ToolResult.shortened(client.log.hide(ToolResult.text(of: result)))),
+        "isError": .bool(result["isError"] == true), "images": .array(ToolResult.images(of: result)),
+      ]
     } catch  where !(error is ServerGone || error is CancellationError) {
       let reason = client.log.hide(error.reason).printable(2000)
       client.log.add("\(tool.ownName) has failed: \(reason)", level: "warn")

@@ -77,7 +77,7 @@ struct ToolServerSpec: Sendable {
         accepted: (url == nil ? Self.programFields : Self.remoteFields).map(\.rawValue).joined(separator: ", "))
     }
     fields = server
-    egress = try EgressRule.all(server.egress, path + ".egress", owner: owner)
+    egress = try EgressRule.all(server.egress.map { Endpoint($0.json) }, path + ".egress", owner: owner)
     guard let url else {
       try Self.check(program: server, path)
       remote = nil

@@ -106,6 +106,11 @@ struct ProxyConnection {
     defer { server.close() }
     hasResponded = true
     try await client.write(Self.established)
+    if rule.isRaw {
+      proxy.note("\(subject): connected", isRefused: false)
+      await client.splice(with: server)
+      return false
+    }
     var start: [UInt8] = []
     while ClientHello(start) == .incomplete {
       guard let piece = try await client.read() else { return false }

@@ -70,7 +70,8 @@ def https_with_backups(node):
 def first_agent(node):
     start_like_make_run(node)
     # The agent with a real model is only created: nothing is sent to its provider.
-    follow(node, page("docs/guides/first-agent.md", {"$ aether secret create": "$ echo unused | aether secret create"}))
+    node.environment["ANTHROPIC_API_KEY"] = "unused"
+    follow(node, page("docs/guides/first-agent.md", {}))
 
 
 @scenario

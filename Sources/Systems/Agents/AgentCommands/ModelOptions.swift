@@ -1,0 +1,101 @@
+import Arguments
+import Client
+import Glibc
+import JSON
+import Model
+
+/// The options that choose a model.
+struct ModelOptions {
+  static let all: [Option] = [
+    .value(
+      "model", nil, "PROVIDER/NAME",
+      "Model: anthropic/NAME, openai/NAME for any chat completions server, ollama/NAME, llama.cpp, or scripted"),
+    .value("model-url", nil, "URL", "Base URL of the model's API, if not the provider's own"),
+    .value("key-env", nil, "VARIABLE", "Store the API key from this environment variable as the secret AGENT-key"),
+    .value("window", nil, "TOKENS", "The model's context window [default: learned; for ollama, 4096]"),
+    .value("instructions", nil, "TEXT", "System prompt"),
+  ]
+
+  private static let localServers = ["ollama": "http://localhost:11434/v1", "llama.cpp": "http://localhost:8080/v1"]
+
+  /// `spec.model`
+  let json: JSON?
+  /// From `--key-env`, with the name of its secret.
+  private let key: (secret: String, value: String)?
+
+  /// - Parameter agent: the name of the new agent.
+  init(_ arguments: ParsedArguments, for agent: String) throws {
+    func refusal(_ message: String) -> UsageError { UsageError(message, path: arguments.path) }
+    let secrets = arguments.all("secret").filter { !$0.contains("=") }
+    guard secrets.count + arguments.all("key-env").count <= 1 else {
+      throw refusal("--secret names the model's API key twice; --mount-secret mounts a secret")
+    }
+    guard let model = arguments.value("model") else {
+      guard secrets.isEmpty else {
+        throw refusal(
+          "--secret needs --model; to let the agent read a secret, use --secret VARIABLE=NAME:KEY or --mount-secret")
+      }
+      if let option = Self.all.first(where: { arguments.isGiven($0.name) }) {
+        throw refusal("--\(option.name) needs --model")
+      }
+      (json, key) = (.none, nil)
+      return
+    }
+    // llama.cpp serves one model, whatever it is called.
+    let parts = (model == "llama.cpp" ? "llama.cpp/default" : model).split(separator: "/", maxSplits: 1).map(
+      String.init)
+    let localURL = parts.first.flatMap { Self.localServers[$0] }
+    guard
+      parts == ["scripted"] || (parts.count == 2 && (localURL != nil || ["openai", "anthropic"].contains(parts[0])))
+    else {
+      throw refusal("--model is \"\(model)\"; accepted: openai/NAME, anthropic/NAME, ollama/NAME, llama.cpp, scripted")
+    }
+    key = try arguments.value("key-env").map { name in
+      guard let value = Self.variable(name) else {
+        // It may be the key itself.
+        throw refusal("--key-env names no variable that is set; accepted: a name such as ANTHROPIC_API_KEY")
+      }
+      return (agent.lowercased().replacing("_", with: "-").prefix(59) + "-key", value)
+    }
+    // Ollama drops what does not fit instead of refusing it, so its window cannot be learned.
+    let hasProgram = arguments.isGiven("speaks") || !arguments.rest.isEmpty
+    let ollamaWindow = parts[0] == "ollama" && !hasProgram ? Self.variable("OLLAMA_CONTEXT_LENGTH") ?? "4096" : nil
+    let window = try (arguments.value("window") ?? ollamaWindow).map { text in
+      guard let count = Int64(text) else { throw refusal("--window is \"\(text)\"; accepted: a number of tokens") }
+      return JSON.integer(count)
+    }
+    let url = arguments.value("model-url") ?? localURL
+    json = JSON.null.with([
+      "provider": .string(localURL == nil ? parts[0] : "openai"), "name": parts.dropFirst().first.map(JSON.string),
+      "url": url.map(JSON.string), "secret": (key?.secret ?? secrets.first).map(JSON.string), "window": window,
+      "instructions": arguments.value("instructions").map(JSON.string),
+      "private": url.flatMap { Creation.isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
+    ])
+  }
+
+  private static func variable(_ name: String) -> String? {
+    getenv(name).map { String(String(cString: $0).filter { !$0.isWhitespace }) }.flatMap { $0.isEmpty ? nil : $0 }
+  }
+
+  /// Creates the secret of `--key-env` for `work`, and deletes it again if that fails.
+  func withKey<Value>(_ client: APIClient, isKept: Bool = true, _ work: () async throws -> Value) async throws -> Value
+  {
+    guard let key else { return try await work() }
+    let resource: JSON = [
+      "kind": "Secret", "metadata": ["name": .string(key.secret)], "spec": ["data": ["key": .string(key.value)]],
+    ]
+    do { _ = try await client.call("POST", "/v1/secrets", body: resource) } catch let error as APIError {
+      guard error.code == .alreadyExists else { throw error }
+      throw APIError(.alreadyExists, "the secret \(key.secret) exists; use --secret \(key.secret), or delete it")
+    }
+    let path = "/v1/secrets/\(APIClient.segment(key.secret))?purge=true"
+    let value: Value
+    do { value = try await work() } catch {
+      // The first error is the one to tell.
+      _ = try? await client.call("DELETE", path)
+      throw error
+    }
+    if !isKept { _ = try await client.call("DELETE", path) }
+    return value
+  }
+}

@@ -1,0 +1,125 @@
+import CAgent
+import Glibc
+import JSON
+import Synchronization
+import System
+
+/// Local ports whose connections go through the egress proxy, for programs that know nothing of proxies.
+final class Forwards: Sendable {
+  private struct State {
+    /// By destination, such as `db.example:5432`.
+    var listeners: [String: Stream] = [:]
+    /// Each has a loopback address, which follows from its place and is never given to another.
+    var names: [String] = []
+  }
+
+  private static let hostsFile = "/etc/hosts"
+  private static let mark = " # spec.egress"
+  private static let establishTime = Duration.seconds(60)
+
+  private let agent: Agent
+  private let state = Mutex(State())
+
+  init(_ agent: Agent) { self.agent = agent }
+
+  var destinations: [String] { state.withLock { $0.listeners.keys.sorted() } }
+
+  /// - Parameter request: has the address of the `proxy`, and `forwards`, each with a `destination`, a `port` and, unless
+  ///   it is for 127.0.0.1, a `name`.
+  func apply(_ request: JSON) {
+    let (wanted, proxy) = (request["forwards"].items, request["proxy"].text)
+    state.withLock { state in
+      let hadNames = !state.names.isEmpty
+      for (destination, listener) in state.listeners
+      where !wanted.contains(where: { $0["destination"].text == destination }) {
+        shutdown(listener.descriptor.raw, Int32(SHUT_RDWR))
+        state.listeners[destination] = nil
+      }
+      var hosts: Set<String> = []
+      for forward in wanted {
+        let (destination, name) = (forward["destination"].text, forward["name"]?.stringValue)
+        let address = name.map { Self.address(of: $0, among: &state.names) } ?? "127.0.0.1"
+        if let name { hosts.insert("\(address) \(name)\(Self.mark)") }
+        guard state.listeners[destination] == nil else { continue }
+        do {
+          state.listeners[destination] = try listen(at: "\(address):\(forward["port"].whole)", for: destination, proxy)
+        } catch { agent.log("cannot forward connections to \(destination): \(error)", level: "warn") }
+      }
+      guard hadNames || !hosts.isEmpty else { return }
+      do { try Self.write(hosts: hosts.sorted()) } catch {
+        agent.log("the names of TCP rules do not resolve: \(error)", level: "warn")
+      }
+    }
+  }
+
+  private static func address(of name: String, among names: inout [String]) -> String {
+    if !names.contains(name) { names.append(name) }
+    let index = names.firstIndex(of: name) ?? 0
+    return "127.77.\(index / 250).\(index % 250 + 1)"
+  }
+
+  /// In place, since the file is mounted.
+  private static func write(hosts: [String]) throws {
+    let others = (try Files.readIfPresent(hostsFile) ?? []).split(separator: 10).map(\.text).filter {
+      !$0.hasSuffix(mark)
+    }
+    let text = (others + hosts).map { $0 + "\n" }.joined()
+    let file = try FileDescriptor.open(hostsFile, O_WRONLY | O_CREAT, mode: 0o644)
+    try file.writeAll(text.utf8)
+    if ftruncate(file.raw, text.utf8.count) != 0 { throw SystemError("write", hostsFile, errno: errno) }
+  }
+
+  private func listen(at address: String, for destination: String, _ proxy: String) throws -> Stream {
+    let listener = Stream(owning: try Stream.socket(address, listens: true))
+    try Thread.start(name: "forward", stackBytes: 1 << 20) {
+      while true {
+        let raw = cagent_accept(listener.descriptor.raw)
+        if raw < 0, errno == EINVAL { return }
+        guard raw >= 0 else {
+          usleep(10_000)
+          continue
+        }
+        let client = Stream(owning: raw)
+        guard Self.isLocal(client) else { continue }
+        // Without a thread, or if the proxy refuses and logs why, the client sees its connection end.
+        try? Thread.start(name: "forward", stackBytes: 1 << 20) { try? Self.carry(client, to: destination, proxy) }
+      }
+    }
+    return listener
+  }
+
+  /// Visitors of the sandbox's ports come from another address, and must not reach what the agent may reach.
+  private static func isLocal(_ client: Stream) -> Bool {
+    var address = sockaddr()
+    var size = socklen_t(MemoryLayout<sockaddr>.size)
+    guard getpeername(client.descriptor.raw, &address, &size) == 0 else { return false }
+    return unsafeBitCast(address, to: sockaddr_in.self).sin_addr.s_addr.bigEndian >> 24 == 127
+  }
+
+  private static func carry(_ client: Stream, to destination: String, _ proxy: String) throws {
+    let server = Stream(owning: try Stream.socket(proxy))
+    try server.write(Array("CONNECT \(destination) HTTP/1.1\r\nHost: \(destination)\r\n\r\n".utf8))
+    var answer: [UInt8] = []
+    let endOfHead = Array("\r\n\r\n".utf8)
+    while answer.firstRange(of: endOfHead) == nil {
+      guard try ready([(server.descriptor.raw, POLLIN)], within: establishTime)[0], let piece = try server.read() else {
+        return
+      }
+      answer += piece
+    }
+    guard answer.starts(with: "HTTP/1.1 200".utf8), let head = answer.firstRange(of: endOfHead) else { return }
+    try client.write(Array(answer[head.upperBound...]))
+    try Thread.start(name: "forward", stackBytes: 1 << 20) { copy(from: client, to: server) }
+    copy(from: server, to: client)
+  }
+
+  /// Passes on the end of one direction. A failure ends both.
+  private static func copy(from source: Stream, to target: Stream) {
+    do {
+      while let piece = try source.read() { try target.write(piece) }
+      shutdown(target.descriptor.raw, Int32(SHUT_WR))
+    } catch {
+      for stream in [source, target] { shutdown(stream.descriptor.raw, Int32(SHUT_RDWR)) }
+    }
+  }
+}
