@@ -124,7 +124,7 @@ simulate-defects: ## Show that the consensus simulator finds each seeded defect
 test-wasm: setup-test ## Run the official WebAssembly tests on MicroWasm: SUITE=FOLDER
 	@scripts/testing/test-wasm "$(SUITE)"
 
-test-e2b: setup-test guest-image ## Run the official tests of E2B's Python SDK, and openai-agents: SUITE=FOLDER
+test-e2b: setup-test guest-image ## Run the official tests of E2B's Python SDK, and openai-agents: SUITE=FOLDER [INTERPRETER=FOLDER]
 	@AETHER_PROGRAMS=$(BIN) scripts/testing/test-e2b "$(SUITE)"
 
 test-kubernetes: setup-test programs ## Test with a real Kubernetes: [KUBERNETES_PROGRAMS=FOLDER | KUBECONFIG=FILE]

@@ -221,7 +221,7 @@ func imports(ofFile path: String) -> [String] {
     case .library:
       return .target(
         name: name, dependencies: dependencies, path: path,
-        resources: entries.contains("Contract") ? [.embedInCode("Contract")] : [], swiftSettings: swift,
+        resources: ["Contract", "Embedded"].filter(entries.contains).map { .embedInCode($0) }, swiftSettings: swift,
         linkerSettings: linker(of: self), plugins: plugins)
     case .executable:
       return .executableTarget(

@@ -61,7 +61,8 @@ def test_job(entry: str, logs: Path) -> Job:
     if entry == "server":
         return Job(entry, ["scripts/testing/test-server", "--short", str(BUILD)], [*needs, "programs"])
     if not is_swift(entry):
-        return Job(entry, ["scripts/scenario", entry], [*needs, "programs"])
+        environment = {"AETHER_SHARED_NETWORK": "yes"} if entry in PLAN["order"]["shared-network"] else {}
+        return Job(entry, ["scripts/scenario", entry], [*needs, "programs"], environment)
     module, _, suite = entry.partition(".")
     # Started directly: `swift test` would load the package each time, and takes a lock that prevents parallel runs.
     isolated = [] if entry in PLAN["order"]["shared-network"] else ISOLATED
@@ -98,6 +99,9 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("wasm", ["scripts/build-wasm"]),
         Job("server-image", ["scripts/testing/server-image"]),
         Job("debian-image", ["scripts/testing/debian-image"]),
+        Job("debian-root", ["scripts/testing/debian-root"]),
+        Job("llama", ["scripts/dependencies/setup-llama"]),
+        Job("qemu-10", ["scripts/dependencies/setup-qemu-10"]),
         Job("device-kernel", ["scripts/testing/device-kernel"]),
         Job("helm", ["scripts/dependencies/setup-helm"]),
         Job("compose", ["scripts/dependencies/setup-compose"]),

@@ -2,10 +2,13 @@ import AgentCommands
 import Arguments
 import Bytes
 import Client
+import Glibc
+import JSON
+import Model
 
-/// `aether agent e2b-env`
+/// `aether agent e2b-env` and `e2b-build`
 public enum E2BCommands {
-  public static let all = AgentCommands.extended(by: environment)
+  public static let all = AgentCommands.extended(by: environment, build)
 
   private static let environment = Command(
     "e2b-env", "Print the environment variables that point E2B's SDKs at this daemon",
@@ -18,8 +21,42 @@ public enum E2BCommands {
     try environment.print(
       [
         ("E2B_API_KEY", key), ("E2B_API_URL", environment.origin + "/e2b"),
-        ("E2B_SANDBOX_URL", environment.origin + "/e2b/envd"),
+        ("E2B_SANDBOX_URL", environment.origin + "/e2b/envd"), ("E2B_VOLUME_API_URL", environment.origin + "/e2b"),
       ], domains: [".localhost"], arguments)
     return 0
+  }
+
+  private static let builtIns = ["base", "code-interpreter-v1"]
+
+  private static let build = Command(
+    "e2b-build", "Build E2B's default templates now instead of at their first use",
+    operands: [Operand("TEMPLATE", "base or code-interpreter-v1 [default: both]", .any, completion: .words(builtIns))]
+  ) { arguments in
+    let (client, given) = (try APIClient(arguments), arguments.allOperands("TEMPLATE"))
+    if let other = given.first(where: { !builtIns.contains($0) }) {
+      throw UsageError("TEMPLATE is \"\(other)\"; accepted: \(builtIns.joined(separator: ", "))", path: arguments.path)
+    }
+    for name in given.isEmpty ? builtIns : given {
+      let id = try await client.call("POST", "/e2b/built-ins/" + name)["buildID"].text
+      try await follow("/e2b/templates/\(name)/builds/\(id)/status", client)
+      try Output.write("template \(name) is ready\n")
+    }
+    return 0
+  }
+
+  private static func follow(_ path: String, _ client: APIClient) async throws {
+    var offset = 0
+    while true {
+      let status = try await client.call("GET", "\(path)?logsOffset=\(offset)")
+      let lines = status["logs"].words
+      offset += lines.count
+      for line in lines { try Output.write(Readable.line(line) + "\n", to: STDERR_FILENO) }
+      guard lines.isEmpty else { continue }
+      if status["status"] == "ready" { return }
+      if let reason = status["reason"]?["message"]?.stringValue {
+        throw APIError(.failedPrecondition, String(reason.prefix { $0 != "\n" }))
+      }
+      try await Task.sleep(for: .milliseconds(300))
+    }
   }
 }

@@ -14,23 +14,22 @@ struct E2BAPI: Sendable {
 
   /// By the first segment of the path.
   private static let missingParts = [
-    "volumes": "sandboxes have no volumes; write the files, or start from a snapshot",
     "secrets": "use `aether secret create`, and name the secret in spec.egress of the agent",
-    "templates": E2BAPI.buildLimits,
+    "templates": "templates can be built, listed, tagged and deleted; `aether get agents` shows more of them",
     "events": "use `aether watch agents`",
   ]
 
   let agents: AgentAPI
+  let builds: Builds
 
   var gateway: Gateway { agents.gateway }
   var fleet: AgentFleet { agents.fleet }
   var settings: E2BSettings { fleet.settings.e2b }
 
   var routes: [Route] {
-    var all = sandboxRoutes + inspectionRoutes + templateRoutes + trafficRoutes
+    var all = sandboxRoutes + inspectionRoutes + templateRoutes + buildRoutes + volumeRoutes + trafficRoutes
     for method in [HTTPMethod.get, .post, .put, .patch, .delete] {
       all.append(Route(method, "/e2b/{path...}", refuse).with(.streamsBody))
-      all.append(Route(method, "/e2b/templates/tags", refuse))
     }
     return all
   }
@@ -39,7 +38,7 @@ struct E2BAPI: Sendable {
     let part = request.path.split(separator: "/").dropFirst().first { !["v2", "v3"].contains($0) } ?? ""
     let reason =
       Self.missingParts[String(part)]
-      ?? "the daemon has E2B's sandboxes, snapshots and templates; `aether` does the rest"
+      ?? "the daemon has E2B's sandboxes, snapshots, templates and volumes; `aether` does the rest"
     throw APIError(.unimplemented, "\(request.method) \(request.path.prefix(200)) is not supported: \(reason)")
   }
 
@@ -94,6 +93,7 @@ struct E2BAPI: Sendable {
       request.head.headers.set(
         "authorization", "Bearer " + (isText ? String(decoding: token ?? [], as: UTF8.self) : key))
     }
+    E2BTicket.redeem(in: &request, try fleet.gateway().gateway)
     var response = try await next(request, context)
     // What a sandbox answers is a stream.
     guard response.status.code >= 400, case .bytes(let bytes) = response.body,

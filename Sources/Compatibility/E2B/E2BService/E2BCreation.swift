@@ -7,7 +7,7 @@ import Model
 struct E2BCreation: Sendable {
   let template: String
   let timeout: Int64
-  /// `egress`, `environment`, `e2b`, and perhaps `cpu` and `memory` of its specification.
+  /// `egress`, `environment`, `e2b`, and perhaps `mounts`, `cpu` and `memory` of its specification.
   let spec: JSON
 
   init(_ body: JSON, _ settings: E2BSettings) throws(APIError) {
@@ -23,7 +23,12 @@ struct E2BCreation: Sendable {
     }
     // Every sandbox needs its token, and the SDK itself starts the MCP gateway of an image that has one.
     (_, _) = (try reader.optionalBool("secure"), try reader.optionalObject("mcp"))
-    try reader.refuse("volumeMounts", "sandboxes have no volumes; write the files, or start from a snapshot")
+    let mounts = try reader.array("volumeMounts").enumerated().map { index, item throws(APIError) -> JSON in
+      var mount = try FieldReader(item, path: "volumeMounts[\(index)]")
+      let (name, path) = (try mount.string("name"), try mount.string("path"))
+      try mount.refuseUnknown()
+      return ["volume": .string(name), "target": .string(path), "copy": false]
+    }
     try reader.refuse("pausedRetentionSeconds", E2BAPI.retention)
     try reader.refuse("iam", "sandboxes get no identity tokens; spec.egress of the agent adds a secret to requests")
 
@@ -45,6 +50,7 @@ struct E2BCreation: Sendable {
       ]),
     ]
     spec = network.applied(to: ["environment": try reader.texts("envVars"), "e2b": e2b]).with([
+      "mounts": mounts.isEmpty ? .none : .array(mounts),
       "cpu": try reader.integer("cpuCount", 1...AgentSpec.millicores.upperBound / 1000).map(JSON.integer),
       "memory": try reader.integer("memoryMB", AgentSpec.memoryMebibytes).map { .string("\($0)Mi") },
     ])
@@ -60,6 +66,8 @@ struct E2BNetwork: Sendable {
   private let denied: [String]
   private let internet: Bool?
   private let hosts: [String]
+  /// Of the daemon's whole rules.
+  private let shared: [String]
 
   /// Reads the rest of `reader`.
   init(_ reader: inout FieldReader, internet: Bool?, _ settings: E2BSettings) throws(APIError) {
@@ -69,7 +77,8 @@ struct E2BNetwork: Sendable {
     try reader.refuse("dnsServers", "sandboxes have no name server; the node resolves the names of allowOut")
     try reader.refuseUnknown()
     let named = allowed.map { $0 == Self.everything ? "*" : $0 }
-    for host in named where EgressRule(host)?.destination.isAddress != false {
+    let others = named.filter { !settings.sharedHosts.contains($0) }
+    for host in others where EgressRule(host)?.destination.isAddress != false {
       throw .invalid(
         reader.path("allowOut"), "has \"\(host.prefix(80))\", but the egress proxy allows hosts by name",
         accepted: "NAME, *.NAME, NAME:PORT, or \(Self.everything) for every public host")
@@ -81,14 +90,15 @@ struct E2BNetwork: Sendable {
         "has \"\(address.prefix(80))\", but the egress proxy has no list of denied hosts; it always denies private ones",
         accepted: "\(Self.everything), with the wanted names in allowOut")
     }
-    hosts = named + (isClosed ? [] : settings.egress)
+    hosts = others + (isClosed ? [] : settings.egress)
+    shared = settings.sharedHosts.filter { !isClosed || named.contains($0) }
   }
 
   func applied(to spec: JSON) -> JSON {
     func list(_ texts: [String]) -> JSON? { texts.isEmpty ? .none : .array(texts.map(JSON.string)) }
     let network = (spec["e2b"]?["network"] ?? [:]).with(["allowOut": list(allowed), "denyOut": list(denied)])
     return spec.with([
-      "egress": E2BSettings.rules(hosts),
+      "egress": E2BSettings.rules(hosts), "e2bEgress": list(shared),
       "e2b": spec["e2b"]?.with(["network": network, "internet": internet.map(JSON.bool)]),
     ])
   }

@@ -16,6 +16,8 @@ extension E2BAPI {
   private static let forksMax: Int64 = 20
   /// A sandbox whose daemon ends before it has started is deleted this much later.
   private static let startSeconds = (Step.create.bound + Step.start.bound).components.seconds
+  /// SDKs wait for a minute, and the sandbox has yet to start.
+  private static let firstUsePatience = Duration.seconds(45)
   /// Idempotency keys of the creations in progress.
   private static let pendingKeys = Mutex<Set<String>>([])
 
@@ -69,9 +71,14 @@ extension E2BAPI {
       }
       e2b = e2b.with(["request": .string(mark)])
     }
-    var spec = try await origin(of: wanted.template, for: caller).objectValue ?? [:]
-    for member in wanted.spec.with(["e2b": e2b]).objectValue?.members ?? [] { spec[member.name] = member.value }
-    return .json(try await start(.object(spec), timeout: wanted.timeout, request, context), status: .created)
+    for volume in V1.Agent.Spec(wanted.spec).mounts.compactMap(\.volume) {
+      // The sandbox would wait for it.
+      _ = try await calls(request, context).call(.get, Self.path(ofVolume: volume))
+    }
+    let origin = try await origin(of: wanted.template, calls(request, context), patience: Self.firstUsePatience)
+    let environment = await variables(of: origin, for: caller).merging(wanted.spec["environment"] ?? [:])
+    let spec = origin.spec.merging(wanted.spec).with(["e2b": e2b, "environment": environment])
+    return .json(try await start(spec, timeout: wanted.timeout, request, context), status: .created)
   }
 
   /// Creates a sandbox, whose timeout begins when it runs.
@@ -104,6 +111,9 @@ extension E2BAPI {
     }
     let isSandbox = await agent.resource.agentSpec.e2b != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
+    if await agent.wish.goal == .running, await agent.spec.fields.e2bProcess != nil {
+      try await agent.untilStartCommandIsReady(agent.lease(for: .request, on: context.peer.loop))
+    }
     if let timeout { try await agent.run(for: timeout, shortens: true) }
     return isSandbox ? try await handle(of: agent, request, context) : [:]
   }
@@ -202,7 +212,9 @@ extension E2BAPI {
     if isResume, sandbox.isRunning { throw APIError(.conflict, "the sandbox is already running") }
     let wasPaused = try await agent.run(
       for: seconds ?? E2BSandbox.defaultTimeout, shortens: false, resumes: true, reboots: keepsMemory == false)
-    try await agent.lease(for: .request, on: context.peer.loop).release()
+    let lease = try await agent.lease(for: .request, on: context.peer.loop)
+    await agent.awaitStartCommandBriefly(lease)
+    await lease.release()
     return .json(try await handle(of: agent, request, context), status: wasPaused ? .created : .ok)
   }
 
@@ -222,7 +234,7 @@ extension E2BAPI {
       try await gateway.requireDiskRoom(for: agent.key.owner)
       try await agents.explained { try await agent.takeCheckpoint(checkpoint) }
     }
-    let spec = sandbox.resource.spec.members("environment").with([
+    let spec = sandbox.resource.spec.members("environment", "e2bEgress").with([
       "from": JSON.null.with(["agent": .string(sandbox.id), "checkpoint": checkpoint.map(JSON.string)]),
       "e2b": sandbox.fields.json.with(["timeout": .integer(seconds), "startedAt": .none, "request": .none]),
     ])
@@ -251,17 +263,32 @@ extension E2BAPI {
     var reader = try await Self.fields(of: request)
     let internet = try reader.optionalBool("allow_internet_access")
     let network = try E2BNetwork(&reader, internet: internet, settings)
+    try await update(find(context, for: .apply).agent.key, by: context.caller()) { network.applied(to: $0) }
+    return HTTPResponse(status: .noContent)
+  }
+
+  @discardableResult
+  func update(_ key: ResourceKey, by caller: Caller, _ change: (_ spec: JSON) throws -> JSON) async throws -> Resource {
+    try gateway.authorize(.apply, kind: key.kind, name: key.name, by: caller)
     for _ in 0..<100 {
-      let (agent, sandbox) = try await find(context, for: .apply)
-      var wanted = sandbox.resource
-      wanted.spec = network.applied(to: wanted.spec)
+      let stored = try await gateway.find(key)
+      var wanted = stored
+      wanted.spec = try change(stored.spec)
       do {
-        await agent.take(try await gateway.replace(sandbox.resource, with: wanted, by: context.caller()))
-      } catch StoreError.conflict {
-        continue
-      }
-      return HTTPResponse(status: .noContent)
+        let changed = try await gateway.replace(stored, with: wanted, by: caller)
+        try await fleet.agent(stored).take(changed)
+        return changed
+      } catch StoreError.conflict {}
     }
-    throw APIError(.conflict, "the sandbox is being modified concurrently")
+    throw APIError(.conflict, "\(key.name) is being modified concurrently")
+  }
+}
+
+extension JSON {
+  /// With the members of another object in place of its own.
+  func merging(_ other: JSON) -> JSON {
+    var merged = objectValue ?? [:]
+    for member in other.objectValue?.members ?? [] { merged[member.name] = member.value }
+    return .object(merged)
   }
 }

@@ -10,6 +10,7 @@ public final class E2BService: Service {
 
   /// Known with the routes: agents start after this service, so that their adapter comes after this one.
   private let fleet = Mutex<AgentFleet?>(nil)
+  private let builds = Builds()
 
   public init(_ settings: NoSettings, _ context: ServiceContext) {}
 
@@ -26,7 +27,7 @@ public final class E2BService: Service {
   public func routes(_ gateway: Gateway) -> [Route] {
     guard let agents = gateway.service(AgentService.self)?.api(gateway) else { return [] }
     fleet.withLock { $0 = agents.fleet }
-    return E2BAPI(agents: agents).routes.map(agents.relaying)
+    return E2BAPI(agents: agents, builds: builds).routes.map(agents.relaying)
   }
 
   public func stop(endsWork: Bool) {}

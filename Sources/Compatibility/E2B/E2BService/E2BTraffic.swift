@@ -18,7 +18,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   typealias Value = E2BTraffic
 
   enum Verdict: Sendable {
-    case admitted(Agent)
+    /// - Parameter isPublic: without a token.
+    case admitted(Agent, isPublic: Bool = false)
     /// A URL for a file. Finding its sandbox takes work, and so waits for the rate limit.
     case signed
     case refused(HTTPStatus, String)
@@ -29,6 +30,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   fileprivate static let trafficHeader = "e2b-traffic-access-token"
   /// In which the leader tells a node whose tokens may have signed a URL.
   fileprivate static let tenuresHeader = "aether-tenures"
+  /// Tells the code interpreter which token a request had: `sandbox` or `traffic`.
+  fileprivate static let proofHeader = "aether-e2b-token"
   private static let envdPrefix = "/e2b/envd"
 
   /// With the path that the sandbox gets.
@@ -36,6 +39,8 @@ struct E2BTraffic: HTTPContextKey, Sendable {
   private(set) var id = ""
   private(set) var port = E2BSandbox.envdPort
   private(set) var verdict = Verdict.signed
+  /// It has come for the host of the API and the console, and not for that of a port.
+  private(set) var sharesOrigin = true
 
   /// - Returns: `nil` for other requests.
   init?(_ request: HTTPRequest, from peer: HTTPPeer, _ fleet: AgentFleet) async {
@@ -46,14 +51,11 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     var portText = headers["e2b-sandbox-port"]
     if host.hasSuffix("." + settings.domain), labels.count == 2, labels[0].allSatisfy(\.isNumber) {
       (portText, id) = (String(labels[0]), String(labels[1]))
+      sharesOrigin = false
     } else if request.path.hasPrefix(Self.envdPrefix + "/") {
       self.request.head.path = String(request.path.dropFirst(Self.envdPrefix.count))
       // Some SDKs leave the header out for files.
       id = headers["e2b-sandbox-id"] ?? String((headers["x-access-token"] ?? "").prefix { $0 != "-" })
-      if portText != nil, portText != "\(port)" {
-        verdict = .refused(.badRequest, "E2b-Sandbox-Port must be \(port); other ports have hosts of their own")
-        return
-      }
     } else if request.path != "/files" || request.query("signature").isEmpty {
       // SDKs keep only the origin of E2B_SANDBOX_URL in the URLs of files.
       return nil
@@ -68,11 +70,13 @@ struct E2BTraffic: HTTPContextKey, Sendable {
       return
     }
     if isForRuntime, self.request.path == "/files", headers["x-access-token"] == nil { return }
-    verdict = await judge(fleet, isPeerTrusted: peer.address.isLoopback || !settings.isDomainLocal)
+    verdict = await judge(fleet, isPeerTrusted: !sharesOrigin && (peer.address.isLoopback || !settings.isDomainLocal))
   }
 
   var isForRuntime: Bool { port == E2BSandbox.envdPort }
-  private var header: String { isForRuntime ? "x-access-token" : Self.trafficHeader }
+  /// It claims the sandbox's own token, and so is a call of the owner. Servers may have another use for that header.
+  var isCall: Bool { isForRuntime || request.headers["x-access-token"]?.hasPrefix(id + "-envd-") == true }
+  private var header: String { isCall ? "x-access-token" : Self.trafficHeader }
   private var tenure: String? { request.headers[header].flatMap(PortTicket.tenure) }
 
   /// - Parameter isPeerTrusted: public ports are for it. Ids are no secrets, so a daemon that nobody has given a domain
@@ -81,31 +85,28 @@ struct E2BTraffic: HTTPContextKey, Sendable {
     guard let agent = fleet.index.withLock({ $0.byE2BID[id] }), let sandbox = await agent.sandbox else {
       return .refused(.badGateway, E2BSandbox.missing(id).message)
     }
-    if !isForRuntime, isPeerTrusted, sandbox.fields.network?.allowPublicTraffic == true { return .admitted(agent) }
-    guard let token = await agent.token(isForRuntime ? .envd : .traffic, tenure: tenure),
+    if let token = await agent.token(isCall ? .envd : .traffic, tenure: tenure),
       constantTimeEqual(token.utf8, (request.headers[header] ?? "").utf8)
-    else { return .refused(isForRuntime ? .unauthorized : .forbidden, "\(header) is missing or not the sandbox's") }
-    return .admitted(agent)
+    {
+      return .admitted(agent)
+    }
+    if !isCall, isPeerTrusted, sandbox.fields.network?.allowPublicTraffic == true {
+      return .admitted(agent, isPublic: true)
+    }
+    return .refused(isCall ? .unauthorized : .forbidden, "\(header) is missing or not the sandbox's")
   }
 
-  /// Calls of the runtime count as requests of the owner; a server's visitors are not limited, as with its other URLs.
+  /// Calls are limited for each sandbox by its node; a server's visitors are not limited, as with its other URLs.
   func dispatch(_ router: Router, from origin: HTTPContext) async throws -> HTTPResponse {
     var (context, path) = (HTTPContext(peer: origin.peer), "/e2b/traffic/")
     context[RelayMark.self] = origin[RelayMark.self]
+    context[Self.self] = self
     switch verdict {
-    case .admitted, .elsewhere: context[TenureKey.self] = tenure
-    case .signed, .refused: break
-    }
-    (context[Self.self], context[Admission.self]) = (self, .stranger)
-    if case .admitted(let agent) = verdict {
-      let owner = Caller(user: agent.key.owner, expiresAt: .now() + .seconds(E2BSandbox.timeouts.upperBound))
-      context[Admission.self] = isForRuntime ? .session { owner } : .open
-      path += "\(id)/\(port)" + (isForRuntime ? request.path.prefix(200) : "")
-    }
-    if case .elsewhere = verdict {
-      // Its node limits it.
+    case .admitted, .elsewhere:
+      context[TenureKey.self] = tenure
       context[Admission.self] = .open
       path += "\(id)/\(port)" + (isForRuntime ? request.path.prefix(200) : "")
+    case .signed, .refused: context[Admission.self] = .stranger
     }
     let head = HTTPRequestHead(method: request.method, path: path)
     return try await router.match(head).handler(HTTPRequest(head: head), context)
@@ -151,8 +152,10 @@ extension E2BAPI {
     guard let traffic = context[E2BTraffic.self] else { throw HTTPFailure(.notFound) }
     if case .elsewhere(let sandbox, let request) = traffic.verdict, let relay = gateway.relay {
       do {
-        guard traffic.isForRuntime else { return try await relay.pass(request, from: context.peer, to: sandbox) }
-        return try await toRuntime(request, of: sandbox, over: relay, context)
+        guard traffic.isCall || traffic.sharesOrigin else {
+          return try await relay.pass(request, from: context.peer, to: sandbox)
+        }
+        return try await pass(request, isCall: traffic.isCall, to: sandbox, over: relay, context)
       } catch let error as APIError where error.code == .unavailable { return Self.failure(.badGateway, error.message) }
     }
     var (verdict, head) = (traffic.verdict, traffic.request.head)
@@ -167,24 +170,28 @@ extension E2BAPI {
       }.joined(separator: "&")
       head.headers.remove("authorization")
     }
-    guard case .admitted(let agent) = verdict else {
+    guard case .admitted(let agent, let isPublic) = verdict else {
       guard case .refused(let status, let message) = verdict else { throw HTTPFailure(.notFound) }
       return Self.failure(status, message)
     }
     guard let sandbox = await agent.sandbox else {
       return Self.failure(.badGateway, E2BSandbox.missing(traffic.id).message)
     }
-    if traffic.isForRuntime {
+    if traffic.isCall {
       context.audit(as: agent.key.owner)
+      let quota = gateway.limits(of: agent.key.owner)[.requestsPerSecond]
+      try await agent.pace(
+        perSecond: quota == .max ? gateway.configuration.requestsPerSecond : Double(quota),
+        burst: Double(gateway.configuration.burst))
       try await gateway.requireApproval(toAccess: agent.key, by: Caller(user: agent.key.owner, expiresAt: .now()))
     }
     // SDKs ask for its health when a pause has ended their streams, which must not undo that.
     let wakes = sandbox.resumesOnRequest && !(traffic.isForRuntime && head.path == "/health")
     do {
       let lease = try await agent.lease(for: .port, wakes: wakes, on: context.peer.loop)
-      let request = HTTPRequest(head: head, body: traffic.request.body)
-      return traffic.isForRuntime
-        ? try await toRuntime(request, lease) : try await toServer(request, at: traffic.port, sandbox, lease)
+      if traffic.isForRuntime { return try await toRuntime(HTTPRequest(head: head, body: traffic.request.body), lease) }
+      await agent.awaitStartCommandBriefly(lease)
+      return try await toServer(traffic, isPublic: isPublic, sandbox, lease)
     } catch {
       // SDKs tell the two cases by the words "was not found" and "port is not open".
       let now = await agent.sandbox
@@ -196,15 +203,15 @@ extension E2BAPI {
     }
   }
 
-  private func toRuntime(_ request: HTTPRequest, of sandbox: Resource, over relay: any Relay, _ context: HTTPContext)
-    async throws -> HTTPResponse
-  {
+  private func pass(
+    _ request: HTTPRequest, isCall: Bool, to sandbox: Resource, over relay: any Relay, _ context: HTTPContext
+  ) async throws -> HTTPResponse {
     var (request, owner) = (request, sandbox.metadata.owner)
     Self.removeCredentials(from: &request.head.headers)
     if request.headers["x-access-token"] == nil {
       request.head.headers.set(E2BTraffic.tenuresHeader, gateway.tenures(reaching: owner).joined(separator: ","))
     }
-    if gateway.hasApprovals(owner) {
+    if isCall, gateway.hasApprovals(owner) {
       // The node has no approvers, and strangers must not make them vote.
       let headers: HTTPHeaders = [
         "e2b-sandbox-id": sandbox.metadata.name, "x-access-token": request.headers["x-access-token"] ?? "",
@@ -216,7 +223,7 @@ extension E2BAPI {
       try await gateway.requireApproval(toAccess: sandbox.key, by: Caller(user: owner, expiresAt: .now()))
     }
     var response = try await relay.pass(request, from: context.peer, to: sandbox)
-    if response.status != .unauthorized { context.audit(as: owner) }
+    if isCall, response.status != .unauthorized { context.audit(as: owner) }
     response.makeInert()
     return response
   }
@@ -227,35 +234,46 @@ extension E2BAPI {
     if headers["authorization"]?.hasPrefix("Basic ") == false { headers.remove("authorization") }
   }
 
-  /// The answer has the origin of the API and the console, so it may be neither a page nor speak for that host.
   private func toRuntime(_ request: HTTPRequest, _ lease: Lease) async throws -> HTTPResponse {
     var head = HTTPRequestHead(
       method: request.method, path: "/envd" + request.path, query: request.head.query, authority: "localhost",
       headers: request.headers.endToEnd)
     head.headers.remove("x-access-token")
     Self.removeCredentials(from: &head.headers)
-    var response = try await lease.forward(request, as: head, on: lease.run { try await lease.link.connect() })
+    return Self.inert(try await lease.forward(request, as: head, on: lease.run { try await lease.link.connect() }))
+  }
+
+  /// The answer has the origin of the API and the console, so it may be neither a page nor speak for that host.
+  private static func inert(_ answer: HTTPResponse) -> HTTPResponse {
+    var response = answer
+    var kept = ["content-", "connect-", "x-metadata-", "accept-", "last-modified"]
+    if response.status == .switchingProtocols { kept += ["upgrade", "connection", "sec-websocket-"] }
     response.headers = HTTPHeaders(
-      response.headers.filter { field in
-        ["content-", "connect-", "x-metadata-", "accept-", "last-modified"].contains(where: field.name.hasPrefix)
-      }.map { ($0.name, $0.value) })
+      response.headers.filter { field in kept.contains(where: field.name.hasPrefix) }.map { ($0.name, $0.value) })
     response.headers.set("content-security-policy", "sandbox; default-src 'none'")
     response.headers.set("x-content-type-options", "nosniff")
     return response
   }
 
-  /// The port has an origin of its own, so its cookies and credentials are its own, too.
-  private func toServer(_ request: HTTPRequest, at port: UInt16, _ sandbox: E2BSandbox, _ lease: Lease) async throws
+  /// By its own host, a port has an origin of its own, so its cookies and credentials are its own, too.
+  private func toServer(_ traffic: E2BTraffic, isPublic: Bool, _ sandbox: E2BSandbox, _ lease: Lease) async throws
     -> HTTPResponse
   {
-    let mask = sandbox.fields.network?.maskRequestHost?.replacing("${PORT}", with: "\(port)")
+    let request = traffic.request
+    let mask = sandbox.fields.network?.maskRequestHost?.replacing("${PORT}", with: "\(traffic.port)")
     var head = HTTPRequestHead(
       method: request.method, path: request.path, query: request.head.query, authority: mask ?? request.head.authority,
       headers: request.headers.endToEnd)
-    head.headers.remove(E2BTraffic.trafficHeader)
+    for name in [E2BTraffic.trafficHeader, E2BTraffic.proofHeader] { head.headers.remove(name) }
+    if traffic.isCall { head.headers.remove("x-access-token") }
+    if traffic.sharesOrigin { Self.removeCredentials(from: &head.headers) }
+    if !isPublic { head.headers.set(E2BTraffic.proofHeader, traffic.isCall ? "sandbox" : "traffic") }
     head.headers.set("x-forwarded-host", request.head.authority)
     head.headers.set("x-forwarded-proto", "https")
     // Servers written for E2B have only ever seen such names.
-    return try await lease.forward(request, as: head, toPort: port, capitalizes: true)
+    var response = try await lease.forward(request, as: head, toPort: traffic.port, capitalizes: true)
+    guard traffic.sharesOrigin else { return response }
+    response.makeInert()
+    return Self.inert(response)
   }
 }

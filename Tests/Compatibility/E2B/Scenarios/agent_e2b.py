@@ -186,7 +186,7 @@ def what_cannot_be_done_has_a_reason(node, ada):
         ({"template": "missing"}, "aether image pull"),
         ({"timeout": -1}, "timeout is -1"),
         ({"envs": {"A=": ""}}, "cannot be a variable"),
-        ({"volume_mounts": {"/data": "data"}}, "no volumes"),
+        ({"volume_mounts": {"/data": "data"}}, "data"),
         ({"network": {"allow_out": ["192.0.2.1"]}}, "hosts by name"),
         ({"network": {"deny_out": ["192.0.2.1"]}}, "wanted names in allowOut"),
         ({"network": {"rules": {"a.test": [{"transform": {"headers": {"a": "b"}}}]}}}, "spec.egress"),
@@ -200,10 +200,6 @@ def what_cannot_be_done_has_a_reason(node, ada):
     retention = f"/e2b/sandboxes/{name}/paused-retention"
     assert "kept until" in ada.call("PUT", retention, {"pausedRetentionSeconds": 3600}, 501)["message"]
     Sandbox.kill(name)
-    with refused("no volumes"):
-        e2b.Volume.create("data")
-    with refused("create_snapshot"):
-        Template.build(Template().from_image("box").run_cmd("true"), "steps")
 
     seed = int(os.environ.get("AETHER_SEED", time.time_ns() % 1_000_000))
     print(f"AETHER_SEED={seed}", flush=True)
@@ -233,7 +229,7 @@ def templates_and_snapshots(node, ada):
         same((first.files.read("/www/index.html"), first.get_info().memory_mb), ("hello\n", 128))
         first.files.write("mark", "1")
         first.create_snapshot(name="built")
-    same([item["templateID"] for item in ada.call("GET", "/e2b/templates")], ["built", "base", "alias"])
+    same([item["templateID"] for item in ada.call("GET", "/e2b/templates")], ["built", "code-interpreter-v1", "base", "alias"])
     with Sandbox.create("built", idempotency_key="once") as second:
         same(Sandbox.create("built", idempotency_key="once").sandbox_id, second.sandbox_id)
         with refused("another request"):

@@ -9,6 +9,8 @@ import sys
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 FOLDERS = "sync/sandbox_sync sync/api_sync async/sandbox_async async/api_async"
+TEMPLATE_FOLDERS = "sync/template_sync async/template_async"
+INTERPRETER_FOLDERS = "sync async charts images"
 left_out = collections.Counter()
 
 
@@ -25,6 +27,13 @@ def resolve_sandboxes():
     socket.getaddrinfo = local
 
 
+def import_debian(node):
+    """Under the name that the built-in templates are built from."""
+    from node import PROJECT
+
+    node.sh(f'aether image import "$({PROJECT}/scripts/testing/debian-root)" --name debian:13-slim')
+
+
 def pytest_configure(config):
     config.addinivalue_line("markers", "skip_debug: not for E2B_DEBUG")
     resolve_sandboxes()
@@ -32,11 +41,12 @@ def pytest_configure(config):
 
 def pytest_collection_modifyitems(config, items):
     with open(HERE + "/e2b_suite.txt") as file:
-        rules = [line.strip().split(None, 1) for line in file if line.startswith("test_")]
+        rules = [line.strip().split(None, 1) for line in file if line.strip() and not line.startswith("#")]
     chosen = []
     for item in items:
-        name = f"{item.path.name}::{item.originalname}"
-        reason = next((why for pattern, why in rules if fnmatch.fnmatch(name, pattern)), "cell:")
+        # Files of different folders have the same names.
+        names = [f"{path}::{item.originalname}" for path in [item.path.name, "/".join(item.path.parts[-2:])]]
+        reason = next((why for pattern, why in rules if fnmatch.filter(names, pattern)), "cell:")
         if reason.startswith(os.environ["AETHER_ISOLATION"] + ":"):
             chosen.append(item)
         elif os.environ["AETHER_ISOLATION"] == "cell":
@@ -58,35 +68,51 @@ def pytest_terminal_summary(terminalreporter):
         terminalreporter.write_line(f"{count:3} left out: {reason}")
 
 
+def prepare_templates(node):
+    """The built-in `base` stands in for the images that the tests would pull."""
+    import_debian(node)
+    assert node.spawn("aether agent e2b-build >build.log 2>&1").wait() == 0, node.sh("tail build.log")
+    base = node.sh("aether image list -o json | grep -o 'localhost/e2b-built-in:base-[0-9a-f]*' | sort -u")
+    node.sh(f"aether image tag {base} ubuntu:22.04; aether image tag {base} e2bdev/base")
+
+
 def run(suite, arguments):
     from chats import FAST
     from node import PROJECT, Node
 
-    def status(isolation, command):
+    def status(isolation, *commands, builds=False):
         node = Node()
         try:
-            node.start(rate=FAST, agents={"e2b": {"isolation": isolation, "memory": "256Mi"}})
+            settings = {"cpu": 2, "buildNetwork": "host"} if builds else {"memory": "256Mi", "baseImage": "none"}
+            node.start(rate=FAST, agents={"e2b": {"isolation": isolation} | settings}, quotas={"agents": 100})
             node.environment |= {"AETHER_ISOLATION": isolation, "PYTHONPATH": HERE, "PYTHONDONTWRITEBYTECODE": "1"}
             if isolation == "machine":
                 # Booting the template may take longer than an SDK waits.
                 node.sh("aether agent create first --isolation machine --memory 256Mi; aether agent delete first")
-            script = f'eval "$(aether agent e2b-env)" && {command}'
-            return node.spawn("bash -c " + shlex.quote(script)).wait()
+            if builds:
+                prepare_templates(node)
+            scripts = [f'eval "$(aether agent e2b-env)" && {command}' for command in commands]
+            return max(abs(node.spawn("bash -c " + shlex.quote(script)).wait()) for script in scripts)
         finally:
             node.remove()
 
     python = PROJECT + "/.build/test-e2b/{}/bin/python3"
-    pytest = (
-        f"cd {shlex.quote(suite)} && PYTHONPATH=$PYTHONPATH:. {python.format('sdk')} -m pytest -q -c /dev/null --rootdir ."
-        " --confcutdir . -p e2b_suite -p no:cacheprovider --import-mode importlib --asyncio-mode auto --timeout 180"
-        " -o asyncio_default_fixture_loop_scope=function "
-    )
+
+    def pytest(folder, words):
+        return (
+            f"cd {shlex.quote(folder)} && PYTHONPATH=$PYTHONPATH:. {python.format('sdk')} -m pytest -q -c /dev/null --rootdir ."
+            " --confcutdir . -p e2b_suite -p no:cacheprovider --import-mode importlib --asyncio-mode auto --timeout 180"
+            f" -o asyncio_default_fixture_loop_scope=function {words}"
+        )
+
     if arguments:
-        return status(os.environ.get("AETHER_ISOLATION", "cell"), pytest + shlex.join(arguments))
-    runs = [("cell", pytest + FOLDERS), ("machine", pytest + FOLDERS)]
+        return status(os.environ.get("AETHER_ISOLATION", "cell"), pytest(suite, shlex.join(arguments)))
+    if interpreter := os.environ.get("INTERPRETER"):
+        return status("cell", pytest(suite, TEMPLATE_FOLDERS), pytest(interpreter, INTERPRETER_FOLDERS), builds=True)
+    runs = [("cell", pytest(suite, FOLDERS)), ("machine", pytest(suite, FOLDERS))]
     # Without -I it would import agents.py of this folder.
     runs.append(("cell", f"{python.format('agents')} -I {HERE}/e2b_openai_agents.py"))
-    return max(abs(status(*each)) for each in runs)
+    return max(status(*each) for each in runs)
 
 
 if __name__ == "__main__":

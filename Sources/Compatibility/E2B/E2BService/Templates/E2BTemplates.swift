@@ -1,0 +1,334 @@
+import AgentService
+import AgentsSchema
+import Bytes
+import Crypto
+import Gateway
+import HTTP
+import HTTPServer
+import Identity
+import Images
+import JSON
+import Model
+import Node
+
+/// `NAME` or `NAME:TAG`.
+struct TemplateName: Sendable, CustomStringConvertible {
+  static let usualTag = "default"
+
+  let name: String
+  let givenTag: String?
+
+  init(_ text: String) {
+    let colon = text.lastIndex(of: ":")
+    name = String(text[..<(colon ?? text.endIndex)])
+    givenTag = colon.map { String(text[$0...].dropFirst()) }
+  }
+
+  var tag: String { givenTag ?? Self.usualTag }
+  var description: String { tag == Self.usualTag ? name : "\(name):\(tag)" }
+
+  /// Clients write `TAG` or `NAME:TAG`.
+  func tags(_ texts: [String]) throws(APIError) -> [String] {
+    var tags: [String] = []
+    for text in texts {
+      let tag = String(text.trimmingPrefix(name + ":"))
+      guard (1...128).contains(tag.count),
+        tag.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._-".contains($0)) })
+      else { throw .invalid("tags", "has \"\(text.prefix(200))\"", accepted: "1 to 128 of a-z, A-Z, 0-9, ., _ and -") }
+      if !tags.contains(tag) { tags.append(tag) }
+    }
+    return tags
+  }
+}
+
+/// A snapshot or a built template: a hibernating agent with `spec.e2bTemplate`, of which sandboxes are forks.
+struct E2BTemplate: Sendable {
+  static let buildPrefix = "template-"
+
+  let resource: Resource
+  let name: String
+  let tags: [String]
+  let isBuilding: Bool
+
+  init?(_ resource: Resource) {
+    guard let fields = resource.agentSpec.e2bTemplate else { return nil }
+    self.resource = resource
+    let named = TemplateName(fields.name)
+    name = fields.has(.tags) ? fields.name : named.name
+    tags = fields.has(.tags) ? fields.tags : [named.tag]
+    isBuilding = fields.building == true
+  }
+
+  var isSnapshot: Bool { !resource.metadata.name.hasPrefix(Self.buildPrefix) }
+
+  var isTaggedBuild: Bool { !isSnapshot && resource.agentSpec.e2bTemplate?.has(.tags) == true }
+
+  /// SDKs insist on a UUID.
+  var buildID: String {
+    let id = resource.metadata.name.trimmingPrefix(Self.buildPrefix)
+    return UUIDText.encode(UUIDText.decode(String(id)) ?? Array(Digest.sha256(id.utf8).prefix(16)))
+  }
+
+  func matches(_ wanted: TemplateName) -> Bool { name == wanted.name && (tags + [buildID]).contains(wanted.tag) }
+}
+
+/// What a template gives to a sandbox, or to a template that is built on it.
+struct TemplateOrigin: Sendable {
+  /// Its part of an agent's specification.
+  var spec: JSON
+  /// The image, if that has all of its files.
+  var image: String?
+  /// As `spec.e2bProcess`.
+  var process: JSON = [:]
+  var environment: JSON = [:]
+}
+
+/// Finding, listing, tagging and deleting templates; snapshots.
+extension E2BAPI {
+  var templateRoutes: [Route] {
+    [
+      Route(.post, "/e2b/sandboxes/{id}/snapshots", snapshot), Route(.get, "/e2b/snapshots", listSnapshots),
+      Route(.get, "/e2b/templates", listTemplates), Route(.get, "/e2b/v2/templates", listTemplates),
+      Route(.get, "/e2b/templates/aliases/{name}", findAlias), Route(.delete, "/e2b/templates/{name}", deleteTemplate),
+      Route(.post, "/e2b/templates/tags", assignTags), Route(.delete, "/e2b/templates/tags", removeTags),
+      Route(.get, "/e2b/templates/{name}/tags", listTags),
+    ]
+  }
+
+  // MARK: Finding
+
+  /// The oldest first.
+  func templates(of caller: Caller) async throws -> [E2BTemplate] {
+    try await resources(of: caller).sorted { $0.metadata.createdAt < $1.metadata.createdAt }.compactMap(
+      E2BTemplate.init)
+  }
+
+  /// - Returns: `nil` for other names, such as those of built-in templates.
+  private func ownOrigin(of wanted: TemplateName, for caller: Caller) async throws -> TemplateOrigin? {
+    for template in try await templates(of: caller).reversed() where template.matches(wanted) && !template.isBuilding {
+      let (agent, spec) = (try await fleet.agent(template.resource), template.resource.agentSpec)
+      let isMade = await agent.isHere ? await agent.record.sandbox != nil : template.resource.agentStatus.has(.sandbox)
+      guard isMade else { continue }
+      let image = spec.from == nil ? spec.image : nil
+      var own: JSON = ["from": ["agent": .string(agent.key.name)]]
+      // A cell runs the start command again, which must not find what it has left in the template.
+      if image != nil, spec.e2bProcess?.start != nil, await !agent.isMachine {
+        own = spec.only(.image, .cpu, .memory, .disk, .e2bProcess).json.with(["isolation": "cell"])
+      }
+      return TemplateOrigin(
+        spec: own, image: image, process: spec[.e2bProcess] ?? [:],
+        environment: image == nil ? spec[.environment] ?? [:] : [:])
+    }
+    let name = wanted.description
+    if let image = settings.templates[name] { return origin(image: image) }
+    // A name that was meant for E2B must not fetch whatever a registry has under it.
+    return name != BuiltIn.base.rawValue ? await hasImage(name, caller) ? origin(image: name) : nil : nil
+  }
+
+  func origin(image: String, process: JSON = [:]) -> TemplateOrigin {
+    let spec = settings.size.with(["image": .string(image), "e2bProcess": process == [:] ? .none : process])
+    return TemplateOrigin(spec: spec, image: image, process: process)
+  }
+
+  /// Those of the daemon's settings, unless the template sets them itself.
+  func variables(of origin: TemplateOrigin, for caller: Caller) async -> JSON {
+    var variables = settings.variables
+    if !settings.environment.isEmpty, let name = origin.image,
+      let image = try? await fleet.images.image(name, owner: caller.user, pull: .never)
+    {
+      for name in ProcessDefaults(image.configuration).environment.keys { variables = variables.with([name: .none]) }
+    }
+    return variables.merging(origin.environment)
+  }
+
+  func hasImage(_ name: String, _ caller: Caller) async -> Bool {
+    (try? await fleet.images.image(name, owner: caller.user, pull: .never)) != nil
+  }
+
+  /// - Parameter patience: for a built-in template that has to be built first.
+  func origin(of template: String, _ calls: E2BCalls, patience: Duration) async throws -> TemplateOrigin {
+    let wanted = TemplateName(template)
+    if let own = try await ownOrigin(of: wanted, for: calls.context.caller()) { return own }
+    guard let builtIn = BuiltIn(rawValue: wanted.description) else { throw Self.missing(template) }
+    return try await origin(of: builtIn, calls, patience: patience)
+  }
+
+  private static func missing(_ template: String) -> APIError {
+    APIError(
+      .notFound,
+      "template \"\(template.prefix(200))\" was not found; accepted: \(BuiltIn.names), a built template, a snapshot, a "
+        + "name of agents.e2b.templates in the daemon's configuration, or an image of yours (aether image pull, or import)"
+    )
+  }
+
+  @Sendable private func findAlias(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let (text, caller) = (context.parameter("name"), try context.caller())
+    try gateway.authorize(.get, kind: V1.Agent.kind, .some, by: caller)
+    let hasTags = try await templates(of: caller).contains { $0.name == text && !$0.isBuilding }
+    if !hasTags, BuiltIn(rawValue: TemplateName(text).description) == nil {
+      guard try await ownOrigin(of: TemplateName(text), for: caller) != nil else { throw Self.missing(text) }
+    }
+    return .json(["templateID": .string(text), "public": false])
+  }
+
+  @Sendable private func listTemplates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["teamID", "limit", "nextToken"])
+    func item(_ name: String, build: String, _ spec: JSON, _ time: Timestamp, isReady: Bool) -> (
+      Timestamp, String, JSON
+    ) {
+      let json: JSON = [
+        "templateID": .string(name), "buildID": .string(build), "public": false, "aliases": [.string(name)],
+        "names": [.string(name)], "createdAt": .string(time.description), "updatedAt": .string(time.description),
+        "createdBy": .null, "lastSpawnedAt": .null, "spawnCount": 0, "buildCount": 1,
+        "envdVersion": .string(E2BSandbox.envdVersion), "buildStatus": isReady ? "ready" : "building",
+      ]
+      return (time, build, json.withSize(of: spec))
+    }
+    let builtIn = settings.baseImage == nil ? [BuiltIn.base] : BuiltIn.allCases
+    let configured = Set(settings.templates.keys).union(builtIn.map(\.rawValue)).map {
+      item($0, build: $0, settings.size, Timestamp(milliseconds: 0), isReady: true)
+    }
+    let made = try await templates(of: context.caller()).map {
+      item(
+        $0.name, build: $0.buildID, $0.resource.spec, $0.resource.metadata.createdAt,
+        isReady: !$0.isBuilding && $0.resource.agentStatus.has(.sandbox))
+    }
+    return try Self.page(configured + made, request)
+  }
+
+  // MARK: Deleting
+
+  @Sendable private func deleteTemplate(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let (wanted, caller) = (TemplateName(context.parameter("name")), try context.caller())
+    // A name alone stands for all builds of a template, but only for the one snapshot that has it as its ID.
+    let found = try await templates(of: caller).filter {
+      $0.matches(wanted) || (wanted.givenTag == nil && $0.name == wanted.name && $0.isTaggedBuild)
+    }
+    guard !found.isEmpty else {
+      throw APIError(.notFound, "there is no snapshot or built template \"\(wanted.description.prefix(200))\"")
+    }
+    for template in found {
+      if wanted.givenTag != nil, template.tags.count > 1, template.tags.contains(wanted.tag) {
+        try await retag(template, by: caller) { $0.filter { $0 != wanted.tag } }
+      } else {
+        try await delete([template], by: caller)
+      }
+    }
+    await removeUnusedImages(try calls(request, context))
+    return HTTPResponse(status: .noContent)
+  }
+
+  func delete(_ templates: [E2BTemplate], by caller: Caller) async throws {
+    for template in templates {
+      try gateway.authorize(.delete, kind: V1.Agent.kind, name: template.resource.metadata.name, by: caller)
+    }
+    for template in templates { try await delete(fleet.agent(template.resource), by: caller) }
+  }
+
+  /// A template that is complete takes its tags from the earlier ones of its name, and replaces those that have no others.
+  func supersedeEarlier(than agent: Agent, by caller: Caller) async throws {
+    let all = try await templates(of: caller)
+    guard let place = all.firstIndex(where: { $0.resource.metadata.uid == agent.uid }) else { return }
+    let new = all[place]
+    for old in all[..<place] where old.name == new.name && !builds.isInProgress(old.buildID) {
+      if old.isBuilding || old.tags.allSatisfy(new.tags.contains) {
+        try await delete([old], by: caller)
+      } else {
+        try await retag(old, by: caller) { $0.filter { !new.tags.contains($0) } }
+      }
+    }
+  }
+
+  // MARK: Tags
+
+  private func retag(_ template: E2BTemplate, by caller: Caller, _ change: ([String]) -> [String]) async throws {
+    guard case let tags = change(template.tags), tags != template.tags else { return }
+    try await update(template.resource.key, by: caller) { spec in
+      spec.with(["e2bTemplate": spec["e2bTemplate"]?.with(["name": .string(template.name), "tags": tags.json])])
+    }
+  }
+
+  private func complete(named name: String, _ context: HTTPContext) async throws -> [E2BTemplate] {
+    let found = try await templates(of: context.caller()).filter { $0.name == name && !$0.isBuilding }
+    guard !found.isEmpty else { throw APIError(.notFound, "there is no built template \"\(name.prefix(200))\"") }
+    return found
+  }
+
+  @Sendable private func assignTags(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    var reader = try await Self.fields(of: request)
+    let wanted = TemplateName(try reader.string("target"))
+    let (tags, caller) = (try wanted.tags(reader.stringArray("tags")), try context.caller())
+    try reader.refuseUnknown()
+    let all = try await complete(named: wanted.name, context)
+    guard let target = all.last(where: { $0.matches(wanted) }) else { throw Self.missing(wanted.description) }
+    try await retag(target, by: caller) { own in own + tags.filter { !own.contains($0) } }
+    for other in all where other.buildID != target.buildID {
+      try await retag(other, by: caller) { $0.filter { !tags.contains($0) } }
+    }
+    return .json(["buildID": .string(target.buildID), "tags": tags.json], status: .created)
+  }
+
+  @Sendable private func removeTags(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    var reader = try await Self.fields(of: request)
+    let wanted = TemplateName(try reader.string("name"))
+    let tags = try wanted.tags(reader.stringArray("tags"))
+    try reader.refuseUnknown()
+    for template in try await complete(named: wanted.name, context) {
+      try await retag(template, by: context.caller()) { $0.filter { !tags.contains($0) } }
+    }
+    return HTTPResponse(status: .noContent)
+  }
+
+  @Sendable private func listTags(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let items = try await complete(named: context.parameter("name"), context).flatMap { template in
+      template.tags.map { tag -> JSON in
+        [
+          "tag": .string(tag), "buildID": .string(template.buildID),
+          "createdAt": .string(template.resource.metadata.createdAt.description),
+        ]
+      }
+    }
+    return .json(.array(items))
+  }
+
+  // MARK: Snapshots
+
+  private static func view(ofSnapshot name: String) -> JSON { ["snapshotID": .string(name), "names": [.string(name)]] }
+
+  @Sendable private func snapshot(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    var reader = try await Self.fields(of: request)
+    let id = "snapshot-" + Hex.encode(SecureRandom.bytes(8))
+    let name = TemplateName(try reader.optionalString("name") ?? id).description
+    let keepsMemory = try reader.optionalBool("memory")
+    try reader.refuseUnknown()
+    let (caller, source) = (try context.caller(), try await find(context, for: .exec, needsNode: false).sandbox.id)
+    let spec: JSON = [
+      "from": ["agent": .string(source)], "state": keepsMemory == false ? "stopped" : "hibernated",
+      "sleepAfter": "5m", "e2bTemplate": ["name": .string(name)],
+    ]
+    let agent = try await declare(id, spec, by: caller)
+    try await discarding(agent) {
+      _ = try await ready(agent, timeout: nil, request, context)
+      try await supersedeEarlier(than: agent, by: caller)
+    }
+    return .json(Self.view(ofSnapshot: name), status: .created)
+  }
+
+  @Sendable private func listSnapshots(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    try request.checkQuery(["sandboxID", "name", "limit", "nextToken"])
+    let (wanted, source) = (request.query("name").first.map(TemplateName.init), request.query("sandboxID").first)
+    let found = try await templates(of: context.caller()).filter {
+      $0.isSnapshot && wanted.map($0.matches) != false && [nil, $0.resource.agentSpec.from?.agent].contains(source)
+    }
+    let items = found.map { template in
+      let name = TemplateName("\(template.name):\(template.tags.first ?? template.buildID)")
+      return (template.resource.metadata.createdAt, template.resource.metadata.name, Self.view(ofSnapshot: "\(name)"))
+    }
+    return try Self.page(items, request)
+  }
+}
+
+extension Agent {
+  /// For one whose sandbox has been created.
+  var isMachine: Bool { record.lineage?.isMachine ?? (resource.agentStatus.isolation == .machine) }
+}

@@ -1,0 +1,120 @@
+import AgentService
+import Bytes
+import Crypto
+import Gateway
+import HTTP
+import HTTPServer
+import JSON
+import Model
+
+/// Runs the steps of a template inside its agent, for a base that is no image: a snapshot, or the node's own programs.
+struct SandboxSteps {
+  private static let staging = RuntimeLink.state + "/copy"
+
+  let api: E2BAPI
+  let agent: Agent
+  let build: Build
+  let calls: E2BCalls
+  var place: StepPlace
+  /// What the steps have set.
+  var environment: JSON = [:]
+
+  mutating func run(_ steps: [Recipe.Step]) async throws {
+    for (index, step) in steps.enumerated() {
+      build.begin(step: "\(index + 1)", "[\(index + 1)/\(steps.count)] \(step.title)")
+      switch step.action {
+      case .run(let command, let user):
+        try await execute(["command": .string(command), "isLogin": true, "user": .string(user ?? place.user)])
+      case .copy(let copy): try await self.copy(copy)
+      case .environment(let pairs):
+        for (name, value) in pairs { environment = environment.with([name: .string(try await expanded(value))]) }
+      case .directory(let path):
+        let directory = try await expanded(place.absolute(path))
+        let quoted = directory.quotedLiterally
+        try await administer("[ -d \(quoted) ] || { mkdir -p \(quoted) && chown \(owner(place.user)) \(quoted); }")
+        place.directory = directory
+      case .user(let name):
+        place.user = try await expanded(name)
+        if let script = Recipe.script(addingUser: place.user) { try await administer(script) }
+      }
+    }
+  }
+
+  /// For chown, with the user's own group unless it names one.
+  private func owner(_ user: String) -> String {
+    let quoted = user.quotedWithVariables(forShell: true)
+    return user.contains(":") ? quoted : "\(quoted):\"$(id -g \(quoted))\""
+  }
+
+  private func copy(_ copy: Recipe.Copy) async throws {
+    try await administer("rm -rf \(Self.staging) && mkdir \(Self.staging)")
+    let archive = try await calls.send(
+      .get, "/v1/images/\(PercentCoding.encode(copy.files))/archive?files=true", ["accept": "application/x-tar"])
+    try await calls.pipe(
+      archive, to: "/v1/agents/\(agent.key.name)/files?path=\(Self.staging)", type: "application/x-tar")
+    let owner = owner(copy.owner ?? place.user)
+    try await administer(
+      """
+      set -e
+      source=\((Self.staging + copy.source).quotedLiterally)
+      target=\(place.absolute(copy.destination).quotedWithVariables(forShell: true))
+      chown -hR \(owner) \(Self.staging)
+      \(copy.mode.map { "chmod -R \($0) \(Self.staging)" } ?? "")
+      folder=$target
+      [ -d "$source" ] || case $target in */) ;; *) folder=$(dirname "$target") ;; esac
+      [ -d "$folder" ] || { mkdir -p "$folder" && chown \(owner) "$folder"; }
+      if [ -d "$source" ]; then
+        find "$source" -mindepth 1 -maxdepth 1 -exec sh -c 'cp -a "$@" "$0"' "$target" {} +
+      else
+        cp -a "$source" "$target"
+      fi
+      rm -rf \(Self.staging)
+      """)
+  }
+
+  private func expanded(_ text: String) async throws -> String {
+    guard text.contains("$") else { return text }
+    let command = "printf %s " + text.quotedWithVariables(forShell: true)
+    return try await execute(
+      ["command": .string(command), "user": .string(place.user), "directory": "/"], isLogged: false)
+  }
+
+  private func administer(_ command: String) async throws {
+    try await execute(["command": .string(command), "user": "root", "directory": "/"])
+  }
+
+  /// - Returns: its output, unless that is logged.
+  @discardableResult
+  private func execute(_ given: JSON, isLogged: Bool = true) async throws -> String {
+    let usual = JSON.null.with([
+      "id": .string(Hex.encode(SecureRandom.bytes(8))), "environment": environment,
+      "directory": place.directory.map(JSON.string),
+    ])
+    var output = ""
+    while true {
+      let answer = try await api.step(usual.merging(given), in: agent, calls.context)
+      if isLogged { build.add(output: answer["output"].text.utf8) } else { output += answer["output"].text }
+      guard let status = answer["status"]?.integerValue else { continue }
+      guard status == 0 else { throw APIError(.failedPrecondition, "the step has exited with status \(status)") }
+      return output
+    }
+  }
+}
+
+extension E2BAPI {
+  fileprivate func step(_ request: JSON, in agent: Agent, _ context: HTTPContext) async throws -> JSON {
+    _ = try await agents.authorized(agent, for: .exec, by: context.caller(), needsNode: false)
+    if let answer = try await agents.ask(nodeOf: agent, .post, "/e2b/relayed/\(agent.key.name)/step", request, context)
+    {
+      return answer
+    }
+    let lease = try await agent.lease(for: .request, on: context.peer.loop)
+    return try await lease.run { try await lease.link.call(.post, "/step", body: request) }
+  }
+
+  /// The node's side of that.
+  @Sendable func stepForGateway(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    guard try context.caller().isRelayed else { return try await refuse(request, context) }
+    return .json(try await step(request.document(), in: agents.find(context, for: .exec), context))
+  }
+}

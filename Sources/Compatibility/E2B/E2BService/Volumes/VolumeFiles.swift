@@ -1,0 +1,250 @@
+import Archive
+import Bytes
+import ContainersSchema
+import Crypto
+import Glibc
+import JSON
+import Model
+import Node
+import NodeAPI
+import System
+
+/// One path in a volume, which is held as long as this exists. Sandboxes may change the volume meanwhile, so no symbolic
+/// link is ever followed. Its calls block.
+final class VolumeFiles: Sendable {
+  struct Attributes: Sendable {
+    var user: uid_t?
+    var group: gid_t?
+    var mode: mode_t?
+
+    init(_ read: (String, ClosedRange<Int64>) throws(APIError) -> Int64?) throws(APIError) {
+      user = try read("uid", 0...65_535).map { uid_t($0) }
+      group = try read("gid", 0...65_535).map { gid_t($0) }
+      mode = try read("mode", 0...0o1777).map { mode_t($0) }
+    }
+  }
+
+  final class OpenFile: Sendable {
+    let descriptor: FileDescriptor
+
+    fileprivate init(_ raw: Int32, _ call: String) throws(SystemError) {
+      if raw < 0 { throw SystemError(call, errno: errno) }
+      descriptor = FileDescriptor(owning: raw)
+    }
+
+    fileprivate var path: String { "/proc/self/fd/\(descriptor.raw)" }
+
+    func read(upTo count: Int) throws(SystemError) -> [UInt8] {
+      var bytes = [UInt8](repeating: 0, count: count)
+      let done = Glibc.read(descriptor.raw, &bytes, count)
+      if done < 0 { throw SystemError("read", errno: errno) }
+      return Array(bytes[..<done])
+    }
+  }
+
+  /// That of `user` in most images.
+  private static let usualID: UInt32 = 1000
+  private static let entriesMax = 100_000
+  /// Glibc's module lacks them.
+  private static let (pathOnly, unnamed) = (Int32(0o10000000), Int32(0o20000000) | O_DIRECTORY)
+
+  let owner: String
+  private let path: TreePath
+  private let directory: String
+  private let holder = "e2b-" + Hex.encode(SecureRandom.bytes(8))
+  private let volumes: any VolumeProvider
+
+  init(_ volume: Resource, path text: String, isWritable: Bool, from volumes: any VolumeProvider) async throws {
+    let parts = text.utf8.split(separator: 47).filter { !$0.elementsEqual([46]) }
+    guard (1..<4096).contains(text.utf8.count), !parts.contains(where: { $0.elementsEqual([46, 46]) }),
+      let path = parts.isEmpty ? .top : TreePath(Array(parts.joined(separator: [47])))
+    else {
+      throw APIError.invalid(
+        "path", "is \"\(text.prefix(200))\"", accepted: "a path in the volume of up to 4095 bytes, without ..")
+    }
+    let declared: JSON = [
+      "volume": .string(volume.metadata.name), "target": "/", "mode": isWritable ? "readWrite" : "readOnly",
+      "copy": false,
+    ]
+    guard let mount = VolumeMount(.init(declared)) else { throw APIError(.internal, "the volume has no mount") }
+    var cell = CellConfiguration(id: holder)
+    cell.owner = volume.metadata.owner
+    VolumeUser(ResourceKey(owner: cell.owner, kind: "Request", name: holder)).mark(&cell)
+    do { directory = try await volumes.lend(mount, to: cell) } catch { throw APIError(.conflict, error.message) }
+    owner = cell.owner
+    self.path = path
+    self.volumes = volumes
+  }
+
+  deinit { volumes.release(holder) }
+
+  /// On a thread of its own, with errors of the API.
+  func run<Value: Sendable>(_ work: @escaping @Sendable (VolumeFiles) throws -> Value) async throws -> Value {
+    do { return try await Thread.attempt(name: "volume-files") { try work(self) } } catch let error as SystemError {
+      let subject = Self.text(of: path)
+      switch error.errno {
+      case ENOENT: throw APIError(.notFound, "path \(subject) was not found")
+      case EEXIST: throw APIError(.conflict, "\(subject) already exists; force replaces a file")
+      case ELOOP: throw APIError(.invalid, "\(subject) has a symbolic link, which is not followed")
+      case ENOTDIR, EISDIR, ENAMETOOLONG:
+        throw APIError(.conflict, "\(subject): \(SystemError.message(errno: error.errno))")
+      default: throw APIError(error.errno == ENOSPC ? .storageFull : .unavailable, "\(subject): \(error)")
+      }
+    }
+  }
+
+  // MARK: Reading
+
+  private static func text(of path: TreePath) -> String { "/" + String(decoding: path.bytes, as: UTF8.self) }
+
+  private func folder(_ path: TreePath) throws -> OpenFile {
+    try OpenFile(FileTree(directory).open(path).release(), "open")
+  }
+
+  /// Opens nothing but the name, which has no effect on a device or a pipe.
+  private func entry(_ path: TreePath, in parent: OpenFile? = nil) throws -> (file: OpenFile, status: stat) {
+    let parent = try parent ?? folder(path.isTop ? path : path.parent)
+    let raw = path.withName {
+      openat(parent.descriptor.raw, path.isTop ? "." : String(cString: $0), Self.pathOnly | O_NOFOLLOW | O_CLOEXEC)
+    }
+    let file = try OpenFile(raw, "open")
+    var status = stat()
+    if fstat(file.descriptor.raw, &status) != 0 { throw SystemError("stat", errno: errno) }
+    withExtendedLifetime(parent) {}
+    return (file, status)
+  }
+
+  private func describe(_ path: TreePath, in parent: OpenFile? = nil) throws -> JSON {
+    let (file, status) = try entry(path, in: parent)
+    func time(_ time: timespec) -> JSON {
+      let seconds = min(max(Int64(time.tv_sec), 0), 253_402_300_799)
+      return .string(Timestamp(milliseconds: seconds * 1000 + Int64(time.tv_nsec / 1_000_000)).description)
+    }
+    let kind = [S_IFREG: "file", S_IFDIR: "directory", S_IFLNK: "symlink"][status.st_mode & S_IFMT] ?? "unknown"
+    let target = kind == "symlink" ? FileTree.target(of: "", in: file.descriptor.raw) : nil
+    withExtendedLifetime(file) {}
+    return JSON.null.with([
+      "name": .string(path.isTop ? "/" : String(decoding: path.name, as: UTF8.self)),
+      "path": .string(Self.text(of: path)),
+      "type": .string(kind), "size": .integer(Int64(status.st_size)), "mode": .integer(Int64(status.st_mode & 0o7777)),
+      "uid": .integer(Int64(status.st_uid)), "gid": .integer(Int64(status.st_gid)), "atime": time(status.st_atim),
+      "mtime": time(status.st_mtim), "ctime": time(status.st_ctim),
+      "target": target.map { .string(String(decoding: $0, as: UTF8.self)) },
+    ])
+  }
+
+  func status() throws -> JSON { try describe(path) }
+
+  /// Leaves out names that are not UTF-8, and what vanishes meanwhile.
+  func list(depth: Int) throws -> [JSON] {
+    var (found, waiting) = ([JSON](), [path])
+    while let next = waiting.popLast() {
+      let parent: OpenFile
+      do { parent = try folder(next) } catch let error as SystemError {
+        if error.errno == ENOENT, next != path { continue }
+        throw error
+      }
+      for name in try Files.names(in: parent.path).sorted() {
+        guard let child = next.appending(Array(name.utf8)[...]) else { continue }
+        do { found.append(try describe(child, in: parent)) } catch let error as SystemError {
+          if error.errno == ENOENT { continue }
+          throw error
+        }
+        if found.last?["type"] == "directory", child.depth - path.depth < depth { waiting.append(child) }
+        guard found.count <= Self.entriesMax else {
+          throw APIError(.tooLarge, "the listing has more than \(Self.entriesMax) entries")
+        }
+      }
+    }
+    return found
+  }
+
+  func open() throws -> (file: OpenFile, size: Int) {
+    let (name, status) = try entry(path)
+    guard status.st_mode & S_IFMT == S_IFREG else {
+      throw APIError(.invalid, "\(Self.text(of: path)) is not a regular file")
+    }
+    defer { withExtendedLifetime(name) {} }
+    return (try OpenFile(Glibc.open(name.path, O_RDONLY | O_CLOEXEC), "open"), status.st_size)
+  }
+
+  // MARK: Writing
+
+  private func apply(_ attributes: Attributes, to file: OpenFile, usualMode: mode_t? = nil) throws {
+    let usual = usualMode == nil ? UInt32.max : Self.usualID
+    guard chown(file.path, attributes.user ?? usual, attributes.group ?? usual) == 0,
+      (attributes.mode ?? usualMode).map({ chmod(file.path, $0) }) ?? 0 == 0
+    else { throw SystemError("change", errno: errno) }
+    withExtendedLifetime(file) {}
+  }
+
+  private func sync(_ file: OpenFile) throws {
+    if fsync(file.descriptor.raw) != 0 { throw SystemError("sync", errno: errno) }
+    withExtendedLifetime(file) {}
+  }
+
+  func change(_ attributes: Attributes) throws -> JSON {
+    let (file, status) = try entry(path)
+    if status.st_mode & S_IFMT == S_IFLNK { throw SystemError("change", errno: ELOOP) }
+    try apply(attributes, to: file)
+    return try self.status()
+  }
+
+  func remove() throws {
+    guard !path.isTop else { throw APIError.invalid("path", "is the volume itself", accepted: "something in it") }
+    _ = try entry(path)
+    try FileTree(directory).remove(path)
+    try sync(folder(path.parent))
+  }
+
+  /// - Parameter isForced: its parents are made too, and it may exist.
+  func makeFolder(_ attributes: Attributes, isForced: Bool) throws -> JSON {
+    try makeFolder(path, attributes, isForced: isForced)
+    return try status()
+  }
+
+  private func makeFolder(_ path: TreePath, _ attributes: Attributes, isForced: Bool) throws {
+    if isForced, (try? folder(path)) != nil { return }
+    guard !path.isTop else { throw SystemError("mkdir", errno: EEXIST) }
+    var ofParents = attributes
+    ofParents.mode = nil
+    if isForced { try makeFolder(path.parent, ofParents, isForced: true) }
+    do throws(SystemError) { try FileTree(directory).makeFolder(path, mode: 0o700) } catch {
+      // Another request may have made it meanwhile.
+      if isForced, error.errno == EEXIST, (try? folder(path)) != nil { return }
+      throw error
+    }
+    try apply(attributes, to: folder(path), usualMode: 0o755)
+    try sync(folder(path.parent))
+  }
+
+  /// It has no name until it is complete.
+  func beginFile(_ attributes: Attributes, isForced: Bool) throws -> OpenFile {
+    guard !path.isTop else { throw SystemError("create", errno: EISDIR) }
+    var ofParents = attributes
+    ofParents.mode = nil
+    if isForced { try makeFolder(path.parent, ofParents, isForced: true) }
+    let parent = try folder(path.parent)
+    if !isForced, (try? entry(path, in: parent)) != nil { throw SystemError("create", errno: EEXIST) }
+    let file = try OpenFile(openat(parent.descriptor.raw, ".", Self.unnamed | O_WRONLY | O_CLOEXEC, 0o600), "create")
+    withExtendedLifetime(parent) {}
+    try apply(attributes, to: file, usualMode: 0o644)
+    return file
+  }
+
+  func finish(_ file: OpenFile, isForced: Bool) throws -> JSON {
+    try sync(file)
+    let parent = try folder(path.parent)
+    let (raw, name) = (parent.descriptor.raw, String(decoding: path.name, as: UTF8.self))
+    let first = isForced ? "." + holder : name
+    if linkat(AT_FDCWD, file.path, raw, first, AT_SYMLINK_FOLLOW) != 0 { throw SystemError("link", errno: errno) }
+    withExtendedLifetime(file) {}
+    if isForced, renameat(raw, first, raw, name) != 0 {
+      let error = SystemError("rename", errno: errno)
+      unlinkat(raw, first, 0)
+      throw error
+    }
+    try sync(parent)
+    return try status()
+  }
+}
