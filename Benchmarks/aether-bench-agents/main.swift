@@ -11,7 +11,7 @@ func run(output: String?) async throws -> Bool {
   let settings = """
     rate: {requestsPerSecond: 100000, burst: 100000}
     quotas: {agents: unlimited, requests: unlimited}
-    agents: {connectionsPerUser: 10000, e2b: {isolation: cell}}
+    agents: {connectionsPerUser: 10000, e2b: {isolation: cell, baseImage: none}}
     """
   let daemon = try await BenchDaemon(scratch, settings: settings)
   defer { daemon.stop() }

@@ -18,6 +18,7 @@ import Testing
     (#"{"state": "stopped"}"#, "- stop stop stop"),
     (#"{"cpus": 1}"#, "boot update resume wake"),
     (#"{"cpus": 3}"#, "boot stop resume wake"),
+    (#"{"cpus": 2, "disk": "17Gi"}"#, "boot stop resume wake"),
     (#"{"memory": "4608Mi"}"#, "boot stop resume wake"),
     (#"{"disks": [{"source": "/a"}]}"#, "boot stop resume wake"),
     (#"{"cpus": 2, "process": {"command": ["a"]}}"#, "boot run resume wake"),
@@ -28,7 +29,8 @@ import Testing
     let (booted, spec) = (try MachineSpec(["cpus": 2]), try MachineSpec(JSON.parse(text)))
     let steps = Self.states.map { state in
       let record = Wire.Record(
-        labels: booted.labels, boot: booted.boot, state: state, memoryBytes: 512 << 20, cpuCount: 2)
+        labels: booted.labels, diskBytes: booted.diskBytes, boot: booted.boot, state: state, memoryBytes: 512 << 20,
+        cpuCount: 2)
       return MachineCore.step(from: record, to: spec, ResourceKey(owner: "a", kind: "Machine", name: "m")).map {
         MachineCommand(workload: "", step: $0).name
       } ?? "-"
