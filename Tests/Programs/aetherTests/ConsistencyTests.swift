@@ -10,11 +10,11 @@ import Testing
     "delta", "demo", "disconnect", "down", "drain", "emulate", "enrol", "exec", "export", "flash", "graph",
     "hibernate", "init", "join", "keygen", "label", "leave", "login", "mcp", "new", "pack", "pause", "port-forward",
     "press", "purge", "rejoin", "remove", "resize", "restart", "restore", "resume", "revoke", "role",
-    "rollback", "rotate", "run", "screen", "screenshot", "send", "set", "sign", "snapshot", "spawn", "start",
-    "stop", "suspect", "taint", "template", "uncordon", "undo", "up", "update", "use", "wait", "wake",
+    "rollback", "rotate", "run", "screen", "screenshot", "send", "set", "sign", "snapshot", "spawn", "ssh",
+    "start", "stop", "suspect", "taint", "template", "uncordon", "undo", "up", "update", "use", "wait", "wake",
     // Where others of the same name print information.
     "backup verify", "compose build", "compose pull", "device simulate", "machine console",
-    "compose kill", "compose rm", "compose scale", "compose watch", "volume backup",
+    "compose kill", "compose rm", "compose scale", "compose watch", "volume backup", "agent e2b-build",
   ]
 
   private static func commands(of parent: Command, _ path: [String] = []) -> [(path: String, command: Command)] {

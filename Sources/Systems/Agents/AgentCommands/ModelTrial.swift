@@ -21,6 +21,7 @@ enum ModelTrial {
     options: ModelOptions.all + [
       .value("secret", nil, "SECRET", "Secret with the model's API key", completion: .dynamic("kind:secrets")),
       .flag("private", nil, "Allow the model to be on a private network; implied for localhost and IP addresses"),
+      .json,
     ],
     operands: [Operand("AGENT", "agent whose model settings are tried", .optional, completion: .dynamic("kind:agents"))]
   ) { arguments in
@@ -37,7 +38,7 @@ enum ModelTrial {
       "isolation": "cell", "memory": "128Mi", "tools": ["enabled": ["cmd.run"], "maxCalls": 3],
       "model": isReal ? model?.with(["retryFor": "10s", "budget": .none]) : model,
     ])
-    let works = try await options.withKey(client, isKept: false) {
+    let checks = try await options.withKey(client, isKept: false) {
       try await Creation.checkSecrets(of: V1.Agent.Spec(spec), client)
       _ = try await client.call("POST", AgentCommands.resources, body: Creation.resource(name, spec))
       let result = await Task { try await run(name, client) }.result
@@ -45,6 +46,9 @@ enum ModelTrial {
       try await Waiting.untilGone(client.kind("agent"), name, uid: uid, client, .now + .seconds(60))
       return try result.get()
     }
+    let works = !checks.contains(where: \.hasFailed)
+    let report: JSON = ["works": .bool(works), "checks": .array(checks.map(\.json))]
+    try Output.write(report, arguments, or: checks.map(\.line).joined())
     return works ? 0 : 1
   }
 
@@ -54,18 +58,28 @@ enum ModelTrial {
     "refusesStreamOptions": "sends no stream_options", "refusesCacheControl": "does not ask for prompt caching",
   ]
 
-  private static func run(_ name: String, _ client: APIClient) async throws -> Bool {
-    func report(_ subject: String, _ text: String) throws {
-      try Output.write(subject + String(repeating: " ", count: 11 - subject.count) + Readable.line(text) + "\n")
+  private struct Check {
+    var name: String
+    /// The word that precedes the detail in text.
+    var verdict: String?
+    var detail = ""
+
+    var hasFailed: Bool { verdict == "failed" }
+    var json: JSON { ["name": .string(name), "failed": .bool(hasFailed), "detail": .string(detail)] }
+    var line: String {
+      let text = ([verdict ?? "", detail].filter { !$0.isEmpty }).joined(separator: ": ")
+      return name + String(repeating: " ", count: 11 - name.count) + Readable.line(text) + "\n"
     }
+  }
+
+  private static func run(_ name: String, _ client: APIClient) async throws -> [Check] {
     try await AgentCommands.settle(name, client)
     let link = try ChatLink(name, SocketClient(client), followsAll: false)
     let begin = ContinuousClock.now
     let turn = try await Chat.ask(ChatLink.prompt("Run the command: uname -s"), link, isQuiet: true)
     let milliseconds = Int((ContinuousClock.now - begin) / .milliseconds(1))
     guard turn["type"] == "turn_complete" else {
-      try report("answer", "failed: " + (turn["error"] ?? turn["type"]).text)
-      return false
+      return [Check(name: "answer", verdict: "failed", detail: (turn["error"] ?? turn["type"]).text)]
     }
     var (quirks, isScripted) = ([String](), false)
     try await client.lines("GET", AgentCommands.path(name) + "/record") { entry in
@@ -76,15 +90,19 @@ enum ModelTrial {
       }
     }
     guard !isScripted else {
-      try report("answer", "failed: there is no model, so the agent is scripted; choose one with --model")
-      return false
+      let detail = "there is no model, so the agent is scripted; choose one with --model"
+      return [Check(name: "answer", verdict: "failed", detail: detail)]
     }
-    try report("answer", "ok in \(milliseconds) ms: \(turn["text"].text.prefix(80))")
     let counted = turn["input_tokens"].whole
-    try report("tokens", counted > 0 ? "ok: \(counted) in, \(turn["output_tokens"].whole) out" : "not reported")
-    let hasCalled = turn["tools"].items.contains { $0["is_error"] == false }
-    try report("tool call", hasCalled ? "ok" : "failed: the model made no valid call; it or its server may lack tools")
-    for quirk in quirks { try report("adapted", "the agent " + (adaptations[quirk] ?? quirk)) }
-    return hasCalled
+    return [
+      Check(name: "answer", verdict: "ok in \(milliseconds) ms", detail: String(turn["text"].text.prefix(80))),
+      counted > 0
+        ? Check(name: "tokens", verdict: "ok", detail: "\(counted) in, \(turn["output_tokens"].whole) out")
+        : Check(name: "tokens", detail: "not reported"),
+      turn["tools"].items.contains { $0["is_error"] == false }
+        ? Check(name: "tool call", verdict: "ok")
+        : Check(
+          name: "tool call", verdict: "failed", detail: "the model made no valid call; it or its server may lack tools"),
+    ] + quirks.map { Check(name: "adapted", detail: "the agent " + (adaptations[$0] ?? $0)) }
   }
 }

@@ -319,6 +319,8 @@ def one_command_tries_a_model_and_one_makes_an_agent(node):
     provider.think = lambda _: Refusal(401, "The key has expired")
     assert "The key has expired" in node.sh("aether agent try-model first", status=1)
     assert "no model" in node.sh("aether agent try-model", status=1)
+    report = json.loads(node.result("aether agent try-model first -o json").stdout)
+    same((report["works"], [(each["name"], each["failed"]) for each in report["checks"]]), (False, [("answer", True)]))
     node.refuses("aether agent create other --model openai/m --key-env sk-secret", "names no variable that is set")
     node.refuses(f"aether agent create other {options} --memory 1Mi", "too small")
     same([each["metadata"]["name"] for each in node.get("secrets")["items"]], ["first-key"])
