@@ -58,9 +58,9 @@ restart-mounts-again:
   after: sed -i s/old/new/ settings; compose restart $S; await lines 2
 shared-memory-after-restart:
   inside: trap exit TERM; can test -e /dev/shm/x; touch /dev/shm/x
-  after: compose restart $S; await lines 2
-  docker: "no; no"
-  source: Podman keeps it. Docker has the runtime mount a new tmpfs; see moby's oci/defaults.go.
+  # Docker's restart is a stop and a start, with a new tmpfs (moby's oci/defaults.go). Podman's keeps /dev/shm or not,
+  # depending on whether the cleanup of the old process gets the container's lock first.
+  after: if [ $ENGINE = podman ]; then compose stop $S; compose start $S; else compose restart $S; fi; await lines 2
   difference: /dev/shm
   aether: "no; yes"
 stop-and-start:
