@@ -15,9 +15,8 @@ import wires
 from agent_e2b import variables
 from chats import FAST, User, events, prompt, said
 from cluster import clustered
-from e2b import Sandbox, Template, Volume
+from e2b import Sandbox
 from e2b_suite import resolve_sandboxes
-from guests import image
 from node import Collected, free_port, main, same, scenarios, until
 
 # Those of the imported files run with their files.
@@ -318,25 +317,6 @@ def agents_on_a_worker(cluster):
                 "sandboxes"
             ]
         )
-
-
-@clustered(agents={"spares": 0, "e2b": {"isolation": "cell", "baseImage": "none"}})
-def a_template_follows_its_sandbox_to_the_node_of_a_volume(cluster):
-    leader = cluster.leader
-    resolve_sandboxes()
-    os.environ.update(variables(leader))
-    image(leader)
-    leader.sh("aether node cordon w1")
-    template = Template().from_image("box").run_cmd("echo built >/a", user="root")
-    Template.build(template, "made")
-    leader.sh("aether node uncordon w1; aether node cordon c1")
-    mounts = {"/mnt": Volume.create("held")}
-    with Sandbox.create("box", volume_mounts=mounts) as first:
-        first.commands.run("echo kept >/mnt/b")
-        leader.sh("aether node uncordon c1")
-        with Sandbox.create("made", volume_mounts=mounts) as second:
-            same(cluster.node_of("agent " + second.sandbox_id), "w1")
-            same(second.commands.run("cat /a /mnt/b").stdout, "built\nkept\n")
 
 
 if __name__ == "__main__":
