@@ -186,7 +186,7 @@ def what_cannot_be_done_has_a_reason(node, ada):
         ({"template": "missing"}, "aether image pull"),
         ({"timeout": -1}, "timeout is -1"),
         ({"envs": {"A=": ""}}, "cannot be a variable"),
-        ({"volume_mounts": {"/data": "data"}}, "data"),
+        ({"volume_mounts": {"/data": "data"}}, 'Volume "data" does not exist'),
         ({"network": {"allow_out": ["192.0.2.1"]}}, "hosts by name"),
         ({"network": {"deny_out": ["192.0.2.1"]}}, "wanted names in allowOut"),
         ({"network": {"rules": {"a.test": [{"transform": {"headers": {"a": "b"}}}]}}}, "spec.egress"),
