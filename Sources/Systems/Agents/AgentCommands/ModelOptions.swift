@@ -91,8 +91,9 @@ struct ModelOptions {
     let path = "/v1/secrets/\(APIClient.segment(key.secret))?purge=true"
     let value: Value
     do { value = try await work() } catch {
-      // The first error is the one to tell.
-      _ = try? await client.call("DELETE", path)
+      do { _ = try await client.call("DELETE", path) } catch {
+        Output.error("the secret \(key.secret) still holds the key (\(error)); delete it with --purge")
+      }
       throw error
     }
     if !isKept { _ = try await client.call("DELETE", path) }

@@ -68,7 +68,9 @@ final class Build: Sendable {
     state.update { state in
       guard (state.step, state.title) != (step, title) else { return }
       state.endLine()
-      (state.step, state.title, state.tail) = (step, title, [])
+      state.step = step
+      state.title = title
+      state.tail = []
       state.add(title)
     }
   }

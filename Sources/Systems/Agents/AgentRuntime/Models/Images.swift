@@ -46,10 +46,14 @@ struct Images {
       for image in entry["images"].items {
         let name = image["sha256"].text
         let isWanted = !refused.contains(name) && count < Self.countMax
-        guard isWanted, let bytes = try? Files.read("\(folder)/\(name)", limit: Self.bytesMax + 1), bytes.count <= room
-        else {
+        guard isWanted else {
           entry = Self.noting(
             refused.contains(name) ? "the model's server has refused it" : "for lack of room", in: entry)
+          continue
+        }
+        let bytes = try? Files.read("\(folder)/\(name)", limit: Self.bytesMax + 1)
+        guard let bytes, bytes.count <= room else {
+          entry = Self.noting(bytes == nil ? "its file cannot be read" : "for lack of room", in: entry)
           continue
         }
         count += 1
