@@ -45,15 +45,21 @@ variables:
 GREETER = """(module
   (import "env" "printf_native" (func $print (param i32) (result i32)))
   (import "env" "delay" (func $delay (param i32) (result i32)))
+  (import "env" "printf" (func $format (param i32 i32) (result i32)))
   (memory (export "memory") 1) (data (i32.const 16) "hello from an app\\00")
+  (data (i32.const 64) "n=%d %x %.2f\\n\\00")
   (func (export "main") (result i32)
+    (i32.store (i32.const 128) (i32.const 7))
+    (i32.store (i32.const 132) (i32.const 255))
+    (f64.store (i32.const 136) (f64.const 2.5))
+    (drop (call $format (i32.const 64) (i32.const 128)))
     (drop (call $print (i32.const 16)))
     (loop $ever (drop (call $delay (i32.const 500000))) (br $ever))
     (i32.const 0)))"""
 
 
 def greeter():
-    """The `source` of an app that logs a line and then waits."""
+    """The `source` of an app that logs two lines and then waits."""
     return {"data": base64.b64encode(wasmtime.wat2wasm(GREETER)).decode()}
 
 
