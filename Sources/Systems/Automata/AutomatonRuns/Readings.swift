@@ -38,6 +38,9 @@ public struct Readings {
   private let map: [String: String]
   private var series: [Series] = []
   private var places: [String: Int] = [:]
+  /// The first number whose point may stand before thousands, and whether any number has a decimal comma.
+  private var doubtful: Problem?
+  var hasCommas = false
   var all: [Reading] = []
   /// Whether times count from 1970 rather than from the start.
   private var isDated: Bool?
@@ -63,6 +66,7 @@ public struct Readings {
     case UInt8(ascii: "["): try readList(bytes)
     default: try readTable(bytes)
     }
+    if hasCommas, let doubtful { throw doubtful }
     guard all.isEmpty, span == nil else { return }
     let found = ignored.isEmpty ? "" : " (it has \(ignored.prefix(20).joined(separator: ", ")))"
     throw Problem(
@@ -76,7 +80,9 @@ public struct Readings {
     series.filter { $0.ports.isEmpty && $0.event == nil && !$0.name.isEmpty }.map { $0.name }
   }
 
-  public func has(_ name: String) -> Bool { places[name] != nil }
+  public func has(_ name: String) -> Bool {
+    series.contains { Readings.plain($0.name[...]) == Readings.plain(name[...]) }
+  }
 
   /// When the file begins, in milliseconds since 1970; `nil` if it has no dates.
   public var start: Int64? { isDated == true ? span?.lowerBound ?? all.lazy.map { $0.time }.min() : nil }
@@ -111,7 +117,9 @@ public struct Readings {
     guard series.count < Readings.seriesMax else {
       throw Problem(line: line, problem: "more than \(Readings.seriesMax) names")
     }
-    let wanted = map[name] ?? name
+    let mapped =
+      map[name] ?? map.sorted(by: <).first { Readings.plain($0.key[...]) == Readings.plain(name[...]) }?.value
+    let wanted = mapped ?? name
     var ports = subject.inputs(named: wanted)
     if ports.isEmpty {
       // Home Assistant has `DOMAIN.NAME`, and spreadsheets have capitals and spaces.
@@ -123,7 +131,7 @@ public struct Readings {
           && Readings.plain(String(decoding: subject.variable($0).name, as: UTF8.self)[...]) == bare
       }
     }
-    if let other = series.first(where: { $0.ports.contains(where: ports.contains) }), map[name] == nil {
+    if let other = series.first(where: { $0.ports.contains(where: ports.contains) }), mapped == nil {
       throw Problem(
         line: line, problem: "both \(other.name) and \(name) match \(subject.titles(ports)); map one of them to it")
     }
@@ -219,6 +227,12 @@ public struct Readings {
         throw refusal(", but earlier values have another decimal separator; use one, and none for thousands")
       }
       series[place].separator = bytes[index]
+      if bytes[index] == UInt8(ascii: ",") {
+        hasCommas = true
+      } else if doubtful == nil, bytes.count - index == 4, bytes.first(where: { $0.isDigit }) != UInt8(ascii: "0") {
+        doubtful = refusal(
+          ", but other numbers have a decimal comma; use one decimal separator, and none for thousands")
+      }
       bytes[index] = UInt8(ascii: ".")
     }
     let number = Double(String(decoding: bytes, as: UTF8.self))

@@ -40,11 +40,19 @@ extension Readings {
         guard isUsed(columns[0].place) else { continue }
         if cells[long.value].isEmpty, cells[long.name].last == UInt8(ascii: "!") { cells[long.value] = [0x31] }
       }
+      // Columns that lead to no input tell it too.
+      if hasDecimalCommas, !hasCommas { hasCommas = cells.contains(where: Self.hasDecimalComma) }
       let moment = try moment(date.map { cells[$0] + [0x20] + cells[time] } ?? cells[time], line: rows.line)
       for (column, place) in columns {
         try add(cells[column], to: place, at: moment, line: rows.line, hasDecimalCommas: hasDecimalCommas)
       }
     }
+  }
+
+  private static func hasDecimalComma(_ cell: ArraySlice<UInt8>) -> Bool {
+    let parts = cell.drop { $0 == UInt8(ascii: "-") }.split(
+      separator: UInt8(ascii: ","), omittingEmptySubsequences: false)
+    return parts.count == 2 && parts.allSatisfy { !$0.isEmpty && $0.allSatisfy { $0.isDigit } }
   }
 
   /// The first row that names a time and something else, with whichever separator gives one.

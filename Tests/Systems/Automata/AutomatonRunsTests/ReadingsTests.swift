@@ -21,6 +21,17 @@ import Testing
     #expect(readings.stimuli(epoch: readings.start ?? 0).stimuli.map(\.tick) == [0, 360_000, 720_000, 1_080_000])
   }
 
+  @Test(arguments: ["time;temp;other\n0s;15.300;4,5\n", "time;other;temp\n0s;1;1.200\n1s;-2,25;\n"])
+  func aPointBesideDecimalCommasIsRefused(_ file: String) throws {
+    #expect(throws: Readings.Problem.self) { try Readings(Array(file.utf8), for: subject) }
+    _ = try Readings(Array(file.replacing(",", with: ".").utf8), for: subject)
+  }
+
+  @Test func theCaseOfAMappedNameDoesNotMatter() throws {
+    let readings = try Readings(Array("time,Outside Air\n0s,4\n".utf8), for: subject, map: ["outside air": "temp"])
+    #expect(readings.has("outside air") && readings.ignored.isEmpty)
+  }
+
   @Test func damagedFilesAreReadOrRefused() throws {
     let samples = [
       "time;temp;\"door\"\r\n2026-03-29T02:30:00.5+01:00;1,5;on\r\n29.03.2026 04:00;;off\r\n",

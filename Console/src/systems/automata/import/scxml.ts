@@ -21,6 +21,8 @@ interface Reading {
   names: Map<Element, string>;
   /** Events that the chart sends to itself. */
   raised: Set<string>;
+  /** The events that the document raises or waits for. */
+  named: Set<string>;
 }
 
 const stateTags = ["state", "parallel", "final"];
@@ -108,9 +110,13 @@ function actions(reading: Reading, blocks: Element[], where: string, skipped: El
   return script(elements.flatMap((element) => statement(reading, element, where)));
 }
 
+function eventsOf(transition: Element): string[] {
+  return words(transition, "event").map((event) => event.replace(/\.\*?$/, ""));
+}
+
 function transitionTrigger(reading: Reading, state: Element, element: Element, where: string): Keys {
-  const { chart, names, raised } = reading;
-  const events = words(element, "event").map((event) => event.replace(/\.\*?$/, ""));
+  const { chart, names, raised, named } = reading;
+  const events = eventsOf(element);
   const guard = condition(reading, element, where);
   const timer = timers(state).get(element.getAttribute("event") ?? "");
   if (timer) {
@@ -121,14 +127,20 @@ function transitionTrigger(reading: Reading, state: Element, element: Element, w
   if (events.join() === `done.state.${state.id}` && finals.length) {
     return { from: finals.length === 1 ? finals[0] : finals, ...trigger([], guard) };
   }
+  const matched = new Set(events);
   for (const event of events) {
+    // A name also matches the longer names that begin with it (SCXML 3.12.1).
+    const longer = [...named].filter((other) => other.startsWith(event + "."));
     if (/^(\*|(done|error)(\..*)?)$/.test(event)) {
       chart.notes.push(`${where}: ${event} has no special meaning; it waits for an event of exactly this name.`);
-    } else if (!words(element, "event").includes(event) || [...raised].some((other) => other.startsWith(event + "."))) {
+    } else if (longer.length) {
+      longer.forEach((other) => matched.add(other));
+      chart.notes.push(`${where}: of the events that begin with ${event}, it matches only ${longer.join(", ")}.`);
+    } else if (!words(element, "event").includes(event)) {
       chart.notes.push(`${where}: ${event} no longer matches events whose names only begin with it.`);
     }
   }
-  return trigger(events.map((event) => raised.has(event) ? counter(reading, event) : event), guard);
+  return trigger([...matched].map((event) => raised.has(event) ? counter(reading, event) : event), guard);
 }
 
 function readTransition(reading: Reading, state: Element, element: Element): void {
@@ -224,6 +236,8 @@ export function fromScxml(text: string, name: string): Chart {
   const states = stateTags.flatMap((tag) => everywhere(root, tag));
   if (states.length === 0) throw new Refusal("It has no states.");
   const taken = new Set<string>();
+  const senders = [...everywhere(root, "raise"), ...everywhere(root, "send")];
+  const raised = senders.flatMap((element) => raisedBy(element) ?? []);
   const reading: Reading = {
     chart,
     ids: new Map(
@@ -234,9 +248,8 @@ export function fromScxml(text: string, name: string): Chart {
       taken.add(free);
       return [element, free];
     })),
-    raised: new Set(
-      [...everywhere(root, "raise"), ...everywhere(root, "send")].flatMap((element) => raisedBy(element) ?? []),
-    ),
+    raised: new Set(raised),
+    named: new Set([...raised, ...everywhere(root, "transition").flatMap(eventsOf)]),
   };
   if (root.getAttribute("binding") === "late") chart.notes.push("Variables get their values at the start, not late.");
   everywhere(root, "data").forEach((element) => readData(chart, element));

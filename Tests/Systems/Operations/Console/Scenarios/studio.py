@@ -374,9 +374,10 @@ def convert(studio, node):
         lines = map(json.loads, read(node.folder + "/trace.jsonl").splitlines())
         return [line["to"] for line in lines if line.get("kind") == "transition"]
 
+    node.sh("cat >hard.csv", "time,name,value\n200ms,push.hard!,\n")
     same(
         imported(
-            "door.scxml", "<script> is left out", "--input 1:push! --input 20:push!"
+            "door.scxml", "<script> is left out", "--input 1:push! --inputs hard.csv"
         ),
         ["open", "shut"] * 2 + ["worn"],
     )
