@@ -1,5 +1,6 @@
 import Crypto
 import JSON
+import Logging
 import Mosquitto
 import Synchronization
 
@@ -93,9 +94,19 @@ public final class MQTTHub: Sendable {
     }
     var clientOptions = options.client
     if let path = options.passwordFile { clientOptions.password = try password(path) }
-    do throws(MosquittoError) { return try MosquittoClient(clientOptions, onEvent: onEvent) } catch {
-      throw .client(error)
-    }
+    let broker = "\(clientOptions.host):\(clientOptions.port)" + (clientOptions.security == .plain ? "" : " with TLS")
+    let logged = Mutex<String?>(nil)
+    do throws(MosquittoError) {
+      return try MosquittoClient(clientOptions) { event in
+        if case .connected = event { logged.withLock { $0 = nil } }
+        if case .failed(let reason) = event, logged.withLock({ $0 != reason }) {
+          logged.withLock { $0 = reason }
+          Logger("apps").warning(
+            "cannot connect to the broker of apps.mqtt", ["broker": .string(broker), "error": .string(reason)])
+        }
+        onEvent(event)
+      }
+    } catch { throw .client(error) }
   }
 
   func use(_ client: any BrokerConnection, _ options: MQTTOptions) {
@@ -126,7 +137,7 @@ public final class MQTTHub: Sendable {
   public var lastFailure: String? { state.withLock { $0.lastFailure } }
 
   private static func password(_ path: String) throws(MQTTSetupError) -> String {
-    let secret: Secret?
+    let secret: Crypto.Secret?
     do throws(CryptoError) {
       secret = try ProtectedFile.read(path, ownerOnly: true)
     } catch { throw .password("\(error)") }
