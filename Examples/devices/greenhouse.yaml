@@ -7,7 +7,7 @@
 #   aether device rewind DEVICE --to -10s
 apiVersion: aether/v1
 kind: Automaton
-metadata: {name: greenhouse-climate}
+metadata: {name: greenhouse-air}
 spec:
   device: {label: site=a}
   connections:
@@ -36,7 +36,7 @@ spec:
   device: {label: site=a}
   connections:
     # Each vent hears the sensor on its own device, and the one watch.
-    - {from: greenhouse-climate/temp, to: temp}
+    - {from: greenhouse-air/temp, to: temp}
     - {from: greenhouse-watch/shut, to: shut, delayed: true}
   source: |
     version: 0.0.1
@@ -64,7 +64,7 @@ kind: Automaton
 metadata: {name: greenhouse-watch}
 spec:
   connections:
-    - {from: greenhouse-climate/temp, to: temp}
+    - {from: greenhouse-air/temp, to: temp}
   source: |
     version: 0.0.1
     config: {name: watch, description: Keeps the vents shut in a storm unless a house gets too hot}

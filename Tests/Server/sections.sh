@@ -200,7 +200,7 @@ enrol_device() {
       systemctl start aether-device && timeout 120 bash -c "until aether device shell shed sys info; do sleep 1; done"'
   check "automata are placed on it, and report" '
     aether apply -f $examples/devices/greenhouse.yaml &&
-      timeout 120 bash -c "until aether device metrics shed | grep greenhouse-climate/temp; do sleep 1; done" &&
+      timeout 120 bash -c "until aether device metrics shed | grep greenhouse-air/temp; do sleep 1; done" &&
       aether delete -f $examples/devices/greenhouse.yaml'
   systemctl stop aether-device
   aether delete device shed >/dev/null

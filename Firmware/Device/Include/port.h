@@ -62,7 +62,8 @@ bool port_ethernet_send(const uint8_t *frame, size_t count);
 // Pins, numbered from 0. Callers check the range.
 
 uint32_t port_pin_count(void);
-// These return false if the pin cannot do that.
+// These return false if the pin cannot do that. A pin that becomes an output starts with the level that was last written
+// while it was an input, or else low.
 bool port_pin_configure(uint32_t pin, bool is_output);
 bool port_pin_write(uint32_t pin, bool is_high);
 bool port_pin_read(uint32_t pin);

@@ -277,6 +277,18 @@ export type AutomatonSpec = {
     /** The name of a device. */ name?: string;
     /** A label selector, such as site=a. */ label?: string;
   };
+  /** Binds inputs and outputs to the pins and sensors of its devices. Each item has one of pin, analog, sensor and pwm. */ io?: Array<{
+    /** The name of an input or output. */ variable: string;
+    /** A digital pin, for a bool. */ pin?: number;
+    /** An analog input, which is read in millivolts. */ analog?: number;
+    /** A sensor of the board, which is read in degrees Celsius or percent. */ sensor?: "temperature" | "humidity";
+    /** A PWM channel, for an output from 0 to 1. */ pwm?: number;
+    /** The resistor of an input pin. Default: none. */ pull?: "up" | "down";
+    /** A low level stands for true, as with most relay boards. */ activeLow?: boolean;
+    /** Time between two readings, from 1ms to 24h. Default: 20ms for a pin, otherwise 1s. */ every?: string | number;
+    /** Of pwm, in hertz. Default: 1000. */ frequency?: number;
+  }>;
+  /** The variables that survive a reset of a device. Default: all but readings, events, flags, and outputs that may switch something. */ retain?: Array<string>;
   /** Stops the automaton and keeps it from starting. Its outputs take their safe values. Removing the field starts it in its initial state, with the current values of its variables. */ stopped?: boolean;
   /** Pauses the automaton and stops its clock. Its outputs keep their values. */ suspended?: boolean;
   /** Limits of its scripts; exceeding one is a script error. */ budget?: {
@@ -1708,6 +1720,7 @@ export type WireSpec = {
       /** Default: 502. */ port?: number;
       /** Unit identifier. Default: 1. */ unit?: number;
       /** The Modbus data table. */ table: "coil" | "holdingRegister";
+      /** Uses function 15 or 16 for a single coil or register too, for devices that lack 5 and 6. */ writeMultiple?: boolean;
       /** Zero-based address: register 40001 in a device manual is holdingRegister 0. */ address: number;
       /** Data type of the registers; 32-bit types use two. Default: uint16. */ type?: "uint16" | "int16" | "uint32" | "int32" | "float32";
       /** Word order of two-register values. Default: highFirst. */ wordOrder?: "highFirst" | "lowFirst";
@@ -1722,7 +1735,7 @@ export type WireSpec = {
       /** Program and arguments. The value is a line on standard input, and the variable VALUE. */ command: Array<string>;
     };
   };
-  /** Path of the value in JSON messages, such as air.temperature. */ field?: string;
+  /** Path of the value in JSON messages, such as air.temperature. Put a backslash before a dot that is part of a name. */ field?: string;
   /** Factor that numbers are multiplied by. Default: 1. */ scale?: number;
   /** Added after scale. Default: 0. */ offset?: number;
   /** The strings that the other side uses for true and false. */ words?: {

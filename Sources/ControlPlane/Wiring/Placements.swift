@@ -1,5 +1,6 @@
 import Automata
 import Control
+import DeviceProtocol
 import JSON
 import Model
 
@@ -75,6 +76,7 @@ public struct PlacedAutomaton: Sendable {
   /// Those of the specification, which the images have as initial values.
   public var inputs: Values = []
   public var connections: [PlacedConnection] = []
+  public var setup = AutomatonSetup()
   /// Converts values by name to the types of inputs, or of the other variables.
   public var read: @Sendable (JSONObject, _ areInputs: Bool) throws(APIError) -> Values
 
@@ -89,16 +91,24 @@ public struct PlacedConnection: Sendable {
   public var source: String
   public var output: String
   public var input: String
-  /// Transforms a value of the output and converts it to the type of the input; `nil` if it does not fit.
-  public var convert: @Sendable (AutomatonValue) -> AutomatonValue?
+  public var transform: LinkTransform
+  /// That of the input.
+  public var type: ValueType
 
-  public init(
-    source: String, output: String, input: String, convert: @escaping @Sendable (AutomatonValue) -> AutomatonValue?
-  ) {
+  public init(source: String, output: String, input: String, transform: LinkTransform, type: ValueType) {
     self.source = source
     self.output = output
     self.input = input
-    self.convert = convert
+    self.transform = transform
+    self.type = type
+  }
+
+  /// The value of the output as the input gets it; `nil` if it does not fit.
+  public func convert(_ value: AutomatonValue) -> AutomatonValue? { transform.apply(value)?.converted(to: type) }
+
+  public var local: LocalConnection {
+    LocalConnection(
+      source: Array(source.utf8), output: Array(output.utf8), input: Array(input.utf8), transform: transform)
   }
 }
 

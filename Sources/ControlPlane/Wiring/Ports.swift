@@ -38,11 +38,12 @@ public struct PortAddress: Sendable, Equatable {
 public protocol AutomatonPorts: Sendable {
   /// - Throws: `notFound` unless the automaton runs and has such a port.
   func port(_ address: PortAddress) async throws(APIError) -> PortState
-  /// Writes an input, also with the value that it has.
+  /// Writes an input, also with the value that it has. The automaton sees each write, however soon the next one follows.
   ///
+  /// - Parameter isNews: `false` for a value that may be old, such as a retained message.
   /// - Throws: `invalid` for a value that does not fit.
-  func write(_ value: JSON, to address: PortAddress) async throws(APIError)
-  /// The values that an output takes from now on, until the automaton is removed or halted. Of more than `buffered`
+  func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError)
+  /// The values that a port takes from now on, until the automaton is removed or halted. Of more than `buffered`
   /// unread values the oldest are dropped.
   func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON>
   /// Signals from now on whenever ``port(_:)`` may have another answer that ``changes(of:buffered:)`` does not report:

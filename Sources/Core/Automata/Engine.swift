@@ -264,6 +264,16 @@ public final class Engine {
     quietUntil = .min
   }
 
+  /// The most ticks that a host spends on one write to an input, since other transitions may always go first.
+  public static var ticksPerEventMax: Int { 16 }
+
+  /// Whether a write to an input still waits for a tick, so that another write would hide it.
+  public func isUnread(_ input: Int) -> Bool {
+    guard execution == .running else { return false }
+    let write = automaton.extensions?.writeSignals[input] ?? -1
+    return variables.isPending(input) || raised.contains(write) || waitingEvents.contains(write)
+  }
+
   /// The value that others see, which for an output may be its safe value.
   public func value(_ index: Int) -> AutomatonValue {
     if let safe = cover(index) { return safe }

@@ -167,7 +167,7 @@ extension Engine {
 
 extension ByteWriter {
   /// Writes a value whose text may exceed the 16-bit length of the device protocol.
-  mutating func put(long value: AutomatonValue) {
+  public mutating func put(long value: AutomatonValue) {
     switch value {
     case .string(let bytes), .binary(let bytes):
       put(value.type.rawValue)
@@ -183,7 +183,7 @@ extension ByteWriter {
 
 extension ByteReader {
   /// Reads a value written by `put(long:)`; `nil` for a type without values.
-  mutating func longValue() throws(EndOfBytes) -> AutomatonValue? {
+  public mutating func longValue() throws(EndOfBytes) -> AutomatonValue? {
     let start = self
     switch ValueType(rawValue: try u8()) {
     case .string: return .string(try bytes32())

@@ -65,6 +65,13 @@ public final class AppsPart: DevicePart {
     }
   }
 
+  public var failing: [[UInt8]] {
+    apps.filter { app in
+      guard let guest = app.guest else { return app.phase == .failed }
+      return app.failures > 0 && device.board.now - guest.startTime < Self.backOffMax
+    }.map { .text("app % fails", $0.name) }
+  }
+
   func app(_ name: [UInt8]) -> App? { apps.first { $0.name == name } }
 
   var bytesUsed: Int {

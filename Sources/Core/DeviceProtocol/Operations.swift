@@ -21,8 +21,8 @@ public struct DeviceOperation: RawRepresentable, Sendable, Hashable {
 
   // MARK: Transfers
 
-  /// `{purpose: "automaton" | "app" | "firmware" | "file", size, sha256: bytes, …} → {offset, chunk, window}`. An
-  /// unfinished transfer of the same bytes continues at `offset`.
+  /// `{purpose: "automaton" | "connections" | "app" | "firmware" | "file", size, sha256: bytes, …} →
+  /// {offset, chunk, window}`. An unfinished transfer of the same bytes continues at `offset`.
   public static var beginTransfer: Self { Self(rawValue: 16) }
   /// `{offset, data: bytes} → {offset}`.
   public static var continueTransfer: Self { Self(rawValue: 17) }

@@ -26,6 +26,8 @@ public final class Device {
   public internal(set) var refusals = 0
   /// Automata and apps are not started by themselves in safe mode, so that the device can be repaired from afar.
   public private(set) var isInSafeMode = false
+  /// It is about to reset or to shut down.
+  private(set) var isHalted = false
 
   let storage: FlashStorage
   private(set) var parts: [any DevicePart] = []
@@ -75,6 +77,7 @@ public final class Device {
 
   /// Makes outputs safe, takes leave of the server, and releases the parts, which refer to the device.
   public func shutDown() {
+    isHalted = true
     for part in parts { part.prepareForReset() }
     uplink?.shutDown()
     (uplink, parts, transfer) = (nil, [], nil)
@@ -139,6 +142,9 @@ public final class Device {
     return problems
   }
 
+  /// What is wrong with the workloads.
+  public var failing: [[UInt8]] { parts.flatMap { $0.failing } }
+
   /// Ignores times before 2020 and after 9999: such a clock has not been set.
   @discardableResult
   public func setWallTime(_ time: UInt64) -> Bool {
@@ -174,6 +180,7 @@ public final class Device {
   public func reboot() {
     guard resetAt == nil else { return }
     resetAt = now + 2000
+    isHalted = true
     for part in parts { part.prepareForReset() }
   }
 

@@ -9,6 +9,9 @@ public protocol DevicePart: AnyObject {
   var description: [DataItem.Member] { get }
   /// What makes the device unhealthy.
   var problems: [[UInt8]] { get }
+  /// What is wrong with its workloads, such as `app clock fails`. In the trial of new firmware, only those count that did
+  /// not exist before.
+  var failing: [[UInt8]] { get }
   /// Its figures for the report `metrics`.
   var metrics: [DataItem.Member] { get }
   /// Usage lines of its shell commands.
@@ -46,6 +49,7 @@ public protocol TransferSink: AnyObject {
 extension DevicePart {
   public var description: [DataItem.Member] { [] }
   public var problems: [[UInt8]] { [] }
+  public var failing: [[UInt8]] { [] }
   public var metrics: [DataItem.Member] { [] }
   public var usage: [StaticString] { [] }
   public func sink(for arguments: DataItem) -> (any TransferSink)? { nil }

@@ -109,10 +109,10 @@ extension Device {
 
   // MARK: What the device keeps for itself
 
-  func kept(_ name: [UInt8]) -> [UInt8]? { storage.secrets[name] }
+  public func kept(_ name: [UInt8]) -> [UInt8]? { storage.secrets[name] }
 
   /// - Returns: whether it is in flash.
-  func keep(_ name: [UInt8], _ value: [UInt8]?) -> Bool {
+  public func keep(_ name: [UInt8], _ value: [UInt8]?) -> Bool {
     storage.secrets[name] == value || (try? storage.secrets.set(name, value)) != nil
   }
 

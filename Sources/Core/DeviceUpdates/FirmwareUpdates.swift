@@ -10,6 +10,8 @@ public final class FirmwareUpdates: DevicePart {
   /// Milliseconds, as in AkiraOS.
   private static var healthyFor: UInt64 { 30_000 }
   private static var deadline: UInt64 { 300_000 }
+  /// What was wrong with the workloads before the update, one on each line.
+  private static var excusedName: [UInt8] { .text("sys.failing") }
 
   let updater: FirmwareUpdater
   /// Whether the current download is the server's rather than an upload by SMP.
@@ -34,6 +36,15 @@ public final class FirmwareUpdates: DevicePart {
   }
 
   public var description: [DataItem.Member] { [DataItem.Member(named: "firmware", firmware)] }
+  public var problems: [[UInt8]] {
+    guard updater.isOnTrial else { return [] }
+    return device.failing.filter { !isExcused($0) }.map { .text("since the update, %", $0) }
+  }
+
+  private func isExcused(_ problem: [UInt8]) -> Bool {
+    (device.kept(Self.excusedName) ?? []).split(separator: 10).contains(problem[...])
+  }
+
   public var usage: [StaticString] { ["ota status|confirm|rollback"] }
 
   public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
@@ -95,9 +106,15 @@ public final class FirmwareUpdates: DevicePart {
 
   private func apply() throws(FirmwareError) {
     guard case .ready(let release) = updater.state else { throw updater.isOnTrial ? .onTrial : .nothingReady }
-    try updater.requestSwap(permanent: false, confirmsManually: false)
+    try requestSwap(permanent: false, confirmsManually: false)
     device.event("firmwareApplied", .text("resetting into %, on trial", release.version.text))
     device.reboot()
+  }
+
+  func requestSwap(permanent: Bool, confirmsManually: Bool) throws(FirmwareError) {
+    let failing = Array(device.failing.joined(separator: [10]))
+    _ = device.keep(Self.excusedName, failing.isEmpty ? nil : failing)
+    try updater.requestSwap(permanent: permanent, confirmsManually: confirmsManually)
   }
 
   func confirm() throws(FirmwareError) {
@@ -116,7 +133,7 @@ public final class FirmwareUpdates: DevicePart {
 
   /// - Returns: when to look again.
   private func judgeTrial(now: UInt64) -> UInt64? {
-    healthySince = device.problems.isEmpty ? healthySince ?? now : nil
+    healthySince = device.problems.allSatisfy(isExcused) ? healthySince ?? now : nil
     let healthyAt = healthySince.map { $0 + duration("ota.confirm", or: Self.healthyFor) }
     let isHealthy = healthyAt.map { now >= $0 } ?? false
     let deadline = trialBegan + duration("ota.deadline", or: Self.deadline)

@@ -30,11 +30,26 @@ struct Seeded: RandomNumberGenerator {
 
 final class Pins: Peripherals {
   var levels = [Bool](repeating: false, count: 8)
+  var modes = [PinMode?](repeating: nil, count: 8)
+  var temperature: Int32? = 21_500
+  var duty: Int?
+
+  /// What the board drives a pin to; `nil` for an input.
+  subscript(pin: Int) -> Bool? { modes[pin] == nil || modes[pin] == .output ? levels[pin] : nil }
 
   override var pinCount: Int { 8 }
-  override func configure(pin: Int, as mode: PinMode) -> Bool { pin < 8 }
   override func read(pin: Int) -> Bool? { pin < 8 ? levels[pin] : nil }
-  override func readSensor(channel: Int) -> Int32? { channel == 13 ? 21_500 : nil }
+  override func readSensor(channel: Int) -> Int32? { channel == 13 ? temperature : nil }
+
+  override func configure(pin: Int, as mode: PinMode) -> Bool {
+    if pin < 8 { modes[pin] = mode }
+    return pin < 8
+  }
+
+  override func setPulses(channel: Int, hertz: Int, duty: Int) -> Bool {
+    self.duty = hertz == 0 ? nil : duty
+    return true
+  }
 
   override func write(pin: Int, _ isHigh: Bool) -> Bool {
     if pin < 8 { levels[pin] = isHigh }
@@ -240,10 +255,15 @@ final class Rig: Board {
   }
 
   @discardableResult
-  func place(_ source: String, name: String = "a", run: Int64 = 1, keep: Bool = false) throws -> Outcome {
+  func place(
+    _ source: String, name: String = "a", run: Int64 = 1, keep: Bool = false, setup: AutomatonSetup = AutomatonSetup()
+  ) throws -> Outcome {
     try transfer(
       ModelCodec.encode(try AutomatonFile.load(bytes(source)).automaton),
-      ["purpose": "automaton", "name": item(name), "run": .integer(run), "start": .bool(true), "keep": .bool(keep)])
+      [
+        "purpose": "automaton", "name": item(name), "run": .integer(run), "start": .bool(true), "keep": .bool(keep),
+        "setup": .bytes(setup.encoded),
+      ])
   }
 
   func reports(_ kind: ReportKind) -> [DataItem] {

@@ -13,6 +13,7 @@ import Update
 final class TestDevice: Board {
   final class Health: DevicePart {
     var problems: [[UInt8]] = []
+    var failing: [[UInt8]] = []
 
     func handle(_: DeviceOperation, _: DataItem, reply: @escaping (Outcome) -> Void) -> Bool { false }
     func advance(now: UInt64) -> UInt64? { nil }

@@ -36,6 +36,20 @@ import Update
     #expect(board.perform(.applyFirmware) == .refused(.invalidState, "no new image has been transferred"))
   }
 
+  @Test(arguments: [false, true]) func whatRanBeforeMustRunAgain(failedBefore: Bool) throws {
+    let board = try TestDevice()
+    board.health.failing = [bytes("no sensor")] + (failedBefore ? [bytes("app clock fails")] : [])
+    board.transfer(image(2).bytes)
+    board.perform(.applyFirmware)
+    try board.run(for: 3000)
+    board.health.failing = [bytes("app clock fails"), bytes("no sensor")]
+    try board.meetServer()
+    #expect(board.device.problems == (failedBefore ? [] : [bytes("since the update, app clock fails")]))
+    board.health.problems = [bytes("no sensor")]
+    try board.run(for: 303_000)
+    #expect(board.summary == (failedBefore ? "1.2.0 confirmed" : "1.1.0 rolledBack it was not healthy by the deadline"))
+  }
+
   @Test(arguments: [false, true]) func oneOfThemIsNotEnough(isHealthy: Bool) throws {
     let board = try onTrial()
     if !isHealthy {

@@ -21,16 +21,16 @@ bool port_pin_configure(uint32_t pin, bool is_output) {
   outputs = (outputs & ~(1u << pin)) | (uint32_t)is_output << pin;
   if (is_output) GPIO_DIRECTION_SET = 1u << (pin - FIRST_GPIO);
   else GPIO_DIRECTION_CLEAR = 1u << (pin - FIRST_GPIO);
+  if (!is_output) port_pin_write(pin, false);
   return true;
 }
 
 bool port_pin_write(uint32_t pin, bool is_high) {
-  if (!(outputs >> pin & 1)) return false;
   levels = (levels & ~(1u << pin)) | (uint32_t)is_high << pin;
   CONTROLLER_LEDS = levels & 0xFF;
   USER_LEDS = levels >> FIRST_USER_LED & 3;
   GPIO_OUTPUT = levels >> FIRST_GPIO;
-  return true;
+  return outputs >> pin & 1;
 }
 
 bool port_pin_read(uint32_t pin) {

@@ -30,7 +30,10 @@ extension AutomataPart {
   private static func notLoaded(_ id: UInt32) -> Message { .nak(related: id, .notLoaded, reason: .text("not_loaded")) }
 
   private func command(_ message: Message, _ automaton: LoadedAutomaton, id: UInt32) -> Message {
-    defer { automaton.reportEvents() }
+    defer {
+      automaton.reportEvents()
+      carryConnections()
+    }
     do throws(EngineError) {
       let before = automaton.awaited ?? automaton.engine.execution
       let info = try carryOut(message, automaton)
@@ -52,10 +55,8 @@ extension AutomataPart {
       if let state { try automaton.start(in: StateIndex(raw: state &- 1)) } else { automaton.begin(.running) }
       return "started"
     case .stop:
-      automaton.awaited = nil
-      guard automaton.isActive else { return "already_stopped" }
-      try engine.stop(at: time)
-      return "stopped"
+      defer { automaton.stop() }
+      return automaton.isActive ? "stopped" : "already_stopped"
     case .pause:
       guard engine.execution != .paused else { return "already_paused" }
       try engine.pause(at: time)
@@ -67,14 +68,13 @@ extension AutomataPart {
       try restore(automaton, to: name, variables)
       return "state_restored"
     case .input(_, let number, let input):
-      try engine.setInput(index(of: input, number, in: engine), input.value, at: time)
-      if !isHalted { automaton.tick() }
+      try automaton.take(input.value, at: index(of: input, number, in: engine))
       return "input_set"
     case .variable(_, let number, let variable, _):
       try engine.apply(.set(variable: index(of: variable, number, in: engine), variable.value), at: time)
       return "variable_set"
     default:
-      engine.reset(at: time)
+      automaton.reset()
       return "reset"
     }
   }
@@ -105,6 +105,7 @@ extension AutomataPart {
     for value in values { try engine.apply(value, at: time) }
     if !wasRunning, engine.execution == .running { try engine.pause(at: time) }
     _ = engine.takeEvents()
+    automaton.isOutOfStep = true
     for (index, now) in automaton.variables.enumerated()
     where engine.automaton.variables[index].direction == .output && !now.value.isSame(before[index].value) {
       device.post(.output(run: automaton.run, variable: UInt16(index + 1), now, time: device.timestamp))

@@ -6,6 +6,9 @@ import Flash
 
 /// Runs automata, and keeps them in flash.
 public final class AutomataPart: DevicePart {
+  /// Milliseconds between two rounds of ``carryConnections()`` while values wait.
+  private static var roundInterval: UInt64 { 10 }
+
   let device: Device
   private(set) var automata: [LoadedAutomaton] = []
   /// The chunks of version 1 so far.
@@ -15,8 +18,6 @@ public final class AutomataPart: DevicePart {
   /// Files that this firmware cannot run; a new automaton may take their place.
   private var unreadable: [(slot: Int, problem: [UInt8])] = []
   private var hasReadFlash = false
-  /// A tick would uncover the outputs that were made safe.
-  private(set) var isHalted = false
   private var telemetryAt: UInt64 = 0
 
   public init(_ device: Device) {
@@ -26,31 +27,42 @@ public final class AutomataPart: DevicePart {
 
   public var description: [DataItem.Member] {
     let items: [DataItem] = automata.map {
-      ["run": .integer(Int64($0.run)), "name": .text($0.name), "sha256": .bytes($0.sha256)]
+      [
+        "run": .integer(Int64($0.run)), "name": .text($0.name), "sha256": .bytes($0.sha256),
+        "connections": .bytes(LocalConnection.digest($0.connections)),
+      ]
     }
-    return [DataItem.Member(named: "automata", .list(items))]
+    return [DataItem.Member(named: "automata", .list(items)), DataItem.Member(named: "automatonSetup", .bool(true))]
   }
 
   public var problems: [[UInt8]] {
-    unreadable.map { $0.problem }
+    unreadable.map { $0.problem } + automata.flatMap { $0.portProblems }
       + automata.filter { $0.engine.execution == .error }.map { .text("automaton % has failed", $0.name) }
+  }
+
+  public var failing: [[UInt8]] {
+    automata.flatMap { $0.portProblems }
+      + automata.filter { $0.engine.safeReason == .error }.map { .text("a script of automaton % fails", $0.name) }
   }
 
   public var metrics: [DataItem.Member] { [DataItem.Member(named: "automata", .integer(Int64(automata.count)))] }
 
   public func advance(now: UInt64) -> UInt64? {
-    guard !isHalted else { return nil }
+    // A tick would uncover the outputs that were made safe.
+    guard !device.isHalted else { return nil }
     if !hasReadFlash { readFlash() }
-    var deadline: UInt64?
+    for automaton in automata { automaton.advance() }
+    carryConnections()
+    var deadline = UInt64.max
     for automaton in automata {
-      if let due = automaton.advance() { deadline = min(deadline ?? due, due) }
+      deadline = min(deadline, automaton.changes.isEmpty ? automaton.deadline : now + Self.roundInterval)
     }
     guard device.isOnline, automata.contains(where: { $0.isActive }) else { return deadline }
     if now >= telemetryAt {
       for automaton in automata where automaton.isActive { device.post(automaton.telemetry) }
       telemetryAt = now + device.metricsInterval
     }
-    return min(deadline ?? .max, telemetryAt)
+    return min(deadline, telemetryAt)
   }
 
   public func reportState() {
@@ -58,11 +70,8 @@ public final class AutomataPart: DevicePart {
   }
 
   public func prepareForReset() {
-    isHalted = true
-    for automaton in automata where automaton.isActive {
-      automaton.engine.makeSafe(at: automaton.time)
-      automaton.reportEvents()
-    }
+    for automaton in automata { automaton.halt() }
+    carryConnections()
   }
 
   // MARK: Operations
@@ -93,7 +102,7 @@ public final class AutomataPart: DevicePart {
   }
 
   public func sink(for arguments: DataItem) -> (any TransferSink)? {
-    arguments["purpose"] == "automaton" ? AutomatonSink(self, arguments) : nil
+    arguments["purpose"] == "automaton" || arguments["purpose"] == "connections" ? AutomatonSink(self, arguments) : nil
   }
 
   // MARK: Loading
@@ -110,66 +119,90 @@ public final class AutomataPart: DevicePart {
     else {
       throw .init(code: .outOfMemory, reason: .text("this device runs at most % automata", .digits(most)))
     }
-    if case .failed(let code, let reason) = device.writeFile(Self.record(slot), stored.encoded) {
+    let automaton = try LoadedAutomaton(stored, compiled, slot: slot, on: device)
+    for other in automata where !replaced.contains(where: { $0 === other }) {
+      guard let variable = automaton.bound.conflict(with: other.bound) else { continue }
+      throw .init(code: .invalidState, reason: .text("%: automaton % uses that pin", variable, other.name))
+    }
+    if case .failed(let code, let reason) = device.writeFile(Self.file(slot), stored.encoded) {
       throw .init(code: code, reason: reason)
     }
     unreadable.removeAll { $0.slot == slot }
-    let automaton = LoadedAutomaton(stored, compiled, slot: slot, on: device)
-    if keepsVariables, let old = replaced.first { automaton.keepVariables(of: old.engine) }
+    if keepsVariables, let old = replaced.first { automaton.keepVariables(of: old) }
     for old in replaced {
       if old.slot == slot { retire(old) } else { _ = unload(old) }
     }
+    if keepsVariables, let old = replaced.first { automaton.keepPins(of: old) }
     automata.append(automaton)
-    _ = device.keep(Self.record(slot), nil)
+    _ = device.keep(Self.file(slot), nil)
+    removeCompanions(of: slot)
+    automaton.saveValues()
     device.describedChanged(self)
     if stored.starts { automaton.begin(.running) }
     return automaton
   }
 
   func unload(_ automaton: LoadedAutomaton) -> Outcome {
-    let outcome = device.removeFile(Self.record(automaton.slot))
+    let outcome = device.removeFile(Self.file(automaton.slot))
     guard case .done = outcome else { return outcome }
     retire(automaton)
+    removeCompanions(of: automaton.slot)
     device.describedChanged(self)
     return outcome
   }
 
   private func retire(_ automaton: LoadedAutomaton) {
-    try? automaton.engine.stop(at: automaton.time)
-    automaton.reportEvents()
+    automaton.stop()
+    carryConnections()
     automata.removeAll { $0 === automaton }
+  }
+
+  private func removeCompanions(of slot: Int) {
+    for companion in [Companion.values, .connections] { _ = device.removeFile(Self.file(slot, companion)) }
   }
 
   /// Notes whether it was told to run, for the time after a reset.
   func remember(_ automaton: LoadedAutomaton) {
     let wanted = automaton.awaited ?? automaton.engine.execution
-    _ = device.keep(Self.record(automaton.slot), [wanted.rawValue])
+    _ = device.keep(Self.file(automaton.slot), [wanted.rawValue])
   }
 
   private func readFlash() {
     hasReadFlash = true
+    var wanted: [ExecutionState] = []
     for slot in 0..<device.board.traits.automataMax {
-      guard let stored = (try? device.files.read(Self.record(slot))).flatMap({ StoredAutomaton(encoded: $0) }) else {
+      guard let stored = (try? device.files.read(Self.file(slot))).flatMap({ StoredAutomaton(encoded: $0) }) else {
         continue
       }
       do throws(StoredAutomaton.Refusal) {
-        let automaton = LoadedAutomaton(stored, try stored.compile(), slot: slot, on: device)
+        let automaton = try LoadedAutomaton(stored, try stored.compile(), slot: slot, on: device)
+        readConnections(of: automaton)
         automata.append(automaton)
-        let told = device.kept(Self.record(slot))?.first.flatMap {
+        let told = device.kept(Self.file(slot))?.first.flatMap {
           ExecutionState(rawValue: $0)
         }
-        if !device.isInSafeMode { automaton.begin(told ?? (stored.starts ? .running : .loaded)) }
+        wanted.append(told ?? (stored.starts ? .running : .loaded))
       } catch {
         unreadable.append((slot, .text("automaton % cannot be loaded: %", stored.name, error.reason)))
       }
     }
+    for (automaton, execution) in zip(automata, wanted) {
+      automaton.restoreValues(beside: automata)
+      if !device.isInSafeMode { automaton.begin(execution) }
+    }
   }
 
+  /// The files beside that of an automaton. Each begins with the run that it belongs to.
+  enum Companion { case values, connections }
+
   /// The name of an automaton's file, and of the entry that tells whether it runs.
-  private static func record(_ slot: Int) -> [UInt8] { .text("sys.automaton.%", .digits(slot)) }
+  static func file(_ slot: Int, _ companion: Companion? = nil) -> [UInt8] {
+    let suffix: StaticString = companion == nil ? "" : companion == .values ? ".values" : ".connections"
+    return .text("sys.automaton.%%", .digits(slot), .text(suffix))
+  }
 }
 
-/// Collects an automaton in memory, where it has to be for compiling.
+/// Collects an automaton or its connections in memory, where they have to be for compiling.
 private final class AutomatonSink: TransferSink {
   private let part: AutomataPart
   private let arguments: DataItem
@@ -201,6 +234,7 @@ private final class AutomatonSink: TransferSink {
     guard SHA256.digest(bytes) == sha256 else { return .refused(.invalidMessage, "the bytes do not have this sha256") }
     do throws(StoredAutomaton.Refusal) {
       var stored = try StoredAutomaton(arguments: arguments)
+      guard arguments["purpose"] == "automaton" else { return part.connect(run: stored.run, bytes) }
       stored.bytes = bytes
       let automaton = try part.load(stored, keepsVariables: arguments["keep"].bool ?? false)
       automaton.reportEvents()

@@ -6,6 +6,9 @@ import Script
 
 /// One automaton on a device: its engine, its clock, and its events as messages.
 final class LoadedAutomaton {
+  /// Beyond this many ``changes``, the oldest of the same output are dropped.
+  private static var changesMax: Int { 64 }
+
   let name: [UInt8]
   let run: UInt32
   let sha256: [UInt8]
@@ -14,9 +17,20 @@ final class LoadedAutomaton {
   private(set) var engine: Engine
   /// What it is to do as soon as the time of day is known, which its schedules need.
   var awaited: ExecutionState?
+  let bound: BoundPorts
+  /// Those from other automata on the device.
+  var connections: [LocalConnection] = []
+  /// The changes of outputs that the other automata on the device have not been given yet.
+  var changes: [NamedValue] = []
+  /// It has started or resumed, so that the values at the ends of its connections may differ.
+  var isOutOfStep = false
 
   private let device: Device
   private let hardware: ScriptHardware
+  private var retained: RetainedValues
+  private let retainsByDefault: Bool
+  /// It was told to stop. One that has reached a terminal state keeps its pins.
+  private var wasStopped = false
   private let tickLength: Int64
   /// The engine's clock minus the board's. A snapshot brings its own time.
   private var clockOffset: Int64 = 0
@@ -25,7 +39,11 @@ final class LoadedAutomaton {
   /// The last script error, which is not reported again for a while: a body fails a hundred times a second.
   private var lastFault: (message: [UInt8], time: Int64)?
 
-  init(_ stored: StoredAutomaton, _ automaton: CompiledAutomaton, slot: Int, on device: Device) {
+  /// Does not touch pins or flash yet.
+  init(_ stored: StoredAutomaton, _ automaton: CompiledAutomaton, slot: Int, on device: Device)
+    throws(StoredAutomaton.Refusal)
+  {
+    bound = try BoundPorts(stored.setup.bindings, of: automaton, on: device.board.peripherals)
     (run, self.slot, self.device) = (stored.run, slot, device)
     name = stored.name
     sha256 = SHA256.digest(stored.bytes)
@@ -40,17 +58,112 @@ final class LoadedAutomaton {
       observed: Observation(rawValue: Observation.all.rawValue & ~Observation.inputs.rawValue),
       tickInstructions: traits.tickInstructionsMax)
     engine = Engine(automaton, options: options, hardware: hardware)
+    retainsByDefault = stored.setup.retained == nil
+    // A server of version 1 expects the initial values after a reset.
+    let variables =
+      stored.setup.retained ?? (device.speaksVersion1 ? [] : RetainedValues.defaults(of: automaton, besides: bound))
+    retained = RetainedValues(variables, of: engine, run: run, file: AutomataPart.file(slot, .values), on: device)
   }
 
   var time: Int64 { Int64(device.now) &+ clockOffset }
   var isActive: Bool { engine.execution == .running || engine.execution == .paused }
   var lacksTimeOfDay: Bool { device.wallTime == nil && engine.model.site != nil }
 
+  var portProblems: [[UInt8]] {
+    bound.failing.map { .text("automaton %: the pin or sensor of % does not work", name, $0) }
+  }
+
+  /// - Parameter neighbours: the other automata on the device.
+  func restoreValues(beside neighbours: [LoadedAutomaton]) {
+    // A reading from elsewhere may not be renewed for a long time.
+    let remote = connections.filter { connection in
+      retainsByDefault && !neighbours.contains { $0.name == connection.source }
+    }
+    // Its clock goes on from there, since the values may hold results of `now()`.
+    guard let time = retained.restore(into: engine, except: remote.map { $0.input }) else { return }
+    clockOffset = time &- Int64(device.now)
+  }
+
+  func saveValues() { retained.save(engine) }
+
   // MARK: Running
 
   func start(in state: StateIndex? = nil) throws(EngineError) {
+    guard !isActive else { throw .alreadyRunning }
+    // A new version that continues in a state keeps the levels of the old one.
+    if state == nil || engine.execution != .loaded { hardware.forgetLevels() }
+    hardware.isReleased = false
+    takeFirstReadings()
     try engine.start(at: time, in: state)
     (startedAt, awaited) = (time, nil)
+    wasStopped = false
+  }
+
+  func reset() {
+    hardware.forgetLevels()
+    hardware.isReleased = !isActive
+    engine.reset(at: time)
+    takeFirstReadings()
+  }
+
+  /// They are no events.
+  private func takeFirstReadings() {
+    bound.restart()
+    for reading in bound.read(at: device.now) {
+      try? engine.apply(.keep(variable: reading.binding.variable, reading.value), at: time)
+    }
+  }
+
+  /// Also releases the pins of one that has ended by itself.
+  func stop() {
+    awaited = nil
+    wasStopped = true
+    if isActive { try? engine.stop(at: time) }
+    reportEvents()
+  }
+
+  /// Makes it safe before a reset of the board.
+  func halt() {
+    if isActive { engine.makeSafe(at: time) }
+    reportEvents()
+    saveValues()
+  }
+
+  /// Writes an input and gives it a tick of its own, so that the next write cannot hide it.
+  func take(_ value: AutomatonValue, at input: Int) throws(EngineError) {
+    try engine.setInput(input, value, at: time)
+    guard !device.isHalted else { return }
+    tick()
+    // A tick may have gone to another transition.
+    for _ in 0..<Engine.ticksPerEventMax where engine.isUnread(input) { tick() }
+  }
+
+  private func readPorts() {
+    for (binding, value) in bound.read(at: device.now) {
+      let present = engine.value(binding.variable)
+      // A pin is read often, and only its changes are news.
+      guard !binding.isPin || value.converted(to: present.type)?.isSame(present) != true else { continue }
+      try? take(value, at: binding.variable)
+    }
+  }
+
+  private var isOff: Bool { device.isHalted || !isActive && (engine.execution != .stopped || wasStopped) }
+
+  /// An engine shows safe values only once it has run.
+  func shownValue(_ output: Int) -> AutomatonValue {
+    (isOff ? engine.automaton.variables[output].safe : nil) ?? engine.value(output)
+  }
+
+  private func noteChange(_ change: NamedValue) {
+    if changes.count >= Self.changesMax, let oldest = changes.firstIndex(where: { $0.name == change.name }) {
+      changes.remove(at: oldest)
+    }
+    changes.append(change)
+  }
+
+  private func drivePins() {
+    hardware.isReleased = isOff || engine.safeReason != nil
+    bound.drive(engine, isOff: isOff)
   }
 
   /// Starts it now, or when the time of day is known.
@@ -68,19 +181,23 @@ final class LoadedAutomaton {
     nextTick = time >= nextTick && time &- nextTick < tickLength ? nextTick &+ tickLength : time &+ tickLength
   }
 
-  /// - Returns: the board's time of the next tick that may have an effect.
-  func advance() -> UInt64? {
+  func advance() {
     followWallClock()
     if let awaited, !lacksTimeOfDay {
       begin(awaited)
       device.post(status)
     }
+    if isActive { readPorts() }
     if time >= max(nextTick, engine.restsUntil) { tick() }
     reportEvents()
+  }
+
+  /// The board's time at which ``advance()`` may next have an effect.
+  var deadline: UInt64 {
+    let other = min(isActive ? bound.deadline ?? .max : .max, retained.deadline)
     let due = max(nextTick, engine.restsUntil)
-    guard due != .max else { return nil }
     let (wait, isFar) = due.subtractingReportingOverflow(time)
-    return isFar ? nil : device.now &+ UInt64(max(0, wait))
+    return due == .max || isFar ? other : min(other, device.now &+ UInt64(max(0, wait)))
   }
 
   func save() throws(EngineError) -> [UInt8] {
@@ -93,6 +210,8 @@ final class LoadedAutomaton {
     try engine.restore(try Snapshot(bytes))
     clockOffset = engine.now &- Int64(device.now)
     (nextTick, startedAt, awaited) = (time, time, nil)
+    isOutOfStep = true
+    wasStopped = !isActive
     followWallClock()
   }
 
@@ -112,7 +231,9 @@ final class LoadedAutomaton {
   }
 
   /// Gives variables the values of those with the same name, type and direction.
-  func keepVariables(of old: Engine) {
+  func keepVariables(of earlier: LoadedAutomaton) {
+    clockOffset = earlier.clockOffset
+    let old = earlier.engine
     for (index, variable) in engine.automaton.variables.enumerated() {
       guard let before = old.automaton.variable(named: variable.name),
         old.automaton.variables[before].type == variable.type,
@@ -121,6 +242,9 @@ final class LoadedAutomaton {
       try? engine.apply(.keep(variable: index, old.ownValue(before)), at: time)
     }
   }
+
+  /// Call it once the earlier version has stopped.
+  func keepPins(of earlier: LoadedAutomaton) { hardware.inherit(from: earlier.hardware, except: bound.bindings) }
 
   func state(named name: [UInt8]) -> StateIndex? {
     for index in 0..<Automaton.countMax {
@@ -157,7 +281,10 @@ final class LoadedAutomaton {
     return .telemetry(telemetry)
   }
 
+  /// Passes on what the engine has done: to the pins, the flash and the server.
   func reportEvents() {
+    drivePins()
+    retained.follow(engine, connections: connections)
     guard !engine.events.isEmpty else { return }
     var needsStatus = false
     for event in engine.takeEvents() {
@@ -169,6 +296,8 @@ final class LoadedAutomaton {
         device.post(.transitionFired(run: run, transition: number, time: now))
       case .output(let index, let value):
         device.post(.output(run: run, variable: Self.number(index), named(index, value), time: now))
+        noteChange(named(index, value))
+      case .started, .resumed, .reset: isOutOfStep = true
       case .variable(let index, let value):
         device.post(.variable(run: run, variable: Self.number(index), named(index, value), time: now))
       case .log(let level, let text): device.log(LogSeverity(rawValue: level.rawValue) ?? .info, source: name, text)

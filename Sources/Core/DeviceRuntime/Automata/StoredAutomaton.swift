@@ -21,14 +21,21 @@ struct StoredAutomaton {
   var tick = Self.tickDefault
   var seed: UInt64 = 0
   var bytes: [UInt8] = []
+  var setup = AutomatonSetup()
+
+  /// In the byte that tells whether it starts.
+  private static var hasSetup: UInt8 { 2 }
 
   var encoded: [UInt8] {
     var writer = ByteWriter()
     writer.put16(name)
     writer.put(run)
-    writer.put(starts)
+    let setup = setup.encoded
+    writer.put((starts ? 1 : 0) | (setup.isEmpty ? 0 : Self.hasSetup))
     writer.put(tick)
     writer.put(seed)
+    // Earlier firmware then refuses the file, instead of running it without its pins.
+    if !setup.isEmpty { writer.put16(setup) }
     writer.put(raw: bytes)
     return writer.bytes
   }
@@ -82,9 +89,16 @@ extension StoredAutomaton {
   init?(encoded: [UInt8]) {
     var reader = ByteReader(encoded)
     do throws(ByteReader.EndOfBytes) {
-      self.init(
-        name: try reader.bytes16(), run: try reader.u32(), starts: try reader.u8() != 0, tick: try reader.u32(),
-        seed: try reader.u64(), bytes: try reader.take(reader.remaining))
+      self.init(name: try reader.bytes16(), run: try reader.u32(), starts: false)
+      let flags = try reader.u8()
+      starts = flags & 1 != 0
+      tick = try reader.u32()
+      seed = try reader.u64()
+      guard let setup = AutomatonSetup(encoded: flags & Self.hasSetup == 0 ? [] : try reader.bytes16()) else {
+        return nil
+      }
+      self.setup = setup
+      bytes = try reader.take(reader.remaining)
     } catch {
       return nil
     }
@@ -107,5 +121,9 @@ extension StoredAutomaton {
       self.tick = UInt32(tick)
     }
     seed = UInt64(bitPattern: arguments["seed"].integer ?? 0)
+    guard let setup = AutomatonSetup(encoded: arguments["setup"].bytes ?? []) else {
+      throw invalid("setup is not valid")
+    }
+    self.setup = setup
   }
 }

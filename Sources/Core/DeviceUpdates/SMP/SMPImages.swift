@@ -108,7 +108,7 @@ extension SMPGroup {
       if isRunning {
         try updates.confirm()
       } else {
-        try updater.requestSwap(permanent: confirms, confirmsManually: true)
+        try updates.requestSwap(permanent: confirms, confirmsManually: true)
       }
     } catch {
       throw SMPError(error)

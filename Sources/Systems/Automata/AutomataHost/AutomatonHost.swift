@@ -285,7 +285,7 @@ public actor AutomatonHost {
     let shard = shard(of: id)
     defer {
       switch command {
-      case .set, .raise: break
+      case .set, .receive, .raise: break
       // A reset, for example, changes outputs without a line in the trace.
       default: if let spec = spec(of: id) { edits.signal(spec) }
       }

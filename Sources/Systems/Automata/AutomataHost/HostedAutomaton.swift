@@ -361,7 +361,7 @@ final class HostedAutomaton {
 
   func perform(_ command: LiveCommand, at now: Int64) throws(HostError) {
     switch command {
-    case .set(let inputs):
+    case .set(let inputs), .receive(let inputs, _):
       for input in inputs where !input.name.isEmpty {
         guard let index = engine.automaton.variable(named: input.name),
           input.value.converted(to: engine.automaton.variables[index].type) != nil
@@ -379,6 +379,8 @@ final class HostedAutomaton {
         for input in inputs {
           try run.apply(.set(variable: index(of: input.name, or: input.variable), input.value))
         }
+      case .receive(let inputs, let isNews):
+        for input in inputs { try receive(input.value, at: index(of: input.name, or: input.variable), isNews: isNews) }
       case .raise(let name): try run.apply(.raise(name))
       case .pause: try run.apply(.pause)
       case .resume: try run.apply(.resume)
@@ -399,6 +401,16 @@ final class HostedAutomaton {
     } catch {
       throw HostError(error)
     }
+  }
+
+  private func receive(_ value: AutomatonValue, at input: Int, isNews: Bool) throws(EngineError) {
+    let present = engine.value(input)
+    if !isNews, value.converted(to: present.type)?.isSame(present) == true { return }
+    // Extra ticks, at the time of the last one.
+    for _ in 0..<Engine.ticksPerEventMax where !isHalted && engine.isUnread(input) { run.tick(at: run.time) }
+    // A level that has changed in the meantime must be followed, but an old press of a button must not be repeated.
+    let isEvent = isNews || !engine.automaton.hearsWrites(to: input)
+    try run.apply(isEvent ? .set(variable: input, value) : .keep(variable: input, value))
   }
 
   /// -1 if there is no such variable.

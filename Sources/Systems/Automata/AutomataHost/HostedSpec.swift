@@ -96,6 +96,8 @@ extension HostedSpec {
 public enum LiveCommand: Sendable, Equatable {
   /// Sets values atomically.
   case set([HostedSpec.Input])
+  /// Sets inputs from a message, after the automaton has seen the previous one. One that is not news is no event.
+  case receive([HostedSpec.Input], isNews: Bool)
   case raise(Name)
   case pause
   case resume

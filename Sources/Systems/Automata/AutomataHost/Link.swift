@@ -1,31 +1,5 @@
 import Automata
 
-/// A conversion that a connection applies to its values.
-public enum LinkTransform: Sendable, Equatable {
-  case convert(WireConversion)
-  /// Multiplies by a factor; the result is a double.
-  case scale(Double)
-  /// Adds a number; the result is a double.
-  case offset(Double)
-
-  /// - Returns: `nil` if it does not accept the value.
-  public func apply(_ value: AutomatonValue) -> AutomatonValue? {
-    switch self {
-    case .convert(let conversion): conversion.apply(value)
-    case .scale(let factor): LinkTransform.number(value).map { .float64($0 * factor) }
-    case .offset(let amount): LinkTransform.number(value).map { .float64($0 + amount) }
-    }
-  }
-
-  /// The type of the result; `nil` if it does not accept the type.
-  public func result(of type: ValueType) -> ValueType? { apply(.zero(of: type))?.type }
-
-  private static func number(_ value: AutomatonValue) -> Double? {
-    guard value.type.isNumber, case .float64(let number) = value.converted(to: .float64) else { return nil }
-    return number
-  }
-}
-
 extension ValueType {
   var isNumber: Bool {
     switch self {

@@ -44,8 +44,13 @@ enum AutomatonKind {
     if resource.isPlaced, spec.isInLockstep {
       throw .invalid("spec.lockstep", "has no effect on a device", accepted: "only without spec.device")
     }
+    if !resource.isPlaced, !spec.io.isEmpty || spec.retained != nil {
+      throw .invalid(
+        spec.io.isEmpty ? "spec.retain" : "spec.io", "has no effect on a node", accepted: "only with spec.device")
+    }
     let automaton = try spec.automaton()
     _ = try spec.inputs(of: automaton)
+    _ = try spec.setup(of: automaton)
     let inputs = automaton.variables.filter { $0.direction == .input }.map(\.name)
     var targets: [Name: Int] = [:]
     for (index, link) in spec.links.enumerated() {

@@ -49,6 +49,7 @@ extension AutomatonSpec {
     placed.keepsState = onChange == .keep
     placed.inputs = inputs.map { ($0.name, $0.value) }
     placed.connections = connections(to: model)
+    placed.setup = try setup(of: model)
     let forms = AetheriumArtifacts(model)
     for profile in TargetProfile.all {
       let problems = profile.problems(in: model).map { model.text(of: $0) }
@@ -72,8 +73,7 @@ extension AutomatonSpec {
       guard let type = model.variable(named: link.input).map({ model.variables[$0].type }) else { return nil }
       return PlacedConnection(
         source: link.source, output: String(decoding: link.output, as: UTF8.self),
-        input: String(decoding: link.input, as: UTF8.self)
-      ) { link.transform.apply($0)?.converted(to: type) }
+        input: String(decoding: link.input, as: UTF8.self), transform: link.transform, type: type)
     }
   }
 }

@@ -27,10 +27,10 @@ extension AutomatonService: AutomatonPorts {
     return port
   }
 
-  public func write(_ value: JSON, to address: PortAddress) async throws(APIError) {
+  public func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {
     let (spec, _) = try await find(address)
     let inputs = try HostedSpec.Input.read([address.name: value], of: spec.automaton.model, areInputs: true)
-    do { _ = try await host.perform(.set(inputs), on: spec.id) } catch {
+    do { _ = try await host.perform(.receive(inputs, isNews: isNews), on: spec.id) } catch {
       if case .value = error { throw APIError(.invalid, error.description) }
       throw APIError(.failedPrecondition, error.description)
     }
@@ -38,7 +38,8 @@ extension AutomatonService: AutomatonPorts {
 
   public func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON> {
     let (spec, _) = try await find(address)
-    guard let lines = try? await host.trace(of: spec.id, TraceFilter(kinds: ["output"]), tail: 0, follows: true) else {
+    let filter = TraceFilter(kinds: address.isInput ? ["input", "keep"] : ["output"])
+    guard let lines = try? await host.trace(of: spec.id, filter, tail: 0, follows: true) else {
       throw Self.absent(address)
     }
     return AsyncStream(bufferingPolicy: .bufferingNewest(buffered)) { values in

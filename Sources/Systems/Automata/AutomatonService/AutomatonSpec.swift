@@ -33,6 +33,9 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
   /// `nil` for the policy of the document.
   public var errorAction: ErrorAction?
   public var links: [Link]
+  /// For devices.
+  var io: [V1.Automaton.Spec.IoItem]
+  var retained: [String]?
   /// What happens after a script error has stopped it.
   var restart: RestartRule
   /// Retention of the trace on disk; `nil` to keep none.
@@ -86,6 +89,8 @@ public struct AutomatonSpec: WorkloadSpec, Equatable {
     for (index, connection) in spec.connections.enumerated() {
       links.append(try AutomatonSpec.link(connection, "spec.connections[\(index)]"))
     }
+    io = spec.io
+    retained = spec.has(.retain) ? spec.retain : nil
     restart = RestartRule(
       policy: spec.restart.policy == .never ? .never : .onFailure,
       backoff: Backoff(first: spec.restart.backoffMin, last: spec.restart.backoffMax),

@@ -70,6 +70,14 @@ final class Channel {
 
   var source: Port { Port(connection.source, connection.output) }
 
+  /// `nil`, and counted, if the value does not fit the input.
+  func delivery(of sample: Sample) -> Delivery? {
+    if let value = connection.convert(sample.value) { return Delivery(channel: self, sample: sample, value: value) }
+    failed += 1
+    lastError = "\(sample.value.shown.text().prefix(80)) does not fit the input"
+    return nil
+  }
+
   func note(_ delivery: Delivery, error: APIError?) {
     if let error {
       failed += 1

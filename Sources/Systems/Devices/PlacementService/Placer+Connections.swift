@@ -7,7 +7,7 @@ import Model
 import Wiring
 
 /// Carries values from outputs to inputs. A target is fed by the source on its own device if there is one, and
-/// otherwise by all that run the source.
+/// otherwise by all that run the source. Within a device, the device carries them itself, and they are only recorded.
 extension Placer {
   /// With more targets than this, only the newest value of each ``samplingPeriod`` is passed on, so that the work does
   /// not grow with the product of sources and targets.
@@ -106,7 +106,9 @@ extension Placer {
         if source != nil { deliver(sample, over: channel, to: nil) }
         continue
       }
-      if let source, let paired = target.instances[source.site.name] { offer(sample, channel, paired) }
+      if let source, let paired = target.instances[source.site.name], !isLocal(from: source, to: paired) {
+        offer(sample, channel, paired)
+      }
       if remoteTargets(channel).count <= Self.unsampledTargetsMax {
         for remote in remoteTargets(channel) { offer(sample, channel, remote) }
       } else if Swift.exchange(&channel.sampled, with: sample) != nil {
@@ -121,6 +123,29 @@ extension Placer {
     }
   }
 
+  /// A device leaves out what a rewind changes.
+  private func isLocal(from source: Instance, to target: Instance) -> Bool {
+    target.hasConnections && !source.isRewinding
+  }
+
+  /// Records what the device has done with a change of an output.
+  func recordLocal(_ sample: Sample, _ port: Port, from source: Instance, at time: Timestamp) {
+    for channel in wiring.bySource[port.automaton] ?? [] where channel.source == port {
+      guard let target = automata[channel.target]?.instances[source.site.name], isLocal(from: source, to: target),
+        !target.isRewinding
+      else { continue }
+      recordLocal(sample, over: channel, to: target, at: time)
+    }
+  }
+
+  private func recordLocal(_ sample: Sample, over channel: Channel, to target: Instance, at time: Timestamp) {
+    guard let delivery = channel.delivery(of: sample) else { return }
+    recordDelivery(to: target)
+    target.delivery = delivery
+    recordDelivery(to: target, at: time)
+    channel.note(delivery, error: nil)
+  }
+
   /// One that is not ready is fed when it is.
   private func offer(_ sample: Sample, _ channel: Channel, _ target: Instance) {
     if target.isLive, !target.isUnfed, !target.isRewinding { deliver(sample, over: channel, to: target) }
@@ -131,7 +156,10 @@ extension Placer {
     target.isUnfed = false
     for channel in wiring.byTarget[target.work.name] ?? [] where isWanted(channel) {
       let paired = automata[channel.source.automaton]?.instances[target.site.name]
-      if let sample = paired == nil ? latest(channel.source) : paired?.samples[channel.source.name] {
+      guard let sample = paired == nil ? latest(channel.source) : paired?.samples[channel.source.name] else { continue }
+      if let paired, isLocal(from: paired, to: target) {
+        recordLocal(sample, over: channel, to: target, at: .now())
+      } else {
         deliver(sample, over: channel, to: target)
       }
     }
@@ -139,16 +167,11 @@ extension Placer {
 
   /// - Parameter target: `nil`: the node.
   private func deliver(_ sample: Sample, over channel: Channel, to target: Instance?) {
-    guard let value = channel.connection.convert(sample.value) else {
-      channel.failed += 1
-      channel.lastError = "\(sample.value.shown.text().prefix(80)) does not fit the input"
-      return
-    }
+    guard let delivery = channel.delivery(of: sample) else { return }
     let name = channel.target
     func withInbox<Result>(_ body: (inout Inbox) -> Result) -> Result {
       if let target { body(&target.inbox) } else { body(&wiring.nodeInboxes[name, default: Inbox()]) }
     }
-    let delivery = Delivery(channel: channel, sample: sample, value: value)
     withInbox { $0.add(delivery) }
     guard withInbox({ $0.sender == nil }) else { return }
     let sender = Task { if let target { await emptyInbox(of: target) } else { await emptyInbox(onNode: name) } }
@@ -179,7 +202,7 @@ extension Placer {
     {
       let address = PortAddress(owner: owner, automaton: name, name: next.channel.connection.input, isInput: true)
       do {
-        try await surroundings.automata.value?.write(next.value.shown, to: address)
+        try await surroundings.automata.value?.write(next.value.shown, to: address, isNews: true)
         next.channel.note(next, error: nil)
       } catch { next.channel.note(next, error: error) }
     }
@@ -205,7 +228,7 @@ extension Placer {
 
   /// Records the value that is on its way, with the record that caused it: when the device has answered, or before
   /// anything that it reports in the meantime.
-  func recordDelivery(to target: Instance) {
+  func recordDelivery(to target: Instance, at time: Timestamp = .now()) {
     guard let delivery = target.delivery.take() else { return }
     let connection = delivery.channel.connection
     let cause = V1.NetworkEvent.Cause(
@@ -213,7 +236,7 @@ extension Placer {
       cursor: delivery.sample.cursor)
     record(
       ["type": "input", "name": .string(connection.input), "value": delivery.value.shown, "cause": cause.json],
-      target, at: .now())
+      target, at: time)
     target.values[connection.input] = delivery.value
   }
 

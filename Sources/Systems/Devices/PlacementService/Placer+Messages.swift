@@ -118,6 +118,7 @@ extension Placer {
     guard isOutput else { return }
     let sample = Sample(value: value, device: instance.site.name, cursor: cursor)
     instance.samples[name] = sample
+    if isNews { recordLocal(sample, Port(instance.work.name, name), from: instance, at: time) }
     // What a device has buffered is history; targets get what is current once its status is known.
     if instance.isLive { publish(sample, Port(instance.work.name, name), from: instance) }
   }

@@ -181,6 +181,9 @@ extension Placer {
     guard let automaton = work.automaton else { return site.isVersion1 ? "a device of version 1 runs no apps" : nil }
     let profile = site.connection?.profile ?? ""
     if let problem = automaton.profileProblems[profile] { return "profile \(profile): \(problem)" }
+    guard site.takesSetup || automaton.setup == AutomatonSetup() else {
+      return "its firmware does not support spec.io and spec.retain; update it"
+    }
     guard instance.image == nil else { return nil }
     return automaton.artifactProblems[profile] ?? "its target profile \"\(profile.prefix(80))\" is not known"
   }
@@ -286,11 +289,13 @@ extension Placer {
       let arguments: DataItem = [
         "purpose": "automaton", "name": DataItem(text: work.name), "run": .integer(mark), "start": .bool(starts),
         "keep": .bool(keeps), "tick": .integer(automaton.tick), "seed": .integer(Int64(bitPattern: automaton.seed)),
+        "setup": .bytes(automaton.setup.encoded),
       ]
       _ = try await links.transfer(image.bytes, arguments, to: site.key) { _ in }
     }
     try requireSession(session, of: site)
     if site.isVersion1 { site.slot = mark } else { site.automata[work.name] = mark }
+    site.connections[work.name] = nil
     adopt(mark, instance)
     instance.model = image.model
     if !continues { hold(work, work.held.subtracting([site.name])) }
@@ -322,7 +327,21 @@ extension Placer {
       _ = try await exchange(message, with: instance.site)
       try await refresh(instance)
     }
-    if instance.isUnfed, instance.isLive { feed(instance) }
+    // If the device does not take them, the daemon carries them.
+    defer { if instance.isUnfed, instance.isLive { feed(instance) } }
+    if instance.site.takesSetup, !instance.hasConnections { try await sendConnections(of: automaton, instance) }
+  }
+
+  /// The device carries those whose source runs there too.
+  private func sendConnections(of automaton: PlacedAutomaton, _ instance: Instance) async throws(APIError) {
+    let (site, session, name) = (instance.site, instance.site.session, instance.work.name)
+    let connections = automaton.connections.map(\.local)
+    let arguments: DataItem = [
+      "purpose": "connections", "name": DataItem(text: name), "run": .integer(Int64(instance.run)),
+    ]
+    _ = try await links.transfer(LocalConnection.encode(connections), arguments, to: site.key) { _ in }
+    try requireSession(session, of: site)
+    site.connections[name] = LocalConnection.digest(connections)
   }
 
   // MARK: Requests

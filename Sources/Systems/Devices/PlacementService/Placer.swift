@@ -230,8 +230,11 @@ actor Placer {
     // A report of health repeats a description, which may be older than what a transfer has just done.
     if before?.description["automata"] != connection.description["automata"] {
       site.automata = [:]
+      site.connections = [:]
       for item in connection.description["automata"].list ?? [] {
-        if let name = item["name"].string { site.automata[name] = item["run"].integer }
+        guard let name = item["name"].string else { continue }
+        site.automata[name] = item["run"].integer
+        site.connections[name] = item["connections"].bytes
       }
     }
     if before?.description["apps"] != connection.description["apps"] { site.readApps(connection.description) }

@@ -3,6 +3,7 @@ import Automata
 import Control
 import Crypto
 import DeviceModel
+import DeviceProtocol
 import Model
 import Wiring
 
@@ -27,6 +28,8 @@ final class Work {
   /// Identifies the content on a device, which gives it back: the run of an automaton, the tag of an app. So the
   /// daemon has nothing to remember.
   private(set) var mark: Int64 = 0
+  /// How a device describes the connections of an automaton once it has them.
+  private(set) var connectionsDigest: [UInt8] = []
   /// By the name of the device.
   var instances: [String: Instance] = [:]
   /// Devices on which a user has paused or reset it, so that it is not started behind their back.
@@ -57,7 +60,8 @@ final class Work {
     self.content = content
     switch content {
     case .automaton(let automaton):
-      let sha256 = Digest.sha256(automaton.image.bytes)
+      let sha256 = Digest.sha256(automaton.image.bytes + automaton.setup.encoded)
+      connectionsDigest = LocalConnection.digest(automaton.connections.map(\.local))
       mark = Work.runPrefix << 24 | number("\(id) \(sha256) \(automaton.tick) \(automaton.seed)", bytes: 3)
     case .app(let app):
       let sha256 = Digest.sha256(app.module)
@@ -93,6 +97,8 @@ final class Site {
   /// Version 2: the runs by name, and the apps.
   var automata: [String: Int64] = [:]
   var apps: [String: InstalledApp] = [:]
+  /// The digests of the connections that automata have, by name.
+  var connections: [String: [UInt8]] = [:]
   /// Version 1: the one run that it has, 0 for none; `nil` until it has been asked.
   var slot: Int64?
   var isDue = false
@@ -105,6 +111,8 @@ final class Site {
 
   var name: String { key.name }
   var isVersion1: Bool { connection?.version == 1 }
+  /// Whether its firmware binds pins, retains values and carries connections.
+  var takesSetup: Bool { connection?.description["automatonSetup"].bool == true }
   /// Oldest first.
   var orderedInstances: [Instance] {
     instances.values.sorted { ($0.work.createdAt, $0.work.key) < ($1.work.createdAt, $1.work.key) }
@@ -172,6 +180,7 @@ final class Instance {
 
   var isPlaced: Bool { site.instances[work.id] === self }
   var isUpdated: Bool { mark == work.mark }
+  var hasConnections: Bool { site.connections[work.name] ?? [] == work.connectionsDigest }
   var run: UInt32 { UInt32(truncatingIfNeeded: mark ?? 0) }
   var title: String { "\(work.title) on device \(site.name)" }
 

@@ -25,7 +25,7 @@ from boards import (
     release,
 )
 from fleet import Fleet
-from node import free_port, main, same, scenario, until
+from node import PROJECT, free_port, main, same, scenario, until
 
 
 def shell(fleet, name, line):
@@ -49,7 +49,7 @@ def deployment(fleet, link):
     boards = Boards(node, 3, f"--link {link} --label link={link}", prefix=link)
     for name in boards.names:
         same(fleet.wait(name, transport=link, healthy=True, board="mps2-an386")["firmware"]["version"], "1.0.0")
-    node.apply("Automaton", "lamp", wait=None, device={"label": "link=" + link}, source=LAMP)
+    node.apply("Automaton", "lamp", wait=None, device={"label": "link=" + link}, source=LAMP, retain=[])
     node.apply("App", "greeter", wait=None, device={"label": "link=" + link}, source=greeter())
 
     def state(name):
@@ -66,6 +66,7 @@ def deployment(fleet, link):
     for level, name in enumerate(boards.names, 3):
         lights(name, level)
         until(lambda name=name, level=level: logged(name, f"lit at {level}") and logged(name, "hello from an app"))
+        same(logged(name, "n=7 ff 2.50"), 1)
         assert "address: 10.0.2.15" in shell(fleet, name, "board info")
 
     name = boards.names[0]
@@ -84,6 +85,29 @@ def the_life_of_a_deployment_over_each_link(node):
     fleet = Fleet(node, mqtt=True, apps={"allowUnsigned": True})
     for link in ["udp", "websocket", "mqtt", "serial"]:
         deployment(fleet, link)
+
+
+@scenario
+def a_heater_on_a_pin(node):
+    fleet = Fleet(node)
+    boards = Boards(node, 1)
+    fleet.wait("board-1", healthy=True)
+    node.sh(f"aether apply --wait -f {PROJECT}/Examples/devices/heater.yaml")
+
+    def relay():
+        with boards.console("board-1") as console:
+            return console.run("pins read 12")
+
+    # The board has no thermometer, and the relay is active low.
+    same(relay(), "1")
+    node.sh("aether automaton set heater target=23 temp=5")
+    until(lambda: relay() == "0")
+    node.sh("aether automaton control heater stop")
+    same(relay(), "1")
+    node.sh("aether automaton control heater start")
+    comes_back(fleet, "board-1", lambda: node.sh("aether device reboot board-1"))
+    until(lambda: "target: 23" in node.result("aether automaton state heater").stdout)
+    same(relay(), "1")
 
 
 def cut_power_in_a_swap(boards, name):

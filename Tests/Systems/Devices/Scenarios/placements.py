@@ -294,6 +294,45 @@ def a_network_is_connected_and_rewound(node):
 
 
 @scenario
+def a_device_carries_its_own_connections(node):
+    fleet = Fleet(node)
+    fleet.linux("one")
+    here = {"name": "one"}
+    switch = Work(fleet, "switch", source=lamp(), device=here)
+    follower = Work(fleet, "follower", source=relay(), device=here, connections=[{"from": "switch/lit", "to": "level"}])
+    for work in switch, follower:
+        work.wait(phase="Running")
+    until(lambda: "connections" in node.sh("aether device shell one files list"))
+    then = now()
+    for level, state, count in [(9, "bright", 1), (0, "off", 1), (9, "bright", 2)]:
+        switch.post("inputs", level=level)
+        follower.wait(state=state, variables={"count": count})
+    deliveries = fleet.call("GET", "/v1/device-timeline?from=" + then.replace("+00:00", "Z"))["deliveries"]
+    same([each["value"] for each in deliveries][-3:], [True, False, True])
+    node.sh(f"aether device rewind one --network --to {then}")
+    follower.wait(phase="Running", state="off", variables={"count": 0}, inputs={"level": False})
+    switch.post("inputs", level=9)
+    follower.wait(state="bright", variables={"count": 1})
+
+    follower.apply(connections=[])
+    follower.wait(updated=True)
+    follower.post("inputs", level=False)
+    follower.wait(state="off")
+
+    for message, spec in {
+        "only with spec.device": {"io": [{"variable": "lit", "pin": 1}]},
+        "accepted: a bool for pin": {"device": here, "io": [{"variable": "level", "pin": 1}]},
+        "pin, analog, sensor or pwm": {"device": here, "io": [{"variable": "lit"}]},
+        "spec.io[0].pull has no effect": {"device": here, "io": [{"variable": "lit", "pin": 1, "pull": "up"}]},
+        "spec.retain[0]": {"device": here, "retain": ["cuont"]},
+    }.items():
+        resource = {"kind": "Automaton", "metadata": {"name": "wrong"}, "spec": spec | {"source": lamp()}}
+        node.refuses("aether apply -f -", message, json.dumps(resource))
+    switch.apply(io=[{"variable": "lit", "pin": 1}])
+    until(lambda: "lit: the board has no pin 1" in json.dumps(switch.status()))
+
+
+@scenario
 def the_example_airs_each_house(node):
     fleet = Fleet(node)
     for name in ["east", "west"]:
@@ -301,8 +340,8 @@ def the_example_airs_each_house(node):
     node.sh(
         f"aether apply -f {PROJECT}/Examples/devices/greenhouse.yaml; aether wait automaton greenhouse-vent --for condition=Ready"
     )
-    node.sh("aether automaton control greenhouse-climate --device west pause")
-    node.sh("aether automaton set greenhouse-climate --device east --variables temp=33")
+    node.sh("aether automaton control greenhouse-air --device west pause")
+    node.sh("aether automaton set greenhouse-air --device east --variables temp=33")
 
     def vents():
         return [each.get("state") for each in fleet.call("GET", "/v1/automata/greenhouse-vent/devices")["items"]]
@@ -415,7 +454,7 @@ def a_stopped_automaton_never_starts(node):
     fleet = Fleet(node)
     device = fleet.linux("one", "websocket")
     here = Work(fleet, "here", source=heater(), stopped=True)
-    there = Work(fleet, "there", source=heater(), stopped=True, device={"name": "one"})
+    there = Work(fleet, "there", retain=[], source=heater(), stopped=True, device={"name": "one"})
 
     here_uid = fleet.call("GET", here.path)["metadata"]["uid"]
 

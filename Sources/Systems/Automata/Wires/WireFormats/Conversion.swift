@@ -31,7 +31,7 @@ public struct Conversion: Sendable, Equatable {
 
   public init(_ json: JSON) throws(APIError) {
     let spec = V1.Wire.Spec(json)
-    field = spec.field?.split(separator: ".", omittingEmptySubsequences: false).map(String.init) ?? []
+    field = spec.field.map(Self.names) ?? []
     guard !field.contains(""), field.count <= 16 else {
       throw .invalid(
         "spec.field", "is \"\(spec.field?.prefix(80) ?? "")\"", accepted: "up to 16 names with dots between")
@@ -41,6 +41,15 @@ public struct Conversion: Sendable, Equatable {
     scale = spec.scale ?? 1
     offset = spec.offset ?? 0
   }
+
+  /// Splits at the dots that have no backslash before them.
+  private static func names(in path: String) -> [String] {
+    path.split(separator: ".", omittingEmptySubsequences: false).reduce(into: []) { names, part in
+      names.append(names.last?.hasSuffix("\\") == true ? names.removeLast().dropLast() + "." + part : String(part))
+    }
+  }
+
+  private static func spelling(_ name: String) -> String { name.replacing(".", with: "\\.") }
 
   private var isScaled: Bool { scale != 1 || offset != 0 }
 
@@ -70,7 +79,12 @@ public struct Conversion: Sendable, Equatable {
     for name in field {
       let item = Int(name).flatMap { index in value.arrayValue.flatMap { $0.indices.contains(index) ? $0[index] : nil }
       }
-      guard let inner = value[name] ?? item else { throw Misfit(whole, "has no field \(field.joined(separator: "."))") }
+      guard let inner = value[name] ?? item else {
+        let dotted = value.objectValue?.members.first { $0.name.hasPrefix(name + ".") }
+        let hint =
+          dotted.map { "; for the name \($0.name.prefix(80)) write \(Self.spelling($0.name).prefix(160))" } ?? ""
+        throw Misfit(whole, "has no field \(field.map(Self.spelling).joined(separator: "."))" + hint)
+      }
       value = inner
     }
     return value
@@ -113,6 +127,14 @@ public struct Conversion: Sendable, Equatable {
     }
   }
 
+  /// The message that would give an input this value.
+  public func message(giving value: JSON) -> String {
+    if let words, let flag = value.boolValue { return flag ? words.on : words.off }
+    guard isScaled, scale != 0, let number = value.doubleValue else { return message(value) }
+    let result = Self.rounded((number - offset) / scale, largestTerm: max(abs(number), abs(offset)) / abs(scale))
+    return message(Int64(exactly: result).map { .integer($0) } ?? .number(result))
+  }
+
   // MARK: From an output
 
   /// The value of an output as the peer gets it.
@@ -131,12 +153,16 @@ public struct Conversion: Sendable, Equatable {
     return field.reversed().reduce(value) { inner, name in .object(JSONObject([(name, inner)])) }.text()
   }
 
-  /// Rounded to 15 digits of the larger term, so that 215 × 0.1 is 21.5 and 2 × 0.1 + 0.1 is 0.3.
   private func scaled(_ number: Double, of original: JSON) throws(Misfit) -> Double {
     let value = number * scale + offset
     guard value.isFinite else { throw Misfit(original, "is too large") }
-    let decimals = 15 - log10(max(abs(number * scale), abs(offset))).rounded(.up)
-    guard isScaled, (0...22).contains(decimals) else { return value }
+    return isScaled ? Self.rounded(value, largestTerm: max(abs(number * scale), abs(offset))) : value
+  }
+
+  /// To 15 digits of the largest term, so that 215 × 0.1 is 21.5 and 2 × 0.1 + 0.1 is 0.3.
+  private static func rounded(_ value: Double, largestTerm: Double) -> Double {
+    let decimals = 15 - log10(largestTerm).rounded(.up)
+    guard (0...22).contains(decimals) else { return value }
     return (value * pow(10, decimals)).rounded() / pow(10, decimals)
   }
 }

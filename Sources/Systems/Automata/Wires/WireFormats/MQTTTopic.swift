@@ -66,14 +66,18 @@ public struct Discovery: Sendable, Equatable {
   public let configuration: JSON
   /// Retains `online` or `offline`.
   public let availability: String
+  /// For an input: retains its value, whoever has set it.
+  public let state: String?
 
   /// `nil` for a wire without `homeAssistant`.
   public init?(_ spec: WireSpec, key: ResourceKey, type: PortState.ValueType) {
     guard case .mqtt(let mqtt) = spec.peer, let entity = mqtt.homeAssistant else { return nil }
     let id = entity.id ?? Self.id(key.owner, key.name)
     availability = "aether/wires/\(id)/availability"
+    state = spec.isInbound ? "aether/wires/\(id)/state" : nil
     var fields: JSONObject = [
-      "name": entity[.name] ?? .string(spec.port), "unique_id": .string(id), "state_topic": .string(mqtt.topic),
+      "name": entity[.name] ?? .string(spec.port), "unique_id": .string(id),
+      "state_topic": .string(state ?? mqtt.topic),
       "availability_topic": .string(availability), "qos": .integer(Int64(mqtt.quality)),
       "device": ["identifiers": [.string(Self.id(key.owner, spec.automaton))], "name": .string(spec.automaton)],
       "origin": ["name": "Aether"],

@@ -16,6 +16,7 @@ public struct ModbusPoint: Sendable, Equatable {
   public let address: UInt16
   private let number: Number
   private let isLowWordFirst: Bool
+  private let writesMultiple: Bool
 
   init(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) {
     host = fields.spec.host
@@ -28,6 +29,7 @@ public struct ModbusPoint: Sendable, Equatable {
     address = UInt16(clamping: fields.spec.address)
     number = fields.spec.type.flatMap { Number(rawValue: $0.rawValue) } ?? .uint16
     isLowWordFirst = fields.spec.wordOrder == .lowFirst
+    writesMultiple = V1.Wire.Spec.To.Modbus(fields.spec.json).writeMultiple == true
     if isBit { try fields.refuse(.type, because: "for a single bit") }
     if count == 1 { try fields.refuse(.wordOrder, because: "without a type of 32 bits") }
     if count == 2, address == .max { throw fields.invalid(.address, accepted: "0 to 65534 for two registers") }
@@ -71,6 +73,7 @@ public struct ModbusPoint: Sendable, Equatable {
     }
     if isBit {
       guard amount == 0 || amount == 1 else { throw Misfit(value, "does not fit a coil") }
+      if writesMultiple { return [15] + address.bytes + [0, 1, 1, UInt8(amount)] }
       return [5] + address.bytes + [amount == 1 ? 0xFF : 0, 0]
     }
     let whole = amount.rounded()
@@ -84,9 +87,10 @@ public struct ModbusPoint: Sendable, Equatable {
       }
     guard let bits else { throw Misfit(value, "does not fit \(number.rawValue)") }
     let (high, low) = (UInt16(bits >> 16).bytes, UInt16(truncatingIfNeeded: bits).bytes)
-    if count == 1 { return [6] + address.bytes + low }
+    if count == 1, !writesMultiple { return [6] + address.bytes + low }
     let head: [UInt8] = [16] + address.bytes + count.bytes
-    return head + [4] + ordered(high + low)
+    let data = count == 1 ? low : ordered(high + low)
+    return head + [UInt8(data.count)] + data
   }
 
   /// A device confirms a write by repeating function, address, and value or count.
@@ -120,6 +124,9 @@ public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
   case malformed
 
   init(_ answer: [UInt8]) { self = answer.count == 2 && answer[0] & 0x80 != 0 ? .exception(answer[1]) : .malformed }
+
+  /// Whether an answer is a gateway's, which says that the unit does not respond.
+  public static func isSilence(_ answer: [UInt8]) -> Bool { ModbusError(answer) == .exception(11) }
 
   public var description: String {
     guard case .exception(let code) = self else { return "the answer is not Modbus TCP, or is for another request" }

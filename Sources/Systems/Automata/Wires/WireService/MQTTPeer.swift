@@ -1,11 +1,9 @@
 import Async
 import Control
-@preconcurrency import Dispatch
 import JSON
 import Model
 import Mosquitto
 import Net
-import Synchronization
 import System
 import WireFormats
 import Wiring
@@ -14,10 +12,12 @@ import Wiring
 struct MQTTPeer: Peer {
   private let topic: MQTTTopic
   private let wire: Wire
-  private let connection: MQTTConnection
+  private let lease: MQTTConnections.Lease
   private let takesRetained: Bool
   /// On a connection of its own, since a connection has only one will.
   private var entity: (discovery: Discovery, connection: MQTTConnection)?
+
+  private var connection: MQTTConnection { lease.connection }
 
   init(_ topic: MQTTTopic, _ attempt: Attempt) async throws {
     self.topic = topic
@@ -32,13 +32,15 @@ struct MQTTPeer: Peer {
       options.will = .init(
         topic: topic.topic, payload: Array(conversion.message(value).utf8), isRetained: topic.isRetained)
     }
-    connection = try await MQTTConnection(options, name: topic.broker.authority)
-    guard let discovery = Discovery(wire.spec, key: wire.key, type: attempt.port.type) else { return }
-    options.clientID = id + "a"
-    options.will = .init(topic: discovery.availability, payload: Array("offline".utf8), isRetained: true)
+    lease = try attempt.surroundings.mqtt.lease(options, for: topic, attempt)
     do {
-      let second = try await MQTTConnection(options, name: topic.broker.authority)
+      try await connection.opened()
+      guard let discovery = Discovery(wire.spec, key: wire.key, type: attempt.port.type) else { return }
+      options.clientID = id + "a"
+      options.will = .init(topic: discovery.availability, payload: Array("offline".utf8), isRetained: true)
+      let second = try MQTTConnection(options, name: topic.broker.authority)
       entity = (discovery, second)
+      try await second.opened()
       try await second.publish(discovery.configuration.text(), to: discovery.topic)
       try await second.publish("online", to: discovery.availability)
     } catch {
@@ -67,12 +69,30 @@ struct MQTTPeer: Peer {
   }
 
   func receive(into wire: Wire) async throws {
-    try connection.client.subscribe(topic.topic, quality: topic.quality)
-    wire.noteConnected()
-    for await message in connection.messages where takesRetained || !message.isRetained {
-      try await wire.take(message: message.payload)
+    guard let (discovery, second) = entity, let state = discovery.state else { return try await takeMessages() }
+    try await race(takeMessages) {
+      try await wire.followInput { try await second.publish(wire.spec.conversion.message(giving: $0), to: state) }
     }
-    try await connection.watch()
+  }
+
+  @Sendable private func takeMessages() async throws {
+    let subscription = try connection.subscribe(topic.topic, quality: topic.quality) { [wire] in
+      wire.refuse(Misfit("a message was dropped: they arrive faster than the automaton takes them"))
+    }
+    defer { subscription.cancel() }
+    wire.noteConnected()
+    // The broker repeats its retained messages whenever another wire subscribes to the same filter.
+    var retainedTopics: Set<String> = []
+    var isLive = false
+    while true {
+      let message = try await subscription.next()
+      if !message.isRetained {
+        isLive = true
+        try await wire.take(message: message.payload)
+      } else if takesRetained, !isLive, retainedTopics.insert(message.topic).inserted {
+        try await wire.take(message: message.payload, isNews: false)
+      }
+    }
   }
 
   func send(_ value: JSON) async throws {
@@ -89,76 +109,12 @@ struct MQTTPeer: Peer {
         let withdraws = wire.withdraws.load(ordering: .acquiring)
         try? await within(.seconds(2), "the broker") {
           if withdraws { try await second.publish("", to: discovery.topic) }
+          if withdraws, let state = discovery.state { try await second.publish("", to: state) }
           try await second.publish(withdraws ? "" : "offline", to: discovery.availability)
         }
         await second.close()
       }
-      await connection.close()
+      await wire.surroundings.mqtt.release(lease)
     }.value
-  }
-}
-
-/// One connection to a broker, which is not opened again. One task at a time publishes.
-private final class MQTTConnection: Sendable {
-  private final class Events: Sendable {
-    let connected = Latch()
-    let ended = Latch()
-    let reason = Mutex("the connection was lost")
-    let delivered = Mutex(Latch())
-  }
-
-  let client: MosquittoClient
-  let messages: AsyncStream<MosquittoClient.Message>
-  private let events = Events()
-  private let name: String
-
-  init(_ options: MosquittoClient.Options, name: String) async throws {
-    let (messages, queue) = AsyncStream.makeStream(
-      of: MosquittoClient.Message.self, bufferingPolicy: .bufferingNewest(Wire.queueMax))
-    self.messages = messages
-    self.name = "broker \(name)"
-    client = try MosquittoClient(options) { [events] event in
-      switch event {
-      case .connected: events.connected.open()
-      case .message(var message):
-        message.payload = Array(message.payload.prefix(Conversion.messageBytesMax + 1))
-        queue.yield(message)
-      case .delivered: events.delivered.withLock { $0 }.open()
-      case .failed(let reason):
-        events.reason.withLock { $0 = reason }
-        events.ended.open()
-      case .lost: events.ended.open()
-      }
-    }
-    do { try await wait(for: events.connected) } catch {
-      await close()
-      throw error
-    }
-  }
-
-  func publish(_ text: String, to topic: String, quality: Int = 1, isRetained: Bool = true) async throws {
-    let delivered = Latch()
-    events.delivered.withLock { $0 = delivered }
-    try client.publish(Array(text.utf8), to: topic, quality: quality, isRetained: isRetained)
-    try await wait(for: delivered)
-  }
-
-  /// Throws when the connection has ended.
-  @Sendable func watch() async throws {
-    try await events.ended.wait()
-    throw APIError(.unavailable, "\(name): \(events.reason.withLock { $0 })")
-  }
-
-  private func wait(for latch: Latch) async throws {
-    try await within(MQTTPeer.timeout, name) { try await race(latch.wait, against: self.watch) }
-  }
-
-  func close() async {
-    await withCheckedContinuation { continuation in
-      DispatchQueue.global().async {
-        self.client.close()
-        continuation.resume()
-      }
-    }
   }
 }

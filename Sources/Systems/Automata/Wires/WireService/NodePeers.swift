@@ -18,6 +18,9 @@ struct AppPeer: Peer {
     case command(String)
   }
 
+  /// Messages that wait for the automaton; of more, the oldest are dropped.
+  private static let waitingMax = 4096
+
   private let app: Resource
   private let channel: Channel
   private let wire: Wire
@@ -32,7 +35,7 @@ struct AppPeer: Peer {
   func receive(into wire: Wire) async throws {
     switch channel {
     case .topic(let topic):
-      let messages = try await apps.messages(of: app, topic: topic, buffered: Wire.queueMax)
+      let messages = try await apps.messages(of: app, topic: topic, buffered: Self.waitingMax)
       wire.noteConnected()
       for await message in messages { try await wire.take(message: message) }
     case .command(let command):

@@ -47,6 +47,7 @@ final class Surroundings: Sendable {
   let loop: EventLoop
   let http: HTTPClient
   let modbus = ModbusConnections()
+  let mqtt = MQTTConnections()
   /// Set when the daemon has one, which is after the first wires have started.
   let gateway = Mutex<Gateway?>(nil)
 

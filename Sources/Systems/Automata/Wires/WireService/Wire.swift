@@ -149,7 +149,7 @@ final class Wire: Sendable {
     return now
   }
 
-  private func refuse(_ misfit: Misfit) {
+  func refuse(_ misfit: Misfit) {
     state.withLock { $0.figures.refuse(misfit.description, at: .now()) }
   }
 
@@ -162,15 +162,15 @@ final class Wire: Sendable {
 
   /// Writes the value in a message to the input; one that does not fit is counted.
   @discardableResult
-  func take(message: [UInt8]) async throws -> Result<JSON, Misfit> {
-    try await take { try spec.conversion.reading(of: message) }
+  func take(message: [UInt8], isNews: Bool = true) async throws -> Result<JSON, Misfit> {
+    try await take(isNews: isNews) { try spec.conversion.reading(of: message) }
   }
 
   @discardableResult
-  func take(_ read: () async throws -> JSON) async throws -> Result<JSON, Misfit> {
+  func take(isNews: Bool = true, _ read: () async throws -> JSON) async throws -> Result<JSON, Misfit> {
     do {
       let value = try spec.conversion.input(try await read(), type: state.withLock { $0.type })
-      do throws(APIError) { try await surroundings.ports.write(value, to: address) } catch {
+      do throws(APIError) { try await surroundings.ports.write(value, to: address, isNews: isNews) } catch {
         throw error.code == .invalid ? Misfit(error.message) as any Error : error
       }
       state.withLock { $0.figures.count(value, at: .now()) }
@@ -178,6 +178,23 @@ final class Wire: Sendable {
     } catch let misfit as Misfit {
       refuse(misfit)
       return .failure(misfit)
+    }
+  }
+
+  /// Reports the input's value now, and whenever it has changed, whoever has set it.
+  func followInput(_ report: (JSON) async throws -> Void) async throws {
+    let changes = try await surroundings.ports.changes(of: address, buffered: 1)
+    let edits = await surroundings.ports.edits(of: address)
+    let isStale = Monitor(true)
+    let tasks = [
+      Task { for await _ in changes { isStale.update { $0 = true } } },
+      Task { for await _ in edits { isStale.update { $0 = true } } },
+    ]
+    defer { for task in tasks { task.cancel() } }
+    var reported: JSON?
+    while try await isStale.when({ exchange(&$0, with: false) ? true : nil }) {
+      let value = try await surroundings.ports.port(address).value
+      if exchange(&reported, with: value) != value { try await report(value) }
     }
   }
 

@@ -10,7 +10,7 @@ import Wiring
 
 /// The wires of a node.
 final class Wires: Driver {
-  static let perOwnerMax = 256
+  static let perOwnerMax = 2048
   /// How long the end of the daemon, or of a wire, waits for the last values.
   private static let finishTime = Duration.seconds(5)
 

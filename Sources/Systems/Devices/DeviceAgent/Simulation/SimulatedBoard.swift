@@ -127,7 +127,8 @@ private final class SimulatedPeripherals: Peripherals {
   override var pinCount: Int { 32 }
 
   override func configure(pin: Int, as mode: PinMode) -> Bool {
-    mode == .inputPullUp || mode == .inputPullDown ? write(pin: pin, mode == .inputPullUp) : read(pin: pin) != nil
+    // Nothing is connected to the pins, so one that is not driven is low.
+    mode == .output ? read(pin: pin) != nil : write(pin: pin, mode == .inputPullUp)
   }
 
   override func write(pin: Int, _ isHigh: Bool) -> Bool {

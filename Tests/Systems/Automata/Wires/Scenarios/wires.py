@@ -1,9 +1,11 @@
 """Wires with mosquitto, pymodbus, Python's HTTP server, an app and a process."""
 
+import contextlib
 import http.client
 import http.server
 import json
 import socket
+import socketserver
 import subprocess
 import sys
 import threading
@@ -177,6 +179,8 @@ def mqtt(node):
     same((entity["min"], entity["max"], entity["step"]), (0, 9, 1))
     node.sh(f"mosquitto_pub {client} -t {entity['command_topic']} -m 3")
     has(node, count=3)
+    put(node, count=4)
+    until(lambda: retained(entity["state_topic"]) == "4")
     entity = json.loads(retained("homeassistant/binary_sensor/heater/config"))
     same((entity["payload_on"], entity["state_topic"], entity["device_class"]), ("ON", "heater", "heat"))
     available = entity["availability_topic"]
@@ -214,6 +218,128 @@ def mqtt(node):
     assert "sesame" not in read(node.folder + "/log")
 
 
+def bell(node, more=()):
+    """Counts the rises of `button` and the writes of `action`, with a tick that no burst fits into."""
+
+    def counting(name, signal, trigger):
+        event = {"triggers": [{"signal": signal, "trigger": trigger}]}
+        return {"from": "A", "internal": True, "type": "event", "event": event, "body": f"{name} = {name} + 1"}
+
+    transitions = {"ring": counting("rings", "button", "on_rise"), "press": counting("presses", "action", "on_write")}
+    inputs = {"button": "bool", "action": "string"} | dict.fromkeys(more, "int")
+    variables = {name: {"type": kind, "direction": "input"} for name, kind in inputs.items()}
+    variables |= {name: {"type": "int", "direction": "output"} for name in ["rings", "presses"]}
+    machine = {"states": {"A": {}}, "transitions": transitions}
+    source = {"version": "0.0.1", "config": {"name": "a"}, "automata": machine, "variables": variables}
+    node.apply("Automaton", "a", source=source, tick="500ms")
+
+
+class Broker:
+    def __init__(self, node):
+        self.node, self.port = node, free_port()
+        write(node.folder + "/broker.conf", f"listener {self.port} 127.0.0.1\nallow_anonymous true\n")
+        listening(node, "mosquitto -c broker.conf", self.port)
+
+    def at(self, topic):
+        return {"mqtt": {"broker": f"mqtt://127.0.0.1:{self.port}", "topic": topic}}
+
+    def publish(self, topic, *messages, options=""):
+        self.node.sh(f"mosquitto_pub -h 127.0.0.1 -p {self.port} -q 1 {options} -t {topic} -l", "\n".join(messages))
+
+    def connections(self):
+        return len(self.node.sh(f"ss -Htn state established dport = :{self.port}").splitlines())
+
+
+@scenario
+def every_message_is_one_event(node):
+    def counts(**outputs):
+        until(lambda: json.loads(api(node, "/v1/automata/a/state"))["outputs"] == outputs)
+
+    broker = Broker(node)
+    node.start()
+    bell(node)
+    broker.publish("remote", "old", options="-r")
+    apply(node, local("button", broker.at("bell/+"), "a/button"), local("action", broker.at("remote"), "a/action"))
+    has(node, action="old")
+    broker.publish("bell/front", *["ON", "OFF"] * 200)
+    broker.publish("remote", *["single"] * 50, options="-r")
+    counts(rings=200, presses=50)
+    expect(node, "button", values=400, refused=0)
+    node.sh("aether automaton trace a >trace.jsonl && aether automaton replay trace.jsonl")
+
+    # The broker repeats the retained press for a second wire, and after a restart.
+    apply(node, local("other", broker.at("remote"), "a/button", words={"on": "up", "off": "single"}))
+    expect(node, "other", values=1)
+    stop(node)
+    node.start()
+    expect(node, "action", phase="Connected", values=1)
+    broker.publish("bell/front", "ON")
+    counts(rings=201, presses=50)
+
+
+@scenario
+def many_wires_share_a_connection(node):
+    names = [f"v{number}" for number in range(1000)]
+    broker = Broker(node)
+    node.start()
+    bell(node, names)
+    wires = [local(name, broker.at(f"room/{int(name[1:]) // 5}"), "a/" + name, field=name) for name in names]
+    node.sh("aether apply -f -", json.dumps(wires))
+    until(lambda: node.sh("aether get wires").count("Connected") == len(names))
+    same(broker.connections(), 1)
+    message = json.dumps(dict.fromkeys(names[5:10], 7))
+    until(lambda: broker.publish("room/1", message) or status(node, "v9").get("value") == 7)
+    has(node, v4=0, v5=7, v9=7, v10=0)
+    node.sh("aether delete wire v5")
+    broker.publish("room/1", message.replace(": 7", ": 8"))
+    has(node, v5=7, v6=8)
+    # Some brokers send a message once for each matching filter.
+    apply(node, local("all", broker.at("room/#"), "a/action"))
+    same(broker.connections(), 2)
+    node.sh("aether delete wire all")
+    until(lambda: broker.connections() == 1)
+
+
+class Gateway(socketserver.StreamRequestHandler):
+    """Modbus TCP with units that do not answer."""
+
+    def handle(self):
+        with contextlib.suppress(ConnectionResetError):
+            self.answer()
+
+    def answer(self):
+        while len(head := self.rfile.read(7)) == 7:
+            request = self.rfile.read(head[5] - 1)
+            self.server.asked.append((head[6], request[0]))
+            if head[6] not in self.server.dead:
+                answer = b"\3\2\0\x15" if request[0] == 3 else request[:5]
+                self.wfile.write(head[:5] + bytes([len(answer) + 1, head[6]]) + answer)
+
+
+@scenario
+def a_dead_unit_is_asked_rarely(node):
+    gateway = socketserver.ThreadingTCPServer(("127.0.0.1", free_port()), Gateway)
+    gateway.asked, gateway.dead, gateway.daemon_threads = [], {9}, True
+    threading.Thread(target=gateway.serve_forever, daemon=True).start()
+
+    def at(unit, address=0, table="holdingRegister"):
+        port = gateway.server_address[1]
+        return {"modbus": {"host": "127.0.0.1", "port": port, "unit": unit, "table": table, "address": address}}
+
+    node.start()
+    automaton(node)
+    apply(node, local("live", at(1), "a/count", every="100ms"), local("relay", "a/heater", at(1, table="coil")))
+    meters = [local(f"meter-{address}", at(9, address), "a/temp") for address in range(10)]
+    apply(node, *meters, phase="Retrying")
+    says(node, "meter-9", "message", "unit 9 does not answer")
+    gateway.asked.clear()
+    put(node, on=True)
+    until(lambda: gateway.asked.count((1, 3)) >= 20 and (1, 5) in gateway.asked)
+    assert gateway.asked.count((9, 3)) < 10, gateway.asked
+    gateway.dead.clear()
+    has(node, temp=21)
+
+
 @scenario
 def http_and_modbus(node):
     web, port = Web(), free_port()
@@ -249,12 +375,15 @@ def http_and_modbus(node):
         local("coil", "a/heater", at("coil", 2), every="200ms"),
         local("float", "a/power", at("holdingRegister", 4, type="float32")),
         local("word", "a/power", at("holdingRegister", 0), scale=10, offset=100),
+        local("many", "a/power", at("holdingRegister", 6, writeMultiple=True), scale=-2),
+        local("coils", "a/heater", at("coil", 3, writeMultiple=True)),
         local("small", "a/power", at("holdingRegister", 1)),
     )
     has(node, count=215, temp=-5.5, door=True)
     assert ("GET", "/", "", "Bearer 0123456789abcdef") in web.calls
     until(lambda: ask(number) == -5.5)
     until(lambda: ask(lambda client: client.read_holding_registers(0).registers) == [45])
+    until(lambda: ask(lambda client: client.read_holding_registers(6).registers) == [11])
     says(node, "small", "lastRefusal", "-5.5 does not fit uint16")
     apply(node, local("beyond", "a/heater", at("coil", 100)), phase="Retrying")
     says(node, "beyond", "message", "illegal data address")
@@ -269,6 +398,7 @@ def http_and_modbus(node):
     same([post(token[1:], "on"), post(token, "on", "wires/poll/values"), post(token, "maybe")], [401, 401, 400])
     same(post(token, "on"), 200)
     until(coil)
+    until(lambda: ask(lambda client: client.read_coils(3).bits[0]))
     until(lambda: ("PUT", "/r?on=true", '{"set":{"on":true}}', None) in web.calls)
 
     server.kill()

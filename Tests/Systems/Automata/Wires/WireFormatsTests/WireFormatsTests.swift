@@ -35,6 +35,28 @@ import Wiring
     for text in ["nan", "inf", "0x10", ""] { #expect(try input(text, .number).hasSuffix("is not a number")) }
   }
 
+  @Test func aNameMayHaveADot() throws {
+    let message = #"{"dust":{"PM2.5":12}}"#
+    #expect(try input(message, .integer, ["field": #"dust.PM2\.5"#]) == "12")
+    #expect(try input(message, .integer, ["field": "dust.PM2.5"]).hasSuffix(#"for the name PM2.5 write PM2\.5"#))
+    #expect(try Conversion(["field": #"dust.PM2\.5"#]).message(12) == message)
+  }
+
+  @Test func anInputIsShownInTheUnitOfItsPeer() throws {
+    #expect(try Conversion(["scale": 0.1]).message(giving: 21.5) == "215")
+    #expect(try Conversion(["offset": -273.15]).message(giving: 21.5) == "294.65")
+    #expect(try Conversion(["words": ["on": "ON", "off": "OFF"]]).message(giving: true) == "ON")
+  }
+
+  @Test func filtersOverlapIfATopicMatchesBoth() {
+    for (one, other) in [("a/+", "a/b"), ("a/#", "a"), ("+/b", "a/+"), ("#", "a/b/c"), ("a/+", "a/")] {
+      #expect(MQTTFilter(one).overlaps(MQTTFilter(other)) && MQTTFilter(other).overlaps(MQTTFilter(one)))
+    }
+    for (one, other) in [("a/+", "a"), ("a/+", "a/b/c"), ("a/#", "b/#"), ("\u{E9}", "e\u{301}")] {
+      #expect(!MQTTFilter(one).overlaps(MQTTFilter(other)) && !MQTTFilter(other).overlaps(MQTTFilter(one)))
+    }
+  }
+
   @Test func valuesStayTextInURLs() throws {
     let spec = try WireSpec(["from": ["automaton": "a/b"], "to": ["http": ["url": "http://[::1]:81/x/{value}?k=1"]]])
     guard case .http(let target) = spec.peer else { throw Misfit("not HTTP") }

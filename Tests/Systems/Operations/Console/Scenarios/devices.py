@@ -56,7 +56,7 @@ def a_fleet_is_watched_rewound_and_updated(node):
         expect(page.get_by_role("row").filter(has_text="Running")).to_have_count(3)
 
         user.go("fleet/timeline")
-        page.get_by_role("row").filter(has_text="greenhouse-climate").first.get_by_role("button").press("Enter")
+        page.get_by_role("row").filter(has_text="greenhouse-air").first.get_by_role("button").press("Enter")
         look(user, "timeline")
         user.press("Rewind")
         expect(page.get_by_role("dialog")).to_contain_text(" · greenhouse-vent")
@@ -68,7 +68,7 @@ def a_fleet_is_watched_rewound_and_updated(node):
         expect(page.get_by_role("region", name="Automata and apps")).to_contain_text("greenhouse-vent")
         look(user, "device")
         user.press("Charts", "link")
-        expect(page.get_by_role("region", name="Outputs of greenhouse-climate")).to_contain_text("temp")
+        expect(page.get_by_role("region", name="Outputs of greenhouse-air")).to_contain_text("temp")
         look(user, "charts")
         user.press("Shell", "link")
         page.get_by_label("Command", exact=True).fill("<b>nonsense")

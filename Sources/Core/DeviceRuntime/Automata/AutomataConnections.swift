@@ -1,0 +1,79 @@
+import Automata
+import Bytes
+import DeviceProtocol
+import Flash
+
+/// Carries the connections between the automata of the device, so that they need no server.
+extension AutomataPart {
+  /// Replaces the connections to an automaton.
+  func connect(run: UInt32, _ encoded: [UInt8]) -> Outcome {
+    guard let automaton = automata.first(where: { $0.run == run }) else {
+      return .refused(.notLoaded, "no automaton has this run")
+    }
+    guard let connections = LocalConnection.decode(encoded) else {
+      return .refused(.parseError, "the connections are not valid")
+    }
+    var writer = ByteWriter()
+    writer.put(run)
+    writer.put(raw: encoded)
+    let outcome = device.writeFile(Self.file(automaton.slot, .connections), writer.bytes)
+    guard case .done = outcome else { return outcome }
+    automaton.connections = connections
+    automaton.isOutOfStep = true
+    device.describedChanged(self)
+    return outcome
+  }
+
+  func readConnections(of automaton: LoadedAutomaton) {
+    var reader = ByteReader((try? device.files.read(Self.file(automaton.slot, .connections))) ?? [])
+    guard (try? reader.u32()) == automaton.run, let encoded = try? reader.take(reader.remaining) else { return }
+    automaton.connections = LocalConnection.decode(encoded) ?? []
+  }
+
+  /// One round over all automata. What a value causes waits for the next round, so that a cycle cannot hold up the board.
+  func carryConnections() {
+    for source in automata {
+      let changes = source.changes
+      source.changes = []
+      for change in changes {
+        forEachConnection(from: source) { connection, target in
+          if connection.output == change.name { deliver(change.value, over: connection, to: target, isNews: true) }
+        }
+      }
+    }
+    // A rewind restores paused automata one by one, and only the whole is consistent.
+    guard automata.contains(where: { $0.isOutOfStep }) else { return }
+    let outOfStep = automata.filter { $0.isOutOfStep && $0.engine.execution != .paused }
+    for automaton in outOfStep { automaton.isOutOfStep = false }
+    for source in automata {
+      forEachConnection(from: source) { connection, target in
+        guard outOfStep.contains(where: { $0 === source || $0 === target }),
+          let output = source.engine.automaton.variable(named: connection.output)
+        else { return }
+        deliver(source.shownValue(output), over: connection, to: target, isNews: false)
+      }
+    }
+  }
+
+  private func forEachConnection(from source: LoadedAutomaton, _ body: (LocalConnection, LoadedAutomaton) -> Void) {
+    for target in automata {
+      for connection in target.connections where connection.source == source.name { body(connection, target) }
+    }
+  }
+
+  /// - Parameter isNews: the output has changed, which counts even if the input has that value.
+  private func deliver(
+    _ value: AutomatonValue, over connection: LocalConnection, to target: LoadedAutomaton, isNews: Bool
+  ) {
+    guard let input = target.engine.automaton.variable(named: connection.input),
+      case let present = target.engine.value(input),
+      let value = connection.transform.apply(value)?.converted(to: present.type), isNews || !value.isSame(present)
+    else { return }
+    if isNews || !target.engine.automaton.hearsWrites(to: input) {
+      try? target.take(value, at: input)
+    } else {
+      try? target.engine.apply(.keep(variable: input, value), at: target.time)
+    }
+    target.reportEvents()
+  }
+}
