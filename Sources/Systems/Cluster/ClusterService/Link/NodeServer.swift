@@ -139,7 +139,6 @@ struct NodeServer: Link.ClusterService {
       facts[.awaitsRecovery] = .some(isAhead ? true : .null)
       let session = NodeSession(peer, of: node, hello, facts: facts, outbox: outbox, timeout: settings.timeout)
       try await roster.add(session)
-      if isAhead { roster.note(Recovery.advice, of: name) }
       logger.info("a node has connected", ["node": .string(name), "version": .string(hello.version)])
       return (session, number)
     } catch let refusal as APIError {

@@ -51,7 +51,10 @@ final class Roster: Sendable {
           "a second host, at \(session.facts.address ?? ""), claims to be node \(name); if it is a copy, run "
             + "`aether node leave --force` there, and join it under another name")
       }
-      (state.sessions[name], state.refusals[name], state.isStale) = (session, nil, true)
+      state.sessions[name] = session
+      // In the same step, so that no status shows it cordoned without the reason.
+      state.refusals[name] = session.awaitsRecovery ? Recovery.advice : nil
+      state.isStale = true
       links.set(session, to: session.peer)
     }
   }
