@@ -67,8 +67,9 @@ board:
 
 # Signing needs no release.
 SIGNER := $(if $(wildcard $(BIN)/aether),$(CONFIGURATION),debug)
-firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign the firmware of boards into .build/board: [VERSION=1.3.0 KEY=FILE]
-	@.build/$(SIGNER)/aether firmware assemble --firmware .build/board -o .build/board $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
+FIRMWARE := .build/board$(if $(wildcard Firmware/Device/Ports/$(filter-out mps2-an386,$(BOARD))/layout.h),/$(BOARD))
+firmware: $(if $(filter debug,$(SIGNER)),programs,build) board ## Build and sign the firmware of boards into .build/board: [BOARD=pico VERSION=1.3.0 KEY=FILE]
+	@.build/$(SIGNER)/aether firmware assemble --firmware $(FIRMWARE) -o $(FIRMWARE) $(if $(VERSION),--release $(VERSION)) $(if $(KEY),--key "$(KEY)")
 
 run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start aetherd with default settings, apply Examples/hello.yaml; Ctrl-C stops everything
 	@AETHER_ROOT="$(ROOT)" scripts/building/run .build/$(RUN_CONFIGURATION)
@@ -78,6 +79,7 @@ sdk: ## Write the packages of the TypeScript and Python SDKs to .build/sdk; with
 	@scripts/dependencies/setup-python packages.sdk.pip
 	@scripts/building/build-sdk
 
+package: export BOARD := all
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
 	@scripts/setup package
 	@scripts/release/package $(BIN) -Zzstd -z12

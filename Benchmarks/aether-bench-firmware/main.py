@@ -25,10 +25,10 @@ MODULES = {
     "apps: host functions, management": ["DeviceApps"],
     "protocol": ["DeviceProtocol", "DataItems", "Bytes"],
     "runtime: placement, shell, settings": ["DeviceRuntime"],
-    "flash, updates, SMP": ["Flash", "Update", "DeviceUpdates"],
+    "flash, updates, SMP, HTTP": ["Flash", "Update", "DeviceUpdates", "DeviceHTTP"],
     "board support, main loop": ["application"],
 }
-FOLDERS = {"network": "network", "cryptography": "cryptography", "port": "board support, main loop"}
+FOLDERS = {"/network": "network", "libaether-device.a": "cryptography", "/port/": "board support, main loop"}
 SWITCH = """
 config: {name: switch}
 automata:
@@ -49,8 +49,8 @@ def row(metric, ours, unit="bytes", aim=""):
 
 def part_of(file, symbol):
     """Code of Swift's library that is specialised for a type counts for the module of that type."""
-    if not file.endswith("application.o"):
-        return next((part for name, part in FOLDERS.items() if f"/work/{name}" in file), "libraries of C")
+    if not file.endswith("(runtime.o)"):
+        return next((part for name, part in FOLDERS.items() if name in file), "libraries of C")
     owners = {module: part for part, modules in MODULES.items() for module in modules}
     found = (owners[name] for name in re.findall(r"(\w+)\.", symbol) if name in owners)
     return next(found, "Swift's library, constants, shared code")

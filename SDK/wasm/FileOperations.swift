@@ -6,6 +6,7 @@ import AutomatonRuns
 import AutomatonTools
 import Bytes
 import JSON
+import Statecharts
 
 func check(_ request: Request) throws(Refusal) -> JSON {
   let profile = try request.choice("profile", TargetProfile.all.map { $0.name })
@@ -102,4 +103,12 @@ func analyze(_ request: Request) throws(Refusal) -> JSON {
   let analysis: NetworkAnalysis
   do { analysis = try NetworkAnalysis(network, options) } catch { throw Refusal(error.description) }
   return analysis.json.with(["net": analysis.netJSON, "paths": analysis.pathsJSON])
+}
+
+func statechart(_ request: Request) throws(Refusal) -> JSON {
+  let (bytes, path) = (try request.bytes("text"), try request.path())
+  do {
+    guard let chart = try ImportedStatechart.read(bytes, path: path) else { return .null }
+    return ["text": .string(chart.text), "notes": .array(chart.notes.map { .string($0) })]
+  } catch { throw Refusal(text: error.text) }
 }

@@ -22,6 +22,7 @@ enum Operations {
       ("compile", compile),
       ("decompile", decompile),
       ("convert", convert),
+      ("statechart", statechart),
       ("change", change),
       ("schema", schema),
       ("run", runToEnd),

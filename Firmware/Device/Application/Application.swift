@@ -1,5 +1,6 @@
 import DataItems
 import DeviceApps
+import DeviceHTTP
 import DeviceProtocol
 import DeviceRuntime
 import DeviceUpdates
@@ -25,18 +26,25 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
       // As a fault, after which the bootloader listens for recovery.
       fatalError()
     }
+    FactorySettings(board.flash, board.traits.layout)?.apply(to: device) { BoardCryptography.shared.provision($0) }
+    var limits = AppLimits()
+    limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
+    let sockets = hasNetwork ? PortSockets() : Sockets()
+    let apps = AppsPart(device, limits: limits, sockets: sockets, allocate: { malloc($0) })
     let management = SMPServer(device, updates)
     device.add(AutomataPart(device))
-    device.add(AppsPart(device, allocate: { malloc($0) }))
+    // Before the apps, so that none of them can take its port and be sent the token.
+    device.add(UploadServer(device, sockets: sockets, apps: apps, updates: updates))
+    device.add(apps)
     device.add(updates)
     device.add(management)
-    device.add(BoardPart())
+    device.add(BoardPart(device))
     device.start()
     if let crash = BoardPart.lastCrash { device.event("crash", crash) }
 
     var isListening = false
     while true {
-      if let bytes = SerialLine.console.read() {
+      if let bytes = board.link.readConsole() {
         let (text, answer) = management.receive(console: bytes)
         SerialLine.console.write(answer)
         device.receive(console: text)
@@ -47,7 +55,8 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
           isListening.toggle()
           management_listen(isListening ? SMPServer.port : 0)
         }
-        deadline = board.now + UInt64(network_poll())
+        // lwIP's timers may begin during this turn.
+        deadline = board.now + UInt64(min(network_poll(), 250))
       }
       while !requests.isEmpty {
         let (address, port, bytes) = requests.removeFirst()
@@ -55,7 +64,8 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
       }
       board.link.poll(device)
       deadline = min(deadline, device.advance(now: board.now))
-      if !board.link.isDue { port_sleep(deadline) }
+      if !board.link.isDue, !hasSlept { port_sleep(deadline) }
+      hasSlept = false
     }
   }
 }

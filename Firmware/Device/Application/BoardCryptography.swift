@@ -13,7 +13,7 @@ final class BoardCryptography: DeviceCryptography, @unchecked Sendable {
   static let shared = BoardCryptography()
   private static var tagSize: Int { 16 }
 
-  private let seed = try? StoredSeed(BoardFlash(), .standard)
+  private let seed = try? StoredSeed(BoardFlash(), .ofPort)
   private var key: [UInt8] = []
   /// Why its random bytes cannot be relied on.
   private(set) var problem: StaticString?

@@ -8,7 +8,13 @@ import Port
 final class BoardPart: DevicePart {
   private static var seedBytesMin: Int { 32 }
 
-  var usage: [StaticString] { ["board info", "board seed RANDOM_TEXT", "board crash fault|hang"] }
+  private let device: Device
+
+  init(_ device: Device) { self.device = device }
+
+  var usage: [StaticString] {
+    ["board info", "board test [FREE_PIN]", "board seed RANDOM_TEXT", "board crash fault|hang"]
+  }
   var problems: [[UInt8]] { BoardCryptography.shared.problem.map { [.text($0)] } ?? [] }
   var metrics: [DataItem.Member] { [DataItem.Member(named: "heapPeak", .integer(Int64(heap_peak())))] }
 
@@ -40,6 +46,11 @@ final class BoardPart: DevicePart {
       output += .text("stack: % bytes at most\n", .digits(port_stack_peak()))
       output += .text("last crash: %\n", Self.lastCrash ?? .text("none"))
       return 0
+    }
+    if words.count >= 2, words[1].spells("test") {
+      let pin = words.count == 3 ? words[2].decimal.flatMap { Int(exactly: $0) } : nil
+      guard words.count == 2 || pin != nil else { return Shell.misused }
+      return SelfTest(device: device).run(pin: pin, &output) ? 0 : 1
     }
     guard words.count == 3 else { return Shell.misused }
     if words[1].spells("seed") { return seed(words[2], &output) }

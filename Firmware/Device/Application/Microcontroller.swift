@@ -8,13 +8,18 @@ import Port
 final class Microcontroller: Board {
   let traits: BoardTraits
   let flash: any Flash = BoardFlash()
-  let peripherals: Peripherals = Pins()
+  let peripherals: Peripherals = PortPeripherals()
   let link: ServerLink
 
   init(hasNetwork: Bool) {
     // The profile of Aetherium Automata for a Cortex-M with scripts.
     var traits = BoardTraits(name: [UInt8](terminated: port_name()), profile: .text("mcxn947_lua_v1"))
     traits.watchdogInterval = UInt64(port_watchdog_interval() / 4)
+    traits.layout = .ofPort
+    // A full heap resets the board, so no single automaton may come close to that.
+    traits.scriptBytesMax = min(traits.scriptBytesMax, port_heap_size() / 8)
+    traits.automatonBytesMax = min(traits.automatonBytesMax, port_heap_size() / 12)
+    traits.reportBytesMax = min(traits.reportBytesMax, port_heap_size() / 24)
     self.traits = traits
     link = ServerLink(hasNetwork: hasNetwork)
   }
@@ -38,20 +43,6 @@ final class Microcontroller: Board {
   func openLink(to server: ServerAddress) { link.open(server) }
   func closeLink() { link.close() }
   func send(_ bytes: [UInt8]) { link.send(bytes) }
-}
-
-private final class Pins: Peripherals {
-  override var pinCount: Int { Int(port_pin_count()) }
-
-  private func number(_ pin: Int) -> UInt32? { pin >= 0 && pin < pinCount ? UInt32(pin) : nil }
-
-  override func configure(pin: Int, as mode: PinMode) -> Bool {
-    guard let pin = number(pin), mode == .input || mode == .output else { return false }
-    return port_pin_configure(pin, mode == .output)
-  }
-
-  override func write(pin: Int, _ isHigh: Bool) -> Bool { number(pin).map { port_pin_write($0, isHigh) } ?? false }
-  override func read(pin: Int) -> Bool? { number(pin).map { port_pin_read($0) } }
 }
 
 extension [UInt8] {

@@ -2,6 +2,7 @@ import DataItems
 import DeviceProtocol
 import DeviceRuntime
 import Network
+import Port
 
 /// What lwIP has delivered during `network_poll`.
 private nonisolated(unsafe) var arrived: [[UInt8]] = []
@@ -20,6 +21,9 @@ final class ServerLink {
 
   private let hasNetwork: Bool
   private var kind: Kind?
+  /// If the console carries the link too: tells frames from text.
+  private var splitter = port_serial_count() == 1 ? FrameSplitter(frameLimit: 2048) : nil
+  private var lastByteAt: UInt64 = 0
   private var webSocket: WebSocketClient?
   /// Whether the device has been told so.
   private var isOpen = false
@@ -66,10 +70,27 @@ final class ServerLink {
     }
   }
 
+  /// What has arrived on the console, without the frames of the link.
+  func readConsole() -> [UInt8]? {
+    let bytes = SerialLine.console.read()
+    guard splitter != nil else { return bytes }
+    let now = port_milliseconds()
+    if bytes != nil { lastByteAt = now }
+    guard bytes != nil || splitter?.isInFrame == true && now >= lastByteAt + 1000 else { return nil }
+    var text: [UInt8] = []
+    for piece in (bytes == nil ? splitter?.flush() : splitter?.receive(bytes ?? [])) ?? [] {
+      switch piece {
+      case .text(let more): text += more
+      case .frame(let frame): if case .serial? = kind { arrived.append(frame) }
+      }
+    }
+    return text
+  }
+
   /// Tells the device what has happened. It may close the link in any of these calls.
   func poll(_ device: Device) {
     isDue = false
-    let serialBytes = SerialLine.link.read()
+    let serialBytes = splitter == nil ? SerialLine.link.read() : nil
     switch kind {
     case nil: return
     case .impossible(let reason):
@@ -78,6 +99,7 @@ final class ServerLink {
     case .serial:
       announce(device)
       if let serialBytes { device.receive(serial: serialBytes) }
+      while isOpen, !arrived.isEmpty { device.receive(frame: arrived.removeFirst()) }
     case .messages, .webSocket:
       if link_state() == LINK_OPEN { webSocket?.begin() }
       var frames = arrived

@@ -14,7 +14,7 @@ import Update
 
   static func main() {
     let flash = BoardFlash()
-    guard let image = try? Bootloader.run(flash, .standard, verify: isValidSignature) else {
+    guard let image = try? Bootloader.run(flash, .ofPort, verify: isValidSignature) else {
       SerialLine.console.print([UInt8]("boot: no image that may run; waiting for one by SMP on this line\n"))
       recover(flash, until: nil)
       port_reset()
@@ -24,7 +24,7 @@ import Update
       port_reset()
     }
     SerialLine.console.print([UInt8]("boot: starting ") + image.release.version.text + [10])
-    port_start_image(UInt32(FlashLayout.standard.primary.offset + image.headerSize))
+    port_start_image(UInt32(FlashLayout.ofPort.primary.offset + image.headerSize))
   }
 
   /// Serves SMP until the client asks for a reset, or none has spoken by the deadline.
@@ -33,7 +33,7 @@ import Update
   @discardableResult
   private static func recover(_ flash: BoardFlash, until deadline: UInt64?) -> Bool {
     var (deadline, hasClient, isDone) = (deadline, false, false)
-    let server = SMPServer.recovery(flash, .standard, verify: isValidSignature) { isDone = true }
+    let server = SMPServer.recovery(flash, .ofPort, verify: isValidSignature) { isDone = true }
     while !isDone, port_milliseconds() < deadline ?? .max {
       port_feed_watchdog()
       let answer = server.receive(console: SerialLine.console.read() ?? []).answer

@@ -1,4 +1,4 @@
-// IPv4 by lwIP: one link to the server, and a UDP port for management.
+// IPv4 by lwIP: one link to the server, a UDP port for management, and sockets.
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
@@ -24,6 +24,27 @@ bool link_send(const uint8_t *bytes, size_t count);
 // Port 0: none.
 bool management_listen(uint16_t port);
 void management_send(uint32_t address, uint16_t port, const uint8_t *bytes, size_t count);
+
+// Sockets, for apps and the HTTP server. No call waits. A negative result is a Linux error number.
+
+enum { SOCKET_IDLE = 1, SOCKET_CONNECTING, SOCKET_OPEN };
+
+int32_t socket_open(bool is_udp);
+// Loopback, link-local, multicast and broadcast addresses end the socket with -EACCES.
+int32_t socket_connect(int32_t socket, const char *host, uint16_t port);
+int32_t socket_bind(int32_t socket, uint16_t port);
+int32_t socket_listen(int32_t socket);
+int32_t socket_accept(int32_t socket);
+// One of the constants; 0 once the peer has closed it.
+int32_t socket_state(int32_t socket);
+// Returns how many of the bytes it has taken. UDP without a connection sends to the last sender.
+int32_t socket_send(int32_t socket, const uint8_t *bytes, size_t count);
+// The bytes that have arrived, or those of the next datagram.
+size_t socket_available(int32_t socket);
+// Takes some of those. The rest of a datagram is dropped.
+void socket_receive(int32_t socket, uint8_t *bytes, size_t count);
+// What has not been sent yet gets five seconds.
+void socket_close(int32_t socket);
 
 // For WebSocket's handshake.
 void network_sha1(const uint8_t *bytes, size_t count, uint8_t digest[20]);

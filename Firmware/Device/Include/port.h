@@ -1,11 +1,41 @@
-// What the firmware needs of a chip and its board. A folder of Ports implements all of it; nothing else touches hardware.
+// What the firmware needs of a chip and its board. A folder of Ports implements it; nothing else touches hardware. A port
+// may leave out what is marked as optional (Firmware/Device/Defaults).
 #pragma once
 #include <stdbool.h>
 #include <stddef.h>
 #include <stdint.h>
 
+// What a program that links libaether-device.a calls, from one thread. It does not return.
+int aether_device_main(int count, char **arguments);
+
 // Such as "mps2-an386".
 const char *port_name(void);
+
+// In whole sectors of the flash.
+typedef struct {
+  uint32_t offset, size;
+} port_region;
+
+enum { FILE_BIN, FILE_HEX };
+#define PORT_MARK "Aether board 1\0"
+
+// `aether firmware` finds this in the code by its mark, so that images name their board.
+typedef struct {
+  char mark[16];
+  // Empty: any image is accepted.
+  char name[32];
+  // What the board's programmer takes: FILE_BIN, FILE_HEX, or the family of a UF2 file.
+  uint32_t file;
+  uint32_t has_network;
+  // Where the processor sees offset 0 of the flash, and how much from there on a programmer can write.
+  uint32_t address, programmable;
+  // `block_size` is erased at once where the slots hold images. A slot ends with a spare block and a trailer.
+  uint32_t sector_size, block_size;
+  port_region bootloader, keys, record, primary, secondary, storage, seed;
+} port_description;
+
+// Optional: the layout of mps2-an386, without a name.
+const port_description *port_describe(void);
 
 // Time
 
@@ -38,22 +68,26 @@ _Noreturn void port_start_image(uint32_t offset);
 // Serial lines
 
 enum { SERIAL_CONSOLE, SERIAL_LINK };
+// Optional: 2. If it is 1, the console carries the link too.
+uint32_t port_serial_count(void);
 // Returns how many bytes there were; does not wait.
 size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count);
 // Waits while the buffer is full. Drops the bytes if the line does not take any.
 void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count);
 
-// NOR flash. Callers check the range. The bootloader and its keys cannot be changed.
+// NOR flash, written in units of 8 bytes. Callers check the range, and never change the bootloader and its keys. Images are
+// written in order, in multiples of 1 KiB but for the end.
 
 uint32_t port_flash_size(void);
 uint32_t port_flash_sector_size(void);
 void port_flash_read(uint32_t offset, void *bytes, size_t count);
 bool port_flash_write(uint32_t offset, const void *bytes, size_t count);
+// Erases a sector, or the block of an image that begins there.
 bool port_flash_erase(uint32_t offset);
 
 // Ethernet
 
-// Returns false if the board has none.
+// Optional. Returns false if the board has none.
 bool port_ethernet_start(uint8_t address[6]);
 // The next frame without its checksum; 0 if there is none. Longer frames are dropped.
 size_t port_ethernet_receive(uint8_t *frame, size_t capacity);
@@ -62,11 +96,27 @@ bool port_ethernet_send(const uint8_t *frame, size_t count);
 // Pins, numbered from 0. Callers check the range.
 
 uint32_t port_pin_count(void);
+// Optional: true. False for a pin that the port needs itself, which callers then leave alone.
+bool port_pin_is_free(uint32_t pin);
 // These return false if the pin cannot do that. A pin that becomes an output starts with the level that was last written
 // while it was an input, or else low.
 bool port_pin_configure(uint32_t pin, bool is_output);
 bool port_pin_write(uint32_t pin, bool is_high);
 bool port_pin_read(uint32_t pin);
+// Optional. Turns on a resistor of an input, until the pin is configured again.
+bool port_pin_pull(uint32_t pin, bool is_up);
+
+// Converters and buses, each on pins of its own. All are optional, and fail if the board lacks them.
+
+// 0 to 4095, for 0 to 3300 mV; -1 on failure.
+int32_t port_analog_read(uint32_t channel);
+// `duty` is 0 to 65535. At 0 hertz the pin floats.
+bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty);
+// At 100 kHz: writes, then reads after a repeated start. Each count is 0 to 257; if both are 0, it only says
+// whether there is a bus. Gives up after some milliseconds without progress.
+bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count);
+// Mode 0, at about 8 MHz. Replaces the bytes with those received. Callers drive the chip select.
+bool port_spi_transfer(uint8_t *bytes, size_t count);
 
 // Whatever the chip has that is hard to predict or differs between boards. It is only added to the seed in flash.
 void port_noise(uint8_t bytes[16]);

@@ -18,6 +18,9 @@ void link_opened(void);
 // For lwIP's callbacks, in which its objects must not be freed: `link_poll` closes the link.
 void link_failed(void);
 
+// Starts queries for names, and finishes closing.
+void sockets_poll(void);
+
 bool broker_open(const ip_addr_t *address, uint16_t port, const char *identifier);
 void broker_close(void);
 bool broker_send(const uint8_t *bytes, size_t count);

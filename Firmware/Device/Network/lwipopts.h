@@ -8,9 +8,12 @@
 #define LWIP_STATS 0
 
 #define MEM_ALIGNMENT 4
-#define MEM_SIZE (24 * 1024)
+#define MEM_SIZE (40 * 1024)
 #define PBUF_POOL_SIZE 12
-#define MEMP_NUM_TCP_SEG 64
+#define MEMP_NUM_TCP_SEG 112
+#define MEMP_NUM_TCP_PCB 16
+#define MEMP_NUM_UDP_PCB 16
+#define SO_REUSE 1
 #define MEMP_NUM_SYS_TIMEOUT (LWIP_NUM_SYS_TIMEOUT_INTERNAL + 2)
 
 #define LWIP_DHCP 1

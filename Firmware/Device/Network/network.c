@@ -49,6 +49,7 @@ uint32_t network_poll(void) {
   }
   sys_check_timeouts();
   link_poll();
+  sockets_poll();
   return frames == FRAMES_PER_POLL ? 0 : sys_timeouts_sleeptime();
 }
 

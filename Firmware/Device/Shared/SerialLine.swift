@@ -2,7 +2,7 @@ import Port
 
 struct SerialLine {
   static var console: Self { Self(number: UInt32(SERIAL_CONSOLE)) }
-  static var link: Self { Self(number: UInt32(SERIAL_LINK)) }
+  static var link: Self { Self(number: min(UInt32(SERIAL_LINK), port_serial_count() - 1)) }
 
   let number: UInt32
 

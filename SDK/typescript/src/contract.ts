@@ -281,7 +281,9 @@ export type AutomatonSpec = {
     /** The name of an input or output. */ variable: string;
     /** A digital pin, for a bool. */ pin?: number;
     /** An analog input, which is read in millivolts. */ analog?: number;
-    /** A sensor of the board, which is read in degrees Celsius or percent. */ sensor?: "temperature" | "humidity";
+    /** A reading in degrees Celsius, percent or kilopascals. */ sensor?: "temperature" | "humidity" | "pressure";
+    /** The sensor on the I2C bus. Default: one from the device's setting sensors, or else the board's own. */ chip?: "bme280" | "sht3x" | "sht4x" | "tmp102";
+    /** The I2C address of the chip. Default: 0x76 for bme280, 0x48 for tmp102, otherwise 0x44. */ address?: number;
     /** A PWM channel, for an output from 0 to 1. */ pwm?: number;
     /** The resistor of an input pin. Default: none. */ pull?: "up" | "down";
     /** A low level stands for true, as with most relay boards. */ activeLow?: boolean;
@@ -778,7 +780,7 @@ export type DeviceSpec = {
 };
 export type Device = Resource<DeviceSpec, Schemas["DeviceResourceStatus"]>;
 
-/** A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, size, sha256 (as devices report it), securityCounter, sha1 and md5. */
+/** A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, board (if the image names one), size, sha256 (as devices report it), securityCounter, sha1 and md5. */
 export type FirmwareSpec = {
   /** The firmware file. */ source: {
     /** sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts. */ artifact?: string;
@@ -1511,7 +1513,7 @@ export type Process = Resource<ProcessSpec, Schemas["ProcessResourceStatus"]>;
 export type RolloutSpec = {
   /** The name of a Firmware. Immutable. */ firmware: string;
   /** The source.artifact that the firmware must have, so that an approval covers its bytes. Filled in if the firmware exists. Immutable. */ artifact?: string;
-  /** Devices to update, among those that exist when the rollout starts. Default: all of the owner's devices. Immutable. */ device?: {
+  /** Devices to update. Default: all of the owner's devices. Immutable. */ device?: {
     /** Name of a single device. */ name?: string;
     /** Label selector, such as site=a,!canary. */ label?: string;
   };
@@ -1520,6 +1522,7 @@ export type RolloutSpec = {
   /** Time for a device to receive, start and confirm the firmware. A device that has not responded by then counts as failed. */ deadline?: string | number;
   /** How long a device must stay online and healthy after the update, without a reset. */ soak?: string | number;
   /** Maximum number of devices that download or install at a time. */ concurrency?: number;
+  /** Also updates devices that are enrolled or labelled after the start, unless they have a newer version. It applies if the last stage is 100%. Default: true. */ laterDevices?: boolean;
   /** Pauses the rollout, so that no more devices start updating. */ paused?: boolean;
   /** Withdraws the rollout. Cannot be undone. */ aborted?: boolean;
 };
@@ -1670,9 +1673,13 @@ export type WireSpec = {
       /** Additional request headers. */ headers?: Record<string, string>;
       /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
     };
-    /** Polls a Modbus TCP device. */ modbus?: {
-      /** Name or address. */ host: string;
+    /** Polls a Modbus device: by TCP with host, or by RTU with serial. */ modbus?: {
+      /** Name or address. */ host?: string;
       /** Default: 502. */ port?: number;
+      /** A serial port of the node, such as /dev/ttyUSB0. */ serial?: string;
+      /** Speed of the serial port. Default: 9600. */ baud?: number;
+      /** Of the serial port. Default: none. */ parity?: "none" | "even" | "odd";
+      /** Of the serial port. Default: 1. */ stopBits?: number;
       /** Unit identifier. Default: 1. */ unit?: number;
       /** The Modbus data table. */ table: "coil" | "discreteInput" | "holdingRegister" | "inputRegister";
       /** Zero-based address: register 40001 in a device manual is holdingRegister 0. */ address: number;
@@ -1715,9 +1722,13 @@ export type WireSpec = {
       /** Additional request headers. */ headers?: Record<string, string>;
       /** A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA. */ secret?: string;
     };
-    /** Writes to a Modbus TCP device. */ modbus?: {
-      /** Name or address. */ host: string;
+    /** Writes to a Modbus device: by TCP with host, or by RTU with serial. */ modbus?: {
+      /** Name or address. */ host?: string;
       /** Default: 502. */ port?: number;
+      /** A serial port of the node, such as /dev/ttyUSB0. */ serial?: string;
+      /** Speed of the serial port. Default: 9600. */ baud?: number;
+      /** Of the serial port. Default: none. */ parity?: "none" | "even" | "odd";
+      /** Of the serial port. Default: 1. */ stopBits?: number;
       /** Unit identifier. Default: 1. */ unit?: number;
       /** The Modbus data table. */ table: "coil" | "holdingRegister";
       /** Uses function 15 or 16 for a single coil or register too, for devices that lack 5 and 6. */ writeMultiple?: boolean;
@@ -1743,6 +1754,7 @@ export type WireSpec = {
     /** String for false. */ off: string;
   };
   /** Time between polls (default: 10s), or after which an unchanged output is sent again (default: never). At least 100ms. */ every?: string | number;
+  /** The device, if the automaton runs on more than one. */ device?: string;
   /** Also allow the node's own addresses and those of its cells. For administrators, and users whose policy has namespaces: [network]. */ allowLocal?: boolean;
 };
 export type Wire = Resource<WireSpec, Schemas["WireResourceStatus"]>;

@@ -1,5 +1,6 @@
 import Automata
 import Control
+import DataItems
 import DeviceProtocol
 import JSON
 import Model
@@ -12,6 +13,9 @@ public protocol Placements: Sendable {
   func register(apps: any AppCompiler)
   /// Declares the connections of an automaton on the node, so that those from devices are carried.
   func connect(_ automaton: ResourceKey, _ connections: [PlacedConnection]) async
+
+  /// The ports of an owner's automata on devices.
+  func ports(of owner: String) -> any AutomatonPorts
 
   func state(of work: Resource, on device: String?) async throws(APIError) -> JSON
   /// - Returns: the state afterwards.
@@ -77,6 +81,8 @@ public struct PlacedAutomaton: Sendable {
   public var inputs: Values = []
   public var connections: [PlacedConnection] = []
   public var setup = AutomatonSetup()
+  /// The inputs for which each write is an event, also one that changes nothing.
+  public var eventInputs: Set<Name> = []
   /// Converts values by name to the types of inputs, or of the other variables.
   public var read: @Sendable (JSONObject, _ areInputs: Bool) throws(APIError) -> Values
 
@@ -122,6 +128,8 @@ public struct PlacedApp: Sendable {
   public var storage: Int?
   public var starts: Bool
   public var environment: [String: String] = [:]
+  /// The `network_policy` of its manifest, if it may use the network.
+  public var networkPolicy: DataItem?
   /// Members of the status, such as the version.
   public var details: JSONObject
 

@@ -1,3 +1,4 @@
+import Automata
 import JSON
 import Model
 
@@ -11,11 +12,31 @@ public struct PortState: Sendable, Equatable {
   public var safe: JSON?
   /// The input falls silent without readings, so an old one must not pass for a new one.
   public var notesSilence = false
+  /// Its automaton runs on when the daemon ends.
+  public var isOnDevice = false
 
   public init(type: ValueType, value: JSON, safe: JSON?) {
     self.type = type
     self.value = value
     self.safe = safe
+  }
+}
+
+extension PortState {
+  /// - Parameter json: a value as the API shows it.
+  public init(_ variable: Variable, value: AutomatonValue, json: (AutomatonValue) -> JSON) throws(APIError) {
+    switch variable.type {
+    case .bool: type = .bool
+    case .int32, .int64: type = .integer
+    case .float32, .float64: type = .number
+    case .string, .binary: type = .text
+    case .void, .table:
+      throw APIError(
+        .notFound, "\(String(decoding: variable.name, as: UTF8.self)) has a type without values that can be sent")
+    }
+    self.value = json(value)
+    safe = variable.safe.map(json)
+    notesSilence = variable.silentAfter > 0
   }
 }
 
@@ -25,12 +46,28 @@ public struct PortAddress: Sendable, Equatable {
   public var automaton: String
   public var name: String
   public var isInput: Bool
+  /// Of an automaton on devices; `nil` if it has only one.
+  public var device: String?
 
-  public init(owner: String, automaton: String, name: String, isInput: Bool) {
+  public init(owner: String, automaton: String, name: String, isInput: Bool, device: String? = nil) {
+    self.device = device
     self.owner = owner
     self.automaton = automaton
     self.name = name
     self.isInput = isInput
+  }
+
+  /// Its number in the automaton.
+  public func variable(in model: Automaton) throws(APIError) -> Int {
+    let direction = isInput ? Variable.Direction.input : .output
+    if let index = model.variable(named: Array(name.utf8)), model.variables[index].direction == direction {
+      return index
+    }
+    let known = model.variables.filter { $0.direction == direction }.map { String(decoding: $0.name, as: UTF8.self) }
+    throw APIError(
+      .notFound,
+      "automaton \(automaton) has no \(isInput ? "input" : "output") \(name); it has: "
+        + (known.isEmpty ? "none" : known.prefix(40).joined(separator: ", ")))
   }
 }
 

@@ -13,6 +13,8 @@ struct AppRecord {
   var tag: Int64
   var shouldRun: Bool
   var environment: Pairs
+  /// The `network_policy` of its manifest as JSON; empty: none is known, so nothing is allowed.
+  var networkPolicy: [UInt8] = []
 
   var bytes: [UInt8] {
     var bytes = [1, shouldRun ? 1 : 0] + sha256
@@ -20,7 +22,8 @@ struct AppRecord {
       bytes.append(little: UInt32(truncatingIfNeeded: number))
       bytes.append(little: UInt32(number >> 32))
     }
-    return bytes + environment.bytes
+    // Earlier firmware ignores what follows the last zero byte.
+    return bytes + environment.bytes + networkPolicy
   }
 }
 
@@ -30,10 +33,11 @@ extension AppRecord {
     func long(_ offset: Int) -> UInt64 {
       UInt64(bytes.little(4, at: offset + 4)) << 32 | UInt64(bytes.little(4, at: offset))
     }
+    let end = bytes[58...].lastIndex(of: 0).map { $0 + 1 } ?? 58
     self.init(
       sha256: Array(bytes[2..<34]), capabilities: long(34), memoryBytes: Int(clamping: bytes.little(4, at: 50)),
       storageBytes: Int(clamping: bytes.little(4, at: 54)), tag: Int64(bitPattern: long(42)), shouldRun: bytes[1] == 1,
-      environment: Pairs(bytes: Array(bytes[58...])))
+      environment: Pairs(bytes: Array(bytes[58..<end])), networkPolicy: Array(bytes[end...]))
   }
 }
 
@@ -56,17 +60,6 @@ struct Pairs {
       for other in others where other.name != name { bytes += other.name + [0] + other.value + [0] }
       if let newValue { bytes += name + [0] + newValue + [0] }
     }
-  }
-}
-
-extension [UInt8] {
-  /// The parts between separators, empty ones included.
-  func pieces(where isSeparator: (UInt8) -> Bool) -> [[UInt8]] {
-    var pieces: [[UInt8]] = [[]]
-    for byte in self {
-      if isSeparator(byte) { pieces.append([]) } else { pieces[pieces.count - 1].append(byte) }
-    }
-    return pieces
   }
 }
 

@@ -18,6 +18,8 @@ public struct AppLimits: Sendable {
   public var executionTimeout: UInt64 = 30_000
   /// For each app; also the largest burst.
   public var logLinesPerSecond = 50
+  /// For all apps together, including their connections to the MQTT broker.
+  public var sockets = 6
   public var screenWidth = 320
   public var screenHeight = 240
 

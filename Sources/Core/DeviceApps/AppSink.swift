@@ -32,6 +32,10 @@ final class AppSink: TransferSink {
     guard let environment else {
       return .refused(.invalidMessage, "environment: up to 4096 bytes of texts by name, without zero bytes")
     }
+    let policy = arguments["network"] == .null ? [] : JSONText.encode(arguments["network"])
+    guard policy.isEmpty || NetworkPolicy(json: policy) != nil else {
+      return .refused(.invalidMessage, NetworkPolicy.accepted)
+    }
     guard size <= limits.moduleBytes else {
       return .failed(.noSpace, reason: .text("size: a module has up to % bytes here", .digits(limits.moduleBytes)))
     }
@@ -42,7 +46,8 @@ final class AppSink: TransferSink {
       sha256: sha256, capabilities: UInt64(bitPattern: capabilities),
       memoryBytes: Int(min(arguments["memory"].integer ?? Int64(limits.memoryBytes), Int64(limits.totalBytes))),
       storageBytes: Int(min(arguments["storage"].integer ?? Int64(limits.storageBytes), 1 << 30)),
-      tag: arguments["tag"].integer ?? -1, shouldRun: arguments["start"].bool ?? true, environment: environment)
+      tag: arguments["tag"].integer ?? -1, shouldRun: arguments["start"].bool ?? true, environment: environment,
+      networkPolicy: policy)
     let app = App(name: name, record: record)
     let isSame = candidate?.name == name && candidate?.record.sha256 == sha256
     candidate = app

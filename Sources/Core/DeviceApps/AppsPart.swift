@@ -11,13 +11,18 @@ public final class AppsPart: DevicePart {
 
   let device: Device
   let limits: AppLimits
+  let sockets: Sockets
   private let source: (Int) -> UnsafeMutableRawPointer?
   var apps: [App] = []
   /// Allocated when an app first draws. It keeps the last picture until that app is removed or another one draws.
   var canvas: Canvas?
   var painter: App?
+  let panel: Panel?
+  var buttons: Buttons
   /// What is in use besides the running apps and the framebuffer: a module and its app while they are loaded.
   var loadingBytes: () -> Int = { 0 }
+  /// The RAM of an ``AppUpload``.
+  var uploadBytes = 0
   /// Kept, so that an interrupted transfer can continue.
   private var transfer: AppSink?
   private var hasChanged = false
@@ -27,12 +32,15 @@ public final class AppsPart: DevicePart {
   ///
   /// - Parameter allocate: like `malloc`. A board passes one that returns `nil` instead of stopping the program.
   public init(
-    _ device: Device, limits: AppLimits = AppLimits(),
+    _ device: Device, limits: AppLimits = AppLimits(), sockets: Sockets = Sockets(),
     allocate: @escaping (Int) -> UnsafeMutableRawPointer? = { .allocate(byteCount: $0, alignment: 8) }
   ) {
     self.device = device
     self.limits = limits
+    self.sockets = sockets
     source = allocate
+    panel = device.setting("display").flatMap { DisplayWiring($0) }.map { Panel($0, on: device.board.peripherals) }
+    buttons = Buttons(wirings: ButtonWiring.list(device.setting("buttons") ?? []) ?? [])
     restore()
   }
 
@@ -75,7 +83,7 @@ public final class AppsPart: DevicePart {
   func app(_ name: [UInt8]) -> App? { apps.first { $0.name == name } }
 
   var bytesUsed: Int {
-    apps.reduce(loadingBytes() + (canvas?.byteCount ?? 0)) { $0 + ($1.guest?.store.bytesUsed ?? 0) }
+    apps.reduce(loadingBytes() + uploadBytes + (canvas?.byteCount ?? 0)) { $0 + ($1.guest?.store.bytesUsed ?? 0) }
   }
 
   func allocate(_ count: Int) -> UnsafeMutableRawPointer? {
@@ -84,9 +92,25 @@ public final class AppsPart: DevicePart {
     return heap.total == 0 || count <= heap.free - limits.reserveBytes ? source(count) : nil
   }
 
+  var hasFreeSocket: Bool {
+    apps.reduce(0) { $0 + ($1.guest?.socketCount ?? 0) } < limits.sockets
+  }
+
   // MARK: DevicePart
 
   public var description: [DataItem.Member] { [.init(named: "apps", .list(apps.map { $0.description }))] }
+
+  public var problems: [[UInt8]] {
+    panel?.isBroken == true ? [.text("the pins or the bus of the display do not work")] : []
+  }
+
+  public func user(of line: HardwareLine) -> [UInt8]? {
+    if case .pin(let pin) = line {
+      if panel?.wiring.pins.contains(pin) == true { return .text("the display") }
+      if buttons.wirings.contains(where: { $0.pin == pin }) { return .text("a button") }
+    }
+    return apps.first { $0.guest?.uses(line) == true }.map { .text("app %", $0.name) }
+  }
 
   public var metrics: [DataItem.Member] {
     apps.isEmpty ? [] : [.init(named: "appBytes", .integer(Int64(bytesUsed)))]
@@ -140,7 +164,8 @@ public final class AppsPart: DevicePart {
       hasChanged = false
       device.describedChanged(self)
     }
-    let next = apps.reduce(UInt64.max) { min($0, $1.guest?.deadline ?? $1.startTime ?? .max) }
+    let hardware = min(pollButtons(now: now) ?? .max, advancePanel(now: now) ?? .max)
+    let next = apps.reduce(hardware) { min($0, $1.guest?.deadline ?? $1.startTime ?? .max) }
     return next == .max ? nil : max(next, now)
   }
 
@@ -214,6 +239,13 @@ public final class AppsPart: DevicePart {
   }
 
   // MARK: The screen
+
+  /// A picture is shown when its app flushes it, waits or ends.
+  private func advancePanel(now: UInt64) -> UInt64? {
+    guard let panel, !panel.wiring.pins.contains(where: { device.boundLines.contains(.pin($0)) }) else { return nil }
+    let isComplete = painter?.guest.map { $0.hasFlushed || $0.wakeTime > 0 } ?? true
+    return panel.advance(now: now, showing: canvas, isComplete: isComplete)
+  }
 
   private func readScreen(from first: Int64) -> Outcome {
     guard let canvas else { return .refused(.notFound, "no app has drawn on the screen") }

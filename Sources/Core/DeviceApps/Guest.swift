@@ -36,6 +36,9 @@ final class Guest {
 
   /// When it goes on; `UInt64.max`: after a message.
   var wakeTime: UInt64 = 0
+  private var waitEnd: UInt64?
+  private var lastWarning: [UInt8] = []
+  private var warningAt: UInt64 = 0
   /// When it last waited.
   var busySince: UInt64
   /// The microseconds of short delays, until they make a millisecond.
@@ -44,13 +47,22 @@ final class Guest {
   var log = AppLog()
   var heap = GuestHeap()
   var mailbox = Mailbox()
+  var network = AppNetwork()
+  /// `nil` until it uses MQTT.
+  var broker: AppBroker?
   var files: AppFiles
   var clocks = Clocks()
   /// Flags of the pins that it has configured, by pin; 0 for the others.
   var pins: [UInt8] = []
   /// A bit for each channel of PWM that it has set.
   var pulseChannels: UInt32 = 0
+  /// The addresses on the I2C bus that have answered it.
+  var i2cAddresses: [UInt8] = []
   var ownsScreen = false
+  /// It has called `display_flush`, and has not drawn since.
+  var hasFlushed = false
+  /// Each is twice the number of the button, and 1 more for a press; `nil` until it reads input.
+  var buttonEvents: [UInt8]?
 
   private init(_ app: App, part: AppsPart, store: Store) {
     self.part = part
@@ -129,7 +141,9 @@ final class Guest {
   }
 
   /// When ``advance(now:)`` has something to do.
-  var deadline: UInt64 { min(wakeTime, mailbox.command?.deadline ?? .max) }
+  var deadline: UInt64 { min(wakeTime, mailbox.command?.deadline ?? .max, broker?.client.deadline ?? .max) }
+
+  var socketCount: Int { network.streams.count + (broker == nil ? 0 : 1) }
 
   /// Runs one slice, unless the app is waiting.
   ///
@@ -138,6 +152,9 @@ final class Guest {
     if let command = mailbox.command, command.deadline <= now {
       answerCommand(.refused(.timeout, "the app has not answered"))
     }
+    advanceBroker(now: now)
+    // An app that was preempted may be in the middle of writing to a ring.
+    if wakeTime > 0 { pumpStreams() }
     guard wakeTime <= now else { return nil }
     if wakeTime > 0 { (wakeTime, busySince) = (0, now) }
     if !isCalling {
@@ -162,6 +179,28 @@ final class Guest {
     yield()
   }
 
+  /// Has the current host function called again, at least every `interval`, until the time has passed; −1: for ever.
+  func wait(_ milliseconds: Int32, polling interval: UInt64) throws(Errno) {
+    guard milliseconds >= -1 else { throw .invalid }
+    let end = waitEnd ?? (milliseconds < 0 ? .max : board.now + UInt64(milliseconds))
+    guard board.now < end else { return }
+    (waitEnd, wakeTime) = (end, min(end, board.now + interval))
+    throw .retry
+  }
+
+  func endWait() {
+    waitEnd = nil
+    broker?.isAwaited = false
+  }
+
+  /// At most once a second, and never the same text twice in a row.
+  func warn(_ text: [UInt8]) {
+    if text != lastWarning, board.now >= warningAt {
+      part.device.log(.warning, source: app.name, text)
+      (lastWarning, warningAt) = (text, board.now + 1000)
+    }
+  }
+
   /// Ends the slice once the current host function has returned.
   func yield() { store.charge(.max) }
 
@@ -170,6 +209,8 @@ final class Guest {
     flushLog()
     try? files.flush()
     releasePins()
+    closeStreams()
+    broker?.client.close()
     answerCommand(.refused(.notRunning, "the app has ended"))
   }
 }

@@ -32,6 +32,16 @@ enum Native: UInt8 {
 
   case args_get, args_sizes_get, environ_get, environ_sizes_get, clock_res_get, clock_time_get, poll_oneoff
   case random_get, sched_yield, fd_write, fd_read, fd_close, fd_seek, fd_fdstat_get
+
+  case i2c_read_reg, i2c_write_reg
+
+  /// The last is the form of `input_poll_event` that is given the size of its buffer.
+  case input_get_buttons, input_poll_event, input_poll_event_sized
+
+  case net_open, net_event_pop, net_get_ip, net_connect, net_bind, net_listen, net_close, net_tx_bind, net_rx_bind
+  case net_tx_flush
+
+  case mqtt_connected, mqtt_publish, mqtt_subscribe, mqtt_poll, ha_light_register, ha_light_report, ha_light_poll
 }
 
 /// A Linux error number, which the app gets negated; or one of two ways in which a call does not return.
@@ -56,7 +66,11 @@ struct Errno: Error, Equatable {
   static var noSpace: Self { Self(number: 28) }
   static var nameTooLong: Self { Self(number: 36) }
   static var notEmpty: Self { Self(number: 39) }
+  static var noData: Self { Self(number: 61) }
   static var messageSize: Self { Self(number: 90) }
+  static var notSupported: Self { Self(number: 95) }
+  static var notConnected: Self { Self(number: 107) }
+  static var already: Self { Self(number: 114) }
   /// The app ends as ``Guest/end`` says.
   static var end: Self { Self(number: -1) }
   /// The call is repeated at ``Guest/wakeTime``.
@@ -125,13 +139,18 @@ extension Guest {
       case ..<Native.storage_open.rawValue: result = try display(native, call)
       case ..<Native.msg_subscribe.rawValue: result = try storage(native, call)
       case ..<Native.args_get.rawValue: result = try messages(native, call)
-      default: result = wasi(native, call)
+      case ..<Native.i2c_read_reg.rawValue: result = wasi(native, call)
+      case ..<Native.input_get_buttons.rawValue: result = try i2c(native, call)
+      case ..<Native.net_open.rawValue: result = try input(native, call)
+      case ..<Native.mqtt_connected.rawValue: result = try streams(native, call)
+      default: result = try mqtt(native, call)
       }
     } catch {
       if error == .end { return HostFunction.trap }
       if error == .retry { return HostFunction.retry }
       result = tag & Self.givesAddress != 0 ? 0 : -error.number
     }
+    if native.rawValue >= Native.net_open.rawValue { endWait() }
     slots[0] = UInt64(UInt32(bitPattern: result))
     return store.fuel < 0 ? HostFunction.suspend : HostFunction.done
   }

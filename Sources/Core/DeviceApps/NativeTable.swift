@@ -75,9 +75,9 @@ enum NativeTable {
     display_get_size iii 0 #79
     display_get_width i 0 #77
     display_get_height i 0 #78
-    input_get_buttons i 1 0
-    input_poll_event iii 1 0
-    input_poll_event ii 1 0
+    input_get_buttons i 1 #142
+    input_poll_event iii 1 #144
+    input_poll_event ii 1 #143
     input_get_dial i 1 0
     gpio_configure iii 9: #2
     gpio_read ii 9 #0
@@ -87,8 +87,8 @@ enum NativeTable {
     uart_write iiii < -19
     uart_read iiii < -19
     uart_close ii < -19
-    i2c_read_reg iiiiii = -19
-    i2c_write_reg iiiiii = -19
+    i2c_read_reg iiiiii = #140
+    i2c_write_reg iiiiii = #141
     pwm_set iiii > #3
     pwm_disable ii > #4
     adc_read ii H #5
@@ -119,29 +119,29 @@ enum NativeTable {
     settings_get iiii G #117
     settings_set iii G #118
     settings_delete ii G #119
-    net_open ii 8 -19
-    net_connect iiii 8 -19
-    net_bind iii 8 -19
-    net_listen iii 8 -19
-    net_close ii 8 -19
-    net_tx_bind iiii 8 -19
-    net_rx_bind iiii 8 -19
-    net_tx_flush ii 8 -19
-    net_event_pop iii 8 -19
-    net_get_ip iii 8 -19
+    net_open ii 8 #145
+    net_connect iiii 8 #148
+    net_bind iii 8 #149
+    net_listen iii 8 #150
+    net_close ii 8 #151
+    net_tx_bind iiii 8 #152
+    net_rx_bind iiii 8 #153
+    net_tx_flush ii 8 #154
+    net_event_pop iii 8 #146
+    net_get_ip iii 8 #147
     msg_subscribe ii A #120
     msg_unsubscribe ii A #121
     msg_publish iiii A #122
     msg_recv iiiii A #123
     msg_try_recv iiii A #124
     msg_pending ii A #125
-    mqtt_publish iiiiii S -19
-    mqtt_subscribe ii S -19
-    mqtt_poll iiiiii S -19
-    mqtt_connected i S 0
-    ha_light_register iii S -19
-    ha_light_report iiiiiii S -19
-    ha_light_poll iiiiiiii S -19
+    mqtt_publish iiiiii S #156
+    mqtt_subscribe ii S #157
+    mqtt_poll iiiiii S #158
+    mqtt_connected i S #155
+    ha_light_register iii S #159
+    ha_light_report iiiiiii S #160
+    ha_light_poll iiiiiiii S #161
     app_get_status ii @D #35
     app_list iii @D #36
     app_get_self_name iii @D #34
@@ -432,6 +432,77 @@ enum NativeTable {
     sock_recv wiiiiii - 8
     sock_send wiiiii - 8
     sock_shutdown wii - 8
+    """
+  }
+
+  /// The names of capabilities in manifests, each with its bits as above.
+  static var capabilities: StaticString {
+    """
+    display.write 0
+    input.read 1
+    input.write 2
+    sensor.read 3
+    rf.transceive 4
+    ble 5
+    storage.read 6
+    storage.write 7
+    network 8
+    gpio.read 9
+    gpio.write :
+    timer ;
+    uart <
+    i2c =
+    pwm >
+    hid ?
+    app.control @
+    ipc A
+    app.switch B
+    memory C
+    app.info D
+    power.read E
+    power.control F
+    settings G
+    adc H
+    wdt I
+    fs.read J
+    fs.write K
+    crypto L
+    rtc.read M
+    rtc.write N
+    ota.trigger O
+    ai.infer P
+    matter Q
+    wifi.inject R
+    mqtt S
+    ble.scan T
+    ble.spam U
+    mesh V
+    sync W
+    display.read 0
+    bt.shell 5
+    memory.alloc C
+    network.connect 8
+    network.use 8
+    settings.read G
+    settings.write G
+    display.* 0
+    input.* 12
+    sensor.* 3
+    rf.* 4
+    storage.* 67
+    gpio.* 9:
+    network.* 8
+    power.* EF
+    fs.* JK
+    rtc.* MN
+    settings.* G
+    matter.* Q
+    mqtt.* S
+    mesh.* V
+    sync.* W
+    bt.* 5?TU
+    hw.* ;<=>
+    * 0123456789:;<=>?@ABCDEFGHIJKLMNOPQRSTUVW
     """
   }
 

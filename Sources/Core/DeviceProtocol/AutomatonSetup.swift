@@ -1,6 +1,32 @@
 import Automata
 import Bytes
 
+/// A sensor on the I2C bus for which devices have a driver.
+public struct SensorChip: Sendable, Equatable {
+  public enum Model: UInt8, Sendable {
+    case bme280 = 1, sht3x, sht4x, tmp102
+  }
+
+  /// Zephyr's channels.
+  public static var temperature: Int { 13 }
+  public static var pressure: Int { 14 }
+  public static var humidity: Int { 16 }
+
+  public var model: Model
+  public var address: UInt8
+
+  /// - Parameter address: `nil` for the one that its modules usually have.
+  public init(_ model: Model, address: UInt8? = nil) {
+    self.model = model
+    self.address = address ?? (model == .bme280 ? 0x76 : model == .tmp102 ? 0x48 : 0x44)
+  }
+
+  public func measures(_ channel: Int) -> Bool {
+    channel == Self.temperature || channel == Self.humidity && model != .tmp102
+      || channel == Self.pressure && model == .bme280
+  }
+}
+
 /// An input or output of an automaton that follows the hardware of its board, or drives it.
 public struct PortBinding: Sendable, Equatable {
   public enum Kind: UInt8, Sendable {
@@ -21,6 +47,8 @@ public struct PortBinding: Sendable, Equatable {
   public var isInverted = false
   /// Milliseconds between two readings of an input; hertz for pulses.
   public var rate: UInt32
+  /// Of a sensor; `nil`: the board's.
+  public var chip: SensorChip?
 
   public init(variable: Int, kind: Kind, number: Int, rate: UInt32) {
     self.variable = variable
@@ -42,6 +70,9 @@ public struct AutomatonSetup: Sendable, Equatable {
   /// The variables that survive a reset; `nil`: the device decides.
   public var retained: [Int]?
 
+  /// In the byte of a binding's kind.
+  private static var hasChip: UInt8 { 0x80 }
+
   public init() {}
 
   /// Empty for the default.
@@ -51,10 +82,11 @@ public struct AutomatonSetup: Sendable, Equatable {
     writer.put(UInt16(truncatingIfNeeded: bindings.count))
     for binding in bindings {
       writer.put(UInt16(truncatingIfNeeded: binding.variable))
-      writer.put(binding.kind.rawValue)
+      writer.put(binding.kind.rawValue | (binding.chip == nil ? 0 : Self.hasChip))
       writer.put(UInt16(truncatingIfNeeded: binding.number))
       writer.put(binding.isInverted)
       writer.put(binding.rate)
+      if let chip = binding.chip { writer.put(raw: [chip.model.rawValue, chip.address]) }
     }
     writer.put(retained != nil)
     for variable in retained ?? [] { writer.put(UInt16(truncatingIfNeeded: variable)) }
@@ -67,10 +99,15 @@ public struct AutomatonSetup: Sendable, Equatable {
     do throws(ByteReader.EndOfBytes) {
       for _ in 0..<(try reader.u16()) {
         let variable = Int(try reader.u16())
-        guard let kind = PortBinding.Kind(rawValue: try reader.u8()) else { return nil }
+        let byte = try reader.u8()
+        guard let kind = PortBinding.Kind(rawValue: byte & ~Self.hasChip) else { return nil }
         var binding = PortBinding(variable: variable, kind: kind, number: Int(try reader.u16()), rate: 0)
         binding.isInverted = try reader.u8() != 0
         binding.rate = try reader.u32()
+        if byte & Self.hasChip != 0 {
+          guard let model = SensorChip.Model(rawValue: try reader.u8()) else { return nil }
+          binding.chip = SensorChip(model, address: try reader.u8())
+        }
         bindings.append(binding)
       }
       guard try reader.u8() != 0 else { return }

@@ -80,24 +80,3 @@ public enum ResetCause: UInt8, Sendable {
     }
   }
 }
-
-public enum PinMode: UInt8, Sendable { case input, output, inputPullUp, inputPullDown }
-
-/// The pins, converters and sensors of a board. This base class has none: every call gives `false` or `nil`.
-open class Peripherals {
-  public init() {}
-
-  /// Pins are numbered from 0.
-  open var pinCount: Int { 0 }
-  open func configure(pin: Int, as mode: PinMode) -> Bool { false }
-  open func write(pin: Int, _ isHigh: Bool) -> Bool { false }
-  open func read(pin: Int) -> Bool? { nil }
-  /// - Returns: 0 to 4095, for 0 to 3300 mV.
-  open func readAnalog(channel: Int) -> Int? { nil }
-  open func writeAnalog(channel: Int, _ value: Int) -> Bool { false }
-  /// - Parameter duty: 0 to 65535; a frequency of 0 switches the channel off.
-  open func setPulses(channel: Int, hertz: Int, duty: Int) -> Bool { false }
-  /// - Parameter channel: as in Zephyr, such as 13 for the temperature and 16 for the humidity.
-  /// - Returns: thousandths of the unit.
-  open func readSensor(channel: Int) -> Int32? { nil }
-}

@@ -38,6 +38,9 @@ public final class Device {
   /// Whether the request in progress came from the server.
   var isServingServer = false
   var linkTrialEnd: UInt64?
+  var measurements: [(chip: SensorChip, time: UInt64, reading: SensorChip.Reading?)] = []
+  /// What automata have bound, which scripts and apps must leave alone.
+  public internal(set) var boundLines: [HardwareLine] = []
   var consoleLine: [UInt8] = []
   var lastConsoleByte: UInt8 = 0
   private(set) var recentLog: [[UInt8]] = []
@@ -48,6 +51,7 @@ public final class Device {
   /// The time of day at the reset.
   private(set) var epoch: UInt64?
   private var resetAt: UInt64?
+  private var earliestReset: UInt64 = 0
   private var metricsAt: UInt64 = 0
   private var reportedProblems: [[UInt8]]?
   private var hasCrashRecord = false
@@ -111,13 +115,13 @@ public final class Device {
     for part in parts { wake(at: part.advance(now: now)) }
     reportHealthAndMetrics()
     wake(at: uplink.advance())
-    if let resetAt, now >= resetAt || uplink.isDrained {
+    if let resetAt, now >= resetAt || now >= earliestReset && uplink.isDrained {
       shutDown()
       board.reset()
     }
     wake(at: metricsAt)
     wake(at: linkTrialEnd)
-    wake(at: resetAt)
+    wake(at: now < earliestReset ? earliestReset : resetAt)
     if hasCrashRecord, now < Self.stableAfter { wake(at: Self.stableAfter) }
     return deadline
   }
@@ -177,9 +181,11 @@ public final class Device {
   }
 
   /// Resets as soon as answers and reports have left, or after two seconds.
-  public func reboot() {
+  ///
+  /// - Parameter notBefore: the milliseconds that an answer on another way needs.
+  public func reboot(notBefore: UInt64 = 0) {
     guard resetAt == nil else { return }
-    resetAt = now + 2000
+    (earliestReset, resetAt) = (now + notBefore, now + 2000)
     isHalted = true
     for part in parts { part.prepareForReset() }
   }

@@ -44,7 +44,8 @@ extension Device {
     return .done([:])
   }
 
-  private static func problem(with change: DataItem.Member) -> [UInt8]? {
+  /// Why a setting cannot be made.
+  public static func problem(with change: DataItem.Member) -> [UInt8]? {
     let name = change.name
     guard !name.isEmpty, name.count <= 64, name.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") }) else {
       return .text("the name of a setting must be 1 to 64 characters of ASCII, without spaces and =")
@@ -63,6 +64,13 @@ extension Device {
     if name.spells("token"), Credentials.credential(ofToken: value) == nil { accepted = "a token for enrolment" }
     if name.spells("log.level"), LogSeverity(name: value) == nil { accepted = "trace, debug, info, warning or error" }
     if name.spells("smp.udp"), !value.spells("on"), !value.spells("off") { accepted = "on or off" }
+    if name.spells("mqtt"), ServerAddress(value)?.scheme != .mqtt { accepted = "mqtt://HOST:PORT" }
+    if name.spells("secret.http"), value.count < 16 || value.contains(where: { $0 <= 0x20 || $0 > 0x7E }) {
+      accepted = "a token of at least 16 characters of ASCII, without spaces"
+    }
+    if name.spells("sensors"), SensorChip.list(value) == nil { accepted = SensorChip.accepted }
+    if name.spells("buttons"), ButtonWiring.list(value) == nil { accepted = ButtonWiring.accepted }
+    if name.spells("display"), DisplayWiring(value) == nil { accepted = DisplayWiring.accepted }
     let durations: [StaticString] = ["metrics.interval", "server.trial", "ota.confirm", "ota.deadline"]
     if durations.contains(where: { name.spells($0) }), milliseconds(value) == nil {
       accepted = "a duration from 100ms to 24h, such as 30s"
@@ -114,6 +122,11 @@ extension Device {
   /// - Returns: whether it is in flash.
   public func keep(_ name: [UInt8], _ value: [UInt8]?) -> Bool {
     storage.secrets[name] == value || (try? storage.secrets.set(name, value)) != nil
+  }
+
+  /// - Returns: `nil` if there is no such file.
+  func readFile(_ name: [UInt8]) throws(StorageError) -> [UInt8]? {
+    files.size(of: name) == nil ? nil : try files.read(name)
   }
 
   func writeFile(_ name: [UInt8], _ bytes: [UInt8]) -> Outcome {

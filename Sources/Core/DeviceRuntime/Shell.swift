@@ -15,7 +15,8 @@ public enum Shell {
       "help", "sys info|health|reboot", "settings list", "settings get|delete NAME", "settings set NAME VALUE",
       "files list [PREFIX]", "files read|delete NAME", "files write NAME TEXT", "log", "pins list",
       "pins read|analog|sensor NUMBER", "pins write NUMBER 0|1",
-      "pins mode NUMBER input|output|input_pullup|input_pulldown",
+      "pins mode NUMBER input|output|input_pullup|input_pulldown", "pins pwm NUMBER HERTZ PERCENT", "i2c scan",
+      "i2c transfer ADDRESS HEX|- COUNT", "spi transfer SELECT_PIN HEX",
     ]
   }
 
@@ -104,13 +105,15 @@ extension Device {
     if command.spells("settings") { return settings(verb, operands, &output) }
     if command.spells("files") { return files(verb, operands, &output) }
     if command.spells("pins") { return pins(verb, operands, &output) }
+    if command.spells("i2c") { return i2c(verb, operands, &output) }
+    if command.spells("spi") { return spi(verb, operands, &output) }
     guard command.spells("log") else { return nil }
     guard words.count == 1 else { return Shell.misused }
     for line in recentLog { output += line }
     return 0
   }
 
-  private func fail(_ reason: [UInt8], _ output: inout [UInt8]) -> Int32 {
+  func fail(_ reason: [UInt8], _ output: inout [UInt8]) -> Int32 {
     output += reason + [10]
     return 1
   }
@@ -175,33 +178,5 @@ extension Device {
     guard verb.spells("write") || verb.spells("delete") else { return Shell.misused }
     if let refusal = FileSink.refusal(of: name) { return status(of: refusal, &output) }
     return status(of: verb.spells("write") ? writeFile(name, operands[1]) : removeFile(name), &output)
-  }
-
-  private func pins(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
-    let hardware = board.peripherals
-    if verb.spells("list"), operands.isEmpty {
-      for pin in 0..<hardware.pinCount {
-        if let isHigh = hardware.read(pin: pin) { output += .text("%  %\n", .digits(pin), .digits(isHigh ? 1 : 0)) }
-      }
-      return 0
-    }
-    guard let number = operands.first?.decimal.flatMap({ Int(exactly: $0) }) else { return Shell.misused }
-    var answer: [UInt8]?
-    if operands.count == 2, verb.spells("mode"), let mode = PinMode(name: operands[1]) {
-      if hardware.configure(pin: number, as: mode) { return 0 }
-    } else if operands.count == 2, verb.spells("write"), let level = operands[1].decimal, level <= 1 {
-      if hardware.write(pin: number, level == 1) { return 0 }
-    } else if operands.count == 1, verb.spells("read") {
-      answer = hardware.read(pin: number).map { .digits($0 ? 1 : 0) }
-    } else if operands.count == 1, verb.spells("analog") {
-      answer = hardware.readAnalog(channel: number).map { .digits($0) }
-    } else if operands.count == 1, verb.spells("sensor") {
-      answer = hardware.readSensor(channel: number).map { .digits($0) }
-    } else {
-      return Shell.misused
-    }
-    guard let answer else { return fail(.text("the board cannot do that with number %", operands[0]), &output) }
-    output += answer + [10]
-    return 0
   }
 }

@@ -4,16 +4,14 @@ import Flash
 
 /// Randomness for chips without a source of it: a secret that is written at provisioning, and a count of the starts.
 ///
-/// It has sectors of its own behind the layout, so that neither full nor erased storage makes a count repeat.
+/// It has sectors of its own, so that neither full nor erased storage makes a count repeat.
 public struct StoredSeed {
   private let store: FlashSettings
 
-  public static func region(behind layout: FlashLayout) -> FlashRegion {
-    FlashRegion(offset: layout.size, size: 8 * layout.sectorSize)
-  }
+  public static func region(behind layout: FlashLayout) -> FlashRegion { layout.seed }
 
   public init(_ flash: any Flash, _ layout: FlashLayout) throws(StorageError) {
-    store = try FlashStorage(flash, Self.region(behind: layout)).secrets
+    store = try FlashStorage(flash, layout.seed).secrets
   }
 
   private var secret: [UInt8]? { store[.text("seed")] }

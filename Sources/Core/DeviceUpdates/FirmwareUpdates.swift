@@ -45,6 +45,9 @@ public final class FirmwareUpdates: DevicePart {
     (device.kept(Self.excusedName) ?? []).split(separator: 10).contains(problem[...])
   }
 
+  /// The bytes of the current download that have arrived, and their total.
+  public var progress: (received: Int, size: Int)? { updater.progress }
+
   public var usage: [StaticString] { ["ota status|confirm|rollback"] }
 
   public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
@@ -101,6 +104,8 @@ public final class FirmwareUpdates: DevicePart {
     }
     return updater.isOnTrial ? judgeTrial(now: now) : nil
   }
+
+  public func confirmTrial() -> Outcome { outcome { () throws(FirmwareError) in try confirm() } }
 
   // MARK: Decisions
 
@@ -191,7 +196,7 @@ public final class FirmwareUpdates: DevicePart {
     announced = current
   }
 
-  private func outcome(_ body: () throws(FirmwareError) -> Void) -> Outcome {
+  func outcome(_ body: () throws(FirmwareError) -> Void) -> Outcome {
     defer { announce() }
     do { try body() } catch { return .refused(error.code, error.reason) }
     return .done([:])
@@ -222,7 +227,7 @@ extension FirmwareUpdates: TransferSink {
 
   private var obstacle: Outcome? {
     guard isServersTransfer else {
-      return .refused(.invalidState, "an upload by SMP has taken the place of the transfer")
+      return .refused(.invalidState, "an upload by SMP or HTTP has taken the place of the transfer")
     }
     if let failure { return .refused(failure.code, failure.reason) }
     return updater.hasWork ? .busy(retryAfter: 20) : nil
@@ -234,7 +239,7 @@ extension FirmwareError {
     switch self {
     case .flash: .unknown
     case .notAnImage, .malformed, .wrongDigest, .malformedDelta, .wrongLength, .corruptTransfer: .parseError
-    case .unsupported: .unsupported
+    case .unsupported, .wrongBoard: .unsupported
     case .tooLarge: .noSpace
     case .notTrusted, .noKeys, .tooOld: .notTrusted
     case .noPreviousImage: .notFound

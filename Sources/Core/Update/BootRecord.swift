@@ -7,7 +7,7 @@ struct BootRecord: Equatable {
   /// could ask for anything.
   struct Swap: Equatable {
     var kind: SwapKind
-    var sectors: Int
+    var blocks: Int
     /// Whether the trailers have been prepared for it.
     var hasBegun = false
   }
@@ -46,7 +46,7 @@ extension BootRecord {
     }
     writer.put(securityCounter)
     writer.put(swap?.kind.rawValue ?? 0)
-    writer.put(UInt16(swap?.sectors ?? 0))
+    writer.put(UInt16(swap?.blocks ?? 0))
     writer.put(swap?.hasBegun ?? false)
     put(update.current.release)
     put(update.previous?.release)
@@ -75,8 +75,8 @@ extension BootRecord {
         digest: Array(bytes[..<32]), version: FirmwareVersion(bytes, at: 32), securityCounter: reader.u32())
     }
     securityCounter = reader.u32()
-    let (kind, sectors, hasBegun) = (SwapKind(rawValue: reader.u8()), Int(reader.u16()), reader.flag())
-    if let kind { swap = Swap(kind: kind, sectors: sectors, hasBegun: hasBegun) }
+    let (kind, blocks, hasBegun) = (SwapKind(rawValue: reader.u8()), Int(reader.u16()), reader.flag())
+    if let kind { swap = Swap(kind: kind, blocks: blocks, hasBegun: hasBegun) }
     if let current = release() { update.current = .release(current) }
     if let previous = release() { update.previous = .release(previous) }
     let (trial, starts) = (release(), Int(reader.u8()))
@@ -104,7 +104,7 @@ final class BootRecordStore {
     } catch {
       throw .failed
     }
-    if let swap = record.swap, swap.sectors > layout.imageBytesMax / layout.sectorSize { record.swap = nil }
+    if let swap = record.swap, swap.blocks > layout.imageBytesMax / layout.blockSize { record.swap = nil }
   }
 
   /// Writes the record if `body` changes it.

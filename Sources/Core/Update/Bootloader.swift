@@ -48,10 +48,10 @@ public struct Bootloader {
   private func completeSwap() throws(FlashError) {
     guard let swap = store.record.swap else { return }
     if !swap.hasBegun {
-      try slots.prepareSwap(swap.kind, sectors: swap.sectors)
+      try slots.prepareSwap(swap.kind, blocks: swap.blocks)
       try store.change { $0.swap?.hasBegun = true }
     }
-    try slots.swap(sectors: swap.sectors)
+    try slots.swap(blocks: swap.blocks)
     try store.change { $0.swap = nil }
   }
 
@@ -97,10 +97,10 @@ public struct Bootloader {
     _ kind: SwapKind, for image: FirmwareImage, _ note: (inout UpdateRecord<FirmwareRelease>) -> Void
   ) throws(FlashError) {
     let running = try unlessInvalid { () throws(FirmwareError) in try slots.image(in: layout.primary) }
-    let sectors = (max(image.size, running?.size ?? 0) + layout.sectorSize - 1) / layout.sectorSize
+    let blocks = (max(image.size, running?.size ?? 0) + layout.blockSize - 1) / layout.blockSize
     try store.change { record in
       note(&record.update)
-      record.swap = BootRecord.Swap(kind: kind, sectors: sectors)
+      record.swap = BootRecord.Swap(kind: kind, blocks: blocks)
       record.download = []
     }
   }

@@ -43,7 +43,7 @@ struct Download {
     // What lies beyond can only be the padding and trailer of `imgtool sign --pad`.
     if written < slots.layout.imageBytesMax {
       do {
-        try slots.flash.erase(sectorAt: slot.offset + written)
+        if written % slots.layout.blockSize == 0 { try slots.flash.erase(sectorAt: slot.offset + written) }
         try slots.flash.write(padding: sector, at: slot.offset + written)
       } catch {
         throw .flash

@@ -41,6 +41,8 @@ public struct FirmwareImage: Sendable, Equatable {
 
   private enum Tag: UInt32 {
     case keyHash = 0x01, publicKey = 0x02, sha256 = 0x10, ed25519 = 0x24, dependency = 0x40, securityCounter = 0x50
+    /// From the range that MCUboot leaves to vendors.
+    case board = 0xAEB0
   }
 
   public static var magic: UInt32 { 0x96F3_B83D }
@@ -60,6 +62,8 @@ public struct FirmwareImage: Sendable, Equatable {
   public let size: Int
   /// Those by Ed25519 keys.
   public private(set) var signatures: [Signature] = []
+  /// The board that it was built for; empty if it does not say.
+  public private(set) var board: [UInt8] = []
   private let hashedSize: Int
 
   /// - Parameter read: gives bytes of the image; it is asked for none beyond `capacity`.
@@ -77,6 +81,7 @@ public struct FirmwareImage: Sendable, Equatable {
     if header.protectedSize > 0 {
       for (tag, value) in try Self.entries(try read(headerSize + codeSize..<hashedSize), magic: Self.protectedMagic) {
         guard tag != .dependency else { throw .unsupported }
+        if tag == .board { board = value }
         guard tag == .securityCounter else { continue }
         guard value.count == 4 else { throw .malformed }
         release.securityCounter = value.little(4, at: 0)
@@ -92,7 +97,7 @@ public struct FirmwareImage: Sendable, Equatable {
       case .publicKey: keyHash = SHA256.digest(value)
       case .ed25519: signatures.append(Signature(keyHash: keyHash, bytes: value))
       // Anybody could have added them here.
-      case .dependency, .securityCounter: throw .malformed
+      case .dependency, .securityCounter, .board: throw .malformed
       }
     }
     guard !release.digest.isEmpty else { throw .unsupported }
@@ -152,14 +157,16 @@ public struct FirmwareImage: Sendable, Equatable {
   ///   - sign: gives a key and its signature of the digest; `nil` for an image without one.
   public static func make(
     code: [UInt8], version: FirmwareVersion, securityCounter: UInt32? = nil, headerSize: Int = headerSize,
+    board: [UInt8] = [],
     sign: (_ digest: [UInt8]) -> (publicKey: [UInt8], signature: [UInt8])? = { _ in nil }
   ) -> [UInt8] {
-    var protected: [UInt8] = []
+    var claims: [(Tag, [UInt8])] = board.isEmpty ? [] : [(.board, board)]
     if let securityCounter {
       var value: [UInt8] = []
       value.append(little: securityCounter)
-      protected = area([(.securityCounter, value)], magic: protectedMagic)
+      claims.insert((.securityCounter, value), at: 0)
     }
+    let protected = claims.isEmpty ? [] : area(claims, magic: protectedMagic)
     var image: [UInt8] = []
     image.append(little: magic)
     image.append(little: 0)

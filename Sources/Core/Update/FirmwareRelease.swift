@@ -87,7 +87,7 @@ public enum RollbackReason: UInt8, Sendable {
 public enum FirmwareError: Error, Sendable, Equatable {
   case flash
   case notAnImage, malformed, unsupported, tooLarge, wrongDigest
-  case notTrusted, noKeys, tooOld
+  case notTrusted, noKeys, tooOld, wrongBoard
   case wrongBase, malformedDelta
   case wrongLength, corruptTransfer
   case busy, onTrial, notOnTrial, noPreviousImage, nothingReady, notReceiving
@@ -104,6 +104,7 @@ public enum FirmwareError: Error, Sendable, Equatable {
     case .notTrusted: "the image is not signed with a trusted Ed25519 key"
     case .noKeys: "the device has no key that may sign firmware"
     case .tooOld: "the security counter of the image is below that of the device"
+    case .wrongBoard: "the image is not for this board; `aether firmware inspect` shows which one it names"
     case .wrongBase: "the delta was made from another image"
     case .malformedDelta: "the delta is malformed"
     case .wrongLength: "the transfer does not have the announced size"

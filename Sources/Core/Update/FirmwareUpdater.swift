@@ -81,7 +81,9 @@ public final class FirmwareUpdater: ImageReceiver {
     guard try !slots.keys().isEmpty else { throw .noKeys }
     suspend()
     try send(.apply(source))
-    if let saved = Download(checkpoint: store.record.download), isSame(saved) {
+    if let saved = Download(checkpoint: store.record.download), isSame(saved),
+      saved.written % slots.layout.blockSize == 0
+    {
       download = saved
       return saved.received
     }
@@ -149,11 +151,18 @@ public final class FirmwareUpdater: ImageReceiver {
       hasWork = try download.fillSector(slots, base: running)
       guard hasWork else { break }
       try writeSector(of: &download)
-      guard download.written / slots.layout.sectorSize % Self.checkpointSectors == 1 else { continue }
+      guard isCheckpoint(download.written) else { continue }
       let checkpoint = download.checkpoint
       try change { $0.download = checkpoint }
     }
     _ = core.step(.received(percent: Int(Int64(download.received) * 100 / Int64(download.size))))
+  }
+
+  /// The first one marks the slot as being overwritten. A download can only continue where a block is erased.
+  private func isCheckpoint(_ written: Int) -> Bool {
+    let layout = slots.layout
+    guard layout.blockSize > layout.sectorSize else { return written / layout.sectorSize % Self.checkpointSectors == 1 }
+    return written == layout.sectorSize || written % layout.blockSize == 0
   }
 
   private func writeSector(of download: inout Download) throws(FirmwareError) {

@@ -1,12 +1,12 @@
 import Flash
 
 extension FlashLayout {
-  /// MCUboot's trailer: three status units for each sector, four flags and the magic.
-  var trailerBytes: Int { primary.size / sectorSize * 24 + 48 }
+  /// MCUboot's trailer: three status units for each block, four flags and the magic.
+  var trailerBytes: Int { primary.size / blockSize * 24 + 48 }
   private var trailerSize: Int { (trailerBytes + sectorSize - 1) / sectorSize * sectorSize }
 
-  /// The size of the largest image: a slot without its trailer and the sector for moving.
-  public var imageBytesMax: Int { primary.size - trailerSize - sectorSize }
+  /// The size of the largest image: a slot without its trailer and the block for moving.
+  public var imageBytesMax: Int { primary.size - trailerSize - blockSize }
 
   func trailer(of slot: FlashRegion) -> FlashRegion { FlashRegion(offset: slot.end - trailerSize, size: trailerSize) }
 }
@@ -45,7 +45,7 @@ public struct Slots {
     try FirmwareImage(capacity: layout.imageBytesMax) { (range) throws(FirmwareError) in try read(range, of: slot) }
   }
 
-  /// The image in a slot, if it is intact, trusted and not below `floor`.
+  /// The image in a slot, if it is intact, trusted, for this board and not below `floor`.
   func verifiedImage(in slot: FlashRegion, floor: UInt32) throws(FirmwareError) -> FirmwareImage {
     let image = try image(in: slot)
     try image.checkDigest { (range) throws(FirmwareError) in try read(range, of: slot) }
@@ -57,6 +57,10 @@ public struct Slots {
       } else {
         guard image.isSigned(byOneOf: keys, verify) else { throw .notTrusted }
       }
+    }
+    guard layout.board.isEmpty || (image.board.isEmpty ? layout.acceptsUnnamedImages : image.board == layout.board)
+    else {
+      throw .wrongBoard
     }
     if let problem = image.release.problem(below: floor) { throw problem }
     return image
@@ -115,40 +119,40 @@ public struct Slots {
   // MARK: Swapping
 
   /// Removes the request, and gives the primary slot the trailer of a swap that has made no step.
-  func prepareSwap(_ kind: SwapKind, sectors: Int) throws(FlashError) {
+  func prepareSwap(_ kind: SwapKind, blocks: Int) throws(FlashError) {
     try eraseTrailer(of: layout.secondary)
     try eraseTrailer(of: layout.primary)
     var size: [UInt8] = []
-    size.append(little: UInt32(sectors * layout.sectorSize))
+    size.append(little: UInt32(blocks * layout.blockSize))
     try set(.swapSize, layout.primary, to: size)
     try set(.swapInfo, layout.primary, to: [kind.rawValue])
     if kind != .test { try set(.imageOK, layout.primary) }
     try set(.magic, layout.primary)
   }
 
-  /// Makes the remaining steps of MCUboot's "swap using move": the primary image moves up by one sector, and then the
-  /// two change places sector by sector. A step leaves its source intact, so it can be repeated until it is marked.
-  func swap(sectors: Int) throws(FlashError) {
-    let (primary, secondary, size) = (layout.primary.offset, layout.secondary.offset, layout.sectorSize)
-    for step in 0..<3 * sectors {
+  /// Makes the remaining steps of MCUboot's "swap using move": the primary image moves up by one block, and then the
+  /// two change places block by block. A step leaves its source intact, so it can be repeated until it is marked.
+  func swap(blocks: Int) throws(FlashError) {
+    let (primary, secondary, size) = (layout.primary.offset, layout.secondary.offset, layout.blockSize)
+    for step in 0..<3 * blocks {
       let mark = layout.primary.end - layout.trailerBytes + 8 * step
       guard try flash.read(8, at: mark).isErased else { continue }
-      let offset = (step < sectors ? sectors - 1 - step : (step - sectors) / 2) * size
-      if step < sectors {
-        try copySector(primary + offset, to: primary + offset + size)
-      } else if (step - sectors) % 2 == 0 {
-        try copySector(secondary + offset, to: primary + offset)
+      let offset = (step < blocks ? blocks - 1 - step : (step - blocks) / 2) * size
+      if step < blocks {
+        try copyBlock(primary + offset, to: primary + offset + size)
+      } else if (step - blocks) % 2 == 0 {
+        try copyBlock(secondary + offset, to: primary + offset)
       } else {
-        try copySector(primary + offset + size, to: secondary + offset)
+        try copyBlock(primary + offset + size, to: secondary + offset)
       }
       try flash.write(padding: [1], at: mark)
     }
     try set(.copyDone, layout.primary)
   }
 
-  private func copySector(_ source: Int, to target: Int) throws(FlashError) {
+  private func copyBlock(_ source: Int, to target: Int) throws(FlashError) {
     try flash.erase(sectorAt: target)
-    for offset in stride(from: 0, to: layout.sectorSize, by: 1024) {
+    for offset in stride(from: 0, to: layout.blockSize, by: 1024) {
       let bytes = try flash.read(1024, at: source + offset)
       if !bytes.isErased { try flash.write(padding: bytes, at: target + offset) }
     }

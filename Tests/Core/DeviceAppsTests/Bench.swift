@@ -90,13 +90,14 @@ final class Bench {
   let board: TestBoard
   let device: Device
   let part: AppsPart
+  let sockets = FakeSockets()
 
   init(_ flash: MemoryFlash = MemoryFlash(.small), limits: AppLimits = AppLimits(), cause: ResetCause = .power) throws {
     self.flash = flash
     board = TestBoard(flash)
     board.resetCause = cause
     device = try Device(board: board)
-    part = AppsPart(device, limits: limits)
+    part = AppsPart(device, limits: limits, sockets: sockets)
     device.add(part)
     device.start()
   }

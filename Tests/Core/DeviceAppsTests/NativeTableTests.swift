@@ -1,9 +1,9 @@
 import AppABI
-import AppFormat
 import Foundation
 import Testing
 
 @testable import AppDevices
+@testable import AppFormat
 @testable import DeviceApps
 
 /// The device's table of imports and its font are generated from those of a node.
@@ -17,8 +17,8 @@ struct NativeTableTests {
   ]
   /// Functions whose result is always the same on a device.
   private static let constants: [String: Int32] = [
-    "setjmp": 0, "__cxa_begin_catch": 0, "display_raw_wait": 0, "input_get_buttons": 0, "input_poll_event": 0,
-    "input_get_dial": 0, "mqtt_connected": 0, "hid_is_connected": 0, "ble_is_connected": 0, "bt_shell_is_ready": 0,
+    "setjmp": 0, "__cxa_begin_catch": 0, "display_raw_wait": 0,
+    "input_get_dial": 0, "hid_is_connected": 0, "ble_is_connected": 0, "bt_shell_is_ready": 0,
     "power_get_mode": 0, "app_check_update": 0, "app_request_update": -2,
   ]
   /// The names for which `NativeTable.support(ofUnlisted:_:)` has an answer; a final `_` makes a prefix.
@@ -31,21 +31,23 @@ struct NativeTableTests {
   private static let rows = AppABI.NativeTable.functions + AppABI.NativeTable.wasi
 
   private static func native(_ row: NativeFunction) -> Native? {
-    aliases[row.name] ?? natives[row.name.hasPrefix("akira_display_") ? String(row.name.dropFirst(6)) : row.name]
+    if row.name == "input_poll_event", row.types.count == 2 { return .input_poll_event_sized }
+    return aliases[row.name] ?? natives[row.name.hasPrefix("akira_display_") ? String(row.name.dropFirst(6)) : row.name]
+  }
+
+  private static func bits(_ set: CapabilitySet) -> String {
+    String(decoding: set.capabilities.map { 0x30 + $0.rawValue }, as: UTF8.self)
   }
 
   private static func line(_ row: NativeFunction) -> String {
     let result = row.family == .wasi ? "w" : row.result == .address ? "a" : row.result == .int64 ? "l" : "i"
     let types = row.types.map { $0 == .i64 ? "l" : "i" }.joined()
-    var bits: [String] = []
-    for bit: UInt8 in 0..<64 where (row.capabilities.mask >> UInt64(bit)) & 1 == 1 {
-      bits.append(String(UnicodeScalar(0x30 + bit)))
-    }
+    let bits = bits(row.capabilities)
     // Without a preopened folder no other descriptor is valid. Other things are missing hardware.
     let isDescriptor = row.family == .wasi && row.name != "proc_raise"
     let missing: Int32 = isDescriptor ? 9 : row.family == .crypto ? 38 : 19
     let answer = constants[row.name] ?? row.refusal(row.support == .implemented ? missing : row.support.errno)
-    return "\(row.name) \(result)\(types) \(bits.isEmpty ? "-" : bits.joined()) "
+    return "\(row.name) \(result)\(types) \(bits.isEmpty ? "-" : bits) "
       + (native(row).map { "#\($0.rawValue)" } ?? "\(answer)")
   }
 
@@ -62,6 +64,10 @@ struct NativeTableTests {
         }
       }
     }
+    let names =
+      AppFormat.Capability.allCases.map(\.name) + AppFormat.Capability.aliases.map(\.name)
+      + AppFormat.Capability.wildcards.map { $0.prefix + ".*" } + ["*"]
+    let capabilities = names.map { "\($0) \(bits(CapabilityRegistry().capabilities(named: $0)))" }
     let glyphs = FontTable.glyphs.map { String(decoding: $0.map { $0 + 0x30 }, as: UTF8.self) }
     let font = stride(from: 0, to: glyphs.count, by: 12).map { glyphs[$0..<min($0 + 12, glyphs.count)].joined() }
     return """
@@ -76,6 +82,13 @@ struct NativeTableTests {
         static var rows: StaticString {
           \"""
           \(lines.joined(separator: "\n    "))
+          \"""
+        }
+
+        /// The names of capabilities in manifests, each with its bits as above.
+        static var capabilities: StaticString {
+          \"""
+          \(capabilities.joined(separator: "\n    "))
           \"""
         }
 

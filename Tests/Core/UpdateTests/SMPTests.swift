@@ -100,7 +100,7 @@ extension SMPServer {
     #expect(answer["match"] == .bool(true) && board.firmware["next"]["version"] == "1.2.0")
     #expect(
       board.perform(.continueTransfer, ["offset": .integer(0), "data": .bytes([1])])
-        == .refused(.invalidState, "an upload by SMP has taken the place of the transfer"))
+        == .refused(.invalidState, "an upload by SMP or HTTP has taken the place of the transfer"))
   }
 
   @Test func anUploadLearnsWhyItEndedBetweenTwoRequests() throws {

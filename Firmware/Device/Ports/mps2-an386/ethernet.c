@@ -56,7 +56,7 @@ bool port_ethernet_start(uint8_t address[6]) {
   INT_EN = INT_RECEIVED;
   MAC_CSR_DATA = MAC_RECEIVES_AND_SENDS;
   mac_command(MAC_CR);
-  INTERRUPT_ENABLE = 1u << IRQ_ETHERNET;
+  enable_interrupt(IRQ_ETHERNET);
   return true;
 }
 

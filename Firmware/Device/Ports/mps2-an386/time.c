@@ -17,12 +17,10 @@ enum {
   CYCLES_PER_MS = CLOCK_HZ / 1000,
   TIMER_ON = 1,
   TIMER_INTERRUPTS = 8,
-  WATCHDOG_MS = 4000,
   WATCHDOG_INTERRUPTS_AND_RESETS = 3,
   WATCHDOG_KEY = 0x1ACCE551,
 };
 
-volatile bool was_interrupted;
 static uint64_t now;
 // The value of the timer at the start of the millisecond `now`.
 static uint32_t counted = ~0u;
@@ -32,7 +30,7 @@ void time_start(void) {
   TIMER_VALUE(0) = ~0u;
   TIMER_CONTROL(0) = TIMER_ON;
   timer_interrupt();
-  INTERRUPT_ENABLE = 1u << IRQ_TIMER1;
+  enable_interrupt(IRQ_TIMER1);
   WATCHDOG_LOCK = WATCHDOG_KEY;
   WATCHDOG_LOAD = WATCHDOG_MS * CYCLES_PER_MS;
   WATCHDOG_CONTROL = WATCHDOG_INTERRUPTS_AND_RESETS;
@@ -50,23 +48,11 @@ void timer_interrupt(void) {
   TIMER_CLEAR(1) = 1;
 }
 
-void port_sleep(uint64_t until) {
-  uint64_t from = port_milliseconds();
-  // A pending interrupt ends `wfi` even while it is masked, so none is missed between the test and the sleep.
-  mask_interrupts();
-  if (!was_interrupted && until > from) {
-    uint32_t length = until - from < WATCHDOG_MS / 4 ? (uint32_t)(until - from) : WATCHDOG_MS / 4;
-    TIMER_RELOAD(1) = length * CYCLES_PER_MS;
-    TIMER_VALUE(1) = length * CYCLES_PER_MS;
-    TIMER_CONTROL(1) = TIMER_ON | TIMER_INTERRUPTS;
-    __asm volatile("dsb\n wfi");
-  }
-  unmask_interrupts();
-  __asm volatile("isb");
-  was_interrupted = false;
+void chip_wake_after(uint32_t milliseconds) {
+  TIMER_RELOAD(1) = milliseconds * CYCLES_PER_MS;
+  TIMER_VALUE(1) = milliseconds * CYCLES_PER_MS;
+  TIMER_CONTROL(1) = TIMER_ON | TIMER_INTERRUPTS;
 }
-
-uint32_t port_watchdog_interval(void) { return WATCHDOG_MS; }
 
 void port_feed_watchdog(void) {
   WATCHDOG_LOCK = WATCHDOG_KEY;

@@ -136,6 +136,11 @@ export class Engine {
     return { files: files.map(({ path, base64 }) => ({ path, bytes: fromBase64(base64) })), notes };
   }
 
+  /** SCXML or XState as a YAML document, with what could not be carried over; `null` for other files. */
+  statechart(source: T.Source): { text: string; notes: string[] } | null {
+    return this.call("statechart", source);
+  }
+
   /** What replacing one automaton by another means for the running one. */
   change(before: T.Source, after: T.Source, options: T.ChangeOptions = {}): T.Change {
     return this.call("change", { before, after, ...options });

@@ -4,7 +4,7 @@ import MicroWasm
 /// The screen. The first app that draws owns it until it ends.
 extension Guest {
   func display(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
-    let (width, height) = (part.limits.screenWidth, part.limits.screenHeight)
+    let (width, height) = (part.panel?.width ?? part.limits.screenWidth, part.panel?.height ?? part.limits.screenHeight)
     switch native {
     case .display_get_width: return Int32(width)
     case .display_get_height: return Int32(height)
@@ -13,7 +13,13 @@ extension Guest {
       try call.put(UInt64(width), 4, at: call.uint(0))
       try call.put(UInt64(height), 4, at: call.uint(1))
     default:
+      guard part.panel?.isSending != true else {
+        wakeTime = board.now + 1
+        throw .retry
+      }
       var canvas = try takeScreen(width, height)
+      hasFlushed = native == .display_flush
+      if !hasFlushed { part.panel?.isStale = true }
       defer { store.charge(canvas.work) }
       try draw(native, call, on: &canvas)
     }

@@ -1,7 +1,7 @@
 import DeviceRuntime
 import MicroWasm
 
-/// GPIO, PWM, ADC and sensors. A pin or channel belongs to the first app that sets it up, until that ends.
+/// GPIO, PWM, ADC, I2C and sensors. A pin or channel belongs to the first app that sets it up, until that ends.
 extension Guest {
   private enum Flag {
     static var input: UInt8 { 1 }
@@ -19,7 +19,18 @@ extension Guest {
   }
 
   @inline(never) private func isTaken(pin: Int) -> Bool {
-    part.apps.contains { $0 !== app && $0.guest?.flags(of: pin) ?? 0 != 0 }
+    isTaken(.pin(pin))
+  }
+
+  private func isTaken(_ line: HardwareLine) -> Bool {
+    !uses(line) && (part.device.boundLines.contains(line) || part.user(of: line) != nil)
+  }
+
+  func uses(_ line: HardwareLine) -> Bool {
+    switch line {
+    case .pin(let pin): flags(of: pin) != 0
+    case .pulses(let channel): pulseChannels >> channel & 1 == 1
+    }
   }
 
   /// `gpio_read` and `gpio_write`.
@@ -41,7 +52,7 @@ extension Guest {
     store.charge(1000)
     switch native {
     case .gpio_configure: try configure(number, call.uint(1))
-    case .sensor_read: return number < 0 ? .min : peripherals.readSensor(channel: number) ?? .min
+    case .sensor_read: return number < 0 ? .min : part.device.readSensor(channel: number) ?? .min
     case .adc_read, .adc_read_mv:
       guard number >= 0 else { throw .invalid }
       guard let value = peripherals.readAnalog(channel: number) else { throw .noDevice }
@@ -49,7 +60,7 @@ extension Guest {
     default:
       guard number >= 0, number < 32 else { throw .invalid }
       let bit: UInt32 = 1 << UInt32(number)
-      guard !part.apps.contains(where: { $0 !== app && ($0.guest?.pulseChannels ?? 0) & bit != 0 }) else { throw .busy }
+      guard !isTaken(.pulses(channel: number)) else { throw .busy }
       let (hertz, percent) = native == .pwm_set ? (Int(call.int(1)), Int(call.int(2))) : (0, 0)
       guard
         native == .pwm_set
@@ -70,14 +81,36 @@ extension Guest {
       !has(Flag.activeLow | Flag.activeHigh)
     else { throw .invalid }
     guard peripherals.pinCount > 0 else { throw .noDevice }
-    guard pin >= 0, pin < peripherals.pinCount else { throw .invalid }
+    guard peripherals.has(pin: pin) else { throw .invalid }
     guard !isTaken(pin: pin) else { throw .busy }
     let mode: PinMode =
       has(Flag.output) ? .output : has(Flag.pullUp) ? .inputPullUp : has(Flag.pullDown) ? .inputPullDown : .input
-    guard peripherals.configure(pin: pin, as: mode) else { throw .io }
+    let isHigh = has(Flag.initiallyHigh) != has(Flag.activeLow)
+    guard mode == .output ? peripherals.drive(pin: pin, isHigh) : peripherals.configure(pin: pin, as: mode) else {
+      throw .io
+    }
     while pins.count <= pin { pins.append(0) }
     pins[pin] = flags
-    if mode == .output { _ = peripherals.write(pin: pin, has(Flag.initiallyHigh) != has(Flag.activeLow)) }
+  }
+
+  func i2c(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
+    let buffer = try call.buffer(3)
+    guard call.int(0) == 0, peripherals.hasI2C else { throw .noDevice }
+    guard call.uint(1) <= 0x7F, call.uint(2) <= 0xFF, (1...256).contains(buffer.count) else { throw .invalid }
+    let address = UInt8(call.uint(1))
+    guard !part.apps.contains(where: { $0 !== app && $0.guest?.i2cAddresses.contains(address) == true }) else {
+      throw .busy
+    }
+    // A transfer takes milliseconds.
+    yield()
+    let isRead = native == .i2c_read_reg
+    let sent = [UInt8(call.uint(2))] + (isRead ? [] : Array(buffer))
+    guard let answer = peripherals.transferI2C(address: address, sent, reading: isRead ? buffer.count : 0) else {
+      throw .io
+    }
+    if !i2cAddresses.contains(address) { i2cAddresses.append(address) }
+    buffer.fill(with: answer)
+    return Int32(answer.count)
   }
 
   /// An app that has ended drives nothing.

@@ -24,8 +24,8 @@ extension AutomataPart {
     return outcome
   }
 
-  func readConnections(of automaton: LoadedAutomaton) {
-    var reader = ByteReader((try? device.files.read(Self.file(automaton.slot, .connections))) ?? [])
+  func readConnections(of automaton: LoadedAutomaton) throws(StorageError) {
+    var reader = ByteReader(try device.readFile(Self.file(automaton.slot, .connections)) ?? [])
     guard (try? reader.u32()) == automaton.run, let encoded = try? reader.take(reader.remaining) else { return }
     automaton.connections = LocalConnection.decode(encoded) ?? []
   }

@@ -10,14 +10,17 @@ public final class AutomataPart: DevicePart {
   private static var roundInterval: UInt64 { 10 }
 
   let device: Device
-  private(set) var automata: [LoadedAutomaton] = []
+  private(set) var automata: [LoadedAutomaton] = [] {
+    didSet { device.boundLines = automata.flatMap { $0.bound.lines } }
+  }
   /// The chunks of version 1 so far.
   var chunks: LoadAssembler
   /// What an unfinished transfer has brought.
   fileprivate var received: (sha256: [UInt8], bytes: [UInt8]) = ([], [])
   /// Files that this firmware cannot run; a new automaton may take their place.
   private var unreadable: [(slot: Int, problem: [UInt8])] = []
-  private var hasReadFlash = false
+  /// When to read the flash; `nil` once it has been read. Until then nothing is loaded, which would overwrite what is there.
+  private var readAt: UInt64? = 0
   private var telemetryAt: UInt64 = 0
 
   public init(_ device: Device) {
@@ -35,8 +38,11 @@ public final class AutomataPart: DevicePart {
     return [DataItem.Member(named: "automata", .list(items)), DataItem.Member(named: "automatonSetup", .bool(true))]
   }
 
+  private static var flashProblem: [UInt8] { .text("the automata cannot be read from flash") }
+
   public var problems: [[UInt8]] {
-    unreadable.map { $0.problem } + automata.flatMap { $0.portProblems }
+    if readAt ?? 0 > 0 { return [Self.flashProblem] }
+    return unreadable.map { $0.problem } + automata.flatMap { $0.portProblems }
       + automata.filter { $0.engine.execution == .error }.map { .text("automaton % has failed", $0.name) }
   }
 
@@ -50,7 +56,8 @@ public final class AutomataPart: DevicePart {
   public func advance(now: UInt64) -> UInt64? {
     // A tick would uncover the outputs that were made safe.
     guard !device.isHalted else { return nil }
-    if !hasReadFlash { readFlash() }
+    if let time = readAt, now >= time { readAt = (try? readFlash()) == nil ? now + 1000 : nil }
+    if let readAt { return readAt }
     for automaton in automata { automaton.advance() }
     carryConnections()
     var deadline = UInt64.max
@@ -109,6 +116,7 @@ public final class AutomataPart: DevicePart {
 
   /// Replaces the automaton of the same name or run, if there is one. After a refusal, that one runs on.
   func load(_ stored: StoredAutomaton, keepsVariables: Bool) throws(StoredAutomaton.Refusal) -> LoadedAutomaton {
+    guard readAt == nil else { throw .init(code: .invalidState, reason: Self.flashProblem) }
     let compiled = try stored.compile()
     var stored = stored
     if stored.name.isEmpty { stored.name = compiled.name }
@@ -124,19 +132,28 @@ public final class AutomataPart: DevicePart {
       guard let variable = automaton.bound.conflict(with: other.bound) else { continue }
       throw .init(code: .invalidState, reason: .text("%: automaton % uses that pin", variable, other.name))
     }
-    if case .failed(let code, let reason) = device.writeFile(Self.file(slot), stored.encoded) {
-      throw .init(code: code, reason: reason)
+    for line in automaton.bound.lines {
+      for part in device.parts {
+        if let user = part.user(of: line) {
+          throw .init(code: .invalidState, reason: .text("% uses one of its pins", user))
+        }
+      }
     }
-    unreadable.removeAll { $0.slot == slot }
     if keepsVariables, let old = replaced.first { automaton.keepVariables(of: old) }
+    var outcome = automaton.stageValues()
+    if case .done = outcome { outcome = device.writeFile(Self.file(slot), stored.encoded) }
+    if case .failed(let code, let reason) = outcome { throw .init(code: code, reason: reason) }
+    unreadable.removeAll { $0.slot == slot }
     for old in replaced {
       if old.slot == slot { retire(old) } else { _ = unload(old) }
     }
     if keepsVariables, let old = replaced.first { automaton.keepPins(of: old) }
     automata.append(automaton)
     _ = device.keep(Self.file(slot), nil)
-    removeCompanions(of: slot)
+    remove([.values, .connections], of: slot)
     automaton.saveValues()
+    // If that has failed, the staged values are the only ones.
+    if device.files.size(of: Self.file(slot, .values)) != nil { remove([.nextValues], of: slot) }
     device.describedChanged(self)
     if stored.starts { automaton.begin(.running) }
     return automaton
@@ -146,7 +163,7 @@ public final class AutomataPart: DevicePart {
     let outcome = device.removeFile(Self.file(automaton.slot))
     guard case .done = outcome else { return outcome }
     retire(automaton)
-    removeCompanions(of: automaton.slot)
+    remove([.values, .nextValues, .connections], of: automaton.slot)
     device.describedChanged(self)
     return outcome
   }
@@ -157,8 +174,8 @@ public final class AutomataPart: DevicePart {
     automata.removeAll { $0 === automaton }
   }
 
-  private func removeCompanions(of slot: Int) {
-    for companion in [Companion.values, .connections] { _ = device.removeFile(Self.file(slot, companion)) }
+  private func remove(_ companions: [Companion], of slot: Int) {
+    for companion in companions { _ = device.removeFile(Self.file(slot, companion)) }
   }
 
   /// Notes whether it was told to run, for the time after a reset.
@@ -167,37 +184,38 @@ public final class AutomataPart: DevicePart {
     _ = device.keep(Self.file(automaton.slot), [wanted.rawValue])
   }
 
-  private func readFlash() {
-    hasReadFlash = true
+  private func readFlash() throws(StorageError) {
+    var found: [LoadedAutomaton] = []
     var wanted: [ExecutionState] = []
+    unreadable = []
     for slot in 0..<device.board.traits.automataMax {
-      guard let stored = (try? device.files.read(Self.file(slot))).flatMap({ StoredAutomaton(encoded: $0) }) else {
+      guard let stored = try device.readFile(Self.file(slot)).flatMap({ StoredAutomaton(encoded: $0) }) else {
         continue
       }
       do throws(StoredAutomaton.Refusal) {
-        let automaton = try LoadedAutomaton(stored, try stored.compile(), slot: slot, on: device)
-        readConnections(of: automaton)
-        automata.append(automaton)
-        let told = device.kept(Self.file(slot))?.first.flatMap {
-          ExecutionState(rawValue: $0)
-        }
+        found.append(try LoadedAutomaton(stored, try stored.compile(), slot: slot, on: device))
+        let told = device.kept(Self.file(slot))?.first.flatMap { ExecutionState(rawValue: $0) }
         wanted.append(told ?? (stored.starts ? .running : .loaded))
       } catch {
         unreadable.append((slot, .text("automaton % cannot be loaded: %", stored.name, error.reason)))
       }
     }
-    for (automaton, execution) in zip(automata, wanted) {
-      automaton.restoreValues(beside: automata)
-      if !device.isInSafeMode { automaton.begin(execution) }
+    for automaton in found {
+      try readConnections(of: automaton)
+      try automaton.restoreValues(beside: found)
     }
+    automata = found
+    for (automaton, execution) in zip(automata, wanted) where !device.isInSafeMode { automaton.begin(execution) }
+    device.describedChanged(self)
   }
 
   /// The files beside that of an automaton. Each begins with the run that it belongs to.
-  enum Companion { case values, connections }
+  enum Companion { case values, nextValues, connections }
 
   /// The name of an automaton's file, and of the entry that tells whether it runs.
   static func file(_ slot: Int, _ companion: Companion? = nil) -> [UInt8] {
-    let suffix: StaticString = companion == nil ? "" : companion == .values ? ".values" : ".connections"
+    let suffix: StaticString =
+      companion == nil ? "" : companion == .values ? ".values" : companion == .nextValues ? ".next" : ".connections"
     return .text("sys.automaton.%%", .digits(slot), .text(suffix))
   }
 }

@@ -14,26 +14,38 @@ final class BoundPorts {
     var isFailing = false
   }
 
-  private let peripherals: Peripherals
+  private let device: Device
+  private var peripherals: Peripherals { device.board.peripherals }
   private var ports: [Port] = []
 
   /// Does not touch the hardware yet.
-  init(_ bindings: [PortBinding], of automaton: CompiledAutomaton, on peripherals: Peripherals)
+  init(_ bindings: [PortBinding], of automaton: CompiledAutomaton, on device: Device)
     throws(StoredAutomaton.Refusal)
   {
-    self.peripherals = peripherals
+    self.device = device
     for binding in bindings {
       guard binding.variable < automaton.variables.count else { throw .init(reason: .text("setup is not valid")) }
       let variable = automaton.variables[binding.variable]
-      guard !binding.isPin || binding.number < peripherals.pinCount else {
+      guard !binding.isPin || peripherals.has(pin: binding.number) else {
         throw .init(
           code: .unsupported, reason: .text("%: the board has no pin %", variable.name, .digits(binding.number)))
+      }
+      guard binding.chip == nil || peripherals.hasI2C else {
+        throw .init(code: .unsupported, reason: .text("%: the board has no I2C bus", variable.name))
       }
       ports.append(Port(binding: binding, variable: variable.name, isInput: variable.direction == .input))
     }
   }
 
   var bindings: [PortBinding] { ports.map { $0.binding } }
+
+  var lines: [HardwareLine] {
+    var lines: [HardwareLine] = []
+    for binding in bindings where binding.isPin || binding.kind == .pulses {
+      lines.append(binding.isPin ? .pin(binding.number) : .pulses(channel: binding.number))
+    }
+    return lines
+  }
 
   func contains(_ variable: Int) -> Bool { ports.contains { $0.binding.variable == variable } }
 
@@ -79,9 +91,15 @@ final class BoundPorts {
       guard !setsUp || peripherals.configure(pin: binding.number, as: mode) else { return nil }
       return peripherals.read(pin: binding.number).map { .bool($0 != binding.isInverted) }
     case .analog: return peripherals.readAnalog(channel: binding.number).map { .int64(Int64($0) * 3300 / 4095) }
-    case .sensor: return peripherals.readSensor(channel: binding.number).map { .float64(Double($0) / 1000) }
+    case .sensor:
+      return device.readSensor(channel: binding.number, of: binding.chip).map { .float64(Double($0) / 1000) }
     case .pulses: return nil
     }
+  }
+
+  /// A reading does not fit its variable.
+  func noteFailure(of variable: Int) {
+    for index in ports.indices where ports[index].binding.variable == variable { ports[index].isFailing = true }
   }
 
   // MARK: Outputs
@@ -106,13 +124,5 @@ final class BoundPorts {
     let share = number > 0 ? min(number, 1) : 0
     let duty = Int((binding.isInverted ? 1 - share : share) * 0xFFFF + 0.5)
     return peripherals.setPulses(channel: binding.number, hertz: Int(clamping: binding.rate), duty: duty)
-  }
-}
-
-extension Peripherals {
-  /// Makes a pin an output with this level. The level is set first too, so that the pin never shows the other one.
-  func drive(pin: Int, _ isHigh: Bool) -> Bool {
-    _ = write(pin: pin, isHigh)
-    return configure(pin: pin, as: .output) && write(pin: pin, isHigh)
   }
 }

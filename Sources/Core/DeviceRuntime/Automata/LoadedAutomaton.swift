@@ -2,6 +2,7 @@ import Automata
 import Bytes
 import DataItems
 import DeviceProtocol
+import Flash
 import Script
 
 /// One automaton on a device: its engine, its clock, and its events as messages.
@@ -43,12 +44,12 @@ final class LoadedAutomaton {
   init(_ stored: StoredAutomaton, _ automaton: CompiledAutomaton, slot: Int, on device: Device)
     throws(StoredAutomaton.Refusal)
   {
-    bound = try BoundPorts(stored.setup.bindings, of: automaton, on: device.board.peripherals)
+    bound = try BoundPorts(stored.setup.bindings, of: automaton, on: device)
     (run, self.slot, self.device) = (stored.run, slot, device)
     name = stored.name
     sha256 = SHA256.digest(stored.bytes)
     tickLength = Int64(stored.tick)
-    hardware = ScriptHardware(device.board.peripherals)
+    hardware = ScriptHardware(device)
     let traits = device.board.traits
     let budget = Budget(
       instructions: min(100_000, traits.tickInstructionsMax), memory: traits.scriptBytesMax,
@@ -62,7 +63,7 @@ final class LoadedAutomaton {
     // A server of version 1 expects the initial values after a reset.
     let variables =
       stored.setup.retained ?? (device.speaksVersion1 ? [] : RetainedValues.defaults(of: automaton, besides: bound))
-    retained = RetainedValues(variables, of: engine, run: run, file: AutomataPart.file(slot, .values), on: device)
+    retained = RetainedValues(variables, of: engine, run: run, slot: slot, on: device)
   }
 
   var time: Int64 { Int64(device.now) &+ clockOffset }
@@ -74,17 +75,18 @@ final class LoadedAutomaton {
   }
 
   /// - Parameter neighbours: the other automata on the device.
-  func restoreValues(beside neighbours: [LoadedAutomaton]) {
+  func restoreValues(beside neighbours: [LoadedAutomaton]) throws(StorageError) {
     // A reading from elsewhere may not be renewed for a long time.
     let remote = connections.filter { connection in
       retainsByDefault && !neighbours.contains { $0.name == connection.source }
     }
     // Its clock goes on from there, since the values may hold results of `now()`.
-    guard let time = retained.restore(into: engine, except: remote.map { $0.input }) else { return }
+    guard let time = try retained.restore(into: engine, except: remote.map { $0.input }) else { return }
     clockOffset = time &- Int64(device.now)
   }
 
   func saveValues() { retained.save(engine) }
+  func stageValues() -> Outcome { retained.stage(engine) }
 
   // MARK: Running
 
@@ -143,7 +145,7 @@ final class LoadedAutomaton {
       let present = engine.value(binding.variable)
       // A pin is read often, and only its changes are news.
       guard !binding.isPin || value.converted(to: present.type)?.isSame(present) != true else { continue }
-      try? take(value, at: binding.variable)
+      if (try? take(value, at: binding.variable)) == nil { bound.noteFailure(of: binding.variable) }
     }
   }
 

@@ -1,5 +1,6 @@
 import Automata
 import Bytes
+import DataItems
 import DeviceProtocol
 import Flash
 
@@ -30,7 +31,7 @@ struct RetainedValues {
   }
 
   private let device: Device
-  private let file: [UInt8]
+  private let slot: Int
   private let run: UInt32
   private let variables: [Int]
   /// What a reset would bring back.
@@ -38,9 +39,9 @@ struct RetainedValues {
   private var setPoints = Bucket()
   private var others = Bucket()
 
-  init(_ variables: [Int], of engine: Engine, run: UInt32, file: [UInt8], on device: Device) {
+  init(_ variables: [Int], of engine: Engine, run: UInt32, slot: Int, on device: Device) {
     self.device = device
-    self.file = file
+    self.slot = slot
     self.run = run
     self.variables = variables.filter { $0 < engine.automaton.variables.count }
     stored = self.variables.map { engine.ownValue($0) }
@@ -59,16 +60,24 @@ struct RetainedValues {
   }
 
   /// - Returns: the engine's time when they were written; `nil` if there are none.
-  mutating func restore(into engine: Engine, except skipped: [Name]) -> Int64? {
-    var reader = ByteReader((try? device.files.read(file)) ?? [])
-    guard (try? reader.u32()) == run, let time = try? reader.i64() else { return nil }
+  mutating func restore(into engine: Engine, except skipped: [Name]) throws(StorageError) -> Int64? {
+    for companion in [AutomataPart.Companion.values, .nextValues] {
+      var reader = ByteReader(try device.readFile(AutomataPart.file(slot, companion)) ?? [])
+      guard (try? reader.u32()) == run, let time = try? reader.i64() else { continue }
+      take(&reader, into: engine, at: time, except: skipped)
+      // The next update stages its own values there.
+      if companion == .nextValues { save(engine) } else { stored = variables.map { engine.ownValue($0) } }
+      return time
+    }
+    return nil
+  }
+
+  private func take(_ reader: inout ByteReader, into engine: Engine, at time: Int64, except skipped: [Name]) {
     for variable in variables {
       guard let value = try? reader.longValue() else { break }
       if skipped.contains(engine.automaton.variables[variable].name) { continue }
       try? engine.apply(.keep(variable: variable, value), at: time)
     }
-    stored = variables.map { engine.ownValue($0) }
-    return time
   }
 
   /// When changed values are to be written.
@@ -90,16 +99,26 @@ struct RetainedValues {
   mutating func save(_ engine: Engine) {
     setPoints.noteWrite(at: device.now)
     others.noteWrite(at: device.now)
-    guard zip(variables, stored).contains(where: { !$1.isSame(engine.ownValue($0)) }) else { return }
-    let values = variables.map { engine.ownValue($0) }
+    guard hasChanged(engine) else { return }
+    if case .failed(_, let reason) = write(engine, to: .values) {
+      device.log(.error, source: engine.automaton.name, .text("cannot store the retained values: %", reason))
+    } else {
+      stored = variables.map { engine.ownValue($0) }
+    }
+  }
+
+  /// For a new version, before it replaces the old one in flash: then a power cut finds the values of either.
+  func stage(_ engine: Engine) -> Outcome { hasChanged(engine) ? write(engine, to: .nextValues) : .done([:]) }
+
+  private func hasChanged(_ engine: Engine) -> Bool {
+    zip(variables, stored).contains { !$1.isSame(engine.ownValue($0)) }
+  }
+
+  private func write(_ engine: Engine, to companion: AutomataPart.Companion) -> Outcome {
     var writer = ByteWriter()
     writer.put(run)
     writer.put(engine.now)
-    for value in values { writer.put(long: value) }
-    if case .failed(_, let reason) = device.writeFile(file, writer.bytes) {
-      device.log(.error, source: engine.automaton.name, .text("cannot store the retained values: %", reason))
-    } else {
-      stored = values
-    }
+    for variable in variables { writer.put(long: engine.ownValue(variable)) }
+    return device.writeFile(AutomataPart.file(slot, companion), writer.bytes)
   }
 }

@@ -15,23 +15,27 @@ final class ScriptHardware: Hardware {
     var duty = 0
   }
 
+  private let device: Device
   private let peripherals: Peripherals
   private var attached: [PulseChannel] = []
   /// The pins that scripts use as outputs; without a level if they have not written one since the start.
   private var outputs: [(pin: Int, isHigh: Bool?)] = []
   private var voltages: [(channel: Int, value: Int)] = []
 
-  init(_ peripherals: Peripherals) { self.peripherals = peripherals }
+  init(_ device: Device) {
+    self.device = device
+    peripherals = device.board.peripherals
+  }
 
   var isReleased = true {
     didSet {
       guard isReleased != oldValue else { return }
-      for (pin, isHigh) in outputs {
+      for (pin, isHigh) in outputs where !device.boundLines.contains(.pin(pin)) {
         // Some pins, such as those of LEDs, cannot be inputs.
         if isReleased, !peripherals.configure(pin: pin, as: .input) { _ = peripherals.write(pin: pin, false) }
         if !isReleased, let isHigh { _ = peripherals.drive(pin: pin, isHigh) }
       }
-      for channel in attached { _ = show(channel) }
+      for channel in attached where !device.boundLines.contains(.pulses(channel: channel.number)) { _ = show(channel) }
       for (channel, value) in voltages { _ = peripherals.writeAnalog(channel: channel, isReleased ? 0 : value) }
     }
   }
@@ -60,7 +64,7 @@ final class ScriptHardware: Hardware {
 
   private func setUp(pin: Int, as mode: PinMode) -> Bool {
     let isDeferred = isReleased && mode == .output
-    guard isDeferred ? pin < peripherals.pinCount : peripherals.configure(pin: pin, as: mode) else { return false }
+    guard isDeferred ? peripherals.has(pin: pin) : peripherals.configure(pin: pin, as: mode) else { return false }
     if mode != .output {
       outputs.removeAll { $0.pin == pin }
     } else if !outputs.contains(where: { $0.pin == pin }) {
@@ -72,7 +76,7 @@ final class ScriptHardware: Hardware {
   private func write(pin: Int, _ isHigh: Bool) -> Bool {
     let index = outputs.firstIndex { $0.pin == pin }
     if isReleased {
-      guard pin < peripherals.pinCount else { return false }
+      guard peripherals.has(pin: pin) else { return false }
     } else if let index, outputs[index].isHigh == nil {
       guard peripherals.drive(pin: pin, isHigh) else { return false }
     } else {
@@ -85,6 +89,12 @@ final class ScriptHardware: Hardware {
   override func call(_ function: Function, _ call: borrowing HostCall) throws(HostError) {
     if function == .i2cOpen || function == .i2cScan { throw HostError("hardware service unavailable") }
     let number = try whole(call[0])
+    let isPin = function == .gpioMode || function == .gpioWrite
+    if isPin || function == .pwmAttach || function == .pwmWrite,
+      device.boundLines.contains(isPin ? .pin(number) : .pulses(channel: number))
+    {
+      throw HostError(message: .text("% % is bound by spec.io", .text(isPin ? "pin" : "PWM channel"), .digits(number)))
+    }
     switch function {
     case .gpioMode:
       guard let mode = PinMode(name: call.text(1)) else {
@@ -135,7 +145,7 @@ final class ScriptHardware: Hardware {
   override func invoke(component: Name, method: Int, _ call: borrowing HostCall, first: Int) throws(HostError) {
     let isTemperature = component.spells("board_temp")
     let channel = isTemperature ? 13 : try whole(call[first])
-    let reading = peripherals.readSensor(channel: channel)
+    let reading = isTemperature ? peripherals.readSensor(channel: channel) : device.readSensor(channel: channel)
     if isTemperature, method == 0 { return call.give(.boolean(reading != nil)) }
     guard let reading else { throw missing("sensor", channel) }
     call.give(method == 2 ? .integer(Int64(reading)) : .float(Double(reading) / 1000))

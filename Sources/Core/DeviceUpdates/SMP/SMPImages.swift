@@ -164,7 +164,7 @@ extension SMPError {
     case .tooLarge: self.init(.invalid, error.reason, groupCode: 30)
     case .malformed, .wrongDigest, .malformedDelta, .corruptTransfer: self.init(.corrupt, error.reason)
     case .wrongLength, .wrongBase: self.init(.invalid, error.reason)
-    case .unsupported: self.init(.unsupported, error.reason)
+    case .unsupported, .wrongBoard: self.init(.unsupported, error.reason)
     case .notTrusted, .noKeys, .tooOld: self.init(.denied, error.reason)
     case .busy: self.init(.busy, error.reason)
     case .onTrial, .notOnTrial, .noPreviousImage, .nothingReady, .notReceiving: self.init(.badState, error.reason)

@@ -106,6 +106,7 @@ public enum WASIErrno {
     case 14: 21  // EFAULT
     case 16: 10  // EBUSY
     case 17: 20  // EEXIST
+    case 18: notCapable  // EXDEV, as from openat2 with RESOLVE_BENEATH
     case 19: 43  // ENODEV
     case 20: 54  // ENOTDIR
     case 21: 31  // EISDIR

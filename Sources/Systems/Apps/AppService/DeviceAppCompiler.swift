@@ -4,6 +4,7 @@ import AppsSchema
 import Artifacts
 import Bytes
 import Control
+import DataItems
 import JSON
 import Model
 import Wiring
@@ -48,6 +49,13 @@ struct DeviceAppCompiler: AppCompiler {
       module: image.module, capabilities: granted.mask, memory: quotas?.memory.map { Int($0) },
       storage: quotas?.storage.map { Int($0) }, starts: spec.isAutostarted, details: details.object)
     placed.environment = spec.environment
+    if granted.contains(.network) {
+      let policy = image.manifest.network
+      placed.networkPolicy = [
+        "deny_all": .bool(policy.deniesAll), "allowed_hosts": .list(policy.hosts.map { .text(Array($0.utf8)) }),
+        "allowed_ports": .list(policy.ports.map { .integer(Int64($0)) }),
+      ]
+    }
     return placed
   }
 }

@@ -23,6 +23,8 @@ enum NativeError: Error {
   static let fault = NativeError.errno(14)
   static let busy = NativeError.errno(16)
   static let exists = NativeError.errno(17)
+  /// Only for WASI: a path leaves its folder, or the descriptor of a folder lacks the right.
+  static let notCapable = NativeError.errno(18)
   static let noDevice = NativeError.errno(19)
   static let notDirectory = NativeError.errno(20)
   static let isDirectory = NativeError.errno(21)

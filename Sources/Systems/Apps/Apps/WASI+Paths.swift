@@ -23,8 +23,9 @@ extension NativeLibrary {
     }
     wasi("path_rename") { (call) throws(NativeError) in
       let newFolder = try call.folder(3, .renameTo)
-      let newPath = try call.path(4)
+      let (newPath, namesFolder) = try call.path(4, in: newFolder)
       return try call.atPath(0, 1, .renameFrom) { (files, folder, path) throws(NativeError) in
+        if namesFolder, try !files.status(of: path, from: folder).isFolder { throw .notDirectory }
         try files.rename(path, from: folder, to: newPath, in: newFolder)
       }
     }
@@ -54,13 +55,49 @@ extension NativeLibrary {
 }
 
 extension HostCall where Host == AppHost {
+  /// The path whose address and length are the arguments `index` and `index + 1`, without `..`. An app has no links, so `..`
+  /// undoes the name before it.
+  fileprivate borrowing func path(_ index: Int, in folder: Int32?) throws(NativeError) -> (
+    text: String, namesFolder: Bool
+  ) {
+    if uint(index + 1) > NativeLibrary.textBytesMax { throw .nameTooLong }
+    guard let written = String(validating: try bytes(index), as: UTF8.self) else { throw .notText }
+    if written.isEmpty { throw .notFound }
+    if written.utf8.first == UInt8(ascii: "/") { throw .notCapable }
+    let names = written.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map {
+      String(Substring($0))
+    }
+    var parts = ["."]
+    // What stands before a slash must be a folder, which the kernel checks unless the rest is dropped.
+    func requireFolder() throws(NativeError) {
+      let text = parts.joined(separator: "/")
+      guard try withFiles({ (files) throws(NativeError) in try files.status(of: text, from: folder) }).isFolder else {
+        throw .notDirectory
+      }
+    }
+    for name in names where !name.isEmpty && name != "." {
+      guard name == ".." else {
+        parts.append(name)
+        continue
+      }
+      guard parts.count > 1 else { throw .notCapable }
+      try requireFolder()
+      parts.removeLast()
+    }
+    let namesFolder = names.last == "" || names.last == "."
+    do throws(NativeError) { if namesFolder, parts.count > 1 { try requireFolder() } } catch {
+      guard case .errno(ENOENT) = error else { throw error }
+    }
+    return (parts.count == 1 ? "." : parts.dropFirst().joined(separator: "/"), namesFolder)
+  }
+
   /// Runs an operation on the path in argument `path`, relative to the folder in argument `folder`.
   fileprivate borrowing func atPath(
     _ folder: Int, _ path: Int, _ right: WASIRights,
     _ body: (AppFiles, Int32?, String) throws(NativeError) -> Void
   ) throws(NativeError) -> Int32 {
     let base = try self.folder(folder, right)
-    let text = try self.path(path)
+    let text = try self.path(path, in: base).text
     try withFiles { (files) throws(NativeError) in try body(files, base, text) }
     return WASIErrno.success
   }
@@ -74,7 +111,8 @@ extension HostCall where Host == AppHost {
     if ways & 8 != 0 { needed.insert(.pathSize) }
     let base = try descriptor(0, needed)
     guard case .folder(let folder) = base.target else { throw .notDirectory }
-    let path = try path(2)
+    let (path, namesFolder) = try path(2, in: folder)
+    if namesFolder, ways & 3 == 1 { throw .isDirectory }
     let wanted = WASIRights(rawValue: UInt64(bitPattern: long(5)))
     guard ways <= 15, let bits = UInt16(exactly: uint(7)), WASIFlags(rawValue: bits).isSubset(of: .all) else {
       throw .invalid
@@ -83,7 +121,7 @@ extension HostCall where Host == AppHost {
     let access = Self.access(ways: ways, wanted, flags)
     // OFLAGS_DIRECTORY; folders are never opened for writing.
     let isFolder = ways & 2 != 0
-    if isFolder ? ways & 9 != 0 : access.contains(.truncate) && !access.contains(.write) { throw .invalid }
+    if isFolder, ways & 9 != 0 { throw .invalid }
     let changes = !isFolder && !access.isDisjoint(with: .changes)
     if access.contains(.read) || isFolder { try require(NativeLibrary.wasiReading) }
     if changes { try require(NativeLibrary.wasiWriting) }
@@ -91,7 +129,9 @@ extension HostCall where Host == AppHost {
     var opensFolder = isFolder
     let handle = try takeHandle { (files) throws(NativeError) in
       if isFolder { return try files.openFolder(path, from: folder, .wasi) }
-      do throws(NativeError) { return try files.open(path, from: folder, access, .wasi) } catch {
+      // Truncating is a right of the folder, and gives the descriptor none to write.
+      let opening = access.contains(.truncate) ? access.union(.write) : access
+      do throws(NativeError) { return try files.open(path, from: folder, opening, .wasi) } catch {
         // A folder can be opened without that flag to list it.
         guard case .errno(EISDIR) = error, !changes else { throw error }
         opensFolder = true

@@ -128,14 +128,6 @@ extension HostCall where Host == AppHost {
     return handle
   }
 
-  /// The path whose address and length are the arguments `index` and `index + 1`.
-  borrowing func path(_ index: Int) throws(NativeError) -> String {
-    if uint(index + 1) > NativeLibrary.textBytesMax { throw .nameTooLong }
-    guard let path = String(validating: try bytes(index), as: UTF8.self) else { throw .notText }
-    if path.isEmpty { throw .notFound }
-    return path
-  }
-
   /// Access to the buffers in the list whose address and count are the arguments `index` and `index + 1`.
   borrowing func withBuffers<Answer>(
     _ index: Int, _ body: ([iovec]) throws(NativeError) -> Answer

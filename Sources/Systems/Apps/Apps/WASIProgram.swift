@@ -84,6 +84,7 @@ struct WASIDescriptor {
   func refusal(of right: WASIRights) -> NativeError {
     switch target {
     case .folder where !right.isDisjoint(with: [.read, .write]): .isDirectory
+    case .folder where right.isSubset(of: .ofFolder): .notCapable
     case .input, .output: right.isDisjoint(with: [.seek, .tell]) ? .badHandle : .noSeek
     case .file where !right.isDisjoint(with: .ofFolder.subtracting(.ofFile)): .notDirectory
     default: .badHandle

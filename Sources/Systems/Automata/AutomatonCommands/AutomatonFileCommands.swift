@@ -6,6 +6,7 @@ import AutomatonFiles
 import Glibc
 import JSON
 import Model
+import Statecharts
 
 /// Commands that check automaton files and convert between formats.
 enum AutomatonFileCommands {
@@ -74,7 +75,8 @@ enum AutomatonFileCommands {
     operands: [fileOperand]
   ) { arguments in
     try refusing {
-      let artifact = try load(arguments).artifact(format: arguments.value("format"), strips: arguments.flag("strip"))
+      let artifact = try load(nil, arguments).artifact(
+        format: arguments.value("format"), strips: arguments.flag("strip"))
       try write(artifact, to: arguments.value("output") ?? "-")
       return 0
     }
@@ -89,7 +91,7 @@ enum AutomatonFileCommands {
     operands: [Operand("FILE", "artifact, or - for standard input", completion: .files)]
   ) { arguments in
     try refusing {
-      try write(try load(arguments).decompiled(), to: arguments.value("output") ?? "-")
+      try write(try load(nil, arguments).decompiled(), to: arguments.value("output") ?? "-")
       return 0
     }
   }
@@ -104,8 +106,10 @@ enum AutomatonFileCommands {
       device, for firmware without a script compiler; device-names, for firmware with native code instead of scripts.
       The last two cannot be converted back: keep the source.
       An existing project keeps its other automata and the editor's data about this one.
+      It also reads SCXML, and machines of XState 4 and 5 in JSON, and lists what it could not carry over.
 
       examples:
+        aether automaton convert door.scxml --output door.yaml
         aether automaton convert door.aeth -o yaml
         aether automaton convert thermostat.yaml -o folder --output thermostat/
         aether automaton convert thermostat.yaml -o device --output thermostat.device
@@ -123,8 +127,17 @@ enum AutomatonFileCommands {
     try refusing {
       let form = arguments.value("format") ?? "yaml"
       let output = arguments.value("output")
+      let path = arguments.operand("FILE") ?? "-"
+      let bytes = try File.read(path) ?? []
+      let chart = try statechart(bytes, path)
+      if let chart, form == "yaml" {
+        try write(Array(chart.utf8), to: output ?? "-")
+        // What is wrong with it can be mended in the document.
+        printProblems(try AutomatonFile.load(Array(chart.utf8), file: output ?? "-").warnings)
+        return 0
+      }
       // When a project is written, --id names the automaton in the output, not in the input.
-      let conversion = try load(arguments, readsID: form != "project")
+      let conversion = try load(chart.map { Array($0.utf8) } ?? bytes, arguments, readsID: form != "project")
       switch form {
       case "folder":
         guard let folder = output else {
@@ -159,12 +172,19 @@ enum AutomatonFileCommands {
 
   // MARK: Reading and writing
 
-  /// The automaton in the operand FILE. Prints warnings to standard error.
-  private static func load(
-    _ arguments: ParsedArguments, readsID: Bool = true
-  ) throws -> Conversion {
+  /// The document that a file of SCXML or XState becomes. Prints its notes to standard error.
+  private static func statechart(_ bytes: [UInt8], _ path: String) throws(RefusedInput) -> String? {
+    do {
+      let chart = try ImportedStatechart.read(bytes, path: path)
+      for note in chart?.notes ?? [] { Output.error(Readable.plain(note)) }
+      return chart?.text
+    } catch { throw RefusedInput(text: Readable.plain("\(path) cannot be imported. \(error.text)")) }
+  }
+
+  /// The automaton in the operand FILE, which is read unless its bytes are given. Prints warnings to standard error.
+  private static func load(_ bytes: [UInt8]?, _ arguments: ParsedArguments, readsID: Bool = true) throws -> Conversion {
     let path = arguments.operand("FILE") ?? "-"
-    let bytes = try File.read(path) ?? []
+    let bytes = try bytes ?? File.read(path) ?? []
     let id = readsID && arguments.isGiven("id") ? arguments.value("id") : nil
     let conversion = try Conversion(bytes, path, id: id, access: .disk(folder: FileAccess.folder(of: path)))
     printProblems(conversion.loaded.warnings)

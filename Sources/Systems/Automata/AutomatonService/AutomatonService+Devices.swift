@@ -34,7 +34,8 @@ extension AutomatonSpec {
     // As initial values, inputs are there before the first script runs, and after a reset without the daemon.
     let inputs = try inputs(of: model)
     for input in inputs { model.variables[input.variable].initial = input.value }
-    do { _ = try CompiledAutomaton(model) } catch {
+    let compiled: CompiledAutomaton
+    do { compiled = try CompiledAutomaton(model) } catch {
       throw APIError(.invalid, "spec.source: \(error)", field: "spec.source")
     }
     let bare = model.withoutNotes()
@@ -50,6 +51,7 @@ extension AutomatonSpec {
     placed.inputs = inputs.map { ($0.name, $0.value) }
     placed.connections = connections(to: model)
     placed.setup = try setup(of: model)
+    placed.eventInputs = Set(model.variables.indices.filter(compiled.hearsWrites).map { model.variables[$0].name })
     let forms = AetheriumArtifacts(model)
     for profile in TargetProfile.all {
       let problems = profile.problems(in: model).map { model.text(of: $0) }

@@ -9,25 +9,16 @@ import Wiring
 
 extension AutomatonService: AutomatonPorts {
   public func port(_ address: PortAddress) async throws(APIError) -> PortState {
+    if let ports = try await placed(address) { return try await ports.port(address) }
     let (spec, index) = try await find(address)
-    let variable = spec.automaton.model.variables[index]
-    let type: PortState.ValueType
-    switch variable.type {
-    case .bool: type = .bool
-    case .int32, .int64: type = .integer
-    case .float32, .float64: type = .number
-    case .string, .binary: type = .text
-    case .void, .table: throw APIError(.notFound, "\(address.name) has a type without values that can be sent")
-    }
     guard let present = try? await host.status(spec.id).variables.first(where: { $0.name == address.name }) else {
       throw Self.absent(address)
     }
-    var port = PortState(type: type, value: present.value.json, safe: variable.safe?.json)
-    port.notesSilence = variable.silentAfter > 0
-    return port
+    return try PortState(spec.automaton.model.variables[index], value: present.value, json: \.json)
   }
 
   public func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {
+    if let ports = try await placed(address) { return try await ports.write(value, to: address, isNews: isNews) }
     let (spec, _) = try await find(address)
     let inputs = try HostedSpec.Input.read([address.name: value], of: spec.automaton.model, areInputs: true)
     do { _ = try await host.perform(.receive(inputs, isNews: isNews), on: spec.id) } catch {
@@ -37,6 +28,7 @@ extension AutomatonService: AutomatonPorts {
   }
 
   public func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON> {
+    if let ports = try await placed(address) { return try await ports.changes(of: address, buffered: buffered) }
     let (spec, _) = try await find(address)
     let filter = TraceFilter(kinds: address.isInput ? ["input", "keep"] : ["output"])
     guard let lines = try? await host.trace(of: spec.id, filter, tail: 0, follows: true) else {
@@ -58,28 +50,36 @@ extension AutomatonService: AutomatonPorts {
     }
   }
 
-  public func edits(of address: PortAddress) -> AsyncStream<Void> {
-    host.edits.signals(of: address.automaton, owner: address.owner)
+  /// From both the node and the devices, since the automaton may come to be on either.
+  public func edits(of address: PortAddress) async -> AsyncStream<Void> {
+    let own = host.edits.signals(of: address.automaton, owner: address.owner)
+    guard let others = await placements?.ports(of: address.owner).edits(of: address) else { return own }
+    return AsyncStream(bufferingPolicy: .bufferingNewest(1)) { signals in
+      let tasks = [own, others].map { source in Task { for await _ in source { signals.yield() } } }
+      signals.onTermination = { _ in for task in tasks { task.cancel() } }
+    }
   }
 
   public func halt() async { await host.halt() }
 
-  private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
-    guard
-      let resource = try? await store.get(
-        ResourceKey(owner: address.owner, kind: V1.Automaton.kind, name: address.automaton)),
-      let spec = await host.spec(of: resource.metadata.uid)
-    else { throw Self.absent(address) }
-    let (model, direction) = (spec.automaton.model, address.isInput ? Variable.Direction.input : .output)
-    guard let index = model.variable(named: Array(address.name.utf8)), model.variables[index].direction == direction
-    else {
-      let known = model.variables.filter { $0.direction == direction }.map { String(decoding: $0.name, as: UTF8.self) }
-      throw APIError(
-        .notFound,
-        "automaton \(address.automaton) has no \(address.isInput ? "input" : "output") \(address.name); it has: "
-          + (known.isEmpty ? "none" : known.prefix(40).joined(separator: ", ")))
+  private func resource(_ address: PortAddress) async -> Resource? {
+    try? await store.get(ResourceKey(owner: address.owner, kind: V1.Automaton.kind, name: address.automaton))
+  }
+
+  /// - Returns: `nil` unless the automaton is for devices.
+  private func placed(_ address: PortAddress) async throws(APIError) -> (any AutomatonPorts)? {
+    guard let resource = await resource(address) else { return nil }
+    guard resource.isPlaced || address.device == nil else {
+      throw APIError(.notFound, "automaton \(address.automaton) runs on the node; remove spec.device from the wire")
     }
-    return (spec, index)
+    return resource.isPlaced ? placements?.ports(of: address.owner) : nil
+  }
+
+  private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
+    guard let resource = await resource(address), let spec = await host.spec(of: resource.metadata.uid) else {
+      throw Self.absent(address)
+    }
+    return (spec, try address.variable(in: spec.automaton.model))
   }
 
   private static func absent(_ address: PortAddress) -> APIError {

@@ -35,7 +35,7 @@ public struct AutomatonService: Service {
   let host: AutomatonHost
   let store: ResourceStore
   public let staging: String
-  private let placements: (any Placements)?
+  let placements: (any Placements)?
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     var options = AutomatonHost.Options(directory: context.folders.state + "/automata")

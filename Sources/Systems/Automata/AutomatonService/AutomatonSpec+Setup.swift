@@ -70,17 +70,45 @@ extension AutomatonSpec {
       needs = (!isInput && fractions.contains(variable.type), "a float or double output", [.activeLow, .frequency])
     default:
       binding.kind = end == .analog ? .analog : .sensor
-      // Zephyr's channels.
-      if let sensor = item.sensor { binding.number = sensor == .temperature ? 13 : 16 }
-      needs = (isInput && (fractions + [.int32, .int64]).contains(variable.type), "a numeric input", [.every])
+      if let sensor = item.sensor {
+        binding.number =
+          sensor == .temperature
+          ? SensorChip.temperature : sensor == .humidity ? SensorChip.humidity : SensorChip.pressure
+        binding.chip = try chip(of: item, channel: binding.number, path: path)
+      }
+      needs = (
+        isInput && (fractions + [.int32, .int64]).contains(variable.type), "a numeric input",
+        end == .sensor ? [.every, .chip, .address] : [.every]
+      )
     }
     guard needs.fits else {
       throw .invalid(path + ".variable", "is \"\(item.variable)\"", accepted: "\(needs.words) for \(end)")
     }
-    for option in [Field.pull, .activeLow, .every, .frequency] where item.has(option) && !needs.options.contains(option)
-    {
+    for option in [Field.pull, .activeLow, .every, .frequency, .chip, .address]
+    where item.has(option) && !needs.options.contains(option) {
       throw .invalid("\(path).\(option)", "has no effect on an \(isInput ? "input" : "output") with \(end)")
     }
     return binding
+  }
+
+  private static func chip(of item: V1.Automaton.Spec.IoItem, channel: Int, path: String) throws(APIError)
+    -> SensorChip?
+  {
+    let model: SensorChip.Model
+    switch item.chip {
+    case .bme280?: model = .bme280
+    case .sht3x?: model = .sht3x
+    case .sht4x?: model = .sht4x
+    case .tmp102?: model = .tmp102
+    default:
+      guard item.address == nil else { throw .invalid(path + ".address", "has no effect without chip") }
+      return nil
+    }
+    let chip = SensorChip(model, address: item.address.map { UInt8(clamping: $0) })
+    guard chip.measures(channel) else {
+      let accepted = chip.measures(SensorChip.humidity) ? "temperature or humidity" : "temperature"
+      throw .invalid(path + ".sensor", "is not measured by \(model)", accepted: accepted)
+    }
+    return chip
   }
 }

@@ -28,6 +28,8 @@ class HostedBoard: Board, @unchecked Sendable {
   private var isSwitchedOff = false
 
   init(_ traits: BoardTraits, flash: any Flash, peripherals: Peripherals, ways: LinkWays, loop: EventLoop) {
+    var traits = traits
+    traits.layout.board = traits.name
     self.traits = traits
     self.flash = flash
     self.peripherals = peripherals

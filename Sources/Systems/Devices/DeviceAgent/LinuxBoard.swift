@@ -29,13 +29,13 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
   private let folder: String
   private var watchdogFedAt = MonotonicInstant(nanoseconds: 0)
 
-  init(folder: String, flash: FileFlash, ways: LinkWays, loop: EventLoop) {
+  init(folder: String, flash: FileFlash, peripherals: LinuxPeripherals, ways: LinkWays, loop: EventLoop) {
     self.folder = folder
     var traits = BoardTraits(name: .text("linux"), profile: .text("desktop_v1"))
     (traits.layout, traits.deviceType, traits.watchdogInterval) = (Self.layout, 1, 5000)
     (traits.reportBytesMax, traits.automataMax, traits.automatonBytesMax) = (4 << 20, 64, 1 << 20)
     (traits.scriptBytesMax, traits.tickInstructionsMax) = (256 << 10, 2_000_000)
-    super.init(traits, flash: flash, peripherals: LinuxSensors(), ways: ways, loop: loop)
+    super.init(traits, flash: flash, peripherals: peripherals, ways: ways, loop: loop)
   }
 
   override func prepare(_ device: Device, image: FirmwareImage) throws {
@@ -97,11 +97,4 @@ final class LinuxBoard: HostedBoard, @unchecked Sendable {
   }
 
   override func bootFailed(_ error: any Error) { failure = error }
-}
-
-private final class LinuxSensors: Peripherals {
-  /// The temperature is that of the first thermal zone, on most small computers that of the processor.
-  override func readSensor(channel: Int) -> Int32? {
-    channel == 13 ? (try? Files.text("/sys/class/thermal/thermal_zone0/temp")).flatMap { Int32($0) } : nil
-  }
 }

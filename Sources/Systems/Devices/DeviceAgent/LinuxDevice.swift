@@ -23,18 +23,32 @@ public final class LinuxDevice: Sendable {
     }
   }
 
+  /// The devices of the kernel that workloads may use. Only the machine's own user can choose them, never the server.
+  public struct Hardware: Sendable {
+    public var gpio: String?
+    public var i2c: String?
+
+    public init(gpio: String? = nil, i2c: String? = nil) {
+      self.gpio = gpio
+      self.i2c = i2c
+    }
+  }
+
   private let board: LinuxBoard
   private let brokers: Brokers
   private let group: EventLoopGroup
 
-  /// - Parameter enrolment: `nil` to go on with what the folder holds.
-  public init(folder: String, enrolment: Enrolment?) throws {
+  /// - Parameters:
+  ///   - enrolment: `nil` to go on with what the folder holds.
+  ///   - hardware: what it names is kept in the folder for later starts; an empty path removes it.
+  public init(folder: String, enrolment: Enrolment?, hardware: Hardware = Hardware()) throws {
     if enrolment == nil, !Files.exists(folder + "/flash") {
       throw AgentError(.notEnrolled, "\(folder) holds no device; begin with: aether device enrol --token TOKEN")
     }
     try Files.makeDirectories(folder, mode: 0o700)
     let layout = LinuxBoard.layout
     let flash = try FileFlash(path: folder + "/flash", layout)
+    let peripherals = try Self.peripherals(hardware, in: folder)
     if let enrolment {
       // `install` writes the digest of the first image, and then that.
       if try !enrolment.firmwareKeys.isEmpty
@@ -51,8 +65,19 @@ public final class LinuxDevice: Sendable {
     let ways = LinkWays(serialPath: try? Files.text(folder + "/serial"))
     brokers = ways.brokers
     group = try EventLoopGroup(count: 1, name: "device")
-    board = LinuxBoard(folder: folder, flash: flash, ways: ways, loop: group.next())
+    board = LinuxBoard(folder: folder, flash: flash, peripherals: peripherals, ways: ways, loop: group.next())
     board.settings = (enrolment?.settings ?? [:]).map { DataItem.Member(Array($0.utf8), .text(Array($1.utf8))) }
+  }
+
+  private static func peripherals(_ given: Hardware, in folder: String) throws -> LinuxPeripherals {
+    func chosen(_ path: String?, _ name: String) -> String? {
+      (path ?? (try? Files.text("\(folder)/\(name)"))).flatMap { $0.isEmpty ? nil : $0 }
+    }
+    let peripherals = try LinuxPeripherals(Hardware(gpio: chosen(given.gpio, "gpio"), i2c: chosen(given.i2c, "i2c")))
+    for case (let name, let path?) in [("gpio", given.gpio), ("i2c", given.i2c)] {
+      try Files.replace("\(folder)/\(name)", with: Array(path.utf8), durable: true)
+    }
+    return peripherals
   }
 
   /// - Parameters:

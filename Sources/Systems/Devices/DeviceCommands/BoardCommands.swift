@@ -10,7 +10,7 @@ import Version
 
 /// Commands for microcontrollers with Aether's firmware.
 enum BoardCommands {
-  static let all = [EmulateCommand.command, FlashCommand.command]
+  static let all = [EmulateCommand.command, ImageCommand.command, FlashCommand.command]
 
   static let firmware = Option.value(
     "firmware", nil, "FOLDER", "Output directory of `make firmware` [default: the built or installed firmware]",
@@ -21,12 +21,14 @@ enum BoardCommands {
     discussion: """
       The last step of `make firmware`. From bootloader.bin and application.bin, it writes
       firmware-VERSION.img, firmware-VERSION.akfw and flash.bin, the full flash image for a new board,
-      whose bootloader trusts the key.
+      whose bootloader trusts the key. `aether device image --firmware` takes the output directory.
 
       example:  aether firmware assemble --release 1.3.0 --key release.pem -o release
       """,
     options: [
-      firmware, .value("release", "r", "VERSION", "Version of the image", default: Version.current),
+      firmware,
+      .value("board", nil, "NAME", "Board to take the firmware for, such as pico [default: \(BoardFirmware.emulated)]"),
+      .value("release", "r", "VERSION", "Version of the image", default: Version.current),
       .value(
         "key", "k", "FILE", "Ed25519 private key [default: development.pem in the output directory, generated once]",
         completion: .files),
@@ -38,7 +40,7 @@ enum BoardCommands {
       guard let version = FirmwareVersion(text) else {
         throw UsageError("--release is \"\(text)\"; accepted: MAJOR.MINOR.REVISION+BUILD", path: arguments.path)
       }
-      let firmware = try BoardFirmware(folder: arguments.value("firmware"))
+      let firmware = try BoardFirmware(folder: arguments.value("firmware"), board: arguments.value("board"))
       try Files.makeDirectories(folder, mode: 0o755)
       let path = arguments.value("key") ?? "\(folder)/development.pem"
       guard let key = arguments.isGiven("key") ? try PrivateKey.load(path) : try BoardFirmware.developmentKey(at: path)
@@ -48,7 +50,7 @@ enum BoardCommands {
       let files = [
         ("firmware-\(version).img", image.imageBytes ?? []),
         ("firmware-\(version).akfw", try image.bundled(key: key).bytes),
-        ("flash.bin", flash.bytes),
+        ("flash.bin", Array(flash.bytes[..<flash.board.programmable])),
       ]
       for (name, bytes) in files {
         try Files.replace("\(folder)/\(name)", with: bytes, mode: 0o644, durable: false)

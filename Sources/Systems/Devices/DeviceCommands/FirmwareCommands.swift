@@ -49,6 +49,8 @@ enum FirmwareCommands {
       .value(
         "security-counter", "s", "NUMBER",
         "Anti-rollback counter; devices that confirm the image reject lower numbers afterwards"),
+      .value(
+        "board", nil, "NAME", "Board that the image is for; others refuse it [default: the one that the code names]"),
       .value("header-size", nil, "BYTES", "Size of the header before the code [default: \(FirmwareImage.headerSize)]"),
       .value("output", "o", "FILE", "Output file [default: firmware-VERSION.img]", completion: .files),
     ],
@@ -59,12 +61,18 @@ enum FirmwareCommands {
       let keyPath = try required("key", "FILE", arguments)
       var code = try bytes(at: path)
       var before: FirmwareImage?
+      var board = arguments.value("board")
+      if let board, !(1...31).contains(board.utf8.count) || !board.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) {
+        throw UsageError(
+          "--board is \"\(board)\"; accepted: 1 to 31 ASCII characters without spaces", path: arguments.path)
+      }
       guard !code.starts(with: [0x7F, 0x45, 0x4C, 0x46]), !code.starts(with: DeltaHeader.magic), code.count >= 4 else {
         throw FirmwareFileError("\(path) is not a raw binary; convert ELF with `objcopy -O binary`")
       }
       if FirmwareBundle.begins(code) || code.little(4, at: 0) == FirmwareImage.magic {
         let file = try read(path)
         before = file.image
+        board = board ?? file.board
         code = Array((file.imageBytes ?? []).dropFirst(file.image.headerSize).prefix(file.image.codeSize))
       }
       let text =
@@ -83,7 +91,7 @@ enum FirmwareCommands {
       let output = arguments.value("output") ?? "firmware-\(version).img"
       let image = try FirmwareFile.sign(
         code: code, version: version, securityCounter: counter, headerSize: headerSize ?? FirmwareImage.headerSize,
-        key: key)
+        board: board, key: key)
       try write(output.hasSuffix(".akfw") ? try image.bundled(key: key) : image, to: output)
     }
   }
@@ -99,6 +107,7 @@ enum FirmwareCommands {
       var text = """
         format:            \(file.format.rawValue), \(file.bytes.count) bytes
         version:           \(file.version)
+        board:             \(file.board ?? "not named")
         sha256:            \(Hex.encode(file.digest))
         security counter:  \(file.securityCounter)
         image:             \(file.image.size) bytes, of which \(file.image.headerSize) are the header

@@ -37,6 +37,7 @@ enum UpdateCommands {
       .value("soak", nil, "TIME", "How long a device must stay healthy after the update [default: 1m]"),
       .value("max-failures", nil, "AMOUNT", "Number of failures to tolerate, such as 3 or 1% [default: 5%]"),
       .value("concurrency", nil, "N", "Number of devices to update at a time [default: 100]"),
+      .flag("no-later-devices", nil, "Leave out devices that are enrolled or labelled after the start"),
       .flag("wait", nil, "Follow the rollout; fail if it is withdrawn"), .json,
     ] + commonOptions, operands: [file]
   ) { arguments in
@@ -45,6 +46,7 @@ enum UpdateCommands {
     let stages = (arguments.value("stages") ?? "").filter { !$0.isWhitespace }.split(separator: ",")
     let spec = JSON.object(["stages": .array(stages.map { .string(String($0)) })]).with([
       "device": arguments.isGiven("label") ? ["label": .string(labels)] : .none,
+      "laterDevices": arguments.flag("no-later-devices") ? false : .none,
       "maxFailures": arguments.value("max-failures").map(JSON.string),
       "concurrency": arguments.value("concurrency").map { text in Int64(text).map(JSON.integer) ?? .string(text) },
     ])

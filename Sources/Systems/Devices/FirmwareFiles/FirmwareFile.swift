@@ -44,6 +44,12 @@ public struct FirmwareFile: Sendable {
   public var digest: [UInt8] { image.release.digest }
   public var securityCounter: UInt32 { image.release.securityCounter }
 
+  /// The board that the image names.
+  public var board: String? {
+    image.board.isEmpty
+      ? nil : String(decoding: image.board.prefix(64).map { (0x21..<0x7F).contains($0) ? $0 : 0x3F }, as: UTF8.self)
+  }
+
   /// The image without bundle and padding; `nil` for a delta.
   public var imageBytes: [UInt8]? {
     format == .delta
@@ -67,6 +73,7 @@ public struct FirmwareFile: Sendable {
       "imageSize": .integer(Int64(image.size)), "headerSize": .integer(Int64(image.headerSize)),
       "signedBy": .array(image.signatures.map { .string(Hex.encode($0.keyHash)) }),
     ]
+    object["board"] = board.map(JSON.string)
     object["base"] = base.map { ["version": .string("\($0.version)"), "sha256": .string(Hex.encode($0.digest))] }
     return .object(object)
   }
@@ -74,16 +81,25 @@ public struct FirmwareFile: Sendable {
   // MARK: Writing
 
   /// Makes a signed image out of code that was linked to run `headerSize` bytes into the primary slot.
+  ///
+  /// - Parameter board: by default the one that the code describes, if it does.
   public static func sign(
     code: [UInt8], version: FirmwareVersion, securityCounter: UInt32? = nil, headerSize: Int = FirmwareImage.headerSize,
-    key: PrivateKey
+    board: String? = nil, key: PrivateKey
   ) throws(FirmwareFileError) -> FirmwareFile {
     guard (32...65_535).contains(headerSize) else {
       throw FirmwareFileError("the header size is \(headerSize); accepted: 32 to 65535")
     }
     let publicKey = try key.publicKey.firmwareKey()
+    let described = try BoardDescription(in: code)?.name
+    if let board, let described, board != described {
+      throw FirmwareFileError("the code was built for the board \(described), not \(board)")
+    }
+    let name = Array((board ?? described ?? "").utf8)
     let file = try FirmwareFile(
-      FirmwareImage.make(code: code, version: version, securityCounter: securityCounter, headerSize: headerSize) {
+      FirmwareImage.make(
+        code: code, version: version, securityCounter: securityCounter, headerSize: headerSize, board: name
+      ) {
         digest in (try? key.sign(digest)).map { (publicKey, $0) }
       })
     guard !file.image.signatures.isEmpty else { throw FirmwareFileError("the key cannot sign") }

@@ -58,6 +58,8 @@ extension PlacementService: Placements {
     await placer?.connect(onNode: automaton.name, connections)
   }
 
+  public func ports(of owner: String) -> any AutomatonPorts { placers[owner] }
+
   public func state(of work: Resource, on device: String?) async throws(APIError) -> JSON {
     try await placers[work.metadata.owner].state(of: work, on: device)
   }

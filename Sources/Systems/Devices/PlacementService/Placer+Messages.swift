@@ -115,6 +115,7 @@ extension Placer {
     let type: JSON = isOutput ? "output" : variable.direction == .input ? "input" : "variable"
     let cursor = record(["type": type, "name": .string(name), "value": value.shown], instance, at: time)
     instance.values[name] = value
+    noteValue(value, of: name, on: instance)
     guard isOutput else { return }
     let sample = Sample(value: value, device: instance.site.name, cursor: cursor)
     instance.samples[name] = sample

@@ -105,6 +105,7 @@ extension Placer {
     // Recorded before its effects. Should the device refuse it, its next status corrects that.
     record(["type": "input", "name": .string(name), "value": value.shown], instance, at: .now())
     instance.values[name] = value
+    noteValue(value, of: name, on: instance)
     do {
       _ = try await exchange(.input(run: instance.run, variable: number, named), with: instance.site)
     } catch {

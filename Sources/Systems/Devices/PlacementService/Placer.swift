@@ -35,6 +35,7 @@ actor Placer {
   private(set) var automata: [String: Work] = [:]
   private(set) var sites: [String: Site] = [:]
   var wiring = Channels()
+  var watchers = PortWatchers()
   private var changed: Set<WorkloadID> = []
 
   init(owner: String, _ surroundings: Surroundings, isActive: Bool) {
@@ -107,6 +108,7 @@ actor Placer {
     saveStops(of: work)
     guard automata[work.name] === work else { return }
     automata[work.name] = nil
+    noteEdit(of: work)
     setConnections(to: work.name, [])
     await surroundings.automata.value?.note(work.key, isPlaced: false)
   }
@@ -267,6 +269,7 @@ actor Placer {
       surroundings.changes.update { $0 += 1 }
       for case let work? in Swift.exchange(&changed, with: []).map({ works[$0] }) {
         saveStops(of: work)
+        noteEdit(of: work)
         let observation = observation(of: work)
         _ = surroundings.listener.withLock { $0?.yield(.observed(observation)) }
       }

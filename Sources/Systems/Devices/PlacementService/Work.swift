@@ -2,6 +2,7 @@ import AppsSchema
 import Automata
 import Control
 import Crypto
+import DataItems
 import DeviceModel
 import DeviceProtocol
 import Model
@@ -67,7 +68,8 @@ final class Work {
       let sha256 = Digest.sha256(app.module)
       let settings = "\(app.capabilities) \(app.memory ?? -1) \(app.storage ?? -1) \(app.starts)"
       let environment = app.environment.map { "\($0.key)=\($0.value)\0" }.sorted().joined()
-      mark = number(id, bytes: 3) << 32 | number("\(sha256) \(settings) \(environment)", bytes: 4)
+      let policy = app.networkPolicy.map { String(decoding: JSONText.encode($0), as: UTF8.self) } ?? ""
+      mark = number(id, bytes: 3) << 32 | number("\(sha256) \(settings) \(environment)\(policy)", bytes: 4)
     }
   }
 

@@ -97,7 +97,7 @@ actor Images {
       }
       release = Release(
         artifact: digest, identity: Hex.encode(file.digest), version: file.version.description,
-        securityCounter: Int64(file.securityCounter))
+        securityCounter: Int64(file.securityCounter), board: file.board)
     }
     return release.json.with([
       "artifact": .none, "size": .integer(Int64(size)), "sha1": sha1.map { .string(Hex.encode($0.finish())) },

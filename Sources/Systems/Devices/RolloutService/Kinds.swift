@@ -17,6 +17,7 @@ enum FirmwareKind {
       PrinterColumn("FORMAT", "status.format"),
       PrinterColumn("SIZE", "status.size", .bytes),
       PrinterColumn("AGE", "metadata.createdAt", .age),
+      PrinterColumn("BOARD", "status.board", isWide: true),
       PrinterColumn("COUNTER", "status.securityCounter", .integer, isWide: true),
       PrinterColumn("SHA256", "status.sha256", isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),

@@ -64,7 +64,7 @@ extension RolloutCore {
       "startedAt": .integer(head.startedAt.milliseconds),
       "finishedAt": head.finishedAt.map { .integer($0.milliseconds) } ?? .null, "phase": .string(head.phase.rawValue),
       "stage": .integer(Int64(head.stage)), "reason": .string(head.reason), "cause": .string(head.cause),
-      "members": .integer(Int64(members.count)),
+      "members": .integer(Int64(members.count)), "joined": head.joined.map { .integer(Int64($0)) } ?? .null,
     ]
   }
 
@@ -74,27 +74,29 @@ extension RolloutCore {
       release: Release(json["release"] ?? [:]), targets: json["targets"].items.map { Int($0.integerValue ?? 0) },
       startedAt: Timestamp(milliseconds: json["startedAt"].whole),
       finishedAt: json["finishedAt"]?.integerValue.map(Timestamp.init), phase: phase, stage: Int(json["stage"].whole),
-      reason: json["reason"].text, cause: json["cause"].text)
+      reason: json["reason"].text, cause: json["cause"].text, joined: json["joined"]?.integerValue.map { Int($0) })
     let members = stride(from: 0, to: Int(json["members"].whole), by: Self.pageMembers).flatMap { start in
       (pages["\(id)/\(start / Self.pageMembers)"]?["members"]).items.compactMap(Member.init)
     }
-    guard members.count == json["members"].whole else { return nil }
+    // A page is stored before the head that counts its new member.
+    guard members.count >= json["members"].whole else { return nil }
     self.init(id: id, spec, approval: approval, head, members, at: now)
   }
 }
 
 extension Release {
   var json: JSON {
-    [
+    JSON.object([
       "artifact": .string(artifact), "sha256": .string(identity), "version": .string(version),
       "securityCounter": .integer(securityCounter), "format": isImage ? "image" : "file",
-    ]
+    ]).with(["board": board.map(JSON.string)])
   }
 
   init(_ json: JSON) {
     self.init(
       artifact: json["artifact"].text, identity: json["sha256"].text, version: json["version"].text,
-      securityCounter: json["securityCounter"].whole, isImage: json["format"] == "image")
+      securityCounter: json["securityCounter"].whole, isImage: json["format"] == "image",
+      board: json["board"]?.stringValue)
   }
 
   /// - Returns: `nil` until its file has been read.

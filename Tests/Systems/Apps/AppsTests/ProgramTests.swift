@@ -163,7 +163,7 @@ import Testing
           FAILS(rmdir("other"), ENOENT);
           FAILS(symlink("a", "b"), ENOTSUP);
           FAILS(link("a", "b"), ENOTSUP);
-          FAILS(open("../x", O_RDONLY), EACCES);
+          FAILS(open("../x", O_RDONLY), ENOTCAPABLE);
           CHECK(count("/") == 0 && isatty(1) && !isatty(3));
           printf("%d failures", failures);
           return failures;
@@ -248,7 +248,7 @@ import Testing
           FAILS(open("away/secret", O_RDWR), EACCES);
           FAILS(open("away/new", O_WRONLY | O_CREAT, 0600), EACCES);
           FAILS(open("dangling", O_WRONLY | O_CREAT, 0600), EACCES);
-          FAILS(open("../secret", O_RDONLY), EACCES);
+          FAILS(open("../secret", O_RDONLY), ENOTCAPABLE);
           FAILS(stat("secret", &status), EACCES);
           FAILS(readlink("secret", text, sizeof text), EACCES);
           FAILS(unlink("secret"), EACCES);

@@ -106,6 +106,32 @@ import Wasmtime
     #expect(try Files.text(scratch.path + "/file") == "hello")
   }
 
+  /// As wasi-testsuite has it.
+  @Test func slashesDotsAndTruncation() throws {
+    let scratch = Scratch()
+    mkdir(scratch.path + "/a", 0o700)
+    try Files.replace(scratch.path + "/a/file", with: Array("kept".utf8))
+    let guest = try guest(folder: scratch.path)
+    #expect(try guest.open("a/.//../a///./file", Self.reading).errno == 0)
+    #expect(try guest.open("a//", Self.reading).errno == 0)
+    #expect(try guest.open("missing/../a/file", Self.reading).errno == Self.noent)
+    for path in ["a/file/", "a/file/.", "a/file/../file"] {
+      #expect(try guest.open(path, Self.reading).errno == Self.notdir)
+      #expect(try guest.wasi("path_unlink_file", 3, guest.text(path), path.utf8.count) == Self.notdir)
+    }
+    #expect(try guest.open("new/", ways: 1, Self.writing).errno == Self.isdir)
+    #expect(try guest.rename("a/file", "new/") == Self.notdir)
+    #expect(try guest.rename("a/", "b/") == 0)
+    #expect(try Files.text(scratch.path + "/b/file") == "kept")
+
+    let truncated = try guest.open("b/file", ways: 8, 0)
+    #expect(try Files.text(scratch.path + "/b/file") == "")
+    #expect(try guest.write(truncated.descriptor, "x") == Self.badf)
+    let onlyOpening: Int64 = 1 << 13
+    #expect(try guest.wasi("fd_fdstat_set_rights", 3, onlyOpening, 0) == 0)
+    #expect(try guest.open("b/file", ways: 8, 0).errno == Self.notcapable)
+  }
+
   @Test func theQuotaIsExactForEveryWayToGrow() throws {
     let scratch = Scratch()
     let quota = 2 * AppFiles.entryBytes + 1000
@@ -191,38 +217,38 @@ import Wasmtime
     #expect(mkfifo(folder + "/pipe", 0o600) == 0)
     let guest = try guest(folder: folder)
     let sub = try guest.open("real", ways: 2, Self.reading).descriptor
-    func paths(_ base: Int32, _ texts: [String]) throws {
+    func paths(_ base: Int32, _ texts: [String], _ refusal: Int32) throws {
       for text in texts {
         for (ways, rights): (Int32, Int64) in [
           (0, Self.reading), (1, Self.writing), (5, Self.writing), (9, Self.reading | Self.writing), (2, Self.reading),
         ] {
           let errno = try guest.open(text, from: base, ways: ways, rights).errno
-          #expect(errno == Self.acces, "\(text) \(ways): \(errno)")
+          #expect(errno == refusal, "\(text) \(ways): \(errno)")
         }
         let path = try guest.text(text, at: 1024)
         let length = Int32(text.utf8.count)
         let good = try guest.text("good", at: 2048)
         for name in ["path_unlink_file", "path_remove_directory"] {
-          #expect(try guest.wasi(name, base, path, length) == Self.acces, "\(name) \(text)")
+          #expect(try guest.wasi(name, base, path, length) == refusal, "\(name) \(text)")
         }
         let made = try guest.wasi("path_create_directory", base, path, length)
-        #expect(made == Self.acces || made == Self.exist, "\(text)")
-        #expect(try guest.wasi("path_filestat_get", base, 1, path, length, 4096) == Self.acces, "\(text)")
-        #expect(try guest.wasi("path_readlink", base, path, length, 4096, 100, 512) == Self.acces, "\(text)")
-        #expect(try guest.wasi("path_filestat_set_times", base, 1, path, length, 0, 0, 10) == Self.acces, "\(text)")
-        #expect(try guest.wasi("path_rename", base, path, length, 3, good, 4) == Self.acces, "\(text)")
+        #expect(made == refusal || made == Self.exist, "\(text)")
+        #expect(try guest.wasi("path_filestat_get", base, 1, path, length, 4096) == refusal, "\(text)")
+        #expect(try guest.wasi("path_readlink", base, path, length, 4096, 100, 512) == refusal, "\(text)")
+        #expect(try guest.wasi("path_filestat_set_times", base, 1, path, length, 0, 0, 10) == refusal, "\(text)")
+        #expect(try guest.wasi("path_rename", base, path, length, 3, good, 4) == refusal, "\(text)")
         let file = try guest.open("good", ways: 1, Self.writing)
         #expect(try guest.wasi("fd_close", file.descriptor) == 0)
-        #expect(try guest.wasi("path_rename", 3, good, 4, base, guest.text(text, at: 1024), length) == Self.acces)
+        #expect(try guest.wasi("path_rename", 3, good, 4, base, guest.text(text, at: 1024), length) == refusal)
         #expect(try guest.wasi("path_symlink", path, length, base, good, 4) == Self.notsup)
         #expect(try guest.wasi("path_link", base, 0, path, length, base, good, 4) == Self.notsup)
       }
     }
-    try paths(
-      3,
-      ["..", "../outside/secret", "real/../real", "etc/passwd", "passwd", "dangling", "real/deep", "pipe", "here/real"])
-    try paths(sub, ["..", "../real", "deep", "../../outside/secret"])
-    #expect(try guest.open("/etc2/passwd", Self.reading).errno == Self.noent)
+    try paths(3, ["..", "../outside/secret", "real/../../outside", "/real", "//etc/passwd"], Self.notcapable)
+    try paths(3, ["etc/passwd", "passwd", "dangling", "real/deep", "pipe", "here/real", "etc/..", "up/"], Self.acces)
+    try paths(sub, ["..", "../real", "../../outside/secret"], Self.notcapable)
+    try paths(sub, ["deep"], Self.acces)
+    #expect(try guest.open("etc2/passwd", Self.reading).errno == Self.noent)
     #expect(try guest.open("a\0b", Self.reading).errno == Self.inval)
     try guest.put([0xFF, 0xFE, 0x41], at: 1024)
     #expect(try guest.wasi("path_unlink_file", 3, 1024, 3) == Self.ilseq)

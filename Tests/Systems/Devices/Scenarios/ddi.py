@@ -286,5 +286,23 @@ def requests_follow_the_description(node):
     )
 
 
+@scenario
+def a_target_tells_what_it_came_with(node):
+    fleet = Fleet(node)
+    target = Target(node, "a", "TargetToken " + node.sh("aether device ddi-token a"))
+    other = Target(node, "b", "TargetToken " + node.sh("aether device ddi-token b"))
+    other.request()
+    write(node.folder + "/os.bin", "content")
+    node.sh("aether device update b os.bin --no-wait")
+    [chunk] = other.request(other.link("deploymentBase"))[1]["deployment"]["chunks"]
+    installed = {"name": chunk["name"], "version": chunk["version"]}
+    same(other.request("/installedBase", installed, "PUT")[0], 409)
+    for body, status in [(installed | {"version": "9"}, 404), ({"name": 1}, 400), (installed, 200)]:
+        same(target.request("/installedBase", body, "PUT")[0], status)
+    fleet.wait("a")
+    same(target.request(target.link("installedBase"))[1]["deployment"]["chunks"][0]["name"], chunk["name"])
+    assert "already runs" in node.sh("aether device update a os.bin")
+
+
 if __name__ == "__main__":
     main()

@@ -1,14 +1,11 @@
 """Linux machines as devices, and simulated fleets."""
 
 import os
-import pty
-import select
 import stat
 import subprocess
-import threading
-import tty
 
 from fleet import Fleet
+from lines import null_modem, terminal
 from node import Collected, free_port, main, read, same, scenario, until, write
 
 COUNTER = """config: {name: counter}
@@ -17,21 +14,6 @@ automata:
   transitions: {again: {from: counting, to: counting, type: timed, after: 1s}}
 variables: {count: {type: int, direction: output}}
 """
-
-
-def terminal():
-    master, slave = pty.openpty()
-    tty.setraw(slave)
-    return master, os.ttyname(slave)
-
-
-def null_modem(one, other):
-    def copy():
-        while True:
-            for end in select.select([one, other], [], [])[0]:
-                os.write(other if end == one else one, os.read(end, 4096))
-
-    threading.Thread(target=copy, daemon=True).start()
 
 
 def shell(fleet, name, line):

@@ -14,6 +14,7 @@ import subprocess
 import time
 from concurrent.futures import ThreadPoolExecutor
 
+import host_functions
 from boards import (
     HEADER_SIZE,
     LAMP,
@@ -108,6 +109,13 @@ def a_heater_on_a_pin(node):
     comes_back(fleet, "board-1", lambda: node.sh("aether device reboot board-1"))
     until(lambda: "target: 23" in node.result("aether automaton state heater").stdout)
     same(relay(), "1")
+
+
+@scenario
+def every_host_function_answers_as_on_linux(node):
+    fleet = Fleet(node, apps={"allowUnsigned": True})
+    Boards(node, 1)
+    host_functions.compare(fleet, "board-1", until, has_screen=True)
 
 
 def cut_power_in_a_swap(boards, name):

@@ -83,6 +83,33 @@ def a_good_release_survives_the_daemon_and_is_aborted(node):
 
 
 @scenario
+def devices_that_enrol_later_join(node):
+    fleet = simulate(node, 1, "websocket")
+
+    def enrol(name, site):
+        command = f"aether device simulate --prefix {name} --count 1 --transport websocket --label site={site} --trust trusted.pem"
+        node.spawn(command + " --set ota.confirm=100ms >>log 2>&1")
+        fleet.wait(name + "-0")
+
+    def version(name):
+        return fleet.status(name).get("firmware", {}).get("version")
+
+    node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 100% --soak 0s --label site=a --wait")
+    enrol("other", "b")
+    node.sh(f"aether rollout start {release(node, '1.2.0')} --stages 100% --soak 0s --label site=b --no-later-devices --wait")
+    enrol("excluded", "b")
+    fleet.restart()
+    fleet.wait("excluded-0")
+    enrol("late", "a")
+    until(lambda: status(fleet, "fw-1-1-0")["devices"]["updated"] == 2 and status(fleet, "fw-1-1-0")["phase"] == "Completed")
+    same([version(name) for name in ["late-0", "excluded-0"]], ["1.1.0", "1.0.0"])
+    # It is not brought down to an older version.
+    node.sh("aether delete rollout fw-1-2-0")
+    fleet.declare("other-0", {"site": "a"})
+    same(until(lambda: members(fleet, "fw-1-1-0", "?state=Skipped"))[0]["message"], "it joined with a newer version")
+
+
+@scenario
 def a_device_that_no_longer_matches_is_left_alone(node):
     fleet = simulate(node, 2, "websocket")
     node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 1,100% --soak 1h --label site=a")

@@ -10,7 +10,7 @@ from pathlib import Path
 
 import wasmtime
 from fleet import Fleet
-from node import PROJECT, main, read, same, scenario, until
+from node import PROJECT, Collected, main, read, same, scenario, until
 
 
 def lamp(limit=5, **more):
@@ -433,6 +433,35 @@ def apps_follow_the_rules_of_the_node(node):
             "spec": {"source": lamp()} | ({"device": device} if device else {}),
         }
         same(fleet.request("PUT", "/v1/automata/x", resource, {"authorization": "Bearer " + token})[0], expected)
+
+
+@scenario
+def wires_reach_an_automaton_on_a_device(node):
+    fleet = Fleet(node, mqtt=True)
+    one, port = fleet.linux("one", "websocket", site="a"), fleet.ports["mqtt"]
+    fleet.linux("two", "websocket", site="a")
+    source = lamp()
+    source["variables"]["lit"]["safe"] = False
+    work = Work(fleet, "lamp", source=source, device={"label": "site=a"})
+    broker = {"broker": fleet.servers["mqtt"]}
+    inward = {"from": {"mqtt": broker | {"topic": "level"}}, "to": {"automaton": "lamp/level"}, "allowLocal": True}
+    outward = {"from": {"automaton": "lamp/lit"}, "to": {"mqtt": broker | {"topic": "lit"}}, "allowLocal": True}
+    node.apply("Wire", "in", wait=None, **inward)
+    until(lambda: "name one of its devices" in node.sh("aether get wire in -o json"))
+    lit = Collected(node.spawn(f"mosquitto_sub -p {port} -t lit", stdout=-1).stdout)
+    node.apply("Wire", "in", wait="Connected", device="one", **inward)
+    node.apply("Wire", "out", wait="Connected", device="one", **outward)
+
+    node.sh(f"mosquitto_pub -p {port} -q 1 -t level -l", "9\n0\n" * 20 + "9\n")
+    work.wait("one", state="bright", transitions=41)
+    work.wait("two", state="off", transitions=0)
+    lit.until(lambda _: lit.seen.count("true\n") == 21)
+    one.kill()
+    lit.until(lambda line: line == "false\n")
+    fleet.run("one")
+    until(lambda: node.get("wire in")["status"]["phase"] == "Connected")
+    node.sh(f"mosquitto_pub -p {port} -t level -m 8")
+    lit.until(lambda line: line == "true\n")
 
 
 def heater(script=""):

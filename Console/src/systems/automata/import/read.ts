@@ -10,10 +10,7 @@ import { column } from "../studio/edit/splice";
 import { field, type Item, Refusal, textOf, type Tree, tryParse } from "../studio/edit/tree";
 import { shifted } from "../studio/edit/write";
 import { fileStem, systemTemplate } from "../studio/templates";
-import { type Chart, documentOf } from "./chart";
-import { fromScxml } from "./scxml";
 import { type Entry, unpacked } from "./tar";
-import { fromXState, isObject } from "./xstate";
 
 export interface Imported {
   /** The automata and systems that no other file refers to. */
@@ -31,6 +28,8 @@ interface Converted {
 
 const bytesMax = 16 << 20;
 const filesMax = 2000;
+const isObject = (value: unknown): value is Record<string, unknown> =>
+  typeof value === "object" && value !== null && !Array.isArray(value);
 const baseName = (path: string) => path.slice(path.lastIndexOf("/") + 1);
 const withoutExtension = (path: string) => path.replace(/\.[^./]*$/, "");
 
@@ -97,15 +96,12 @@ async function converted(engine: Engine, { path, bytes }: Entry): Promise<Conver
     return { texts: [[`${stem}.yaml`, text]], notes: [] };
   }
   const text = await readText(new File([bytes], path));
-  const fromChart = (chart: Chart, format: string): Converted => (
-    { texts: [[`${stem}.yaml`, documentOf(chart, format)]], notes: [...new Set(chart.notes)] }
-  );
-  if (/^\s*</.test(text)) return fromChart(fromScxml(text, baseName(stem)), "SCXML");
   const object = json(text);
   if (object?.schemaVersion) {
     return fromProject(engine, path, text, Object.keys(isObject(object.automata) ? object.automata : {}));
   }
-  if (object && isObject(object.states)) return fromChart(fromXState(object, baseName(stem)), "XState");
+  const chart = engine.statechart({ text, file: path });
+  if (chart) return { texts: [[`${stem}.yaml`, chart.text]], notes: chart.notes };
   const tree = /\bkind"?:/.test(text) ? tryParse(text) : undefined;
   const source = tree && textOf(field(tree.root, "kind")) === "Automaton"
     ? field(tree.root, "spec", "source")

@@ -8,8 +8,22 @@ public struct ModbusPoint: Sendable, Equatable {
   public enum Table: String, Sendable { case coil, discreteInput, holdingRegister, inputRegister }
   enum Number: String, Sendable { case uint16, int16, uint32, int32, float32 }
 
-  public let host: String
-  public let port: UInt16
+  /// A serial port with 8 data bits.
+  public struct Serial: Sendable, Hashable {
+    public enum Parity: String, Sendable { case none, even, odd }
+
+    public let path: String
+    public let baud: UInt32
+    public let parity: Parity
+    public let stopBits: Int
+  }
+
+  public enum Place: Sendable, Equatable {
+    case tcp(host: String, port: UInt16)
+    case rtu(Serial)
+  }
+
+  public let place: Place
   public let unit: UInt8
   public let table: Table
   /// As in the frame, from 0.
@@ -19,11 +33,7 @@ public struct ModbusPoint: Sendable, Equatable {
   private let writesMultiple: Bool
 
   init(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) {
-    host = fields.spec.host
-    guard Origin.isHost(host), host.count(where: { $0 == ":" }) != 1 else {
-      throw fields.invalid(.host, accepted: "a name or an address, without a port")
-    }
-    port = UInt16(clamping: fields.spec.port ?? 502)
+    place = try Self.place(fields)
     unit = UInt8(clamping: fields.spec.unit ?? 1)
     table = Table(rawValue: fields.spec.table.rawValue) ?? .holdingRegister
     address = UInt16(clamping: fields.spec.address)
@@ -33,6 +43,47 @@ public struct ModbusPoint: Sendable, Equatable {
     if isBit { try fields.refuse(.type, because: "for a single bit") }
     if count == 1 { try fields.refuse(.wordOrder, because: "without a type of 32 bits") }
     if count == 2, address == .max { throw fields.invalid(.address, accepted: "0 to 65534 for two registers") }
+  }
+
+  private static func place(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) -> Place {
+    guard let path = fields.spec.serial else {
+      guard let host = fields.spec.host, Origin.isHost(host), host.count(where: { $0 == ":" }) != 1 else {
+        throw fields.invalid(.host, accepted: "a name or an address, without a port; or serial instead")
+      }
+      for field in [V1.Wire.Spec.From.Modbus.Field.baud, .parity, .stopBits] {
+        try fields.refuse(field, because: "without serial")
+      }
+      return .tcp(host: host, port: UInt16(clamping: fields.spec.port ?? 502))
+    }
+    try fields.refuse(.host, because: "with serial")
+    try fields.refuse(.port, because: "with serial")
+    let levels = path.split(separator: "/", omittingEmptySubsequences: false).dropFirst()
+    guard path.hasPrefix("/dev/"), !levels.contains(where: { $0.isEmpty || $0 == "." || $0 == ".." }),
+      !path.utf8.contains(0)
+    else {
+      throw fields.invalid(.serial, accepted: "a path in /dev, such as /dev/ttyUSB0")
+    }
+    let speeds: [Int64] = [1200, 2400, 4800, 9600, 19200, 38400, 57600, 115_200, 230_400, 460_800, 921_600]
+    guard speeds.contains(fields.spec.baud ?? 9600) else {
+      throw fields.invalid(.baud, accepted: speeds.map(String.init).joined(separator: ", "))
+    }
+    // Nobody answers a broadcast.
+    guard (1...247).contains(fields.spec.unit ?? 1) else {
+      throw fields.invalid(.unit, accepted: "1 to 247 on a serial line")
+    }
+    return .rtu(
+      Serial(
+        path: path, baud: UInt32(fields.spec.baud ?? 9600),
+        parity: fields.spec.parity.flatMap { Serial.Parity(rawValue: $0.rawValue) } ?? .none,
+        stopBits: Int(fields.spec.stopBits ?? 1)))
+  }
+
+  /// The host or the serial port.
+  public var name: String {
+    switch place {
+    case .tcp(let host, _): host
+    case .rtu(let serial): serial.path
+    }
   }
 
   private var isBit: Bool { table == .coil || table == .discreteInput }
@@ -119,6 +170,35 @@ public enum ModbusFrame {
   }
 }
 
+/// The unit before requests and answers on a serial line, and the CRC behind them (MODBUS over Serial Line V1.02, section 2.5.1).
+public enum ModbusSerialFrame {
+  public static func wrap(_ request: [UInt8], unit: UInt8) -> [UInt8] {
+    [unit] + request + checksum(([unit] + request)[...]).bytes.reversed()
+  }
+
+  /// Serial ports do not show the gaps between frames, so it searches: there may be noise, or an echo of the request, before.
+  ///
+  /// - Returns: the answer; `nil` if the bytes have none yet.
+  public static func answer(to request: [UInt8], unit: UInt8, in bytes: [UInt8]) -> [UInt8]? {
+    let echo = wrap(request, unit: unit)
+    let isRead = request[0] <= 4
+    // The echo of a read must not pass for its answer, as it could if its address begins with a 3.
+    let first = isRead && bytes.starts(with: echo) ? echo.count : 0
+    for start in bytes.indices.dropFirst(first).dropLast(4)
+    where bytes[start] == unit && bytes[start + 1] & 0x7F == request[0] {
+      let end = start + (bytes[start + 1] >= 0x80 ? 5 : isRead ? 5 + Int(bytes[start + 2]) : 8)
+      if end <= bytes.count, checksum(bytes[start..<end]) == 0 { return Array(bytes[start + 1..<end - 2]) }
+    }
+    return nil
+  }
+
+  private static func checksum(_ bytes: ArraySlice<UInt8>) -> UInt16 {
+    bytes.reduce(0xFFFF) { checksum, byte in
+      (0..<8).reduce(checksum ^ UInt16(byte)) { bits, _ in bits >> 1 ^ (bits & 1) * 0xA001 }
+    }
+  }
+}
+
 public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
   case exception(UInt8)
   case malformed
@@ -129,7 +209,7 @@ public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
   public static func isSilence(_ answer: [UInt8]) -> Bool { ModbusError(answer) == .exception(11) }
 
   public var description: String {
-    guard case .exception(let code) = self else { return "the answer is not Modbus TCP, or is for another request" }
+    guard case .exception(let code) = self else { return "the answer is not Modbus, or is for another request" }
     let names: [UInt8: String] = [
       1: "illegal function", 2: "illegal data address", 3: "illegal data value", 4: "device failure", 6: "device busy",
       10: "gateway path unavailable", 11: "the unit behind the gateway does not answer",

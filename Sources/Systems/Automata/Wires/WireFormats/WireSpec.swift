@@ -19,6 +19,8 @@ public struct WireSpec: Sendable, Equatable {
   public let json: JSON
   public let automaton: String
   public let port: String
+  /// Of an automaton on devices.
+  public let device: String?
   /// Values flow from the peer to an input; otherwise from an output to the peer.
   public let isInbound: Bool
   public let peer: Peer
@@ -47,6 +49,7 @@ public struct WireSpec: Sendable, Equatable {
     (automaton, port) = (name, ResourceName.leaf(address))
     conversion = try Conversion(json)
     peer = try Self.peer(spec, path: "spec.\(far).\(end.name)", isInbound: isInbound)
+    device = spec.device
     allowsLocal = spec.allowLocal
     every = spec.every
     let milliseconds = every?.inMilliseconds
@@ -66,6 +69,12 @@ public struct WireSpec: Sendable, Equatable {
     }
   }
 
+  /// The serial port of the node that it opens.
+  public var serialPort: String? {
+    guard case .modbus(let point) = peer, case .rtu(let serial) = point.place else { return nil }
+    return serial.path
+  }
+
   public var isPolled: Bool {
     switch peer {
     case .http, .modbus, .appCommand: isInbound
@@ -80,7 +89,7 @@ public struct WireSpec: Sendable, Equatable {
       case .mqtt(let topic): "mqtt \(topic.topic)"
       case .http(let target): "http \(target.origin.host)"
       case .webhook: "webhook"
-      case .modbus(let point): "modbus \(point.host) \(point.table.rawValue) \(point.address)"
+      case .modbus(let point): "modbus \(point.name) \(point.table.rawValue) \(point.address)"
       case .appTopic(let app, let word), .appCommand(let app, let word): "app \(app) \(word)"
       case .processOutput(let name, _), .cellCommand(let name, _): "process \(name)"
       }

@@ -3,18 +3,23 @@ import JSON
 import Model
 import Net
 import Synchronization
+import System
 import WireFormats
 
-/// A coil or register of a Modbus TCP device.
+/// A coil or register of a Modbus device.
 struct ModbusPeer: Peer {
   private let point: ModbusPoint
   private let connection: ModbusConnection
 
   init(_ point: ModbusPoint, _ attempt: Attempt) async throws {
     self.point = point
-    connection = attempt.surroundings.modbus.connection(
-      to: try await attempt.address(of: point.host, port: point.port), owner: attempt.wire.key.owner,
-      on: attempt.surroundings.loop)
+    let destination: ModbusDestination =
+      switch point.place {
+      case .tcp(let host, let port): .tcp(try await attempt.address(of: host, port: port))
+      case .rtu(let serial): .rtu(serial)
+      }
+    connection = try attempt.surroundings.modbus.connection(
+      to: destination, owner: attempt.wire.key.owner, on: attempt.surroundings.loop)
   }
 
   func receive(into wire: Wire) async throws {
@@ -27,11 +32,26 @@ struct ModbusPeer: Peer {
   }
 }
 
-/// The wires of an owner share one connection to a device, since many devices accept only a few.
+private enum ModbusDestination: Sendable, CustomStringConvertible {
+  case tcp(SocketAddress)
+  case rtu(ModbusPoint.Serial)
+
+  var serial: ModbusPoint.Serial? { if case .rtu(let serial) = self { serial } else { nil } }
+
+  var description: String {
+    switch self {
+    case .tcp(let address): address.description
+    case .rtu(let serial): serial.path
+    }
+  }
+}
+
+/// The wires of an owner share one connection to a device, since many devices accept only a few. All wires share a serial
+/// port, since its bus has one master.
 final class ModbusConnections: Sendable {
-  private struct Key: Hashable {
-    var owner: ExactString
-    var address: SocketAddress
+  private enum Key: Hashable {
+    case tcp(owner: ExactString, SocketAddress)
+    case rtu(device: String)
   }
 
   private struct Entry {
@@ -40,14 +60,28 @@ final class ModbusConnections: Sendable {
 
   private let entries = Mutex<[Key: Entry]>([:])
 
-  fileprivate func connection(to address: SocketAddress, owner: String, on loop: EventLoop) -> ModbusConnection {
-    entries.withLock { entries in
+  fileprivate func connection(to destination: ModbusDestination, owner: String, on loop: EventLoop) throws
+    -> ModbusConnection
+  {
+    let key: Key =
+      switch destination {
+      case .tcp(let address): .tcp(owner: ExactString(owner), address)
+      case .rtu(let serial): .rtu(device: Files.resolved(serial.path))
+      }
+    let connection = entries.withLock { entries in
       entries = entries.filter { $0.value.connection != nil }
-      let key = Key(owner: ExactString(owner), address: address)
-      let connection = entries[key]?.connection ?? ModbusConnection(address, loop)
+      let connection = entries[key]?.connection ?? ModbusConnection(destination, loop)
       entries[key] = Entry(connection: connection)
       return connection
     }
+    if let own = destination.serial, let other = connection.destination.serial,
+      (own.baud, own.parity, own.stopBits) != (other.baud, other.parity, other.stopBits)
+    {
+      throw APIError(
+        .conflict,
+        "another wire uses \(own.path) with baud \(other.baud), parity \(other.parity) and stopBits \(other.stopBits)")
+    }
+    return connection
   }
 }
 
@@ -62,6 +96,8 @@ private actor ModbusConnection {
     /// Requests in a row that it has not answered.
     var silences = 0
     var pausedUntil = ContinuousClock.now
+    /// On a serial line: until then its answer to an abandoned request may come, and would pass for that of the next one.
+    var mayAnswerUntil = ContinuousClock.now
   }
 
   private struct Waiting {
@@ -75,44 +111,52 @@ private actor ModbusConnection {
   private static let probesPerFullAttempt = 8
   private static let pause = Backoff(first: .seconds(1), last: .seconds(10))
 
-  private let address: SocketAddress
+  let destination: ModbusDestination
   private let loop: EventLoop
-  private var stream: ByteStream?
-  private var transaction: UInt16 = 0
+  private var line: (any ModbusLine)?
   private var units: [UInt8: Unit] = [:]
   private var isBusy = false
   private var waiting: [Waiting] = []
 
-  init(_ address: SocketAddress, _ loop: EventLoop) {
-    self.address = address
+  init(_ destination: ModbusDestination, _ loop: EventLoop) {
+    self.destination = destination
     self.loop = loop
   }
 
-  deinit { stream?.abort() }
+  deinit { line?.close() }
 
   func ask(_ request: [UInt8], unit number: UInt8, isWrite: Bool = false) async throws -> [UInt8] {
     try await enter(isWrite: isWrite)
     defer { leave(afterWrite: isWrite) }
     var unit = units[number] ?? Unit()
-    let silence = APIError(.unavailable, "\(address): unit \(number) does not answer")
+    let silence = APIError(.unavailable, "\(destination): unit \(number) does not answer")
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
     if !isWrite, hasNeighbours, unit.silences > 0, .now < unit.pausedUntil { throw silence }
+    if .now < unit.mayAnswerUntil { throw silence }
     let isProbe = hasNeighbours && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
     let timeout = isProbe ? min(max(Self.probeTimeout, (unit.latency ?? .zero) * 2), Self.timeout) : Self.timeout
     let answer: [UInt8]?
     var start = ContinuousClock.now
     do {
-      let stream = try await connected()
+      let line = try await connected()
       start = .now
-      answer = try await race {
-        try await self.transact(request, unit: number, on: stream)
-      } against: {
-        try await Task.sleep(for: timeout)
-        return nil
+      if destination.serial != nil {
+        unit.mayAnswerUntil = start + Self.timeout + .seconds(1)
+        units[number] = unit
       }
+      let transaction: @Sendable () async throws -> [UInt8]? = {
+        try await race {
+          try await line.transact(request, unit: number)
+        } against: {
+          try await Task.sleep(for: timeout)
+          return nil
+        }
+      }
+      // A serial bus stays busy although the wire is cancelled.
+      answer = try await destination.serial == nil ? transaction() : Task(operation: transaction).value
     } catch {
-      stream.take()?.abort()
-      throw error is NetError ? APIError(.unavailable, "\(address): \(error)") : error
+      if destination.serial == nil { line.take()?.close() }
+      throw error is NetError ? APIError(.unavailable, "\(destination): \(error)") : error
     }
     if let answer, !ModbusError.isSilence(answer) {
       unit = Unit(latency: .now - start)
@@ -123,7 +167,7 @@ private actor ModbusConnection {
     units[number] = unit
     if let answer { return answer }
     // A late answer must not be taken for that of the next request.
-    stream.take()?.abort()
+    if destination.serial == nil { line.take()?.close() }
     throw silence
   }
 
@@ -143,24 +187,15 @@ private actor ModbusConnection {
     if isBusy { waiting.remove(at: waiting.firstIndex { $0.isWrite != afterWrite } ?? 0).turn.open() }
   }
 
-  private func transact(_ request: [UInt8], unit: UInt8, on stream: ByteStream) async throws -> [UInt8]? {
-    transaction &+= 1
-    try await stream.write(ModbusFrame.wrap(request, transaction: transaction, unit: unit))
-    var bytes: [UInt8] = []
-    while let more = try await stream.read() {
-      bytes += more
-      if let answer = try ModbusFrame.unwrap(bytes, transaction: transaction) { return answer }
-    }
-    throw APIError(.unavailable, "\(address) has closed the connection")
-  }
-
-  private func connected() async throws -> ByteStream {
-    if let stream, await !stream.hasEnded { return stream }
-    stream.take()?.abort()
-    var options = ConnectOptions()
-    options.timeout = Self.timeout
-    let opened = try await ByteStream(to: .address(address), on: loop, options: options)
-    stream = opened
+  private func connected() async throws -> any ModbusLine {
+    if let line, await !line.hasEnded { return line }
+    line.take()?.close()
+    let opened: any ModbusLine =
+      switch destination {
+      case .tcp(let address): try await ModbusTCPLine(address, timeout: Self.timeout, on: loop)
+      case .rtu(let serial): try await ModbusSerialLine(serial, on: loop)
+      }
+    line = opened
     return opened
   }
 }

@@ -59,7 +59,8 @@ final class Wire: Sendable {
   var observation: WireObservation { state.withLock { WireObservation(id, spec, $0.link) } }
 
   private var address: PortAddress {
-    PortAddress(owner: key.owner, automaton: spec.automaton, name: spec.port, isInput: spec.isInbound)
+    PortAddress(
+      owner: key.owner, automaton: spec.automaton, name: spec.port, isInput: spec.isInbound, device: spec.device)
   }
 
   private func set(_ link: WireObservation.Link) {
@@ -290,7 +291,7 @@ final class Wire: Sendable {
 
   /// What the peer should have now.
   private func value(of port: PortState) async throws -> JSON {
-    if let safe = port.safe, state.withLock({ $0.isDeleted }) { return safe }
+    if let safe = port.safe, state.withLock({ $0.isDeleted }) || port.isOnDevice && finishing.isOpen { return safe }
     return try await current(port).value
   }
 

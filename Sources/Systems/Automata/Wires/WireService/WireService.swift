@@ -11,7 +11,7 @@ import OperationsSchema
 import Telemetry
 import WireFormats
 
-/// Carries values between the ports of automata and MQTT, HTTP, Modbus TCP, apps and processes.
+/// Carries values between the ports of automata and MQTT, HTTP, Modbus, apps and processes.
 public struct WireService: Service {
   /// The section `wires` of the configuration, which has no settings.
   public struct Settings: ServiceSettings {
@@ -68,7 +68,7 @@ public struct WireService: Service {
 enum WireKind {
   static let definition = KindDefinition.embedded(
     V1.Wire.kind, plural: "wires", singular: "wire", shortNames: [],
-    summary: "Connects an automaton's input or output to MQTT, HTTP, Modbus TCP, an app or a process.",
+    summary: "Connects an automaton's input or output to MQTT, HTTP, Modbus, an app or a process.",
     schema: V1.Wire.schema,
     columns: [
       PrinterColumn("NAME", "metadata.name"),
@@ -83,7 +83,14 @@ enum WireKind {
     ],
     validate: { (resource, _) throws(APIError) in _ = try WireSpec(resource.spec) },
     // What listens on the node's own addresses is otherwise open only to cells that share its network.
-    rights: { $0.wireSpec.allowLocal ? [.init("spec.allowLocal", .namespace("network"))] : [] }
+    rights: { wire in
+      var rights: [NodeRight.Request] =
+        wire.wireSpec.allowLocal ? [.init("spec.allowLocal", .namespace("network"))] : []
+      if let spec = try? WireSpec(wire.spec), let path = spec.serialPort {
+        rights.append(.init("spec.\(spec.isInbound ? "from" : "to").modbus.serial", .path(path, isModest: false)))
+      }
+      return rights
+    }
   ).at(
     .node { resource in
       var needs = NodeNeeds()

@@ -1,17 +1,42 @@
 import Arguments
 import Client
+import DeviceRuntime
 import DevicesSchema
 import JSON
 import Model
 
 /// A token of the daemon for one board, and where the board finds the daemon.
 struct BoardEnrolment {
-  static let options: [Option] = [
-    .value(
-      "link", nil, "KIND", "Transport that the board uses to reach the daemon", default: "udp",
-      choices: ["udp", "websocket", "mqtt", "serial"]),
-    .value("label", "l", "NAME=VALUE", "Label for the device", isRepeatable: true),
-  ]
+  static let options = options(link: "udp")
+
+  /// - Parameter link: the default; `nil` if that depends on the board.
+  static func options(link: String?) -> [Option] {
+    let remark = link == nil ? " [default: udp if it has a network, else serial]" : ""
+    return [
+      .value(
+        "link", nil, "KIND", "Transport that the board uses to reach the daemon" + remark, default: link,
+        choices: ["udp", "websocket", "mqtt", "serial"]),
+      .value("label", "l", "NAME=VALUE", "Label for the device", isRepeatable: true),
+    ]
+  }
+
+  /// Refuses options that contradict each other or the board, and an `--address` that is none.
+  static func check(_ arguments: ParsedArguments, hasNetwork: Bool = true) throws(UsageError) {
+    for option in ["link", "address"] where !hasNetwork && arguments.value(option) ?? "serial" != "serial" {
+      throw UsageError(
+        "--\(option) is \"\(arguments.value(option) ?? "")\"; accepted: serial, since the board has no network",
+        path: arguments.path)
+    }
+    let exclusions = [("no-enrol", ["name", "link", "label", "address"]), ("address", ["link"])]
+    for (option, others) in exclusions where arguments.isGiven(option) {
+      if let other = others.first(where: arguments.isGiven) {
+        throw UsageError("--\(option) and --\(other) cannot be combined", path: arguments.path)
+      }
+    }
+    if let address = arguments.value("address"), ServerAddress(Array(address.utf8)) == nil {
+      throw UsageError("--address is \"\(address)\"; accepted: \(ServerAddress.accepted)", path: arguments.path)
+    }
+  }
 
   private let client: APIClient
   private let answer: JSON
@@ -20,12 +45,14 @@ struct BoardEnrolment {
   /// - Parameters:
   ///   - name: `nil` lets the daemon choose.
   ///   - labels: those without `--label`.
-  init(name: String?, labels: JSONObject = [:], _ arguments: ParsedArguments, _ client: APIClient) async throws {
+  init(
+    name: String?, labels: JSONObject = [:], hasNetwork: Bool = true, _ arguments: ParsedArguments, _ client: APIClient
+  ) async throws {
     var request: JSONObject = ["labels": .object(arguments.isGiven("label") ? try Self.labels(arguments) : labels)]
     request["name"] = name.map(JSON.string)
     answer = try await client.call("POST", "/v1/device-tokens", body: .object(request))
     self.client = client
-    link = arguments.value("link") ?? "udp"
+    link = arguments.value("link") ?? (hasNetwork ? "udp" : "serial")
   }
 
   private static func labels(_ arguments: ParsedArguments) throws(UsageError) -> JSONObject {

@@ -1,6 +1,5 @@
 import Client
 import Crypto
-import DeviceRuntime
 import FirmwareFiles
 import Flash
 import Glibc
@@ -12,30 +11,30 @@ import Version
 
 /// The flash of a board as bytes, in the layout of its firmware.
 final class FlashContent: Flash {
-  static let layout = FlashLayout.standard
-  static let byteCount = StoredSeed.region(behind: layout).end
-
+  let board: BoardDescription
   private(set) var bytes: [UInt8]
-  let size = FlashContent.byteCount
-  let sectorSize = FlashContent.layout.sectorSize
 
-  init() { bytes = [UInt8](repeating: 0xFF, count: Self.byteCount) }
+  var layout: FlashLayout { board.layout }
+  var size: Int { bytes.count }
+  var sectorSize: Int { layout.sectorSize }
 
-  init(path: String) throws {
-    bytes = Array((try File.read(path) ?? []).prefix(Self.byteCount))
-    guard bytes.count == size else { throw APIError(.invalid, "\(path) is not the flash of a board") }
+  /// - Parameter start: the rest is erased.
+  init(_ board: BoardDescription, start: ArraySlice<UInt8> = []) {
+    self.board = board
+    bytes = start + [UInt8](repeating: 0xFF, count: board.flashSize - start.count)
   }
 
-  func copy() -> FlashContent {
-    let copy = FlashContent()
-    copy.bytes = bytes
-    return copy
+  convenience init(path: String) throws {
+    let bytes = try File.read(path) ?? []
+    let board = try BoardDescription(in: bytes) ?? BoardDescription()
+    guard bytes.count >= board.programmable else { throw APIError(.invalid, "\(path) is not the flash of a board") }
+    self.init(board, start: bytes[..<board.programmable])
   }
+
+  func copy() -> FlashContent { FlashContent(board, start: bytes[...]) }
 
   /// The image in the primary slot.
-  func image() throws -> FirmwareFile {
-    try FirmwareFile(Array(bytes[Self.layout.primary.offset..<Self.layout.primary.end]))
-  }
+  func image() throws -> FirmwareFile { try FirmwareFile(Array(bytes[layout.primary.offset..<layout.primary.end])) }
 
   func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(FlashError) {
     buffer.copyBytes(from: bytes[try range(offset, buffer.count)])
@@ -65,27 +64,49 @@ struct BoardFirmware {
     return path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
   }
 
-  init(folder given: String?) throws(APIError) {
+  /// The board whose firmware lies in the folder itself; the others have a folder each.
+  static let emulated = "mps2-an386"
+  static let boards = [emulated, "nrf52840dk", "nucleo-h753zi", "pico", "pico2"]
+
+  /// - Parameter board: `nil` takes whatever the folder has.
+  init(folder given: String?, board: String? = nil) throws {
+    if let board,
+      board.isEmpty || !board.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) })
+    {
+      throw APIError(.invalid, "the board is \"\(board.prefix(64))\"; accepted: \(Self.boards.joined(separator: ", "))")
+    }
     let own = Files.programFolder
     let project = Files.resolved("\(own)/../../..")
     // Elsewhere that folder may be one such as /tmp, where others can write a Makefile.
-    if given == nil, own.hasPrefix(project + "/.build/") { try Self.buildOnFirstUse(in: project) }
-    let places = given.map { [$0] } ?? ["\(own)/../../board", "\(own)/../lib/aether/firmware", ".build/board"]
-    guard let found = places.first(where: { Files.exists("\($0)/flash.bin") || Files.exists("\($0)/application.bin") })
-    else {
-      throw APIError(.invalid, "there is no firmware\(given.map { " in \($0)" } ?? ""); `make firmware` builds it")
+    if given == nil, own.hasPrefix(project + "/.build/") {
+      try Self.buildOnFirstUse(board ?? Self.emulated, in: project)
+    }
+    let roots = given.map { [$0] } ?? ["\(own)/../../board", "\(own)/../lib/aether/firmware", ".build/board"]
+    let found = try roots.flatMap { root in (board.map { ["\(root)/\($0)"] } ?? []) + [root] }.first { place in
+      guard let code = ["flash.bin", "application.bin"].map({ "\(place)/\($0)" }).first(where: Files.exists) else {
+        return false
+      }
+      return try board == nil || board == BoardDescription(in: File.read(code) ?? [])?.name ?? Self.emulated
+    }
+    guard let found else {
+      let wanted = (board.map { " for \($0)" } ?? "") + (given.map { " in \($0)" } ?? "")
+      let advice =
+        board.map { "`make firmware BOARD=\($0)` builds it; the ports are \(Self.boards.joined(separator: ", "))" }
+        ?? "`make firmware` builds it"
+      throw APIError(.invalid, "there is no firmware\(wanted); \(advice)")
     }
     folder = Files.resolved(found)
   }
 
   /// For a program that runs from the working copy in which it was built.
-  private static func buildOnFirstUse(in project: String) throws(APIError) {
-    guard Files.exists("\(project)/scripts/building/build-board"),
-      !Files.exists("\(project)/.build/board/application.bin")
+  private static func buildOnFirstUse(_ board: String, in project: String) throws(APIError) {
+    guard Files.exists("\(project)/Firmware/Device/Ports/\(board)"),
+      !Files.exists("\(project)/.build/board/\(board == emulated ? "." : board)/application.bin")
     else { return }
     Output.error("building the firmware, which takes some minutes the first time")
-    guard (try? runProgram(["make", "--silent", "--directory", project, "board"])) == 0 else {
-      throw APIError(.unavailable, "the firmware could not be built; `make firmware` in \(project) tries again")
+    guard (try? runProgram(["make", "--silent", "--directory", project, "board", "BOARD=\(board)"])) == 0 else {
+      throw APIError(
+        .unavailable, "the firmware could not be built; `make firmware BOARD=\(board)` in \(project) tries again")
     }
   }
 
@@ -100,12 +121,16 @@ struct BoardFirmware {
 
   /// Bootloader, key and signed application.
   func flash(version: FirmwareVersion, key: PrivateKey) throws -> FlashContent {
-    let bootloader = try File.read("\(folder)/bootloader.bin", sizeMax: FlashContent.layout.bootloader.size) ?? []
-    let image = try FirmwareFile.sign(
-      code: try File.read("\(folder)/application.bin") ?? [], version: version, key: key)
-    let (flash, keys) = (FlashContent(), [try key.publicKey.firmwareKey()])
+    let code = try File.read("\(folder)/application.bin") ?? []
+    let flash = FlashContent(try BoardDescription(in: code) ?? BoardDescription())
+    let bootloader = try File.read("\(folder)/bootloader.bin", sizeMax: flash.layout.bootloader.size) ?? []
+    guard try BoardDescription(in: bootloader)?.layout ?? flash.layout == flash.layout else {
+      throw APIError(.invalid, "bootloader.bin and application.bin in \(folder) are not for the same board")
+    }
+    let image = try FirmwareFile.sign(code: code, version: version, key: key)
+    let keys = [try key.publicKey.firmwareKey()]
     try flash.write(padding: bootloader, at: 0)
-    do { try Bootloader.install(image.bytes, keys: keys, flash, FlashContent.layout) } catch {
+    do { try Bootloader.install(image.bytes, keys: keys, flash, flash.layout) } catch {
       throw APIError(.invalid, "\(folder)/application.bin: \(error.reason)")
     }
     return flash

@@ -32,6 +32,11 @@ enum EmulateCommand {
         "Serve SMP without authentication on this loopback address (UDP, port 1337); additional boards use "
           + "the following addresses"
       ),
+      .value(
+        "http", nil, "ADDRESS[:PORT]",
+        "Forward this loopback address (TCP, port 8080) to port 8080 of the board; additional boards use the "
+          + "following addresses"
+      ),
     ]
   ) { arguments in
     try await BoardCommands.refusing {
@@ -58,17 +63,20 @@ enum EmulateCommand {
     else { throw misuse("name", "up to 59 lower-case letters, digits and hyphens") }
     let state = try File.absolute(arguments.value("state") ?? "\(BoardFirmware.home)/boards")
     var boards = (1...count).map { EmulatedBoard(name: "\(prefix)-\($0)", folder: "\(state)/\(prefix)-\($0)") }
-    if let address = arguments.value("smp") {
+    func addresses(_ option: String, port standard: UInt16) throws -> [String?] {
+      guard let address = arguments.value(option) else { return boards.map { _ in nil } }
       let halves = address.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
       let words = halves[0].split(separator: ".", omittingEmptySubsequences: false)
       let numbers = words.compactMap { UInt8($0).map(Int.init) }
       guard words.count == 4, numbers.count == 4, numbers[0] == 127, numbers[3] > 0, numbers[3] + count <= 255,
-        let port = halves.count == 2 ? UInt16(halves[1]) : 1337, port > 0
-      else { throw misuse("smp", "a loopback address with room for all boards, such as 127.0.0.2 or 127.0.0.2:1337") }
-      for index in boards.indices {
-        boards[index].management = "127.\(numbers[1]).\(numbers[2]).\(numbers[3] + index):\(port)"
+        let port = halves.count == 2 ? UInt16(halves[1]) : standard, port > 0
+      else {
+        throw misuse(option, "a loopback address with room for all boards, such as 127.0.0.2 or 127.0.0.2:\(standard)")
       }
+      return boards.indices.map { "127.\(numbers[1]).\(numbers[2]).\(numbers[3] + $0):\(port)" }
     }
+    let (management, http) = (try addresses("smp", port: 1337), try addresses("http", port: 8080))
+    for index in boards.indices { (boards[index].management, boards[index].http) = (management[index], http[index]) }
     return boards
   }
 
@@ -89,7 +97,10 @@ enum EmulateCommand {
     }
     let isNew = !hasFile || arguments.flag("erase")
     if isNew, factory == nil { factory = try BoardFirmware(folder: arguments.value("firmware")).flash() }
-    let flash = isNew ? factory?.copy() ?? FlashContent() : try FlashContent(path: board.flashPath)
+    let flash = try (isNew ? factory?.copy() : nil) ?? FlashContent(path: board.flashPath)
+    guard ["", BoardFirmware.emulated].contains(flash.board.name) else {
+      throw APIError(.invalid, "the firmware is for \(flash.board.name); QEMU emulates \(BoardFirmware.emulated)")
+    }
 
     let isExample = !isEnrolled && !arguments.isGiven("label")
     let enrolment = try await BoardEnrolment(

@@ -20,6 +20,8 @@ struct EmulatedBoard: Sendable {
   var serialSocket: String?
   /// `ADDRESS:PORT` on loopback.
   var management: String?
+  /// The address of this host that leads to its port 8080.
+  var http: String?
 
   var flashPath: String { "\(folder)/flash.bin" }
 
@@ -44,9 +46,9 @@ struct EmulatedBoard: Sendable {
   ///
   /// - Parameter settings: `nil` removes one.
   func provision(_ flash: FlashContent, settings: [String: String?]) throws {
-    try FlashStorage(flash, FlashContent.layout.storage).settings.change(
+    try FlashStorage(flash, flash.layout.storage).settings.change(
       settings.map { (name: Array($0.key.utf8), value: $0.value.map { Array($0.utf8) }) })
-    try StoredSeed(flash, FlashContent.layout).add(SecureRandom.bytes(32))
+    try StoredSeed(flash, flash.layout).add(SecureRandom.bytes(32))
     try Files.replace(flashPath, with: flash.bytes, mode: 0o600, durable: true)
     guard truncate(flashPath, Self.fileSize) == 0 else { throw SystemError("extend", flashPath, errno: errno) }
   }
@@ -87,7 +89,9 @@ struct EmulatedBoard: Sendable {
       "mps2-an386,memory-backend=flash",
       "-object", "memory-backend-file,id=flash,size=\(Self.fileSize),share=on,mem-path=\(Self.escaped(flashPath))",
       "-global", "armv7m.init-nsvtor=\(Self.flashAddress)",
-      "-nic", "user,model=lan9118,ipv6=off" + (management.map { ",hostfwd=udp:\($0)-:1337" } ?? ""),
+      "-nic",
+      "user,model=lan9118,ipv6=off" + (management.map { ",hostfwd=udp:\($0)-:1337" } ?? "")
+        + (http.map { ",hostfwd=tcp:\($0)-:8080" } ?? ""),
       "-serial", "pty", "-chardev", serialSocket.map { "socket,id=link,reconnect=1,\($0)" } ?? "null,id=link",
       "-serial", "chardev:link",
     ]

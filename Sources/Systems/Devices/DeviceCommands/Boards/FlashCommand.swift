@@ -3,7 +3,6 @@ import Bytes
 import Client
 import Crypto
 import DataItems
-import DeviceRuntime
 import FirmwareFiles
 import Glibc
 import Model
@@ -22,9 +21,11 @@ enum FlashCommand {
         aether device flash /dev/ttyACM0 firmware-1.3.0.akfw --no-enrol
       """,
     options: [.value("name", nil, "NAME", "Device name; if that device is already enrolled, its key is replaced")]
-      + BoardEnrolment.options + [
+      + BoardEnrolment.options(link: nil) + [
         .value("address", nil, "URL", "The board's `server` setting [default: the daemon's address for --link]"),
         .flag("no-enrol", nil, "Only install the image; needs no daemon"), BoardCommands.firmware,
+        .value(
+          "board", nil, "NAME", "Board to take the firmware for, such as pico [default: \(BoardFirmware.emulated)]"),
       ],
     operands: [
       Operand("PORT", "such as /dev/ttyACM0", completion: .files),
@@ -35,11 +36,15 @@ enum FlashCommand {
     try await BoardCommands.refusing {
       try check(arguments)
       let (port, file) = (arguments.operand("PORT") ?? "", try image(arguments))
+      let hasNetwork = try BoardDescription(in: file.imageBytes ?? [])?.hasNetwork ?? true
+      try BoardEnrolment.check(arguments, hasNetwork: hasNetwork)
       // What the daemon may refuse comes before the minutes of the upload.
       _ = try SMPClient(path: port)
       let enrolment =
         arguments.flag("no-enrol")
-        ? nil : try await BoardEnrolment(name: arguments.value("name"), arguments, APIClient(arguments))
+        ? nil
+        : try await BoardEnrolment(
+          name: arguments.value("name"), hasNetwork: hasNetwork, arguments, APIClient(arguments))
       do {
         let server = try enrolment.map { try arguments.value("address") ?? $0.server(loopback: nil) }
         let token = enrolment?.token
@@ -58,23 +63,15 @@ enum FlashCommand {
   }
 
   private static func check(_ arguments: ParsedArguments) throws(UsageError) {
-    let exclusions = [("no-enrol", ["name", "link", "label", "address"]), ("address", ["link"])]
-    for (option, others) in exclusions where arguments.isGiven(option) {
-      if let other = others.first(where: arguments.isGiven) {
-        throw UsageError("--\(option) and --\(other) cannot be combined", path: arguments.path)
-      }
-    }
-    if arguments.isGiven("firmware"), arguments.operand("IMAGE") != nil {
-      throw UsageError("--firmware and IMAGE cannot be combined", path: arguments.path)
-    }
-    if let address = arguments.value("address"), ServerAddress(Array(address.utf8)) == nil {
-      throw UsageError("--address is \"\(address)\"; accepted: \(ServerAddress.accepted)", path: arguments.path)
+    try BoardEnrolment.check(arguments)
+    for option in ["firmware", "board"] where arguments.isGiven(option) && arguments.operand("IMAGE") != nil {
+      throw UsageError("--\(option) and IMAGE cannot be combined", path: arguments.path)
     }
   }
 
   private static func image(_ arguments: ParsedArguments) throws -> FirmwareFile {
     guard let path = arguments.operand("IMAGE") else {
-      return try BoardFirmware(folder: arguments.value("firmware")).flash().image()
+      return try BoardFirmware(folder: arguments.value("firmware"), board: arguments.value("board")).flash().image()
     }
     let bytes = try File.read(path) ?? []
     let file: FirmwareFile
@@ -95,7 +92,7 @@ enum FlashCommand {
     var slot = try primary(of: board)
     if !runs(slot) {
       let isInBootloader = slot["active"].bool != true
-      if isInBootloader { try Output.write("The board is in its bootloader.\n") }
+      if isInBootloader { try Output.write("The board is in its bootloader.\n") } else { try check(file, isFor: board) }
       try upload(file, to: board)
       if !isInBootloader { _ = try board.call(.setImageState, ["hash": .bytes(file.digest), "confirm": .bool(false)]) }
       _ = try board.call(.reset)
@@ -115,6 +112,14 @@ enum FlashCommand {
     }
     if slot["confirmed"].bool != true { _ = try board.call(.setImageState, ["confirm": .bool(true)]) }
     try Output.write("The board runs \(file.version).\n")
+  }
+
+  /// The board itself can only tell at the end of the upload, when its previous image is gone.
+  private static func check(_ file: FirmwareFile, isFor board: SMPClient) throws {
+    let info = try board.call(.shell, ["argv": .list(["sys", "info"])])["o"].text ?? []
+    let name = info.split(separator: 10).first { $0.starts(with: "board: ".utf8) }?.dropFirst(7)
+    guard let name, let wanted = file.board, !name.elementsEqual(wanted.utf8) else { return }
+    throw SMPClient.refusal(Array("the image is for \(wanted), and this is ".utf8) + name + "; see --board".utf8)
   }
 
   private static func upload(_ file: FirmwareFile, to board: SMPClient) throws {

@@ -80,6 +80,7 @@ struct DDIRoutes: Sendable {
       route(.get, "/cancelAction/{action}", cancellation),
       route(.post, "/cancelAction/{action}/feedback", cancellationFeedback),
       route(.get, "/installedBase/{action}", installed),
+      route(.put, "/installedBase", declareInstalled),
       route(.get, "/softwaremodules/{module}/artifacts") { call in .json([artifact(try call.module(), call)]) },
       route(.get, "/softwaremodules/{module}/artifacts/{file}", download),
     ]
@@ -181,6 +182,25 @@ struct DDIRoutes: Sendable {
       throw APIError(.notFound, "that action is not the one that was installed last")
     }
     return .json(deployment(action, call))
+  }
+
+  /// A target says what it came with, so that it is not sent that again, and can be brought back to it.
+  @Sendable private func declareInstalled(_ call: Call) async throws -> HTTPResponse {
+    var reader = try FieldReader(try await call.document(), path: "")
+    let name = try reader.string("name")
+    let version = try reader.string("version")
+    guard call.target.action == nil else { throw APIError(.conflict, "an action is open; close it first") }
+    let offers = try await gateway.store.all(kind: V1.Firmware.kind, owner: call.target.key.owner)
+      .filter { $0.firmwareStatus.sha256 != nil && !$0.isDeleting }.compactMap(Offer.init(firmware:))
+    guard let offer = offers.first(where: { $0.json["name"].text == name && $0.release.version == version }) else {
+      throw APIError(.notFound, "there is no firmware \(name.prefix(80)) of version \(version.prefix(80))")
+    }
+    try await targets.change(call.target.key) { target in
+      guard target.action == nil, target.installed?.offer != offer else { return }
+      target.lastID += 1
+      target.installed = Target.Action(id: target.lastID, offer: offer)
+    }
+    return HTTPResponse()
   }
 
   @Sendable private func cancellation(_ call: Call) async throws -> HTTPResponse {

@@ -38,6 +38,8 @@ extension Member {
       enter(.skipped, obstacle, at: since)
     } else if view.isOnline, view.image == release.identity, !view.isOnTrial {
       enter(.current, at: since)
+    } else if let board = view.board, let wanted = release.board, board != wanted {
+      enter(.skipped, "its board is \(board), and the image is for \(wanted)", at: since)
     } else if view.isOnline, !release.isImage, !view.takesFiles {
       enter(.skipped, "it accepts only MCUboot images", at: since)
     }

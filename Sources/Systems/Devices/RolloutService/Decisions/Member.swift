@@ -11,6 +11,8 @@ struct Release: Sendable, Equatable {
   var securityCounter: Int64 = 0
   /// `false`: only DDI targets take it.
   var isImage = true
+  /// The board that the image names.
+  var board: String?
 }
 
 /// What is known of a device now. All of it but `isOnline`, `opensAt` and `obstacle` is the device's own claim.
@@ -21,6 +23,9 @@ struct DeviceView: Sendable {
   /// The identity of what it runs; empty if unknown.
   var image = ""
   var version = ""
+  var board: String?
+  /// When it was enrolled under its name.
+  var createdAt: Timestamp?
   var isOnTrial = false
   /// The identity of the image in its second slot.
   var previous: String?

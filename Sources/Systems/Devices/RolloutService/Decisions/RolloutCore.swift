@@ -1,5 +1,7 @@
 import Async
+import FirmwareFiles
 import Model
+import Update
 
 /// The decisions of one rollout that has started, without I/O, clock or randomness.
 ///
@@ -26,6 +28,8 @@ struct RolloutCore: Sendable {
     /// Why it is withdrawn.
     var reason = ""
     var cause = ""
+    /// How many devices have joined since the start; `nil` if none may, as in the rollouts of version 0.1.
+    var joined: Int?
   }
 
   private struct Timer: Comparable {
@@ -50,7 +54,7 @@ struct RolloutCore: Sendable {
   /// Devices that are no longer busy.
   var freed: [String] = []
 
-  private let indexes: [String: Int]
+  private var indexes: [String: Int]
   private var due: Set<Int> = []
   private var timers = Heap<Timer>()
   /// Members that wait for a slot: to be updated, and to be brought back.
@@ -74,7 +78,8 @@ struct RolloutCore: Sendable {
       member.exempt(surroundings.view(of: name, at: now), release, spec.selector, approval: approval)
       return member
     }
-    let head = Head(release: release, targets: spec.targets(of: members.count { $0.state == .waiting }), startedAt: now)
+    var head = Head(release: release, targets: spec.targets(of: members.count { $0.state == .waiting }), startedAt: now)
+    if spec.deviceName == nil, spec.stages.last == .share(RolloutSpec.Amount.whole) { head.joined = 0 }
     self.init(id: id, spec, approval: approval, head, members, at: now)
     changed = Set(members.indices)
   }
@@ -94,6 +99,7 @@ struct RolloutCore: Sendable {
       tally.add(members[index], 1)
     }
     due = Set(members.indices)
+    if head.joined != nil { widenLastStage() }
   }
 
   /// FNV-1a with a final mix: the same devices go first whenever a release is rolled out, and others for the next one.
@@ -123,6 +129,50 @@ struct RolloutCore: Sendable {
   /// The view of a device may have changed.
   mutating func touch(_ device: String) {
     if let index = indexes[device] { due.insert(index) }
+  }
+
+  /// Takes in a device that was enrolled or labelled after the start, if the rollout is for all that match.
+  ///
+  /// - Returns: whether this rollout decides about the device, so that no earlier one should.
+  mutating func offer(_ device: String, _ view: DeviceView, _ surroundings: some Surroundings, at now: Timestamp)
+    -> Bool
+  {
+    // Unless another device has been enrolled under the name of one that was settled.
+    if let known = member(device),
+      known.state == .waiting || known.isUpdating || known.isBusy || view.createdAt ?? known.since <= known.since
+    {
+      return known.state != .skipped
+    }
+    guard let joined = head.joined, spec.includesLaterDevices, !isWithdrawn, !spec.isAborted,
+      spec.selector.matches(view.labels),
+      surroundings.release(withIdentity: head.release.identity) != nil
+    else { return false }
+    var member = Member(device, since: now)
+    member.exempt(view, head.release, spec.selector, approval: approval)
+    if member.state == .waiting, let own = FirmwareVersion(view.version),
+      let offered = FirmwareVersion(head.release.version), own > offered
+    {
+      member.enter(.skipped, "it joined with a newer version", at: now)
+    }
+    let index = indexes[device] ?? members.count
+    if index < members.count {
+      tally.add(members[index], -1)
+      members[index] = member
+    } else {
+      members.append(member)
+    }
+    indexes[device] = index
+    tally.add(member, 1)
+    head.joined = joined + 1
+    widenLastStage()
+    changed.insert(index)
+    due.insert(index)
+    return member.state != .skipped
+  }
+
+  private mutating func widenLastStage() {
+    let last = head.targets.count - 1
+    head.targets[last] = max(head.targets[last], tally.updating + tally[.updated] + tally[.waiting])
   }
 
   /// A later rollout decides about the device from now on.

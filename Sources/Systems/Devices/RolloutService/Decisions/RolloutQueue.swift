@@ -6,6 +6,8 @@ import Model
 /// towards devices that were away, until the later one takes such a device over.
 struct RolloutQueue: Sendable {
   var cores: [RolloutCore] = []
+  /// Devices that have changed, and so may have to join a rollout.
+  var touched: Set<String> = []
 
   func index(of id: String) -> Int? { cores.firstIndex { $0.id == id } }
 
@@ -38,6 +40,7 @@ struct RolloutQueue: Sendable {
   }
 
   mutating func touch(_ device: String) {
+    touched.insert(device)
     for index in cores.indices { cores[index].touch(device) }
   }
 
@@ -47,6 +50,11 @@ struct RolloutQueue: Sendable {
 
   /// - Returns: when to call again at the latest.
   mutating func advance(_ surroundings: some Surroundings, at now: Timestamp) -> Timestamp? {
+    // Only a device that is online has said what it is and what it runs. The latest rollout that is for it takes it.
+    for name in exchange(&touched, with: []).sorted() {
+      guard let view = surroundings.view(of: name, at: now), view.isOnline else { continue }
+      for index in cores.indices.reversed() where cores[index].offer(name, view, surroundings, at: now) { break }
+    }
     for index in cores.indices {
       var core = cores.remove(at: index)
       core.advance(surroundings, isHeld: { name in cores.contains { $0.member(name)?.isBusy == true } }, at: now)

@@ -43,6 +43,7 @@ struct RolloutSpec: Sendable, Equatable {
   var concurrency: Int
   var isPaused: Bool
   var isAborted: Bool
+  var includesLaterDevices: Bool
 
   init(_ json: JSON) throws(APIError) {
     let spec = V1.Rollout.Spec(json)
@@ -66,6 +67,7 @@ struct RolloutSpec: Sendable, Equatable {
     concurrency = Int(spec.concurrency)
     isPaused = spec.paused
     isAborted = spec.aborted
+    includesLaterDevices = spec.laterDevices != false
     var (lastCount, lastShare) = (0, 0)
     for (index, stage) in spec.stages.enumerated() {
       let amount = try Amount(stage.json, field: "spec.stages[\(index)]")

@@ -10,6 +10,7 @@ import subprocess
 import sys
 import threading
 
+from lines import null_modem, terminal
 from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
 from pymodbus.client import ModbusTcpClient
 
@@ -20,6 +21,13 @@ from pymodbus.server import StartTcpServer
 tables = ModbusSlaveContext(
     co=Block(1, [0] * 8), di=Block(1, [0, 1]), hr=Block(1, [0] * 8), ir=Block(1, [65536 - 55, 7]))
 StartTcpServer(ModbusServerContext(tables, single=True), address=("127.0.0.1", int(sys.argv[1])))
+"""
+SERIAL_DEVICE = """
+import sys
+from pymodbus.datastore import ModbusServerContext, ModbusSlaveContext, ModbusSequentialDataBlock as Block
+from pymodbus.server import StartSerialServer
+tables = ModbusSlaveContext(co=Block(1, [0] * 8), hr=Block(1, [0] * 8), ir=Block(1, [65536 - 55, 7]))
+StartSerialServer(ModbusServerContext({7: tables}, single=False), port=sys.argv[1], ignore_missing_slaves=True)
 """
 APP = """
 #include "aether_app.h"
@@ -422,6 +430,30 @@ def http_and_modbus(node):
     node.sh("aether delete automaton a")
     until(lambda: not coil())
     says(node, "coil", "message", "there is no automaton a")
+
+
+@scenario
+def modbus_on_a_serial_line(node):
+    (ours, port), (theirs, device) = terminal(), terminal()
+    null_modem(ours, theirs)
+    write(node.folder + "/device.py", SERIAL_DEVICE)
+    node.spawn(f"{sys.executable} device.py {device} >>log 2>&1")
+
+    def at(table, address, **fields):
+        return {"modbus": {"serial": port, "unit": 7, "table": table, "address": address} | fields}
+
+    node.start()
+    automaton(node)
+    for fields, message in [({"serial": "/etc/passwd"}, "a path in /dev"), ({"baud": 1234}, "9600"), ({"host": "x"}, "with serial")]:
+        node.refuses("aether apply -f -", message, json.dumps(wire("x", at("coil", 0, **fields), "a/on")))
+    apply(node, wire("temp", at("inputRegister", 0, type="int16"), "a/temp", every="100ms"))
+    has(node, temp=-55)
+    apply(node, wire("dead", at("coil", 0, unit=9), "a/note"), wire("fast", at("coil", 0, baud=19200), "a/note"), phase="Retrying")
+    says(node, "fast", "message", "another wire uses")
+    says(node, "dead", "message", "unit 9 does not answer")
+    apply(node, wire("relay", "a/heater", at("coil", 2)), wire("back", at("coil", 2), "a/door", every="100ms"))
+    put(node, on=True)
+    has(node, door=True)
 
 
 @scenario

@@ -1,0 +1,49 @@
+import DeviceRuntime
+import Port
+
+/// The pins, converters and buses of the port.
+final class PortPeripherals: Peripherals {
+  /// By pin; looked up once, since apps poll pins in tight loops.
+  private let isFree = (0..<port_pin_count()).map { port_pin_is_free($0) }
+
+  override var pinCount: Int { isFree.count }
+  override func has(pin: Int) -> Bool { pin >= 0 && pin < isFree.count && isFree[pin] }
+
+  override func configure(pin: Int, as mode: PinMode) -> Bool {
+    guard has(pin: pin), port_pin_configure(UInt32(pin), mode == .output) else { return false }
+    return mode == .input || mode == .output || port_pin_pull(UInt32(pin), mode == .inputPullUp)
+  }
+
+  override func write(pin: Int, _ isHigh: Bool) -> Bool { has(pin: pin) && port_pin_write(UInt32(pin), isHigh) }
+  override func read(pin: Int) -> Bool? { has(pin: pin) ? port_pin_read(UInt32(pin)) : nil }
+
+  override func readAnalog(channel: Int) -> Int? {
+    let value = port_analog_read(UInt32(truncatingIfNeeded: channel))
+    return value < 0 ? nil : Int(value)
+  }
+
+  override func setPulses(channel: Int, hertz: Int, duty: Int) -> Bool {
+    port_pulses_set(UInt32(truncatingIfNeeded: channel), UInt32(clamping: hertz), UInt32(clamping: duty))
+  }
+
+  override var hasI2C: Bool { port_i2c_transfer(0, nil, 0, nil, 0) }
+
+  override func transferI2C(address: UInt8, _ bytes: [UInt8], reading count: Int) -> [UInt8]? {
+    var answer = [UInt8](repeating: 0, count: count)
+    return port_i2c_transfer(address, bytes, bytes.count, &answer, count) ? answer : nil
+  }
+
+  override func transferSPI(_ bytes: inout [UInt8]) -> Bool {
+    let count = bytes.count
+    return port_spi_transfer(&bytes, count)
+  }
+
+  override func wait(milliseconds: Int) {
+    let end = port_milliseconds() + UInt64(milliseconds) + 1
+    while port_milliseconds() < end { port_sleep(end) }
+    hasSlept = true
+  }
+}
+
+/// A sleep outside of the main loop may have used up the interrupt that was to end the main loop's.
+nonisolated(unsafe) var hasSlept = false

@@ -1,0 +1,96 @@
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import Flash
+import Port
+import Update
+
+/// `board test`: checks what the firmware relies on in a port. It changes no setting, file or image.
+struct SelfTest {
+  let device: Device
+  private var layout: FlashLayout { device.board.traits.layout }
+
+  /// - Parameter pin: one that is not connected to anything.
+  /// - Returns: whether all checks have passed.
+  func run(pin: Int?, _ output: inout [UInt8]) -> Bool {
+    var isPassed = true
+    func report(_ name: StaticString, _ isRight: Bool) {
+      output += .text("%: %\n", .text(name), .text(isRight ? "ok" : "FAILED"))
+      isPassed = isPassed && isRight
+    }
+    report("layout", hasSoundLayout)
+    report("clock", sleeps())
+    report("flash", (try? rewritesSpareBlock()) == true)
+    report("files", (try? keepsFile()) == true)
+    report("noise", noise() != noise())
+    if let pin { report("pin", follows(pin)) }
+    return isPassed
+  }
+
+  private var hasSoundLayout: Bool {
+    let regions = [
+      layout.bootloader, layout.keys, layout.record, layout.primary, layout.secondary, layout.storage, layout.seed,
+    ]
+    let size = device.board.flash.sectorSize
+    for (index, region) in regions.enumerated() {
+      guard region.offset % size == 0, region.size % size == 0, region.end <= device.board.flash.size else {
+        return false
+      }
+      for other in regions[..<index] where other.offset < region.end && region.offset < other.end { return false }
+    }
+    return size == layout.sectorSize && layout.primary.size == layout.secondary.size
+      && layout.imageBytesMax % layout.blockSize == 0
+      && min(layout.record.size, layout.storage.size, layout.seed.size) >= 2 * size
+  }
+
+  /// A port that never wakes up is reset by the watchdog.
+  private func sleeps() -> Bool {
+    let start = port_milliseconds()
+    device.board.peripherals.wait(milliseconds: 50)
+    return port_milliseconds() - start < 500
+  }
+
+  /// That block only has content during a swap.
+  private func rewritesSpareBlock() throws(FlashError) -> Bool {
+    let flash = device.board.flash
+    let start = layout.primary.offset + layout.imageBytesMax
+    let pattern = device.board.cryptography.random(1024)
+    let before = try flash.read(64, at: start - 64)
+    for offset in [start, start + layout.blockSize - pattern.count] {
+      try flash.erase(sectorAt: start)
+      guard try flash.read(pattern.count, at: start).isErased, try flash.read(pattern.count, at: offset).isErased else {
+        return false
+      }
+      try flash.write(padding: pattern, at: offset)
+      guard try flash.read(pattern.count - 3, at: offset + 3) == Array(pattern[3...]) else { return false }
+    }
+    return try flash.read(64, at: start - 64) == before
+  }
+
+  private func keepsFile() throws(StorageError) -> Bool {
+    let name = [UInt8].text("sys.test")
+    let content = device.board.cryptography.random(1001)
+    try device.files.write(name, content)
+    defer { try? device.files.delete(name) }
+    return try device.files.read(name) == content
+  }
+
+  private func noise() -> [UInt8] {
+    var bytes = [UInt8](repeating: 0, count: 16)
+    port_noise(&bytes)
+    return bytes
+  }
+
+  private func follows(_ pin: Int) -> Bool {
+    let pins = device.board.peripherals
+    guard !device.boundLines.contains(.pin(pin)) else { return false }
+    defer { _ = pins.configure(pin: pin, as: .input) }
+    func reads(_ isHigh: Bool) -> Bool {
+      pins.wait(milliseconds: 1)
+      return pins.read(pin: pin) == isHigh
+    }
+    // The level written to an input is the one with which it becomes an output.
+    return pins.configure(pin: pin, as: .input) && !pins.write(pin: pin, true) && pins.configure(pin: pin, as: .output)
+      && reads(true) && pins.write(pin: pin, false) && reads(false)
+  }
+}

@@ -1,0 +1,70 @@
+// Serial lines on UARTs, with a ring buffer for each direction.
+#include "cortex-m.h"
+
+enum { RING_SIZE = 4096, STALL_MS = 200 };
+
+// Used only by the interrupt handler, or with interrupts masked.
+typedef struct {
+  uint32_t written, read;
+  uint8_t bytes[RING_SIZE];
+} ring;
+
+static ring incoming[SERIAL_LINES], outgoing[SERIAL_LINES];
+// The position of `outgoing` at which the line last stalled, plus 1.
+static uint32_t stalled_at[SERIAL_LINES];
+
+static uint32_t filled(const ring *r) { return r->written - r->read; }
+
+// A byte for which there is no room stays in the UART, which makes an emulator wait.
+void serial_exchange(uint32_t line) {
+  ring *in = &incoming[line], *out = &outgoing[line];
+  while (filled(in) < RING_SIZE && chip_serial_receive(line, &in->bytes[in->written % RING_SIZE])) {
+    in->written++;
+    was_interrupted = true;
+  }
+  while (filled(out) > 0 && chip_serial_send(line, out->bytes[out->read % RING_SIZE])) out->read++;
+  chip_serial_listen(line, filled(in) < RING_SIZE, filled(out) > 0);
+}
+
+size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count) {
+  ring *in = &incoming[line];
+  size_t done = 0;
+  mask_interrupts();
+  while (done < count && filled(in) > 0) bytes[done++] = in->bytes[in->read++ % RING_SIZE];
+  if (done > 0) serial_exchange(line);
+  if (filled(in) > 0) was_interrupted = true;
+  unmask_interrupts();
+  return done;
+}
+
+// Waits until the line takes a byte. A line that has stalled is not waited for again until it has moved.
+static bool moves(uint32_t line, uint32_t from) {
+  const volatile uint32_t *read = &outgoing[line].read;
+  uint64_t limit = port_milliseconds() + STALL_MS;
+  while (*read == from) {
+    if (stalled_at[line] == from + 1 || port_milliseconds() >= limit) {
+      stalled_at[line] = from + 1;
+      return false;
+    }
+  }
+  return true;
+}
+
+void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count) {
+  ring *out = &outgoing[line];
+  while (count > 0) {
+    mask_interrupts();
+    for (; count > 0 && filled(out) < RING_SIZE; count--) out->bytes[out->written++ % RING_SIZE] = *bytes++;
+    uint32_t from = out->read;
+    serial_exchange(line);
+    unmask_interrupts();
+    if (count > 0 && !moves(line, from)) return;
+  }
+}
+
+void serial_drain(void) {
+  for (uint32_t line = 0; line < SERIAL_LINES; line++) {
+    const volatile ring *out = &outgoing[line];
+    for (uint32_t from = out->read; from != out->written && moves(line, from);) from = out->read;
+  }
+}

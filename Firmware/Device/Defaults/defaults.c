@@ -1,0 +1,33 @@
+// The optional functions of port.h, for a port that leaves them out.
+#include "port.h"
+
+#define OPTIONAL __attribute__((weak))
+#pragma clang diagnostic ignored "-Wunused-parameter"
+
+OPTIONAL const port_description *port_describe(void) {
+  static const port_description standard = {
+      .sector_size = 0x1000,
+      .block_size = 0x1000,
+      .bootloader = {0, 0x3B000},
+      .keys = {0x3B000, 0x1000},
+      .record = {0x3C000, 0x4000},
+      .primary = {0x40000, 0x100000},
+      .secondary = {0x140000, 0x100000},
+      .storage = {0x240000, 0x100000},
+      .seed = {0x340000, 0x8000}};
+  return &standard;
+}
+
+OPTIONAL uint32_t port_serial_count(void) { return 2; }
+OPTIONAL bool port_ethernet_start(uint8_t address[6]) { return false; }
+OPTIONAL size_t port_ethernet_receive(uint8_t *frame, size_t capacity) { return 0; }
+OPTIONAL bool port_ethernet_send(const uint8_t *frame, size_t count) { return false; }
+OPTIONAL bool port_pin_is_free(uint32_t pin) { return true; }
+OPTIONAL bool port_pin_pull(uint32_t pin, bool is_up) { return false; }
+OPTIONAL int32_t port_analog_read(uint32_t channel) { return -1; }
+OPTIONAL bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) { return false; }
+OPTIONAL bool port_spi_transfer(uint8_t *bytes, size_t count) { return false; }
+
+OPTIONAL bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count) {
+  return false;
+}

@@ -1,0 +1,279 @@
+// Sockets that cannot starve the link to the server: what arrives is copied out of lwIP's memory at once, and together they
+// have a fixed share of it for sending.
+#include <stdlib.h>
+#include <string.h>
+
+#include "internal.h"
+#include "lwip/dns.h"
+#include "lwip/tcp.h"
+#include "lwip/sys.h"
+
+enum { SOCKETS = 12, UNACCEPTED_MAX = 3, QUERIES_MAX = 2, LINGER_MILLISECONDS = 5000 };
+enum { UNSENT_BYTES_EACH = 2 * TCP_MSS, UNSENT_BYTES_MAX = 8 * TCP_MSS, UNSENT_SEGMENTS_MAX = 32, DATAGRAM_BYTES_MAX = 1500 };
+// As Linux numbers them.
+enum {
+  NOT_FOUND = -2, TRY_AGAIN = -11, NO_MEMORY = -12, DENIED = -13, INVALID = -22, TOO_MANY = -24, TOO_LONG = -90, IN_USE = -98,
+  UNREACHABLE = -101, RESET = -104, NOT_CONNECTED = -107, TIMED_OUT = -110, REFUSED = -111,
+};
+
+typedef struct socket {
+  enum { UNUSED, IDLE, WAITING, RESOLVING, CONNECTING, OPEN, LISTENING, ENDED, LINGERING } phase;
+  int32_t error;
+  struct tcp_pcb *tcp;
+  struct udp_pcb *udp;
+  // Until it is accepted.
+  struct socket *listener;
+  ip_addr_t peer;
+  uint16_t port;
+  // RESOLVING: the number of its query. LINGERING: when that began.
+  uint32_t mark;
+  // TCP_WND bytes. Each datagram follows its length. While WAITING, the name of the host.
+  uint8_t *buffer;
+  uint16_t filled;
+} socket;
+
+static socket sockets[SOCKETS];
+static uint32_t queries, last_query;
+
+#define EACH(s) for (socket *s = sockets; s < sockets + SOCKETS; s++)
+
+static int32_t unsent_segments(const socket *s) { return s->tcp && s->tcp->state != LISTEN ? tcp_sndqueuelen(s->tcp) : 0; }
+
+static void end(socket *s, int32_t error) {
+  s->phase = ENDED;
+  s->error = error;
+}
+
+static void release(socket *s) {
+  if (s->udp) udp_remove(s->udp);
+  if (s->tcp) {
+    tcp_arg(s->tcp, NULL);
+    if (s->tcp->state != LISTEN) {
+      tcp_recv(s->tcp, NULL);
+      tcp_err(s->tcp, NULL);
+    }
+    if (unsent_segments(s) > 0 || tcp_close(s->tcp) != ERR_OK) tcp_abort(s->tcp);
+  }
+  free(s->buffer);
+  *s = (socket){0};
+}
+
+// lwIP's callbacks
+
+static err_t receive_stream(void *argument, struct tcp_pcb *tcp, struct pbuf *packet, err_t error) {
+  (void)error;
+  socket *s = argument;
+  if (!packet) {
+    if (s->phase != LINGERING) end(s, 0);
+    return ERR_OK;
+  }
+  if (s->phase == LINGERING) tcp_recved(tcp, packet->tot_len);
+  else if (packet->tot_len > TCP_WND - s->filled) return ERR_MEM;
+  else s->filled += pbuf_copy_partial(packet, s->buffer + s->filled, packet->tot_len, 0);
+  pbuf_free(packet);
+  return ERR_OK;
+}
+
+// lwIP has freed the connection.
+static void broken(void *argument, err_t error) {
+  socket *s = argument;
+  s->tcp = NULL;
+  if (s->phase == LINGERING || s->phase == ENDED) return;
+  end(s, error != ERR_RST ? TIMED_OUT : s->phase == CONNECTING ? REFUSED : RESET);
+}
+
+static err_t connected(void *argument, struct tcp_pcb *tcp, err_t error) {
+  (void)tcp, (void)error;
+  ((socket *)argument)->phase = OPEN;
+  return ERR_OK;
+}
+
+static void receive_datagram(void *argument, struct udp_pcb *udp, struct pbuf *packet, const ip_addr_t *from, u16_t port) {
+  (void)udp;
+  socket *s = argument;
+  uint16_t count = packet->tot_len;
+  bool is_expected = s->phase == IDLE || s->phase == OPEN;
+  if (is_expected && count > 0 && count <= DATAGRAM_BYTES_MAX && count + 2 <= TCP_WND - s->filled) {
+    memcpy(s->buffer + s->filled, &count, 2);
+    s->filled += 2 + pbuf_copy_partial(packet, s->buffer + s->filled + 2, count, 0);
+    s->peer = *from;
+    s->port = port;
+  }
+  pbuf_free(packet);
+}
+
+static socket *take_unused(void) {
+  EACH(s) {
+    if (s->phase != UNUSED) continue;
+    if (!(s->buffer = malloc(TCP_WND))) return NULL;
+    s->phase = IDLE;
+    return s;
+  }
+  return NULL;
+}
+
+static void attach(socket *s, struct tcp_pcb *tcp) {
+  s->tcp = tcp;
+  tcp_arg(tcp, s);
+  // If lwIP runs out of connections, the link gets one of these.
+  tcp_setprio(tcp, TCP_PRIO_MIN);
+  tcp_nagle_disable(tcp);
+  ip_set_option(tcp, SOF_REUSEADDR);
+  tcp_recv(tcp, receive_stream);
+  tcp_err(tcp, broken);
+}
+
+static err_t accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
+  int waiting = 0;
+  EACH(s) waiting += s->listener != NULL;
+  socket *s = listener && tcp && error == ERR_OK && waiting < UNACCEPTED_MAX ? take_unused() : NULL;
+  if (!s) return ERR_MEM;
+  attach(s, tcp);
+  s->phase = OPEN;
+  s->listener = listener;
+  return ERR_OK;
+}
+
+// Connecting
+
+static void connect_to(socket *s, const ip_addr_t *address) {
+  if (!address) return end(s, NOT_FOUND);
+  uint8_t first = ip4_addr1(address);
+  if (first == 0 || first == 127 || first >= 224 || ip4_addr_islinklocal(address) || ip4_addr_isbroadcast(address, netif_default)) {
+    return end(s, DENIED);
+  }
+  s->peer = *address;
+  s->phase = s->udp ? OPEN : CONNECTING;
+  err_t result = s->udp ? udp_connect(s->udp, address, s->port) : tcp_connect(s->tcp, address, s->port, connected);
+  if (result != ERR_OK) end(s, result == ERR_MEM ? NO_MEMORY : UNREACHABLE);
+}
+
+// A query cannot be cancelled, so its socket may be gone.
+static void resolved(const char *name, const ip_addr_t *address, void *query) {
+  (void)name;
+  queries--;
+  EACH(s) if (s->phase == RESOLVING && s->mark == (uintptr_t)query) connect_to(s, address);
+}
+
+static void resolve(socket *s) {
+  ip_addr_t address;
+  s->phase = RESOLVING;
+  s->mark = ++last_query;
+  queries++;
+  err_t result = dns_gethostbyname((const char *)s->buffer, &address, resolved, (void *)(uintptr_t)s->mark);
+  if (result != ERR_INPROGRESS) resolved(NULL, result == ERR_OK ? &address : NULL, (void *)(uintptr_t)s->mark);
+}
+
+void sockets_poll(void) {
+  EACH(s) {
+    if (s->phase == WAITING && queries < QUERIES_MAX && network_address()) resolve(s);
+    if (s->phase == LINGERING && (unsent_segments(s) == 0 || sys_now() - s->mark >= LINGER_MILLISECONDS)) release(s);
+  }
+}
+
+// The interface
+
+int32_t socket_open(bool is_udp) {
+  socket *s = take_unused();
+  if (!s) return TOO_MANY;
+  struct tcp_pcb *tcp = is_udp ? NULL : tcp_new();
+  if (tcp) attach(s, tcp);
+  if (is_udp && (s->udp = udp_new())) udp_recv(s->udp, receive_datagram, s);
+  if (s->tcp || s->udp) return s - sockets;
+  release(s);
+  return TOO_MANY;
+}
+
+int32_t socket_connect(int32_t number, const char *host, uint16_t port) {
+  socket *s = &sockets[number];
+  if (s->phase != IDLE || strlen(host) >= DNS_MAX_NAME_LENGTH) return INVALID;
+  strcpy((char *)s->buffer, host);
+  s->filled = 0;
+  s->port = port;
+  s->phase = WAITING;
+  sockets_poll();
+  return 0;
+}
+
+int32_t socket_bind(int32_t number, uint16_t port) {
+  socket *s = &sockets[number];
+  if (s->phase != IDLE) return INVALID;
+  return (s->udp ? udp_bind(s->udp, IP_ADDR_ANY, port) : tcp_bind(s->tcp, IP_ADDR_ANY, port)) == ERR_OK ? 0 : IN_USE;
+}
+
+int32_t socket_listen(int32_t number) {
+  socket *s = &sockets[number];
+  if (s->phase != IDLE || s->udp) return INVALID;
+  err_t error;
+  struct tcp_pcb *listener = tcp_listen_with_backlog_and_err(s->tcp, UNACCEPTED_MAX, &error);
+  if (!listener) return error == ERR_USE ? IN_USE : TOO_MANY;
+  s->tcp = listener;
+  s->phase = LISTENING;
+  // lwIP has raised it.
+  listener->prio = TCP_PRIO_MIN;
+  tcp_accept(listener, accepted);
+  free(s->buffer);
+  s->buffer = NULL;
+  return 0;
+}
+
+int32_t socket_accept(int32_t number) {
+  EACH(s) {
+    if (s->listener != &sockets[number]) continue;
+    s->listener = NULL;
+    return s - sockets;
+  }
+  return TRY_AGAIN;
+}
+
+int32_t socket_state(int32_t number) {
+  socket *s = &sockets[number];
+  if (s->phase == ENDED) return s->error;
+  return s->phase == IDLE || s->phase == LISTENING ? SOCKET_IDLE : s->phase == OPEN ? SOCKET_OPEN : SOCKET_CONNECTING;
+}
+
+int32_t socket_send(int32_t number, const uint8_t *bytes, size_t count) {
+  socket *s = &sockets[number];
+  if (s->udp) {
+    if (count > DATAGRAM_BYTES_MAX) return TOO_LONG;
+    if ((s->phase != IDLE && s->phase != OPEN) || s->port == 0) return NOT_CONNECTED;
+    return send_datagram(s->udp, &s->peer, s->port, bytes, count) ? (int32_t)count : TRY_AGAIN;
+  }
+  // A peer that has finished sending may still read.
+  if (!s->tcp || (s->phase != OPEN && (s->phase != ENDED || s->error))) return NOT_CONNECTED;
+  int32_t room = UNSENT_BYTES_MAX, segments = 0;
+  EACH(other) {
+    segments += unsent_segments(other);
+    if (unsent_segments(other)) room -= TCP_SND_BUF - tcp_sndbuf(other->tcp);
+  }
+  room = LWIP_MIN(LWIP_MIN(room, (int32_t)count), UNSENT_BYTES_EACH - (TCP_SND_BUF - tcp_sndbuf(s->tcp)));
+  if (room <= 0 || segments >= UNSENT_SEGMENTS_MAX || tcp_write(s->tcp, bytes, (u16_t)room, TCP_WRITE_FLAG_COPY) != ERR_OK) return TRY_AGAIN;
+  tcp_output(s->tcp);
+  return room;
+}
+
+size_t socket_available(int32_t number) {
+  socket *s = &sockets[number];
+  uint16_t count = s->filled;
+  if (s->udp && count) memcpy(&count, s->buffer, 2);
+  return count;
+}
+
+void socket_receive(int32_t number, uint8_t *bytes, size_t count) {
+  socket *s = &sockets[number];
+  size_t start = s->udp ? 2 : 0, taken = s->udp ? start + socket_available(number) : count;
+  memcpy(bytes, s->buffer + start, count);
+  s->filled -= taken;
+  memmove(s->buffer, s->buffer + taken, s->filled);
+  if (s->tcp) tcp_recved(s->tcp, (u16_t)count);
+}
+
+void socket_close(int32_t number) {
+  socket *s = &sockets[number];
+  EACH(other) if (other->listener == s) release(other);
+  // With bytes left in its window, lwIP would reset the connection.
+  if (s->tcp && s->filled) tcp_recved(s->tcp, s->filled);
+  if (s->phase == CONNECTING || unsent_segments(s) == 0) return release(s);
+  free(s->buffer);
+  *s = (socket){.phase = LINGERING, .tcp = s->tcp, .mark = sys_now()};
+}

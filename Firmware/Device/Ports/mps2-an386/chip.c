@@ -1,0 +1,12 @@
+#include "registers.h"
+
+void chip_start(void) {
+  time_start();
+  serial_start();
+}
+
+void chip_interrupt(uint32_t number) {
+  if (number == IRQ_TIMER1) timer_interrupt();
+  else if (number == IRQ_ETHERNET) ethernet_interrupt();
+  else serial_interrupt();
+}

@@ -1,0 +1,2 @@
+# Sourced by scripts/building/build-board.
+shared_sources+=("$device/CortexM/serial.c")

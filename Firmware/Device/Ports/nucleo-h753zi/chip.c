@@ -1,0 +1,125 @@
+// Power, time, watchdog, random numbers, and the UART that the debug probe shows as a serial port.
+#include <string.h>
+
+#include "stm32.h"
+
+#define CACHE_CONTROL REGISTER(0xE000ED14)
+#define INVALIDATE_INSTRUCTIONS REGISTER(0xE000EF50)
+
+enum { INSTRUCTION_CACHE = 1 << 17, BAUD = 115200, FUNCTION_USART3 = 7, SRAM2_AND_3_SIZE = 160 << 10 };
+enum { WATCHDOG_START = 0xCCCC, WATCHDOG_UNLOCK = 0x5555, WATCHDOG_RELOAD = 0xAAAA, WATCHDOG_DIVIDE_BY_64 = 4, WATCHDOG_HZ = 500 };
+
+static uint64_t now;
+
+// TIM2 counts milliseconds in 32 bits.
+static void start_time(void) {
+  enable_clock(&RCC_APB1LENR, RCC_APB1LENR_TIM2EN);
+  TIM2_PSC = CLOCK_HZ / 1000 - 1;
+  TIM2_ARR = ~0u;
+  TIM2_EGR = TIM_EGR_UG;
+  TIM2_CR1 = TIM_CR1_CEN;
+  chip_interrupt(TIM2_IRQn);
+  enable_interrupt(TIM2_IRQn);
+}
+
+static void start_watchdog(void) {
+  IWDG1_KR = WATCHDOG_START;
+  IWDG1_KR = WATCHDOG_UNLOCK;
+  IWDG1_PR = WATCHDOG_DIVIDE_BY_64;
+  IWDG1_RLR = WATCHDOG_MS * WATCHDOG_HZ / 1000;
+  await_clear(&IWDG1_SR, IWDG_SR_PVU | IWDG_SR_RVU, 100);
+  port_feed_watchdog();
+}
+
+static void start_serial(void) {
+  enable_clock(&RCC_APB1LENR, RCC_APB1LENR_USART3EN);
+  if (!(USART3_CR1 & USART_CR1_UE)) {
+    port_pin_pull(PIN_RX, true);
+    pin_connect(PIN_TX, FUNCTION_USART3, false);
+    pin_connect(PIN_RX, FUNCTION_USART3, false);
+    USART3_BRR = (CLOCK_HZ + BAUD / 2) / BAUD;
+    // An overrun loses a byte, and needs no handling.
+    USART3_CR3 = USART_CR3_OVRDIS;
+  }
+  chip_serial_listen(SERIAL_CONSOLE, true, false);
+  enable_interrupt(USART3_IRQn);
+}
+
+void chip_start(void) {
+  // The first write confirms the internal regulator as the supply, and ends the state of power-on.
+  PWR_CR3 = PWR_CR3_LDOEN;
+  // The bootloader may have replaced the code.
+  INVALIDATE_INSTRUCTIONS = 0;
+  synchronize();
+  CACHE_CONTROL |= INSTRUCTION_CACHE;
+  synchronize();
+  enable_clock(&RCC_AHB4ENR, (RCC_AHB4ENR_GPIOAEN << PINS / 16) - 1);
+  enable_clock(&RCC_AHB2ENR, RCC_AHB2ENR_SRAM1EN | RCC_AHB2ENR_SRAM2EN | RCC_AHB2ENR_SRAM3EN);
+  start_time();
+  await_set(&PWR_CSR1, PWR_CSR1_ACTVOSRDY, 10);
+  start_watchdog();
+  start_serial();
+  flash_start();
+  memory_add((void *)(D2_AHBSRAM_BASE + (128 << 10)), SRAM2_AND_3_SIZE);
+}
+
+bool chip_was_reset_by_watchdog(void) {
+  bool was = RCC_RSR & RCC_RSR_IWDG1RSTF;
+  RCC_RSR = RCC_RSR_RMVF;
+  return was;
+}
+
+void chip_interrupt(uint32_t number) {
+  if (number == TIM2_IRQn) {
+    TIM2_DIER = 0;
+    TIM2_SR = 0;
+  } else if (number == ETH_IRQn) {
+    ethernet_interrupt();
+  } else {
+    serial_exchange(SERIAL_CONSOLE);
+  }
+}
+
+uint64_t port_milliseconds(void) { return now += TIM2_CNT - (uint32_t)now; }
+
+void chip_wake_after(uint32_t milliseconds) {
+  uint32_t from = TIM2_CNT;
+  TIM2_SR = 0;
+  TIM2_CCR1 = from + milliseconds;
+  TIM2_DIER = TIM_DIER_CC1IE;
+  if (TIM2_CNT - from >= milliseconds) TIM2_EGR = TIM_EGR_CC1G;
+}
+
+void port_feed_watchdog(void) { IWDG1_KR = WATCHDOG_RELOAD; }
+
+void port_noise(uint8_t bytes[16]) {
+  RCC_CR |= RCC_CR_HSI48ON;
+  await_set(&RCC_CR, RCC_CR_HSI48RDY, 10);
+  enable_clock(&RCC_AHB2ENR, RCC_AHB2ENR_RNGEN);
+  RNG_CR = RNG_CR_RNGEN;
+  for (int i = 0; i < 16; i += 4) {
+    await_set(&RNG_SR, RNG_SR_DRDY, 10);
+    uint32_t word = RNG_DR;
+    memcpy(bytes + i, &word, 4);
+  }
+}
+
+bool chip_serial_receive(uint32_t line, uint8_t *byte) {
+  (void)line;
+  if (!(USART3_ISR & USART_ISR_RXNE_RXFNE)) return false;
+  *byte = (uint8_t)USART3_RDR;
+  return true;
+}
+
+bool chip_serial_send(uint32_t line, uint8_t byte) {
+  (void)line;
+  if (!(USART3_ISR & USART_ISR_TXE_TXFNF)) return false;
+  USART3_TDR = byte;
+  return true;
+}
+
+void chip_serial_listen(uint32_t line, bool can_receive, bool has_more) {
+  (void)line;
+  uint32_t interrupts = (can_receive ? USART_CR1_RXNEIE_RXFNEIE : 0) | (has_more ? USART_CR1_TXEIE_TXFNFIE : 0);
+  USART3_CR1 = USART_CR1_UE | USART_CR1_RE | USART_CR1_TE | interrupts;
+}

@@ -1,0 +1,119 @@
+// The chip's MAC, and the board's LAN8742A by RMII. The data cache is off, so DMA needs no more than a barrier.
+#include <string.h>
+
+#include "stm32.h"
+
+enum { FUNCTION_ETHERNET = 11, BUFFER_SIZE = 1536, RECEIVING = 8, SENDING = 4, CHECKSUM_SIZE = 4, LINK_CHECK_MS = 1000 };
+// The last word of a descriptor.
+enum { OWNED_BY_DMA = 1u << 31, INTERRUPTS = 1 << 30, FIRST = 1 << 29, LAST = 1 << 28, HAS_BUFFER = 1 << 24, HAS_ERROR = 1 << 15, LENGTH = 0x7FFF };
+// IEEE 802.3, clause 22.
+enum { PHY_ADVERTISED = 4, PHY_PARTNER = 5, FULL_10 = 1 << 6, HALF_100 = 1 << 7, FULL_100 = 1 << 8 };
+
+typedef volatile struct {
+  uint32_t buffer, unused, size, state;
+} descriptor;
+
+// In each ring, one descriptor is never the DMA's, since its tail pointer names that one.
+static descriptor receiving[RECEIVING], sending[SENDING];
+static _Alignas(4) uint8_t received[RECEIVING][BUFFER_SIZE], sent[SENDING][BUFFER_SIZE];
+static uint32_t next_received, next_sent;
+
+static uint32_t read_phy(uint32_t number) {
+  ETH_MACMDIOAR = number << ETH_MACMDIOAR_RDA_Pos | ETH_MACMDIOAR_CR_DIV42 | ETH_MACMDIOAR_MOC_RD | ETH_MACMDIOAR_MB;
+  return await_clear(&ETH_MACMDIOAR, ETH_MACMDIOAR_MB, 10) ? ETH_MACMDIODR : 0;
+}
+
+// The PHY negotiates by itself, and the MAC must be told the result.
+static void follow_link(void) {
+  uint32_t common = read_phy(PHY_ADVERTISED) & read_phy(PHY_PARTNER);
+  bool is_fast = common & (FULL_100 | HALF_100), is_full = common & (is_fast ? FULL_100 : FULL_10);
+  uint32_t control = ETH_MACCR_RE | ETH_MACCR_TE | (is_fast ? ETH_MACCR_FES : 0) | (is_full ? ETH_MACCR_DM : 0);
+  if (ETH_MACCR != control) ETH_MACCR = control;
+}
+
+static void offer(uint32_t index) {
+  receiving[index].buffer = (uintptr_t)received[index];
+  receiving[index].size = 0;
+  receiving[index].state = OWNED_BY_DMA | INTERRUPTS | HAS_BUFFER;
+  synchronize();
+  ETH_DMACRDTPR = (uintptr_t)&receiving[(index + 1) % RECEIVING];
+}
+
+// Locally administered, from the FNV-1a hash of the chip's serial number.
+static void choose_address(uint8_t address[6]) {
+  uint64_t hash = 0xCBF29CE484222325;
+  for (int i = 0; i < 12; i += 4) hash = (hash ^ REGISTER(UID_BASE + i)) * 0x100000001B3;
+  address[0] = 2;
+  for (int i = 1; i < 6; i++) address[i] = (uint8_t)(hash >> 8 * (i + 1));
+}
+
+bool port_ethernet_start(uint8_t address[6]) {
+  static const uint8_t pins[] = ETHERNET_PINS;
+  for (size_t i = 0; i < sizeof pins; i++) pin_connect(pins[i], FUNCTION_ETHERNET, false);
+  enable_clock(&RCC_APB4ENR, RCC_APB4ENR_SYSCFGEN);
+  // RMII is chosen before the MAC has a clock.
+  SYSCFG_PMCR |= SYSCFG_PMCR_EPIS_SEL_2;
+  (void)SYSCFG_PMCR;
+  enable_clock(&RCC_AHB1ENR, RCC_AHB1ENR_ETH1MACEN | RCC_AHB1ENR_ETH1TXEN | RCC_AHB1ENR_ETH1RXEN);
+  ETH_DMAMR |= ETH_DMAMR_SWR;
+  // The reset needs the PHY's clock.
+  if (!await_clear(&ETH_DMAMR, ETH_DMAMR_SWR, 500)) return false;
+
+  choose_address(address);
+  ETH_MACA0HR = address[4] | address[5] << 8;
+  ETH_MACA0LR = address[0] | address[1] << 8 | address[2] << 16 | (uint32_t)address[3] << 24;
+  ETH_MTLTQOMR |= ETH_MTLTQOMR_TSF;
+  ETH_MTLRQOMR |= ETH_MTLRQOMR_RSF;
+  // Counters that are half full would raise the interrupt.
+  ETH_MMCRIMR = ~0u;
+  ETH_MMCTIMR = ~0u;
+  ETH_DMACTDLAR = (uintptr_t)sending;
+  ETH_DMACTDRLR = SENDING - 1;
+  ETH_DMACTDTPR = (uintptr_t)sending;
+  ETH_DMACRDLAR = (uintptr_t)receiving;
+  ETH_DMACRDRLR = RECEIVING - 1;
+  for (uint32_t index = 0; index < RECEIVING - 1; index++) offer(index);
+  ETH_DMACIER = ETH_DMACIER_NIE | ETH_DMACIER_RIE;
+  follow_link();
+  ETH_DMACTCR = ETH_DMACTCR_TPBL_32PBL | ETH_DMACTCR_ST;
+  ETH_DMACRCR = ETH_DMACRCR_RPBL_32PBL | BUFFER_SIZE << ETH_DMACRCR_RBSZ_Pos | ETH_DMACRCR_SR;
+  enable_interrupt(ETH_IRQn);
+  return true;
+}
+
+void ethernet_interrupt(void) {
+  ETH_DMACSR = ETH_DMACSR_NIS | ETH_DMACSR_RI;
+  was_interrupted = true;
+}
+
+size_t port_ethernet_receive(uint8_t *frame, size_t capacity) {
+  static uint64_t checked_at;
+  if (port_milliseconds() - checked_at >= LINK_CHECK_MS) {
+    checked_at = port_milliseconds();
+    follow_link();
+  }
+  for (uint32_t state; !((state = receiving[next_received].state) & OWNED_BY_DMA);) {
+    size_t size = state & LENGTH;
+    bool is_good = (state & (FIRST | LAST | HAS_ERROR)) == (FIRST | LAST) && size > CHECKSUM_SIZE && size <= capacity;
+    synchronize();
+    if (is_good) memcpy(frame, received[next_received], size);
+    offer((next_received + RECEIVING - 1) % RECEIVING);
+    next_received = (next_received + 1) % RECEIVING;
+    if (is_good) return size - CHECKSUM_SIZE;
+  }
+  return 0;
+}
+
+bool port_ethernet_send(const uint8_t *frame, size_t count) {
+  uint32_t index = next_sent, after = (index + 1) % SENDING;
+  if (count > BUFFER_SIZE || !await_clear(&sending[after].state, OWNED_BY_DMA, 2)) return false;
+  memcpy(sent[index], frame, count);
+  sending[index].buffer = (uintptr_t)sent[index];
+  sending[index].size = count;
+  synchronize();
+  sending[index].state = OWNED_BY_DMA | FIRST | LAST | count;
+  synchronize();
+  ETH_DMACTDTPR = (uintptr_t)&sending[after];
+  next_sent = after;
+  return true;
+}

@@ -1,0 +1,117 @@
+// Images lie in the flash as they are. The trailers of their slots and the small stores lie in the journal.
+#include <string.h>
+
+#include "journal.h"
+#include "stm32.h"
+
+#define BANK(register, physical) SHIFTED(register, (physical) / BANK_SIZE * 0x100)
+#define CONFIGURATION_CONTROL REGISTER(0xE000ED14)
+// In SRAM1.
+#define JOURNAL_CONTENT ((uint8_t *)D2_AHBSRAM_BASE)
+
+enum { BANK_SIZE = 1 << 20, JOURNAL_START = BANK_SIZE + IMAGE_SIZE, TRAILER = SLOT_SIZE - SECTOR_SIZE, IGNORE_BUS_FAULTS = 1 << 8 };
+enum { KEY_1 = 0x45670123, KEY_2 = 0xCDEF89AB, BUSY_MS_MAX = 5000 };
+enum {
+  ERRORS = FLASH_SR_WRPERR | FLASH_SR_PGSERR | FLASH_SR_STRBERR | FLASH_SR_INCERR | FLASH_SR_OPERR,
+  FLAGS = ERRORS | FLASH_SR_EOP | FLASH_SR_SNECCERR | FLASH_SR_DBECCERR,
+};
+
+_Static_assert(2 * SECTOR_SIZE + FLASH_SIZE - RECORD_OFFSET == JOURNAL_SIZE, "the stores must fill the journal");
+
+// A word whose programming or erasure was cut short has a wrong ECC, and reading it would be a bus fault.
+static bool read(uint32_t physical, void *bytes, size_t count) {
+  BANK(FLASH_CCR1, physical) = FLASH_SR_DBECCERR;
+  __asm volatile("cpsid f" ::: "memory");
+  CONFIGURATION_CONTROL |= IGNORE_BUS_FAULTS;
+  synchronize();
+  memcpy(bytes, (const void *)(FLASH_ADDRESS + physical), count);
+  synchronize();
+  CONFIGURATION_CONTROL &= ~IGNORE_BUS_FAULTS;
+  __asm volatile("cpsie f" ::: "memory");
+  return !(BANK(FLASH_SR1, physical) & FLASH_SR_DBECCERR);
+}
+
+static void begin(uint32_t physical, uint32_t operation) {
+  if (BANK(FLASH_CR1, physical) & FLASH_CR_LOCK) {
+    BANK(FLASH_KEYR1, physical) = KEY_1;
+    BANK(FLASH_KEYR1, physical) = KEY_2;
+  }
+  BANK(FLASH_CCR1, physical) = FLAGS;
+  // 64 bits at a time, which the board's 3.3 V allow.
+  BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE | operation;
+  synchronize();
+}
+
+static bool succeeds(uint32_t physical) {
+  synchronize();
+  return await_clear(&BANK(FLASH_SR1, physical), FLASH_SR_QW, BUSY_MS_MAX) && !(BANK(FLASH_SR1, physical) & ERRORS);
+}
+
+static void lock(uint32_t physical) {
+  BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE;
+  BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE | FLASH_CR_LOCK;
+}
+
+static bool program(uint32_t physical, const uint8_t *bytes, size_t count) {
+  bool is_done = physical % JOURNAL_WORD_SIZE == 0;
+  begin(physical, FLASH_CR_PG);
+  for (size_t done = 0; is_done && done < count; done += JOURNAL_WORD_SIZE) {
+    uint32_t word[JOURNAL_WORD_SIZE / 4], written[JOURNAL_WORD_SIZE / 4];
+    memset(word, 0xFF, sizeof word);
+    memcpy(word, bytes + done, count - done < sizeof word ? count - done : sizeof word);
+    for (size_t i = 0; i < sizeof word / 4; i++) REGISTER(FLASH_ADDRESS + physical + done + 4 * i) = word[i];
+    is_done = succeeds(physical) && read(physical + done, written, sizeof word) && memcmp(word, written, sizeof word) == 0;
+  }
+  lock(physical);
+  return is_done;
+}
+
+// Takes up to four seconds.
+static bool erase(uint32_t physical) {
+  if (physical % BLOCK_SIZE != 0) return false;
+  port_feed_watchdog();
+  begin(physical, FLASH_CR_SER | physical % BANK_SIZE / BLOCK_SIZE << FLASH_CR_SNB_Pos);
+  BANK(FLASH_CR1, physical) |= FLASH_CR_START;
+  bool is_done = succeeds(physical);
+  lock(physical);
+  port_feed_watchdog();
+  return is_done;
+}
+
+bool journal_read_flash(uint32_t offset, void *bytes, size_t count) { return read(JOURNAL_START + offset, bytes, count); }
+bool journal_program_flash(uint32_t offset, const void *bytes, size_t count) { return program(JOURNAL_START + offset, bytes, count); }
+bool journal_erase_flash(uint32_t offset) { return erase(JOURNAL_START + offset); }
+
+void flash_start(void) { journal_open(JOURNAL_CONTENT); }
+
+typedef struct {
+  enum { NOWHERE, IN_FLASH, IN_JOURNAL } kind;
+  uint32_t offset;
+} place;
+
+static place place_of(uint32_t offset) {
+  if (offset < BANK_SIZE) return (place){IN_FLASH, offset};
+  if (offset - SECONDARY_OFFSET < IMAGE_SIZE) return (place){IN_FLASH, BANK_SIZE + offset - SECONDARY_OFFSET};
+  if (offset - (PRIMARY_OFFSET + TRAILER) < SECTOR_SIZE) return (place){IN_JOURNAL, offset % SECTOR_SIZE};
+  if (offset - (SECONDARY_OFFSET + TRAILER) < SECTOR_SIZE) return (place){IN_JOURNAL, SECTOR_SIZE + offset % SECTOR_SIZE};
+  if (offset >= RECORD_OFFSET) return (place){IN_JOURNAL, 2 * SECTOR_SIZE + offset - RECORD_OFFSET};
+  return (place){NOWHERE, 0};
+}
+
+// What is unreadable fails the digest of its image.
+void port_flash_read(uint32_t offset, void *bytes, size_t count) {
+  place p = place_of(offset);
+  if (p.kind == IN_JOURNAL) memcpy(bytes, JOURNAL_CONTENT + p.offset, count);
+  else if (p.kind == IN_FLASH) read(p.offset, bytes, count);
+  else memset(bytes, 0xFF, count);
+}
+
+bool port_flash_write(uint32_t offset, const void *bytes, size_t count) {
+  place p = place_of(offset);
+  return p.kind == IN_JOURNAL ? journal_write(p.offset, bytes, count) : p.kind == IN_FLASH && program(p.offset, bytes, count);
+}
+
+bool port_flash_erase(uint32_t offset) {
+  place p = place_of(offset);
+  return p.kind == IN_JOURNAL ? journal_erase(p.offset) : p.kind == IN_FLASH && erase(p.offset);
+}

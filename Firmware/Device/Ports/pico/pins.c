@@ -1,0 +1,103 @@
+// GPIO, ADC, PWM, I2C0 and SPI0. Pins have the numbers of GP0 to GP28.
+#include "cortex-m.h"
+#include "hardware/adc.h"
+#include "hardware/clocks.h"
+#include "hardware/gpio.h"
+#include "hardware/i2c.h"
+#include "hardware/pwm.h"
+#include "hardware/spi.h"
+
+enum { PIN_SDA = 4, PIN_SCL = 5, PIN_MISO = 16, PIN_SCK = 18, PIN_MOSI = 19, PIN_POWER_SAVING = 23, PIN_USB_POWER = 24 };
+enum { FIRST_ANALOG = 26, ANALOG_CHANNELS = 3, PULSE_CHANNELS = 4, DIVIDER_MAX = 255 };
+
+// Each in a slice of its own, so that their frequencies are independent.
+static const uint8_t pulses[PULSE_CHANNELS] = {6, 8, 10, 14};
+
+uint32_t port_pin_count(void) { return FIRST_ANALOG; }
+
+bool port_pin_is_free(uint32_t pin) {
+  uint32_t used = 1 << PIN_SDA | 1 << PIN_SCL | 1 << PIN_MISO | 1 << PIN_SCK | 1 << PIN_MOSI | 1 << PIN_POWER_SAVING | 1 << PIN_USB_POWER;
+  for (int channel = 0; channel < PULSE_CHANNELS; channel++) used |= 1u << pulses[channel];
+  return !(used >> pin & 1);
+}
+
+bool port_pin_configure(uint32_t pin, bool is_output) {
+  gpio_set_dir(pin, is_output);
+  gpio_set_function(pin, GPIO_FUNC_SIO);
+  gpio_disable_pulls(pin);
+  if (!is_output) gpio_put(pin, false);
+  return true;
+}
+
+bool port_pin_pull(uint32_t pin, bool is_up) {
+  gpio_set_pulls(pin, is_up, !is_up);
+  return true;
+}
+
+bool port_pin_write(uint32_t pin, bool is_high) {
+  gpio_put(pin, is_high);
+  return gpio_is_dir_out(pin);
+}
+
+bool port_pin_read(uint32_t pin) {
+  // After a reset, the input of an RP2350 is off.
+  if (gpio_get_function(pin) == GPIO_FUNC_NULL) gpio_set_function(pin, GPIO_FUNC_SIO);
+  return gpio_get(pin);
+}
+
+int32_t port_analog_read(uint32_t channel) {
+  if (channel >= ANALOG_CHANNELS) return -1;
+  if (!(adc_hw->cs & ADC_CS_EN_BITS)) adc_init();
+  adc_gpio_init(FIRST_ANALOG + channel);
+  adc_select_input(channel);
+  return adc_read();
+}
+
+bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
+  if (channel >= PULSE_CHANNELS) return false;
+  uint32_t pin = pulses[channel], slice = pwm_gpio_to_slice_num(pin);
+  if (hertz == 0) {
+    port_pin_configure(pin, false);
+    pwm_set_enabled(slice, false);
+    return true;
+  }
+  uint32_t cycles = clock_get_hz(clk_sys) / hertz, divider = cycles / 0xFFFF + 1, period = cycles / divider;
+  if (divider > DIVIDER_MAX || period < 2) return false;
+  pwm_set_clkdiv_int_frac4(slice, (uint8_t)divider, 0);
+  pwm_set_wrap(slice, (uint16_t)(period - 1));
+  pwm_set_gpio_level(pin, (uint16_t)((period * duty + 0x7FFF) / 0xFFFF));
+  pwm_set_enabled(slice, true);
+  gpio_set_function(pin, GPIO_FUNC_PWM);
+  return true;
+}
+
+// Twice the time that the bytes take, and 10 ms.
+static uint32_t microseconds_for(size_t count) { return 10000 + 180 * count; }
+
+bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count) {
+  static bool is_started;
+  if (sent_count + received_count == 0) return true;
+  if (!is_started) {
+    i2c_clear_bus(PIN_SCL, PIN_SDA);
+    i2c_init(i2c0, 100000);
+    gpio_set_function(PIN_SCL, GPIO_FUNC_I2C);
+    gpio_set_function(PIN_SDA, GPIO_FUNC_I2C);
+  }
+  bool is_done = sent_count == 0 ||
+      i2c_write_timeout_us(i2c0, address, sent, sent_count, received_count > 0, microseconds_for(sent_count)) == (int)sent_count;
+  if (is_done && received_count > 0)
+    is_done = i2c_read_timeout_us(i2c0, address, received, received_count, false, microseconds_for(received_count)) == (int)received_count;
+  is_started = is_done;
+  return is_done;
+}
+
+bool port_spi_transfer(uint8_t *bytes, size_t count) {
+  if (gpio_get_function(PIN_SCK) != GPIO_FUNC_SPI) {
+    spi_init(spi0, 8000000);
+    gpio_set_function(PIN_SCK, GPIO_FUNC_SPI);
+    gpio_set_function(PIN_MISO, GPIO_FUNC_SPI);
+    gpio_set_function(PIN_MOSI, GPIO_FUNC_SPI);
+  }
+  spi_write_read_blocking(spi0, bytes, bytes, count);
+  return true;
+}

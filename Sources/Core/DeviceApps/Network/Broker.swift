@@ -1,0 +1,148 @@
+import DataItems
+import DeviceProtocol
+import DeviceRuntime
+import MicroWasm
+
+/// What an app has at the MQTT broker. Each app has a connection of its own.
+final class AppBroker {
+  static var filtersMax: Int { 8 }
+  static var inboxBytesMax: Int { 8192 }
+
+  let client: MQTTClient
+  var filters: [TopicFilter] = []
+  var lights: [Light] = []
+  var inbox: [(topic: [UInt8], payload: [UInt8])] = []
+  /// The app waits for a message.
+  var isAwaited = false
+
+  init(_ client: MQTTClient) { self.client = client }
+
+  /// Drops the oldest messages if there are too many.
+  func keep(_ topic: [UInt8], _ payload: [UInt8]) {
+    inbox.append((topic, payload))
+    while inbox.count > 64 || inbox.reduce(0, { $0 + $1.topic.count + $1.payload.count }) > Self.inboxBytesMax {
+      inbox.removeFirst()
+    }
+  }
+}
+
+/// Levels between slashes, of which `+` matches any one and a final `#` any number. A topic is one without wildcards.
+struct TopicFilter: Equatable {
+  let text: [UInt8]
+
+  init?(_ text: [UInt8]) {
+    self.text = text
+    guard (1...256).contains(text.count), text.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { return nil }
+    let levels = levels
+    for (index, level) in levels.enumerated() where level.contains(where: Self.isWildcard) {
+      guard level.spells("+") || level.spells("#") && index == levels.count - 1 else { return nil }
+    }
+  }
+
+  private static func isWildcard(_ byte: UInt8) -> Bool { byte == UInt8(ascii: "+") || byte == UInt8(ascii: "#") }
+  private var levels: [[UInt8]] { text.pieces { $0 == UInt8(ascii: "/") } }
+  var hasWildcards: Bool { text.contains(where: Self.isWildcard) }
+
+  /// Whether it matches every topic that the other one matches.
+  func covers(_ other: TopicFilter) -> Bool {
+    if other.text[0] == UInt8(ascii: "$"), Self.isWildcard(text[0]) { return false }
+    let (own, others) = (levels, other.levels)
+    for (index, level) in own.enumerated() {
+      if level.spells("#") { return true }
+      guard index < others.count, !others[index].spells("#"), level.spells("+") || level == others[index] else {
+        return false
+      }
+    }
+    return own.count == others.count
+  }
+}
+
+extension Guest {
+  func mqtt(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
+    store.charge(4000)
+    if native == .mqtt_connected { return (try? openBroker())?.client.isConnected == true ? 1 : 0 }
+    let broker = try openBroker()
+    switch native {
+    case .mqtt_publish:
+      let topic = try allowedTopic(call)
+      guard !topic.hasWildcards, call.uint(3) <= 2 else { throw .invalid }
+      guard call.uint(2) <= UInt32(MQTTClient.messageBytesMax) else { throw .messageSize }
+      let payload = Array(try call.buffer(1))
+      try whenConnected(broker) { () throws(Errno) in
+        try broker.client.publish(payload, to: topic.text, quality: UInt8(call.uint(3)), isRetained: call.int(4) != 0)
+      }
+    case .mqtt_subscribe:
+      let filter = try allowedTopic(call)
+      guard !broker.filters.contains(filter) else { return 0 }
+      guard broker.filters.count < AppBroker.filtersMax else { throw .tooManyHandles }
+      broker.filters.append(filter)
+      broker.client.subscribe(filter.text)
+    case .mqtt_poll:
+      let target = try call.buffer(2)
+      try awaitMessage(broker, for: call.int(4), unless: !broker.inbox.isEmpty)
+      guard !broker.inbox.isEmpty else { throw .tryAgain }
+      let (topic, payload) = broker.inbox.removeFirst()
+      guard payload.count <= target.count else { throw .messageSize }
+      try call.answer(topic, in: 0)
+      target.fill(with: payload)
+      return Int32(payload.count)
+    default: return try light(native, call, broker)
+    }
+    return 0
+  }
+
+  func awaitMessage(_ broker: AppBroker, for milliseconds: Int32, unless isThere: Bool) throws(Errno) {
+    broker.isAwaited = true
+    if !isThere { try wait(milliseconds, polling: 60_000) }
+  }
+
+  /// A node is connected before its apps start. Here, what an app publishes first waits for the first attempt.
+  func whenConnected(_ broker: AppBroker, _ publish: () throws(Errno) -> Void) throws(Errno) {
+    if broker.client.isAtFirstAttempt { try wait(-1, polling: 20) }
+    try publish()
+  }
+
+  func advanceBroker(now: UInt64) {
+    guard let broker else { return }
+    broker.client.advance(now: now) { event in
+      switch event {
+      case .trouble(let text): warn(.text("mqtt: %", text))
+      case .connected:
+        for filter in broker.filters { broker.client.subscribe(filter.text) }
+        for light in broker.lights { light.announce(broker.client) }
+      case .message(let topic, let payload):
+        for light in broker.lights { light.take(topic, payload) }
+        if let name = TopicFilter(topic), broker.filters.contains(where: { $0.covers(name) }) {
+          broker.keep(topic, payload)
+        }
+        if broker.isAwaited { wakeTime = 1 }
+      }
+    }
+  }
+
+  private func openBroker() throws(Errno) -> AppBroker {
+    if let broker { return broker }
+    guard part.sockets.exists else { throw .noDevice }
+    guard part.device.setting("mqtt") != nil else {
+      warn(.text("mqtt: the device has no broker; set mqtt to mqtt://HOST:PORT"))
+      throw .noDevice
+    }
+    guard part.hasFreeSocket else { throw .tooManyHandles }
+    let opened = AppBroker(MQTTClient(part.device, part.sockets))
+    broker = opened
+    return opened
+  }
+
+  /// The topic or filter in argument 0, if the setting `mqtt.topics` allows it.
+  private func allowedTopic(_ call: Call) throws(Errno) -> TopicFilter {
+    guard let topic = TopicFilter(try call.text(0)) else { throw .invalid }
+    let allowed = (part.device.setting("mqtt.topics") ?? .text("apps/{app}/#")).pieces { $0 == UInt8(ascii: ",") }
+    for pattern in allowed {
+      let levels = pattern.pieces { $0 == UInt8(ascii: "/") }
+      let named = levels.map { $0.spells("{app}") ? app.name : $0.spells("{device}") ? part.device.name : $0 }
+      if TopicFilter(Array(named.joined(separator: [UInt8(ascii: "/")])))?.covers(topic) == true { return topic }
+    }
+    warn(.text("mqtt: the setting mqtt.topics does not allow %", topic.text.map { $0 < 0x7F ? $0 : UInt8(ascii: "?") }))
+    throw .denied
+  }
+}

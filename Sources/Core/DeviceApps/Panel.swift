@@ -1,0 +1,108 @@
+import DeviceRuntime
+
+/// A colour display on the SPI bus, with the commands of MIPI DCS. It is fed a few rows at a time.
+final class Panel {
+  private enum Phase {
+    case off, resetting, reset, waking, idle
+    case sending(row: Int)
+    case broken
+  }
+
+  private enum Command: UInt8 {
+    case leaveSleep = 0x11, invert = 0x21, turnOn = 0x29, setColumns, setRows, writePixels
+    case setOrientation = 0x36, setPixelFormat = 0x3A
+  }
+
+  /// About 5 ms.
+  private static var slicePixels: Int { 2560 }
+
+  let wiring: DisplayWiring
+  /// An app has drawn since the last frame began.
+  var isStale = false
+  private let bus: Peripherals
+  private var phase = Phase.off
+  private var readyAt: UInt64 = 0
+
+  init(_ wiring: DisplayWiring, on bus: Peripherals) {
+    self.wiring = wiring
+    self.bus = bus
+  }
+
+  var width: Int { wiring.model == .st7735 ? 160 : 320 }
+  var height: Int { wiring.model == .st7735 ? 128 : 240 }
+  var isBroken: Bool { if case .broken = phase { true } else { false } }
+  /// Drawing now would tear the frame.
+  var isSending: Bool { if case .sending = phase { true } else { false } }
+
+  private var selectPin: Int { wiring.pins[0] }
+  private var dataPin: Int { wiring.pins[1] }
+  private var resetPin: Int { wiring.pins[2] }
+
+  /// - Parameter isComplete: the app is not in the middle of a picture.
+  /// - Returns: when to be called again.
+  func advance(now: UInt64, showing canvas: Canvas?, isComplete: Bool) -> UInt64? {
+    guard now >= readyAt else { return readyAt }
+    var isDone = true
+    switch phase {
+    case .broken: return nil
+    case .off:
+      var nothing: [UInt8] = []
+      isDone =
+        bus.transferSPI(&nothing) && bus.drive(pin: selectPin, true) && bus.drive(pin: dataPin, true)
+        && bus.drive(pin: resetPin, false)
+      enter(.resetting, at: now + 10)
+    case .resetting:
+      isDone = bus.write(pin: resetPin, true)
+      enter(.reset, at: now + 150)
+    case .reset:
+      isDone = send(.leaveSleep)
+      enter(.waking, at: now + 150)
+    case .waking:
+      // RGB565, in landscape. Modules with an ILI9341 swap red and blue, and those with an ST7789 invert.
+      isDone = send(.setPixelFormat, [0x55]) && send(.setOrientation, [wiring.model == .ili9341 ? 0x28 : 0x60])
+      if wiring.model == .st7789 { isDone = isDone && send(.invert) }
+      phase = .idle
+    case .idle:
+      guard isStale, isComplete, canvas != nil else { return nil }
+      isStale = false
+      phase = .sending(row: 0)
+    case .sending(let row):
+      guard let canvas else {
+        phase = .idle
+        return nil
+      }
+      let end = min(height, row + Self.slicePixels / width)
+      isDone = send(rows: row..<end, of: canvas) && (end < height || send(.turnOn))
+      phase = end < height ? .sending(row: end) : .idle
+    }
+    if !isDone { phase = .broken }
+    return max(now, readyAt)
+  }
+
+  private func enter(_ next: Phase, at time: UInt64) {
+    phase = next
+    readyAt = time
+  }
+
+  private func send(rows: Range<Int>, of canvas: Canvas) -> Bool {
+    func words(_ first: Int, _ last: Int) -> [UInt8] {
+      [first >> 8, first, last >> 8, last].map { UInt8(truncatingIfNeeded: $0) }
+    }
+    var pixels: [UInt8] = []
+    pixels.reserveCapacity(2 * rows.count * width)
+    for index in rows.lowerBound * width..<rows.upperBound * width {
+      pixels.append(UInt8(canvas.pixels[index] >> 8))
+      pixels.append(UInt8(truncatingIfNeeded: canvas.pixels[index]))
+    }
+    return send(.setColumns, words(0, width - 1)) && send(.setRows, words(rows.lowerBound, rows.upperBound - 1))
+      && send(.writePixels, pixels)
+  }
+
+  private func send(_ command: Command, _ parameters: [UInt8] = []) -> Bool {
+    var parameters = parameters
+    var code = [command.rawValue]
+    defer { _ = bus.write(pin: selectPin, true) }
+    return bus.write(pin: dataPin, false) && bus.write(pin: selectPin, false) && bus.transferSPI(&code)
+      && bus.write(pin: dataPin, true) && bus.transferSPI(&parameters)
+  }
+}

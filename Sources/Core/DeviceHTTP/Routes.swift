@@ -1,0 +1,118 @@
+import Bytes
+import DataItems
+import DeviceApps
+import DeviceProtocol
+import DeviceRuntime
+import DeviceUpdates
+import Flash
+
+/// The routes of AkiraOS 1.4 and 1.6 for apps and firmware.
+struct Routes {
+  let device: Device
+  let apps: AppsPart
+  let updates: FirmwareUpdates
+
+  private static var done: DataItem { ["status": "ok"] }
+
+  /// Compares digests, so that the time tells nothing about the token.
+  func authorize(_ request: Request) throws(Response) {
+    let words = (request.header("authorization:") ?? []).pieces { $0 == 0x20 }
+    guard words.count == 2, words[0].lowercased.spells("bearer"), let token = device.setting("secret.http"),
+      SHA256.digest(words[1]) == SHA256.digest(token)
+    else { throw Response(401, "send the setting secret.http as Authorization: Bearer TOKEN") }
+  }
+
+  /// - Parameters:
+  ///   - size: of the body, or of the file in a form.
+  ///   - end: what follows that file.
+  func begin(_ request: Request, size: Int, end: [UInt8]) throws(Response) -> Connection.Phase {
+    let reboots = request.route.spells("POST /upload")
+    if reboots || request.route.spells("POST /api/v1/ota/upload") {
+      let upload = FirmwareUpload(updates, size: size)
+      if let failure = Response(failure: upload.begin()) { throw failure }
+      return .firmware(upload, end: end, reboots: reboots)
+    }
+    guard end.isEmpty else { throw Response(415, "only firmware can be sent as a form") }
+    if request.route.spells("POST /api/apps/install") {
+      guard let upload = AppUpload(apps, name: request.name, size: size) else {
+        throw Response(413, "the module is larger than the device's limit or its free RAM")
+      }
+      return .app(upload)
+    }
+    guard size <= 1024 else { throw Response(413, "the body may have 1024 bytes") }
+    return .body(request)
+  }
+
+  func answer(installation outcome: Outcome) -> Response {
+    guard case .done(let app) = outcome else { return answer(outcome) }
+    device.event("appUploaded", .text("% was installed by HTTP", app["name"].text ?? []))
+    device.describedChanged(apps)
+    return Response(["status": "ok", "name": app["name"]])
+  }
+
+  func finish(_ upload: FirmwareUpload, reboots: Bool) -> Response {
+    if let failure = Response(failure: upload.finish(confirmsManually: device.setting("server") == nil)) {
+      return failure
+    }
+    device.event("firmwareUploaded", .text("an image from HTTP starts on trial after the next reset"))
+    if reboots { device.reboot(notBefore: 500) }
+    return Response(["status": "uploaded", "state": "pending_confirm"])
+  }
+
+  func answer(_ request: Request, body: [UInt8]) -> Response {
+    func matches(_ routes: StaticString...) -> Bool { routes.contains { request.route.spells($0) } }
+    let firmware = DataItem.map(updates.description)["firmware"]
+    if matches("GET /api/v1/info") {
+      return Response([
+        "name": .text(device.name), "fw_version": firmware["version"], "chip": .text(device.board.traits.name),
+      ])
+    }
+    if matches("GET /api/v1/status") {
+      return Response([
+        "storage_free": .integer(Int64(device.files.free)), "storage_total": .integer(Int64(device.files.capacity)),
+        "uptime_s": .integer(Int64(device.now / 1000)),
+      ])
+    }
+    if matches("GET /api/v1/apps") { return Response(appList) }
+    if matches("GET /api/apps/list") { return Response(["apps": appList]) }
+    if matches("POST /api/v1/apps/start", "POST /api/apps/start") { return control("start", request) }
+    if matches("POST /api/v1/apps/stop", "POST /api/apps/stop") { return control("stop", request) }
+    if matches("DELETE /api/v1/apps", "POST /api/apps/uninstall") { return control("remove", request) }
+    if matches("GET /api/v1/ota/status", "GET /api/ota/status") { return Response(status(of: firmware)) }
+    if matches("POST /api/v1/ota/confirm", "POST /api/ota/confirm") { return answer(updates.confirmTrial()) }
+    guard matches("POST /api/v1/power", "POST /api/reboot") else { return Response(404, "no such route") }
+    guard matches("POST /api/reboot") || (try? JSONText.decode(body))?["action"] == "reboot" else {
+      return Response(400, "action: accepted is reboot")
+    }
+    device.reboot(notBefore: 500)
+    return Response(Self.done)
+  }
+
+  private func answer(_ outcome: Outcome) -> Response { Response(failure: outcome) ?? Response(Self.done) }
+
+  private func control(_ action: DataItem, _ request: Request) -> Response {
+    guard let name = request.name else { return Response(400, "missing ?name") }
+    var outcome = Outcome.done([:])
+    device.perform(.controlApp, ["name": .text(name), "action": action]) { outcome = $0 }
+    return answer(outcome)
+  }
+
+  private var appList: DataItem {
+    let all = DataItem.map(apps.description)["apps"].list ?? []
+    return .list(
+      all.enumerated().map { index, app in
+        let state: DataItem = app["phase"] == "Exited" ? "stopped" : .text((app["phase"].text ?? []).lowercased)
+        return ["id": .integer(Int64(index)), "name": app["name"], "state": state, "crashes": app["restarts"]]
+      })
+  }
+
+  private func status(of firmware: DataItem) -> DataItem {
+    let progress = updates.progress
+    let isPending = firmware["state"] == "onTrial" || firmware["state"] == "ready"
+    let state: DataItem =
+      progress != nil
+      ? "uploading" : isPending ? "pending_confirm" : firmware["state"] == "rolledBack" ? "error" : "idle"
+    let percent = progress.map { Int64($0.received) * 100 / Int64($0.size) } ?? (isPending ? 100 : 0)
+    return ["state": state, "percent": .integer(percent), "running_version": firmware["version"]]
+  }
+}

@@ -1,0 +1,74 @@
+import DataItems
+import DeviceApps
+import DeviceProtocol
+import DeviceRuntime
+import DeviceUpdates
+
+/// Serves ``Routes`` on port 8080, while the setting `secret.http` has a token for them.
+public final class UploadServer: DevicePart {
+  public static var port: UInt16 { 8080 }
+  private static var connectionsMax: Int { 2 }
+
+  private let sockets: Sockets
+  private let routes: Routes
+  private var listener: Int32?
+  private var connections: [Connection] = []
+
+  public init(_ device: Device, sockets: Sockets, apps: AppsPart, updates: FirmwareUpdates) {
+    self.sockets = sockets
+    routes = Routes(device: device, apps: apps, updates: updates)
+  }
+
+  private var isWanted: Bool { routes.device.setting("secret.http") != nil }
+
+  public var problems: [[UInt8]] {
+    guard isWanted, listener == nil else { return [] }
+    return [.text(sockets.exists ? "the HTTP server cannot listen on port 8080" : "secret.http needs a network")]
+  }
+
+  public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
+    false
+  }
+
+  public func advance(now: UInt64) -> UInt64? {
+    guard isWanted else {
+      for socket in connections.map({ $0.socket }) + (listener.map { [$0] } ?? []) { sockets.close(socket) }
+      (listener, connections) = (nil, [])
+      return nil
+    }
+    if listener == nil { listen() }
+    var next: UInt64?
+    if let listener { accept(from: listener) }
+    for connection in connections {
+      guard let isDue = connection.advance(now: now) else {
+        close(connection)
+        next = now
+        continue
+      }
+      next = min(next ?? .max, isDue ? now : connection.deadline)
+    }
+    return next
+  }
+
+  private func listen() {
+    let socket = sockets.open(isUDP: false)
+    guard socket >= 0 else { return }
+    guard sockets.bind(socket, port: Self.port) == 0, sockets.listen(socket) == 0 else { return sockets.close(socket) }
+    listener = socket
+  }
+
+  /// A connection that has sent no request yet gives way to a new one.
+  private func accept(from listener: Int32) {
+    let stranger = connections.first { $0.isStranger && sockets.available($0.socket) == 0 }
+    guard connections.count < Self.connectionsMax || stranger != nil else { return }
+    let socket = sockets.accept(listener)
+    guard socket >= 0 else { return }
+    if connections.count == Self.connectionsMax, let stranger { close(stranger) }
+    connections.append(Connection(socket, sockets, routes))
+  }
+
+  private func close(_ connection: Connection) {
+    sockets.close(connection.socket)
+    connections.removeAll { $0 === connection }
+  }
+}

@@ -1,0 +1,48 @@
+import Bytes
+import DataItems
+import Flash
+
+/// A seed and first settings that come with the bootloader, in the sector of its keys. So one file turns a blank board into a
+/// device, wherever the board keeps its settings.
+public struct FactorySettings {
+  /// Behind the keys.
+  private static var offset: Int { 512 }
+  public static var bytesMax: Int { 2048 }
+
+  public var seed: [UInt8]
+  public var settings: [DataItem.Member] = []
+
+  public init(seed: [UInt8]) { self.seed = seed }
+
+  /// `nil` if the flash has none.
+  public init?(_ flash: any Flash, _ layout: FlashLayout) {
+    var reader = ByteReader((try? flash.read(Self.bytesMax, at: layout.keys.offset + Self.offset)) ?? [])
+    guard let seed = try? reader.bytes16() else { return nil }
+    self.seed = seed
+    // The erased bytes behind them read as a length that is too large.
+    while let name = try? reader.bytes16(), let value = try? reader.bytes16() {
+      settings.append(DataItem.Member(name, .text(value)))
+    }
+  }
+
+  public func write(to flash: any Flash, _ layout: FlashLayout) throws(FlashError) {
+    var writer = ByteWriter()
+    writer.put16(seed)
+    for setting in settings {
+      writer.put16(setting.name)
+      writer.put16(setting.value.text ?? [])
+    }
+    guard writer.bytes.count <= Self.bytesMax else { throw .outOfRange }
+    try flash.write(padding: writer.bytes, at: layout.keys.offset + Self.offset)
+  }
+
+  /// Makes the settings, unless they were made at an earlier start: the device may have changed them since.
+  ///
+  /// - Parameter addSeed: returns whether the seed is in flash.
+  public func apply(to device: Device, addSeed: ([UInt8]) -> Bool) {
+    let name = [UInt8].text("sys.factory")
+    let digest = SHA256.digest(seed)
+    guard device.kept(name) != digest, addSeed(seed), case .done = device.configure(settings) else { return }
+    _ = device.keep(name, digest)
+  }
+}

@@ -1,0 +1,78 @@
+import DataItems
+
+/// The commands `pins`, `i2c` and `spi`.
+extension Device {
+  func pins(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
+    let hardware = board.peripherals
+    if verb.spells("list"), operands.isEmpty {
+      for pin in 0..<hardware.pinCount {
+        if let isHigh = hardware.read(pin: pin) { output += .text("%  %\n", .digits(pin), .digits(isHigh ? 1 : 0)) }
+      }
+      return 0
+    }
+    guard let number = operands.first?.decimal.flatMap({ Int(exactly: $0) }) else { return Shell.misused }
+    var answer: [UInt8]?
+    if operands.count == 2, verb.spells("mode"), let mode = PinMode(name: operands[1]) {
+      if hardware.configure(pin: number, as: mode) { return 0 }
+    } else if operands.count == 2, verb.spells("write"), let level = operands[1].decimal, level <= 1 {
+      if hardware.write(pin: number, level == 1) { return 0 }
+    } else if operands.count == 3, verb.spells("pwm"), let hertz = operands[1].decimal, hertz <= 10_000_000,
+      let percent = operands[2].decimal, percent <= 100
+    {
+      if hardware.setPulses(channel: number, hertz: Int(hertz), duty: Int(percent) * 0xFFFF / 100) { return 0 }
+    } else if operands.count == 1, verb.spells("read") {
+      answer = hardware.read(pin: number).map { .digits($0 ? 1 : 0) }
+    } else if operands.count == 1, verb.spells("analog") {
+      answer = hardware.readAnalog(channel: number).map { .digits($0) }
+    } else if operands.count == 1, verb.spells("sensor") {
+      answer = readSensor(channel: number).map { .digits($0) }
+    } else {
+      return Shell.misused
+    }
+    guard let answer else { return fail(.text("the board cannot do that with number %", operands[0]), &output) }
+    output += answer + [10]
+    return 0
+  }
+
+  func i2c(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
+    let bus = board.peripherals
+    guard bus.hasI2C else { return fail(.text("the board has no I2C bus"), &output) }
+    if verb.spells("scan"), operands.isEmpty {
+      for address: UInt8 in 0x08...0x77 {
+        board.feedWatchdog()
+        guard bus.transferI2C(address: address, [], reading: 1) != nil else { continue }
+        output.add("0x")
+        _ = show([address], &output)
+      }
+      return 0
+    }
+    guard verb.spells("transfer"), operands.count == 3, let address = operands[0].i2cAddress,
+      let bytes = operands[1].spells("-") ? [] : operands[1].unhexed, bytes.count <= 257,
+      let count = operands[2].decimal, count <= 256, count > 0 || !bytes.isEmpty
+    else { return Shell.misused }
+    guard let answer = bus.transferI2C(address: address, bytes, reading: Int(count)) else {
+      return fail(.text("nothing answers at %", operands[0]), &output)
+    }
+    return show(answer, &output)
+  }
+
+  func spi(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
+    guard verb.spells("transfer"), operands.count == 2, let pin = operands[0].decimal.flatMap({ Int(exactly: $0) }),
+      var bytes = operands[1].unhexed
+    else { return Shell.misused }
+    let bus = board.peripherals
+    // An empty transfer starts the bus, so that its clock is at rest before the chip is selected.
+    var nothing: [UInt8] = []
+    guard bus.transferSPI(&nothing) else { return fail(.text("the board has no SPI bus"), &output) }
+    guard bus.drive(pin: pin, false) else { return fail(.text("the board has no pin %", operands[0]), &output) }
+    let isDone = bus.transferSPI(&bytes)
+    _ = bus.write(pin: pin, true)
+    return isDone ? show(bytes, &output) : fail(.text("the transfer failed"), &output)
+  }
+
+  private func show(_ bytes: [UInt8], _ output: inout [UInt8]) -> Int32 {
+    output.add(hex: bytes)
+    if !bytes.isEmpty { output.append(10) }
+    return 0
+  }
+}

@@ -1,0 +1,50 @@
+// Kernel device interfaces that are macros or variadic in C: GPIO character devices (linux/gpio.h, version 2), I2C
+// adapters (linux/i2c-dev.h) and serial lines at any speed (asm/termbits.h). All return -errno on failure.
+#ifndef CDEVICES_H
+#define CDEVICES_H
+
+#include <stddef.h>
+#include <stdint.h>
+
+enum {
+  cdevices_gpio_output = 1,
+  cdevices_gpio_active_low = 2,
+  cdevices_gpio_pull_up = 4,
+  cdevices_gpio_pull_down = 8,
+  // For inputs: the kernel queues edge events for cdevices_gpio_changes.
+  cdevices_gpio_edges = 16,
+};
+
+// The number of lines of a chip.
+int cdevices_gpio_count(int chip);
+// Requests a line of a chip for this process. `value` is the initial logical level of an output. Returns a descriptor;
+// closing it releases the line.
+int cdevices_gpio_take(int chip, uint32_t line, unsigned flags, int value, const char *consumer);
+// Changes the flags of a line.
+int cdevices_gpio_change(int line, unsigned flags, int value);
+// Number of edges since the last call, as far as the kernel has queued them (16 events). Without direction: the kernel
+// derives it from the level when it handles the edge, which may have changed again by then.
+int cdevices_gpio_changes(int line);
+int cdevices_gpio_get(int line);  // 0 or 1
+int cdevices_gpio_set(int line, int value);
+
+// Fails unless it is an I2C adapter.
+int cdevices_i2c_check(int adapter);
+// Register access with a one-byte register number; `count` is 1 to 256. Adapters that only support SMBus are used in
+// blocks of 32 bytes or, without block support, byte by byte. Nobody else may use `adapter` meanwhile: the kernel
+// stores the device address in the open file. -EBUSY for a device that a kernel driver uses.
+int cdevices_i2c_read(int adapter, uint8_t address, uint8_t reg, uint8_t *bytes, size_t count);
+int cdevices_i2c_write(int adapter, uint8_t address, uint8_t reg, const uint8_t *bytes, size_t count);
+// Writes, then reads after a repeated start; either count may be 0. SMBus adapters can only do what looks like register access.
+int cdevices_i2c_transfer(
+    int adapter, uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count);
+
+// Eight data bits, no parity, one stop bit, no flow control, speed `baud`. -EINVAL for a speed that the hardware does
+// not support, -EIO for a port without hardware.
+int cdevices_serial_configure(int fd, uint32_t baud);
+// The line's current speed.
+int cdevices_serial_speed(int fd);
+// 1 if the port, or the other end of a pseudo terminal, is gone; reads return nothing then.
+int cdevices_serial_is_gone(int fd);
+
+#endif

@@ -1,0 +1,105 @@
+import CDevices
+import DeviceRuntime
+import Glibc
+import System
+
+/// The lines of a GPIO chip, an I2C adapter, and the temperature of the machine.
+final class LinuxPeripherals: Peripherals {
+  /// A line is held from its first use until the device ends.
+  private final class Line {
+    let descriptor: Int32
+    var isOutput = false
+
+    init(_ descriptor: Int32) { self.descriptor = descriptor }
+    deinit { close(descriptor) }
+  }
+
+  private let hardware: LinuxDevice.Hardware
+  private let lineCount: Int
+  private var lines: [Int: Line] = [:]
+  /// Inputs that become outputs with a high level.
+  private var preset: Set<Int> = []
+
+  init(_ hardware: LinuxDevice.Hardware) throws {
+    self.hardware = hardware
+    lineCount =
+      try hardware.gpio.map { path in
+        guard let count = Self.with(path, cdevices_gpio_count) else {
+          throw AgentError(
+            .invalid, "\(path) is no GPIO chip that this account can use; accepted: such as /dev/gpiochip0")
+        }
+        return Int(count)
+      } ?? 0
+    if let path = hardware.i2c, Self.with(path, cdevices_i2c_check) == nil {
+      throw AgentError(.invalid, "\(path) is no I2C adapter that this account can use; accepted: such as /dev/i2c-1")
+    }
+  }
+
+  /// Opens a device for one call, so that it can be unplugged.
+  ///
+  /// - Returns: `nil` for a negative result.
+  private static func with(_ path: String?, _ call: (Int32) -> Int32) -> Int32? {
+    guard let path, let file = try? FileDescriptor.open(path, O_RDWR | O_NOCTTY | O_NONBLOCK) else { return nil }
+    let result = call(file.raw)
+    _ = consume file
+    return result < 0 ? nil : result
+  }
+
+  override var pinCount: Int { lineCount }
+
+  override func configure(pin: Int, as mode: PinMode) -> Bool {
+    switch mode {
+    case .input: request(pin, flags: 0)
+    case .output: request(pin, flags: cdevices_gpio_output)
+    case .inputPullUp: request(pin, flags: cdevices_gpio_pull_up)
+    case .inputPullDown: request(pin, flags: cdevices_gpio_pull_down)
+    }
+  }
+
+  private func request(_ pin: Int, flags: Int) -> Bool {
+    guard has(pin: pin) else { return false }
+    let isOutput = flags == cdevices_gpio_output
+    if isOutput, lines[pin]?.isOutput == true { return true }
+    let level: Int32 = preset.remove(pin) == nil ? 0 : 1
+    if let line = lines[pin], cdevices_gpio_change(line.descriptor, UInt32(flags), level) < 0 { lines[pin] = nil }
+    if lines[pin] == nil {
+      lines[pin] = Self.with(hardware.gpio) { cdevices_gpio_take($0, UInt32(pin), UInt32(flags), level, "aether") }.map(
+        Line.init)
+    }
+    lines[pin]?.isOutput = isOutput
+    return lines[pin] != nil
+  }
+
+  override func write(pin: Int, _ isHigh: Bool) -> Bool {
+    guard let line = lines[pin], line.isOutput else {
+      if isHigh, has(pin: pin) { preset.insert(pin) } else { preset.remove(pin) }
+      return false
+    }
+    guard cdevices_gpio_set(line.descriptor, isHigh ? 1 : 0) < 0 else { return true }
+    // The chip was unplugged; the next attempt requests the line again.
+    lines[pin] = nil
+    return false
+  }
+
+  /// Only of a pin that is configured: requesting any other would turn it into an input.
+  override func read(pin: Int) -> Bool? {
+    guard let level = lines[pin].map({ cdevices_gpio_get($0.descriptor) }), level >= 0 else { return nil }
+    return level == 1
+  }
+
+  override var hasI2C: Bool { hardware.i2c != nil }
+
+  override func transferI2C(address: UInt8, _ bytes: [UInt8], reading count: Int) -> [UInt8]? {
+    var answer = [UInt8](repeating: 0, count: count)
+    return Self.with(hardware.i2c) { cdevices_i2c_transfer($0, address, bytes, bytes.count, &answer, count) }.map { _ in
+      answer
+    }
+  }
+
+  override func wait(milliseconds: Int) { usleep(UInt32(milliseconds) * 1000) }
+
+  /// The temperature is that of the first thermal zone, on most small computers that of the processor.
+  override func readSensor(channel: Int) -> Int32? {
+    channel == 13 ? (try? Files.text("/sys/class/thermal/thermal_zone0/temp")).flatMap { Int32($0) } : nil
+  }
+}

@@ -1,0 +1,88 @@
+import AutomatonFiles
+import Checkout
+import Foundation
+import JSON
+import Statecharts
+import PythonPeer
+import Testing
+import YAML
+
+struct StatechartTests {
+  private static let samples = ["door.scxml", "kettle.json"].map {
+    Array(
+      FileManager.default.contents(
+        atPath: "\(checkout.path)/Tests/Systems/Operations/Console/Scenarios/studio_files/\($0)")!)
+  }
+
+  /// The document, which the loader accepts.
+  private func imported(_ bytes: some Sequence<UInt8>) throws -> (document: JSON, notes: String) {
+    let chart = try #require(try ImportedStatechart.read(Array(bytes), path: "charts/lift.xml"))
+    _ = try AutomatonFile.load(Array(chart.text.utf8))
+    return (try YAML.parseOne(chart.text).value, chart.notes.joined(separator: "\n"))
+  }
+
+  private func refusal(_ text: String) -> String? {
+    #expect(throws: ImportedStatechart.Refusal.self) { try ImportedStatechart.read(Array(text.utf8), path: "a") }?.text
+  }
+
+  @Test func scxml() throws {
+    let (document, notes) = try imported(Self.samples[0])
+    let transitions = document["automata"]?["transitions"]
+    let condition: JSON = "uses < 2 and uses ~= 5"
+    #expect(transitions?["push"]?["event"] == ["triggers": ["push", "push.hard"], "condition": condition])
+    #expect(transitions?["push"]?["body"] == "uses = uses + 1\n")
+    #expect(transitions?["late"] == ["from": "open", "to": "shut", "type": "timed", "after": "50ms"])
+    #expect(notes.contains("open: <script> is left out"))
+  }
+
+  @Test func xstate() throws {
+    let (document, notes) = try imported(Self.samples[1])
+    #expect(document["automata"]?["transitions"]?["on_done"] == ["from": "on_off", "to": "ready", "type": "immediate"])
+    #expect(document["automata"]?["transitions"]?["heating_after_30"]?["to"] == "on_off")
+    #expect(document["variables"]?["hasWater"]?["direction"] == "input")
+    #expect(notes.contains("the action beep is left out"))
+    #expect(try ImportedStatechart.read(Array(#"{"automata": {}, "states": {}}"#.utf8), path: "a") == nil)
+  }
+
+  @Test func encodingsPrefixesAndEntities() throws {
+    let text = """
+      <!-- é --><s:scxml xmlns:s="x"><s:datamodel><s:data id="end"><![CDATA['<é>']]></s:data><s:data id="n" expr="2"/></s:datamodel>
+      <s:state id="T&#xFC;r"><s:transition cond="!(end + 'x' === &quot;&quot;) || n % 2" target="b"><s:raise event="go"/></s:transition>
+      </s:state><s:state id='b'><s:transition event="go" cond="In('b')"/></s:state></s:scxml>
+      """
+    for encoding in [String.Encoding.utf8, .utf16, .isoLatin1] {
+      let (document, notes) = try imported(try #require(text.data(using: encoding)))
+      #expect(document["config"] == ["name": "lift"])
+      #expect(document["variables"]?["_end"]?["default"] == "<é>")
+      #expect(
+        document["automata"]?["transitions"]?["T_r_b"]?["condition"]
+          == "not (_end .. 'x' == \"\") or (math.fmod(n, 2) ~= 0)")
+      #expect(notes.contains("became the counter event_go") && notes.contains("became the input guard_In_b_"))
+    }
+  }
+
+  @Test func refusals() {
+    #expect(refusal("<svg/>") == "Its root is <svg>; accepted: <scxml>.")
+    #expect(refusal("<scxml>\n<state>\n</scxml>") == "It is not well-formed XML: in line 3, </state> is expected.")
+    #expect(refusal("<!DOCTYPE a [<!ENTITY b SYSTEM 'file'>]><scxml/>") == "It has a <!DOCTYPE>; remove that.")
+    #expect(refusal(String(repeating: "<a>", count: 100_000)) == "Elements are nested more than 100 levels deep.")
+    #expect(refusal(#"{"states": {}}"#) == "It has no states.")
+  }
+
+  /// Whatever is imported is YAML.
+  @Test func mutations() throws {
+    var numbers = SeededNumbers.forTest("statecharts")
+    for round in 0..<3000 {
+      var bytes = Self.samples[round % 2]
+      for _ in 0...round % 3 {
+        let (start, other) = (
+          Int.random(in: 0..<bytes.count, using: &numbers), Int.random(in: 0..<bytes.count, using: &numbers)
+        )
+        let piece =
+          round % 5 == 0 ? [UInt8.random(in: 0...255, using: &numbers)] : Array(bytes[other...].prefix(round % 40))
+        bytes.replaceSubrange(start..<min(bytes.count, start + round % 7), with: piece)
+      }
+      if let chart = try? ImportedStatechart.read(bytes, path: "a") { _ = try YAML.parseOne(chart.text) }
+    }
+  }
+}
