@@ -82,7 +82,7 @@ func rocksDBLinker() -> [LinkerSetting] {
   case "Wasmtime":
     // Where `make setup` puts the library, and where programs that are not installed look for it: in this folder when
     // built here, and for debug builds, tests and other build folders at its full path.
-    let folder = "\(root)/.build/wasmtime/lib"
+    let folder = Context.environment["AETHER_WASMTIME"] ?? "\(root)/.build/wasmtime/lib"
     return [
       .unsafeFlags(["-L\(folder)", "-Xlinker", "-rpath=$ORIGIN/../../wasmtime/lib"]),
       .unsafeFlags(["-Xlinker", "-rpath=\(folder)"], .when(configuration: .debug)),

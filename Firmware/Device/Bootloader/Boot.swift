@@ -7,8 +7,9 @@ import Update
 /// The bootloader: swaps and checks images, starts the one in the primary slot, and takes a new one on the console if there
 /// is none that works.
 @main struct Boot {
-  /// After a crash, so that an image that is valid but never answers can be replaced too.
-  private static var listening: UInt64 { 500 }
+  /// After a crash, so that an image that is valid but never answers can be replaced too. A single line may be
+  /// USB, which takes a while to appear at the host.
+  private static var listening: UInt64 { port_serial_count() == 1 ? 3000 : 500 }
   /// How long a client may then be silent.
   private static var patience: UInt64 { 10_000 }
 

@@ -27,6 +27,8 @@ void memory_add(void *start, size_t size);
 // Frees an I2C bus from a device that was cut off in the middle of a byte, and leaves both pins as inputs.
 void i2c_clear_bus(uint32_t clock_pin, uint32_t data_pin);
 
+// Optional, and called before RAM is set up.
+void chip_power_up(void);
 // Starts clocks, watchdog and serial lines. It runs in the bootloader, and again in the image.
 void chip_start(void);
 // For interrupts 0 to 63.

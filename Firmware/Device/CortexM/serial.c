@@ -1,7 +1,8 @@
 // Serial lines on UARTs, with a ring buffer for each direction.
 #include "cortex-m.h"
 
-enum { RING_SIZE = 4096, STALL_MS = 200 };
+// A step is copied with interrupts masked, in less time than a UART can hold what arrives.
+enum { RING_SIZE = 4096, STEP_SIZE = 64, STALL_MS = 200 };
 
 // Used only by the interrupt handler, or with interrupts masked.
 typedef struct {
@@ -29,11 +30,15 @@ void serial_exchange(uint32_t line) {
 size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count) {
   ring *in = &incoming[line];
   size_t done = 0;
-  mask_interrupts();
-  while (done < count && filled(in) > 0) bytes[done++] = in->bytes[in->read++ % RING_SIZE];
-  if (done > 0) serial_exchange(line);
-  if (filled(in) > 0) was_interrupted = true;
-  unmask_interrupts();
+  for (bool has_more = true; has_more && done < count;) {
+    mask_interrupts();
+    size_t start = done;
+    while (done < count && done - start < STEP_SIZE && filled(in) > 0) bytes[done++] = in->bytes[in->read++ % RING_SIZE];
+    if (done > start) serial_exchange(line);
+    has_more = filled(in) > 0;
+    if (has_more) was_interrupted = true;
+    unmask_interrupts();
+  }
   return done;
 }
 
@@ -54,11 +59,13 @@ void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count) {
   ring *out = &outgoing[line];
   while (count > 0) {
     mask_interrupts();
-    for (; count > 0 && filled(out) < RING_SIZE; count--) out->bytes[out->written++ % RING_SIZE] = *bytes++;
+    for (int step = 0; step < STEP_SIZE && count > 0 && filled(out) < RING_SIZE; step++, count--)
+      out->bytes[out->written++ % RING_SIZE] = *bytes++;
+    bool is_full = filled(out) == RING_SIZE;
     uint32_t from = out->read;
     serial_exchange(line);
     unmask_interrupts();
-    if (count > 0 && !moves(line, from)) return;
+    if (count > 0 && is_full && !moves(line, from)) return;
   }
 }
 

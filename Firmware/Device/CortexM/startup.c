@@ -46,6 +46,7 @@ size_t port_stack_peak(void) {
 }
 
 __attribute__((weak)) bool chip_was_reset_by_watchdog(void) { return false; }
+__attribute__((weak)) void chip_power_up(void) {}
 __attribute__((weak)) void chip_reset(void) { RESET_CONTROL = SYSTEM_RESET; }
 
 _Noreturn static void reset_because(port_reset_report report) {
@@ -75,6 +76,10 @@ __attribute__((used)) _Noreturn void record_fault(const uint32_t *frame, uint32_
 // Changes to a separate stack, since the normal one may have overflowed.
 __attribute__((naked)) static void fault(void) {
   __asm volatile(
+#ifdef __ARM_ARCH_8M_MAIN__
+      "movs r0, #0\n"
+      "msr msplim, r0\n"
+#endif
       "mrs r0, msp\n"
       "mrs r1, ipsr\n"
       "ldr r2, =fault_stack_end\n"
@@ -110,12 +115,13 @@ static void note_last_reset(void) {
 }
 
 void reset(void) {
+  chip_power_up();
 #ifndef __ARM_ARCH_6M__
   COPROCESSOR_ACCESS |= 0xFu << 20;  // floating point unit
   synchronize();
 #endif
 #ifdef __ARM_ARCH_8M_MAIN__
-  __asm volatile("msr msplim, %0" : : "r"(0));  // A boot ROM may have set a limit for its own stack.
+  __asm volatile("msr msplim, %0" : : "r"(stack_start));
 #endif
   const uint32_t *from = data_source;
   for (uint32_t *to = data_start; to < data_end;) *to++ = *from++;

@@ -1,5 +1,5 @@
-// Sockets that cannot starve the link to the server: what arrives is copied out of lwIP's memory at once, and together they
-// have a fixed share of it for sending.
+// Sockets that cannot starve the link to the server: what arrives is copied out of lwIP's memory at once, and each has a
+// fixed share of it for sending.
 #include <stdlib.h>
 #include <string.h>
 
@@ -8,8 +8,8 @@
 #include "lwip/tcp.h"
 #include "lwip/sys.h"
 
-enum { SOCKETS = 12, UNACCEPTED_MAX = 3, QUERIES_MAX = 2, LINGER_MILLISECONDS = 5000 };
-enum { UNSENT_BYTES_EACH = 2 * TCP_MSS, UNSENT_BYTES_MAX = 8 * TCP_MSS, UNSENT_SEGMENTS_MAX = 32, DATAGRAM_BYTES_MAX = 1500 };
+enum { SOCKETS = 14, UNACCEPTED_MAX = 3, QUERIES_MAX = 2, LINGER_MILLISECONDS = 5000 };
+enum { UNSENT_BYTES_MAX = 2 * TCP_MSS, UNSENT_SEGMENTS_MAX = 3, DATAGRAM_BYTES_MAX = 1500 };
 // As Linux numbers them.
 enum {
   NOT_FOUND = -2, TRY_AGAIN = -11, NO_MEMORY = -12, DENIED = -13, INVALID = -22, TOO_MANY = -24, TOO_LONG = -90, IN_USE = -98,
@@ -125,7 +125,7 @@ static void attach(socket *s, struct tcp_pcb *tcp) {
 
 static err_t accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
   int waiting = 0;
-  EACH(s) waiting += s->listener != NULL;
+  EACH(s) waiting += s->listener == listener;
   socket *s = listener && tcp && error == ERR_OK && waiting < UNACCEPTED_MAX ? take_unused() : NULL;
   if (!s) return ERR_MEM;
   attach(s, tcp);
@@ -241,13 +241,9 @@ int32_t socket_send(int32_t number, const uint8_t *bytes, size_t count) {
   }
   // A peer that has finished sending may still read.
   if (!s->tcp || (s->phase != OPEN && (s->phase != ENDED || s->error))) return NOT_CONNECTED;
-  int32_t room = UNSENT_BYTES_MAX, segments = 0;
-  EACH(other) {
-    segments += unsent_segments(other);
-    if (unsent_segments(other)) room -= TCP_SND_BUF - tcp_sndbuf(other->tcp);
-  }
-  room = LWIP_MIN(LWIP_MIN(room, (int32_t)count), UNSENT_BYTES_EACH - (TCP_SND_BUF - tcp_sndbuf(s->tcp)));
-  if (room <= 0 || segments >= UNSENT_SEGMENTS_MAX || tcp_write(s->tcp, bytes, (u16_t)room, TCP_WRITE_FLAG_COPY) != ERR_OK) return TRY_AGAIN;
+  int32_t room = LWIP_MIN((int32_t)count, UNSENT_BYTES_MAX - (TCP_SND_BUF - tcp_sndbuf(s->tcp)));
+  room = LWIP_MIN(room, (UNSENT_SEGMENTS_MAX - unsent_segments(s)) * tcp_mss(s->tcp));
+  if (room <= 0 || tcp_write(s->tcp, bytes, (u16_t)room, TCP_WRITE_FLAG_COPY) != ERR_OK) return TRY_AGAIN;
   tcp_output(s->tcp);
   return room;
 }

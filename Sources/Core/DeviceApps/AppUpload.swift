@@ -7,6 +7,9 @@ import Flash
 /// A module that arrives without the daemon. It is collected in RAM, since its digest and its manifest are needed first,
 /// and gets the capabilities that the manifest asks for.
 public final class AppUpload {
+  /// That of AkiraOS's HTTP server.
+  public static var port: UInt16 { 8080 }
+
   private let part: AppsPart
   private let name: [UInt8]?
   private var module: UnsafeMutableRawBufferPointer

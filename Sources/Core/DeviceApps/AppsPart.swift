@@ -88,12 +88,17 @@ public final class AppsPart: DevicePart {
 
   func allocate(_ count: Int) -> UnsafeMutableRawPointer? {
     guard count <= limits.totalBytes - bytesUsed else { return nil }
+    return hasHeap(for: count) ? source(count) : nil
+  }
+
+  private func hasHeap(for count: Int) -> Bool {
     let heap = device.board.heap
-    return heap.total == 0 || count <= heap.free - limits.reserveBytes ? source(count) : nil
+    let promised = apps.reduce(limits.reserveBytes) { $0 + ($1.guest?.broker == nil ? 0 : AppBroker.heapBytesMax) }
+    return heap.total == 0 || count <= heap.free - promised
   }
 
   var hasFreeSocket: Bool {
-    apps.reduce(0) { $0 + ($1.guest?.socketCount ?? 0) } < limits.sockets
+    apps.reduce(0) { $0 + ($1.guest?.socketCount ?? 0) } < limits.sockets && hasHeap(for: AppBroker.heapBytesMax)
   }
 
   // MARK: DevicePart

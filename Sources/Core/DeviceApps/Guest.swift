@@ -141,7 +141,9 @@ final class Guest {
   }
 
   /// When ``advance(now:)`` has something to do.
-  var deadline: UInt64 { min(wakeTime, mailbox.command?.deadline ?? .max, broker?.client.deadline ?? .max) }
+  var deadline: UInt64 {
+    network.isBusy ? 0 : min(wakeTime, mailbox.command?.deadline ?? .max, broker?.client.deadline ?? .max)
+  }
 
   var socketCount: Int { network.streams.count + (broker == nil ? 0 : 1) }
 
@@ -168,6 +170,7 @@ final class Guest {
       return calls.isEmpty ? .exited(entryHasResult ? Int32(truncatingIfNeeded: store.result(0)) : 0) : nil
     case .trapped(let trap): return end ?? .failed(.text("trapped: %", [UInt8](trap.message)))
     case .outOfFuel, .suspended:
+      if wakeTime > 0 { pumpStreams() }
       guard wakeTime == 0, now > busySince + part.limits.executionTimeout else { return nil }
       return .failed(.text("killed: it has not waited for % ms", .digits(part.limits.executionTimeout)))
     }
@@ -191,6 +194,7 @@ final class Guest {
   func endWait() {
     waitEnd = nil
     broker?.isAwaited = false
+    broker?.isSending = false
   }
 
   /// At most once a second, and never the same text twice in a row.

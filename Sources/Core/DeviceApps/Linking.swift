@@ -69,6 +69,7 @@ struct Errno: Error, Equatable {
   static var noData: Self { Self(number: 61) }
   static var messageSize: Self { Self(number: 90) }
   static var notSupported: Self { Self(number: 95) }
+  static var inUse: Self { Self(number: 98) }
   static var notConnected: Self { Self(number: 107) }
   static var already: Self { Self(number: 114) }
   /// The app ends as ``Guest/end`` says.

@@ -23,6 +23,7 @@ final class Connection {
 
   let socket: Int32
   private(set) var deadline: UInt64
+  private var keptUntil: UInt64
   private var phase = Phase.head
   private let routes: Routes
   private let sockets: Sockets
@@ -33,11 +34,10 @@ final class Connection {
 
   init(_ socket: Int32, _ sockets: Sockets, _ routes: Routes) {
     (self.socket, self.sockets, self.routes) = (socket, sockets, routes)
-    deadline = routes.device.now + Self.timeout
+    (deadline, keptUntil) = (routes.device.now + Self.timeout, routes.device.now + 500)
   }
 
-  /// Whether it has not sent a whole head yet, so that nothing is known of who it is.
-  var isStranger: Bool { if case .head = phase { true } else { false } }
+  var givesWay: Bool { routes.device.now >= keptUntil }
 
   /// - Returns: `nil` if it is to be closed; otherwise whether there is more to do at once.
   func advance(now: UInt64) -> Bool? {
@@ -71,6 +71,7 @@ final class Connection {
       let request = try Request(head)
       left = request.bodySize
       try routes.authorize(request)
+      keptUntil = .max
       if let end = request.formEnd {
         phase = .formHead(request, end: end)
       } else {

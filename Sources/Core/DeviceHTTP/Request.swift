@@ -14,6 +14,10 @@ struct Request {
   private let lines: [[UInt8]]
 
   init(_ head: [UInt8]) throws(Response) {
+    // Each piece takes memory.
+    guard head.count(where: { $0 <= 0x20 || $0 == UInt8(ascii: "&") }) <= 256 else {
+      throw Response(431, "the request has too many headers")
+    }
     lines = head.filter { $0 != 13 }.pieces { $0 == 10 }
     let words = lines[0].pieces { $0 == 0x20 }
     guard words.count == 3, words[2].starts(with: [UInt8]("HTTP/1.")) else {

@@ -6,7 +6,6 @@ import DeviceUpdates
 
 /// Serves ``Routes`` on port 8080, while the setting `secret.http` has a token for them.
 public final class UploadServer: DevicePart {
-  public static var port: UInt16 { 8080 }
   private static var connectionsMax: Int { 2 }
 
   private let sockets: Sockets
@@ -53,13 +52,15 @@ public final class UploadServer: DevicePart {
   private func listen() {
     let socket = sockets.open(isUDP: false)
     guard socket >= 0 else { return }
-    guard sockets.bind(socket, port: Self.port) == 0, sockets.listen(socket) == 0 else { return sockets.close(socket) }
+    guard sockets.bind(socket, port: AppUpload.port) == 0, sockets.listen(socket) == 0 else {
+      return sockets.close(socket)
+    }
     listener = socket
   }
 
-  /// A connection that has sent no request yet gives way to a new one.
+  /// A connection that has not shown the token gives way to a new one.
   private func accept(from listener: Int32) {
-    let stranger = connections.first { $0.isStranger && sockets.available($0.socket) == 0 }
+    let stranger = connections.first { $0.givesWay }
     guard connections.count < Self.connectionsMax || stranger != nil else { return }
     let socket = sockets.accept(listener)
     guard socket >= 0 else { return }

@@ -13,11 +13,13 @@ public enum Spelling {
     let wanted = bytes(word, ignoresCase)
     guard wanted.count <= lengthMax else { return nil }
     var best: (word: String, edits: Int)?
-    for candidate in words where candidate.utf8.count <= lengthMax {
+    let limit = editsMax ?? max(1, wanted.count / 3)
+    for candidate in words where candidate.utf8.count <= lengthMax && abs(candidate.utf8.count - wanted.count) <= limit
+    {
       let edits = edits(from: wanted, to: bytes(candidate, ignoresCase))
       if edits < best?.edits ?? .max { best = (candidate, edits) }
     }
-    guard let best, best.edits <= editsMax ?? max(1, wanted.count / 3) else { return nil }
+    guard let best, best.edits <= limit else { return nil }
     return best.word
   }
 

@@ -53,7 +53,8 @@ struct BoardTests {
 
   private func installed() throws -> Blocks {
     let flash = Blocks(MemoryFlash(Blocks.layout))
-    try Bootloader.install(image(1, for: "kit").bytes, keys: [releaseKey.publicKey.firmwareKey()], flash, Blocks.layout)
+    try Bootloader.install(
+      image(1, for: "kit").bytes, keys: [releaseKey.publicKey.firmwareKey()], flash.memory, Blocks.layout)
     return flash
   }
 

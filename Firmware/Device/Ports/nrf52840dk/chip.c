@@ -7,7 +7,8 @@ static uint64_t ticks;
 static bool is_sending;
 
 static void start_time(void) {
-  if (!(CLOCK_LFCLKSTAT & CLOCK_LFCLKSTAT_STATE_Running)) {
+  // LFCLKSTAT would not tell: after a reset by software, the watchdog keeps a clock running that the RTC does not get.
+  if (!CLOCK_LFCLKRUN) {
     CLOCK_LFCLKSRC = CLOCK_LFCLKSRC_SRC_Xtal;
     CLOCK_TASKS_LFCLKSTART = 1;
   }
@@ -22,10 +23,10 @@ static void start_time(void) {
 
 // It runs on over a reset by software, and cannot be configured while it does.
 static void start_watchdog(void) {
+  WDT_INTENSET = WDT_INTENSET_TIMEOUT;
   if (!WDT_RUNSTATUS) {
     WDT_CRV = WATCHDOG_MS / 1000 * TICKS_PER_SECOND;
     WDT_RREN = WDT_RREN_RR0;
-    WDT_INTENSET = WDT_INTENSET_TIMEOUT;
     WDT_TASKS_START = 1;
   }
   port_feed_watchdog();
@@ -49,6 +50,13 @@ static void start_serial(void) {
   UART0_EVENTS_TXDRDY = 0;
   UART0_INTENSET = UART0_INTENSET_RXDRDY | UART0_INTENSET_TXDRDY;
   enable_interrupt(UARTE0_UART0_IRQn);
+}
+
+// Its interrupt cannot preempt a handler that hangs.
+bool chip_was_reset_by_watchdog(void) {
+  bool was = POWER_RESETREAS & POWER_RESETREAS_DOG;
+  POWER_RESETREAS = ~0u;
+  return was;
 }
 
 void chip_start(void) {

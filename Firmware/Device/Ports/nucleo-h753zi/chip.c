@@ -38,16 +38,20 @@ static void start_serial(void) {
     pin_connect(PIN_TX, FUNCTION_USART3, false);
     pin_connect(PIN_RX, FUNCTION_USART3, false);
     USART3_BRR = (CLOCK_HZ + BAUD / 2) / BAUD;
-    // An overrun loses a byte, and needs no handling.
-    USART3_CR3 = USART_CR3_OVRDIS;
+    USART3_CR1 = USART_CR1_FIFOEN;
   }
   chip_serial_listen(SERIAL_CONSOLE, true, false);
   enable_interrupt(USART3_IRQn);
 }
 
-void chip_start(void) {
-  // The first write confirms the internal regulator as the supply, and ends the state of power-on.
+// The first write confirms the internal regulator as the supply, and ends the state of power-on.
+void chip_power_up(void) {
   PWR_CR3 = PWR_CR3_LDOEN;
+  for (int turn = 0; turn < 10000 && !(PWR_CSR1 & PWR_CSR1_ACTVOSRDY); turn++) {
+  }
+}
+
+void chip_start(void) {
   // The bootloader may have replaced the code.
   INVALIDATE_INSTRUCTIONS = 0;
   synchronize();
@@ -56,7 +60,6 @@ void chip_start(void) {
   enable_clock(&RCC_AHB4ENR, (RCC_AHB4ENR_GPIOAEN << PINS / 16) - 1);
   enable_clock(&RCC_AHB2ENR, RCC_AHB2ENR_SRAM1EN | RCC_AHB2ENR_SRAM2EN | RCC_AHB2ENR_SRAM3EN);
   start_time();
-  await_set(&PWR_CSR1, PWR_CSR1_ACTVOSRDY, 10);
   start_watchdog();
   start_serial();
   flash_start();
@@ -106,6 +109,7 @@ void port_noise(uint8_t bytes[16]) {
 
 bool chip_serial_receive(uint32_t line, uint8_t *byte) {
   (void)line;
+  if (USART3_ISR & USART_ISR_ORE) USART3_ICR = USART_ICR_ORECF;
   if (!(USART3_ISR & USART_ISR_RXNE_RXFNE)) return false;
   *byte = (uint8_t)USART3_RDR;
   return true;
@@ -121,5 +125,5 @@ bool chip_serial_send(uint32_t line, uint8_t byte) {
 void chip_serial_listen(uint32_t line, bool can_receive, bool has_more) {
   (void)line;
   uint32_t interrupts = (can_receive ? USART_CR1_RXNEIE_RXFNEIE : 0) | (has_more ? USART_CR1_TXEIE_TXFNFIE : 0);
-  USART3_CR1 = USART_CR1_UE | USART_CR1_RE | USART_CR1_TE | interrupts;
+  USART3_CR1 = USART_CR1_FIFOEN | USART_CR1_UE | USART_CR1_RE | USART_CR1_TE | interrupts;
 }

@@ -82,7 +82,8 @@ bool journal_read_flash(uint32_t offset, void *bytes, size_t count) { return rea
 bool journal_program_flash(uint32_t offset, const void *bytes, size_t count) { return program(JOURNAL_START + offset, bytes, count); }
 bool journal_erase_flash(uint32_t offset) { return erase(JOURNAL_START + offset); }
 
-void flash_start(void) { journal_open(JOURNAL_CONTENT); }
+// A programmer leaves the journal alone. Each file of `aether device image` has another seed beside the keys, and so finds it empty.
+void flash_start(void) { journal_open(JOURNAL_CONTENT, (const void *)(FLASH_ADDRESS + KEYS_OFFSET), SECTOR_SIZE); }
 
 typedef struct {
   enum { NOWHERE, IN_FLASH, IN_JOURNAL } kind;

@@ -15,6 +15,8 @@ typedef struct {
 enum { INLINE_SIZE = JOURNAL_WORD_SIZE - sizeof(header), CHUNK_SIZE = 256 };
 
 static uint8_t *content;
+// What each checksum starts with.
+static uint32_t salt;
 // The block in use is `generation % 2`.
 static uint32_t generation, room;
 
@@ -30,7 +32,7 @@ static uint32_t add_to_checksum(uint32_t checksum, const void *bytes, size_t cou
   return checksum;
 }
 
-static uint32_t checksum_of(const header *h) { return add_to_checksum(~0u, &h->generation, sizeof *h - sizeof h->checksum); }
+static uint32_t checksum_of(const header *h) { return add_to_checksum(salt, &h->generation, sizeof *h - sizeof h->checksum); }
 
 static bool is_erased(const uint8_t *bytes, size_t count) {
   while (count > 0 && bytes[count - 1] == 0xFF) count--;
@@ -67,8 +69,7 @@ static bool replay(uint32_t number) {
   return true;
 }
 
-void journal_open(uint8_t *memory) {
-  content = memory;
+static void load(void) {
   memset(content, 0xFF, JOURNAL_SIZE);
   generation = 0;
   room = 0;
@@ -80,6 +81,12 @@ void journal_open(uint8_t *memory) {
   }
   bool newer = numbers[1] > numbers[0];
   if (!replay(numbers[newer])) replay(numbers[!newer]);
+}
+
+void journal_open(uint8_t *memory, const void *owner, size_t owner_size) {
+  content = memory;
+  salt = add_to_checksum(~0u, owner, owner_size);
+  load();
 }
 
 static bool program_record(uint32_t at, uint32_t number, uint32_t offset, uint32_t count) {
@@ -102,7 +109,7 @@ static bool store(uint32_t offset, uint32_t count) {
   }
   uint32_t next = generation + 1;
   if (!journal_erase_flash(block_of(next)) || !program_record(block_of(next), next, 0, JOURNAL_SIZE)) {
-    journal_open(content);
+    load();
     return false;
   }
   generation = next;

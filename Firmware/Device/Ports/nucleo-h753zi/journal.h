@@ -8,8 +8,8 @@
 
 enum { JOURNAL_SIZE = 112 << 10, JOURNAL_SECTOR_SIZE = 4096, JOURNAL_BLOCK_SIZE = 128 << 10, JOURNAL_WORD_SIZE = 32 };
 
-// Fills `content`, of JOURNAL_SIZE bytes, from which callers then read.
-void journal_open(uint8_t *content);
+// Fills `content`, of JOURNAL_SIZE bytes, from which callers then read. Records that were written with another `owner` do not count.
+void journal_open(uint8_t *content, const void *owner, size_t owner_size);
 bool journal_write(uint32_t offset, const void *bytes, size_t count);
 bool journal_erase(uint32_t offset);
 

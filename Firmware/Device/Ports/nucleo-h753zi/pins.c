@@ -37,8 +37,9 @@ uint32_t port_pin_count(void) { return PINS; }
 
 bool port_pin_is_free(uint32_t pin) {
   static const uint8_t ethernet[] = ETHERNET_PINS;
-  // The debug port and the crystal, then the buses.
-  static const uint8_t others[] = {PA + 13, PA + 14, PB + 3, PC + 14, PC + 15, PIN_TX, PIN_RX, PIN_SCL, PIN_SDA, PIN_SCK, PIN_MISO, PIN_MOSI};
+  // The debug port, some of whose pins are pulled up at each reset, and the crystal; then the buses.
+  static const uint8_t others[] = {
+      PA + 13, PA + 14, PA + 15, PB + 3, PB + 4, PC + 14, PC + 15, PIN_TX, PIN_RX, PIN_SCL, PIN_SDA, PIN_SCK, PIN_MISO, PIN_MOSI};
   bool is_used = false;
   for (size_t i = 0; i < COUNT(ethernet); i++) is_used |= pin == ethernet[i];
   for (size_t i = 0; i < COUNT(others); i++) is_used |= pin == others[i];

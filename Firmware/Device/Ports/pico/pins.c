@@ -31,6 +31,7 @@ bool port_pin_configure(uint32_t pin, bool is_output) {
 
 bool port_pin_pull(uint32_t pin, bool is_up) {
   gpio_set_pulls(pin, is_up, !is_up);
+  gpio_set_input_enabled(pin, is_up);
   return true;
 }
 
@@ -42,7 +43,13 @@ bool port_pin_write(uint32_t pin, bool is_high) {
 bool port_pin_read(uint32_t pin) {
   // After a reset, the input of an RP2350 is off.
   if (gpio_get_function(pin) == GPIO_FUNC_NULL) gpio_set_function(pin, GPIO_FUNC_SIO);
-  return gpio_get(pin);
+  if (!gpio_is_pulled_down(pin) || gpio_is_dir_out(pin)) return gpio_get(pin);
+  // Erratum RP2350-E9: an input that is on leaks more than the resistor can pull down.
+  gpio_set_input_enabled(pin, true);
+  busy_wait_at_least_cycles(10);
+  bool is_high = gpio_get(pin);
+  gpio_set_input_enabled(pin, false);
+  return is_high;
 }
 
 int32_t port_analog_read(uint32_t channel) {

@@ -7,6 +7,8 @@ import MicroWasm
 final class AppBroker {
   static var filtersMax: Int { 8 }
   static var inboxBytesMax: Int { 8192 }
+  /// What its queues and those of its client can grow to.
+  static var heapBytesMax: Int { 28 << 10 }
 
   let client: MQTTClient
   var filters: [TopicFilter] = []
@@ -14,6 +16,8 @@ final class AppBroker {
   var inbox: [(topic: [UInt8], payload: [UInt8])] = []
   /// The app waits for a message.
   var isAwaited = false
+  /// The app waits until the socket has taken its message, which its end would otherwise cut off.
+  var isSending = false
 
   init(_ client: MQTTClient) { self.client = client }
 
@@ -98,8 +102,13 @@ extension Guest {
 
   /// A node is connected before its apps start. Here, what an app publishes first waits for the first attempt.
   func whenConnected(_ broker: AppBroker, _ publish: () throws(Errno) -> Void) throws(Errno) {
-    if broker.client.isAtFirstAttempt { try wait(-1, polling: 20) }
-    try publish()
+    if !broker.isSending {
+      if broker.client.isAtFirstAttempt { try wait(-1, polling: 20) }
+      try publish()
+      endWait()
+      broker.isSending = true
+    }
+    if broker.client.hasOutput { try wait(5000, polling: 5) }
   }
 
   func advanceBroker(now: UInt64) {

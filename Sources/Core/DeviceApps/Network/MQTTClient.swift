@@ -38,6 +38,7 @@ final class MQTTClient {
 
   init(_ device: Device, _ sockets: Sockets) { (self.device, self.sockets) = (device, sockets) }
 
+  var hasOutput: Bool { !output.isEmpty }
   var isConnected: Bool { if case .connected = phase { true } else { false } }
 
   private var socket: Int32? {

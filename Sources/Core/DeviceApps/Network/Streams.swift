@@ -10,10 +10,11 @@ struct AppNetwork {
     enum Phase { case idle, connecting, listening, open, ended }
 
     let handle: UInt8
-    let socket: Int32
+    /// `nil` once it has failed and was closed.
+    var socket: Int32?
     let isUDP: Bool
     var phase = Phase.idle
-    var isBound = false
+    var port: UInt16?
     var tx: Ring?
     var rx: Ring?
     /// How much of the next message in `tx` the socket has taken.
@@ -21,10 +22,12 @@ struct AppNetwork {
 
     init(handle: UInt8, socket: Int32, isUDP: Bool) { (self.handle, self.socket, self.isUDP) = (handle, socket, isUDP) }
 
-    var canSend: Bool { phase == .open || phase == .ended && !isUDP || phase == .idle && isUDP && isBound }
+    var canSend: Bool { phase == .open || phase == .ended && !isUDP || phase == .idle && isUDP && port != nil }
   }
 
   var streams: [Stream] = []
+  /// The last turn has sent something, so there may be more.
+  var isBusy = false
   /// As the app gets them: the kind, the stream, and a value of 16 bits. Only `accepted` can be there twice for a stream.
   var events: [UInt32] = []
 
@@ -76,24 +79,31 @@ extension Guest {
   }
 
   private func use(_ stream: AppNetwork.Stream, _ native: Native, _ call: Call) throws(Errno) -> Int32 {
+    guard let socket = stream.socket else {
+      guard native == .net_close else { throw .notConnected }
+      forget(stream)
+      return 0
+    }
     switch native {
     case .net_connect:
       let host = try call.text(1)
       guard let port = UInt16(exactly: call.int(2)), port > 0, (1...253).contains(host.count) else { throw .invalid }
+      // lwIP would read an address from the start of a text with spaces.
+      guard host.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { throw .invalid }
       guard stream.phase == .idle else { throw .already }
       try requirePolicy(port: port) { $0.allows(host: host, port: port) }
-      try checked(sockets.connect(stream.socket, to: host, port: port))
+      try checked(sockets.connect(socket, to: host, port: port))
       stream.phase = .connecting
     case .net_bind:
       guard let port = UInt16(exactly: call.int(1)) else { throw .invalid }
-      guard stream.phase == .idle, !stream.isBound else { throw .already }
+      guard stream.phase == .idle, stream.port == nil else { throw .already }
       try requirePolicy(port: port) { $0.allows(listeningOn: port) }
-      try checked(sockets.bind(stream.socket, port: port))
-      stream.isBound = true
+      try checked(sockets.bind(socket, port: port))
+      stream.port = port
     case .net_listen:
-      guard stream.isBound, !stream.isUDP else { throw .invalid }
+      guard stream.port != nil, !stream.isUDP else { throw .invalid }
       guard stream.phase == .idle else { throw .already }
-      try checked(sockets.listen(stream.socket))
+      try checked(sockets.listen(socket))
       stream.phase = .listening
     case .net_tx_bind: (stream.tx, stream.sentPart) = (try Ring(call), 0)
     case .net_rx_bind: stream.rx = try Ring(call)
@@ -110,7 +120,11 @@ extension Guest {
   private func close(_ stream: AppNetwork.Stream) throws(Errno) {
     pump(stream)
     if stream.phase == .open, (try? stream.tx?.nextLength(in: memory)) != nil { try wait(5000, polling: 20) }
-    sockets.close(stream.socket)
+    forget(stream)
+  }
+
+  private func forget(_ stream: AppNetwork.Stream) {
+    if let socket = stream.socket { sockets.close(socket) }
     network.streams.removeAll { $0 === stream }
     network.events.removeAll { UInt8(truncatingIfNeeded: $0 >> 8) == stream.handle }
   }
@@ -132,45 +146,57 @@ extension Guest {
 
   // MARK: Transfer
 
-  func pumpStreams() { for stream in network.streams { pump(stream) } }
-
-  func closeStreams() {
-    for stream in network.streams { sockets.close(stream.socket) }
-    network = AppNetwork()
+  func pumpStreams() {
+    network.isBusy = false
+    for stream in network.streams { pump(stream) }
   }
+
+  func closeStreams() { for stream in network.streams { forget(stream) } }
 
   /// - Returns: how many bytes it has sent.
   @discardableResult private func pump(_ stream: AppNetwork.Stream) -> Int {
-    let state = sockets.state(of: stream.socket)
-    let hasConnected = state == .open || state == .ended(error: 0) || sockets.available(stream.socket) > 0
-    if stream.phase == .connecting, hasConnected {
+    guard let socket = stream.socket else { return 0 }
+    let state = sockets.state(of: socket)
+    if stream.phase == .connecting, state == .open || state == .ended(error: 0) || sockets.available(socket) > 0 {
       stream.phase = .open
       network.note(.connected, stream)
     }
-    while stream.phase == .listening, part.hasFreeSocket {
-      let socket = sockets.accept(stream.socket)
-      guard socket >= 0 else { break }
-      let accepted = network.add(socket, isUDP: false)
-      accepted.phase = .open
-      network.note(.accepted, stream, Int32(accepted.handle))
-    }
     var sent = 0
     do throws(Errno) {
-      sent = try transmit(stream)
-      try receive(stream)
+      if stream.phase == .listening { try accept(stream, socket) }
+      sent = try transmit(stream, socket)
+      try receive(stream, socket)
     } catch {
-      (stream.phase, stream.tx, stream.rx) = (.ended, nil, nil)
+      sockets.close(socket)
+      (stream.socket, stream.phase, stream.tx, stream.rx) = (nil, .ended, nil, nil)
       network.note(.failed, stream, error.number)
+      return sent
     }
     // The end follows all data.
-    if case .ended(let error) = state, stream.phase != .ended, sockets.available(stream.socket) == 0 {
+    if case .ended(let error) = state, stream.phase != .ended, stream.rx == nil || sockets.available(socket) == 0 {
       network.note(stream.phase == .open ? .disconnected : .failed, stream, error)
       stream.phase = .ended
     }
     return sent
   }
 
-  private func transmit(_ stream: AppNetwork.Stream) throws(Errno) -> Int {
+  private func accept(_ stream: AppNetwork.Stream, _ listener: Int32) throws(Errno) {
+    // It would be sent the token.
+    if stream.port == AppUpload.port, part.device.setting("secret.http") != nil { throw .inUse }
+    for _ in 0..<Self.messagesMax {
+      let socket = sockets.accept(listener)
+      guard socket >= 0 else { return }
+      guard part.hasFreeSocket else {
+        sockets.close(socket)
+        continue
+      }
+      let accepted = network.add(socket, isUDP: false)
+      accepted.phase = .open
+      network.note(.accepted, stream, Int32(accepted.handle))
+    }
+  }
+
+  private func transmit(_ stream: AppNetwork.Stream, _ socket: Int32) throws(Errno) -> Int {
     guard stream.canSend, var ring = stream.tx else { return 0 }
     defer { stream.tx = ring }
     var sent = 0
@@ -181,7 +207,7 @@ extension Guest {
         network.note(.failed, stream, Errno.messageSize.number)
       } else if stream.isUDP || length > 0 {
         let piece = ring.bytes(stream.sentPart..<min(length, stream.sentPart + Self.messageBytesMax), in: memory)
-        let taken = Int(sockets.send(stream.socket, piece))
+        let taken = Int(sockets.send(socket, piece))
         guard taken >= 0 else { break }
         sent += taken
         stream.sentPart += taken
@@ -189,23 +215,24 @@ extension Guest {
       }
       ring.removeMessage(of: length, from: memory)
       stream.sentPart = 0
+      network.isBusy = true
     }
     return sent
   }
 
-  private func receive(_ stream: AppNetwork.Stream) throws(Errno) {
+  private func receive(_ stream: AppNetwork.Stream, _ socket: Int32) throws(Errno) {
     guard var ring = stream.rx else { return }
     defer { stream.rx = ring }
     for _ in 0..<Self.messagesMax {
-      let (count, room) = (min(sockets.available(stream.socket), Self.messageBytesMax), try ring.room(in: memory))
+      let (count, room) = (min(sockets.available(socket), Self.messageBytesMax), try ring.room(in: memory))
       if stream.isUDP, count > Int(ring.capacity) - 2 {
-        _ = sockets.receive(stream.socket, most: 1)
+        _ = sockets.receive(socket, most: 1)
         network.note(.failed, stream, Errno.messageSize.number)
         continue
       }
       // It waits for more room instead of splitting a stream into tiny messages.
       guard count > 0, room >= (stream.isUDP ? count : min(count, Int(ring.capacity) / 4)) else { return }
-      ring.add(sockets.receive(stream.socket, most: min(count, room)), to: memory)
+      ring.add(sockets.receive(socket, most: min(count, room)), to: memory)
       network.note(.data, stream)
     }
   }

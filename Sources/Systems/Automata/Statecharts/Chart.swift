@@ -43,9 +43,10 @@ final class Chart {
 
   // MARK: Variables
 
-  @discardableResult func declare(_ id: String, _ type: ValueType, _ keys: Keys) -> Variable {
+  @discardableResult func declare(_ id: String, named name: String? = nil, _ type: ValueType, _ keys: Keys) -> Variable
+  {
     if let known = variables[id] { return known }
-    let variable = Variable(name: variableNames.take(Names.identifier(id)), type: type)
+    let variable = Variable(name: variableNames.take(Names.identifier(name ?? id)), type: type)
     variables[id] = variable
     declarations.appendUnique(variable.name, Self.object([("type", .string(type.rawValue))] + keys))
     return variable
@@ -66,9 +67,9 @@ final class Chart {
   }
 
   /// A guard that has no translation becomes an input, so that the automaton can still be tried.
-  func input(_ id: String, forGuard original: String, in place: String) -> String {
+  func input(named name: String, forGuard original: String, in place: String) -> String {
     let keys: Keys = [("direction", "input"), ("description", .string("Stands for the guard \(original)"))]
-    let input = declare(id, .bool, keys)
+    let input = declare("?" + name, named: name, .bool, keys)
     note("\(place): the guard \(original) became the input \(input.name).")
     return input.name
   }
@@ -92,8 +93,9 @@ final class Chart {
     return [("type", "event"), ("event", events.count == 1 && condition == nil ? .string(first) : event)]
   }
 
-  static func timer(_ duration: String, _ condition: String?) -> Keys {
-    [("type", "timed"), ("after", .string(duration)), ("condition", text(condition))]
+  func timer(_ duration: String, _ condition: String?, in place: String) -> Keys {
+    if condition != nil { note("\(place): a timer waits until its guard holds, instead of checking it once.") }
+    return [("type", "timed"), ("after", .string(duration)), ("condition", Self.text(condition))]
   }
 
   /// The keys of a transition that leaves as soon as one of the final states is reached.

@@ -132,7 +132,7 @@ final class SCXMLReader {
     let (events, condition) = (element.awaitedEvents, condition(of: element, in: place))
     if let timer, let delay = timer.delay {
       chart.note("\(place): \(timer.shown) became a timer, which ends when the state is left.")
-      return Chart.timer(delay, condition)
+      return chart.timer(delay, condition, in: place)
     }
     if events == ["done.state.\(state["id"] ?? "")"], !state.children("final").isEmpty {
       return Chart.completion(state.children("final").compactMap { names[$0.number] }, condition)
@@ -157,7 +157,7 @@ final class SCXMLReader {
 
   private func condition(of element: XMLElement, in place: String) -> String? {
     element["cond"].map {
-      Expression.translating($0, in: chart)?.truth ?? chart.input("guard \($0)", forGuard: $0, in: place)
+      Expression.translating($0, in: chart)?.truth ?? chart.input(named: "guard \($0)", forGuard: $0, in: place)
     }
   }
 

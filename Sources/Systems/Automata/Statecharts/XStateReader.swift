@@ -45,6 +45,9 @@ final class XStateReader {
     let top = reader.state(0)
     // The machine needs a state of its own only if it does something itself.
     let wraps = chart.hasTransition(at: top.name) || top.keys.contains { $0.name != "initial" && $0.value != .none }
+    if wraps, reader.nodes[0].children.contains(where: { reader.nodes[$0].config["type"] == "final" }) {
+      chart.note("A final state does not end the automaton, since \(top.name) has become a state around it.")
+    }
     chart.initial = wraps ? top.name : top.keys.first { $0.name == "initial" }?.value?.stringValue
     chart.states = wraps ? [top] : top.states
     return chart
@@ -97,12 +100,13 @@ final class XStateReader {
     var parts = target.split(separator: ".", omittingEmptySubsequences: false).map { String($0) }[...]
     var node = target.begins(with: "#") ? nil : target.begins(with: ".") ? source : nodes[source].parent ?? source
     if parts.first == "" { parts.removeFirst() }
-    var key = ""
-    for part in parts {
-      key += key.isEmpty ? part : "." + part
-      if let next = found[node.map { "\($0) \(key)" } ?? key] { (node, key) = (next, "") }
+    while !parts.isEmpty, parts != [""] {
+      let keys = (1...min(parts.count, 8)).reversed().map { (count: $0, key: parts.prefix($0).joined(separator: ".")) }
+      let prefix = node.map { "\($0) " } ?? ""
+      guard let longest = keys.first(where: { found[prefix + $0.key] != nil }) else { return nil }
+      (node, parts) = (found[prefix + longest.key], parts.dropFirst(longest.count))
     }
-    return key.isEmpty ? node : nil
+    return node
   }
 
   private func state(_ index: Int) -> Chart.State {
@@ -166,7 +170,7 @@ final class XStateReader {
       let isNumber = entry.name.isDecimal
       if !isNumber { chart.note("\(name): the length of the delay \(entry.name) is not in the file; it is set to 1s.") }
       add("\(name)_after_\(entry.name)", entry.value, from: index) {
-        Chart.timer(isNumber ? "\(entry.name)ms" : "1s", $0)
+        chart.timer(isNumber ? "\(entry.name)ms" : "1s", $0, in: name)
       }
     }
     if let done = config["onDone"], !done.isNull {
@@ -208,11 +212,14 @@ final class XStateReader {
       {
         chart.note("\(place) leaves and enters \(node.name), so its scripts run and its timers start again.")
       }
+      if let to, (index..<node.end).contains(to), node.isParallel || node.parent.map({ nodes[$0].isParallel }) == true {
+        chart.note("\(place) also restarts the other parallel regions; move it into the states of its own region.")
+      }
       for member in Self.members(item) where !Self.readInTransitions.contains(member.name) {
         chart.note("\(place): \"\(member.name)\" is left out.")
       }
       let condition = Self.list(item["guard"] ?? item["cond"]).first.map(Self.shown).map {
-        chart.input($0, forGuard: $0, in: place)
+        chart.input(named: $0, forGuard: $0, in: place)
       }
       let rest: Chart.Keys = [("description", Chart.text(item["description"]?.stringValue))]
       chart.addTransition(

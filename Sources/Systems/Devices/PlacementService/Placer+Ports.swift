@@ -25,10 +25,10 @@ extension Placer: AutomatonPorts {
     guard let automaton = instance.work.automaton,
       let value = try automaton.read([address.name: value], true).first?.value
     else { return }
-    // A device cannot be given a value without the event.
-    guard
-      isNews || !automaton.eventInputs.contains(variable.name) && instance.values[address.name]?.isSame(value) != true
-    else { return }
+    guard isNews || instance.values[address.name]?.isSame(value) != true else { return }
+    guard isNews || !automaton.eventInputs.contains(variable.name) else {
+      throw APIError(.invalid, "a retained message cannot set \(address.name) on a device without being an event")
+    }
     try requireLoaded(instance)
     try await write(value, to: address.name, instance)
   }

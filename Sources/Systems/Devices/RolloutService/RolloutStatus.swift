@@ -60,6 +60,6 @@ extension RolloutCore {
         "updated": tally[.updated], "updating": tally.updating, "failed": tally.failed,
         "had it already": tally[.current], "skipped": tally[.skipped], "away": away,
         "not ready or outside of their maintenance window": delayedCount,
-      ])
+      ]) + (!isRunning && tally.failed > tolerance ? "; no further device is updated until you raise maxFailures" : "")
   }
 }

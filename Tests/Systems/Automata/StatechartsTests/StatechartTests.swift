@@ -44,6 +44,18 @@ struct StatechartTests {
     #expect(try ImportedStatechart.read(Array(#"{"automata": {}, "states": {}}"#.utf8), path: "a") == nil)
   }
 
+  @Test func whatXStateMeansOtherwiseIsNoted() throws {
+    let machine = """
+      {"type": "parallel", "context": {"retries": 0}, "states": {
+        "a": {"id": "auth", "on": {"MUTE": ".off"}, "states": {"on": {"after": {"9": {"target": "#auth.failed", "guard": "retries"}}}, "off": {}}},
+        "b": {"id": "auth.failed"}}}
+      """
+    let (document, notes) = try imported(machine.utf8)
+    let timer = document["automata"]?["transitions"]?["on_after_9"]
+    #expect(timer?["to"] == "b" && timer?["condition"] == "retries_2")
+    #expect(notes.contains("restarts the other parallel regions") && notes.contains("instead of checking it once"))
+  }
+
   @Test func encodingsPrefixesAndEntities() throws {
     let text = """
       <!-- é --><s:scxml xmlns:s="x"><s:datamodel><s:data id="end"><![CDATA['<é>']]></s:data><s:data id="n" expr="2"/></s:datamodel>

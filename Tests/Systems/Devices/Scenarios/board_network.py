@@ -96,6 +96,7 @@ def an_app_uses_sockets_and_a_broker(node):
     ask(f"t {free_port():05} {HOST}", "failed 111 0")
     ask("t 00080 127.0.0.1", "failed 13 0")
     ask("t 00080 10.0.2.3", "refused -13 0")
+    ask("t 00080 10.0.2.3 .2", "refused -22 0")
 
     for size in [1, 300_000, *range(2, 30)]:
         echoes(("127.0.0.1", forwarded), size)
@@ -105,6 +106,10 @@ def an_app_uses_sockets_and_a_broker(node):
         greedy.send(bytes(1 << 22))
         echoes(("127.0.0.1", forwarded), 20_000)
         assert "last crash: none" in node.sh("aether device shell board-1 board info")
+
+    node.sh(f"aether device shell board-1 settings set secret.http {TOKEN}")
+    same(answers.queue.get(timeout=60), "failed 98 0\n")
+    until(lambda: "Bearer TOKEN" in node.result(f"curl -s 127.0.0.1:{forwarded}").stdout)
 
     broker.kill()
     broker.wait()
@@ -136,6 +141,7 @@ def apps_and_firmware_are_uploaded_by_http(node):
         same(call(method, path, bytes(20_000), TOKEN[:-1])[0], 401)
     # Connections that say nothing keep nobody out.
     silent = [socket.create_connection(("127.0.0.1", port)) for _ in range(2)]
+    silent[0].sendall(b"POST /upload HTTP/1.1\r\nContent-Length: 1\r\n\r\n")
     for body, status in [(b"\x1f\x8b archive", 400), (b"\0asm\1\0\0\0\1", 400), (bytes(300_000), 413), (b"", 400)]:
         same(call("POST", "/api/apps/install?name=x", body)[0], status)
     for connection in silent:

@@ -103,10 +103,15 @@ def devices_that_enrol_later_join(node):
     enrol("late", "a")
     until(lambda: status(fleet, "fw-1-1-0")["devices"]["updated"] == 2 and status(fleet, "fw-1-1-0")["phase"] == "Completed")
     same([version(name) for name in ["late-0", "excluded-0"]], ["1.1.0", "1.0.0"])
-    # It is not brought down to an older version.
-    node.sh("aether delete rollout fw-1-2-0")
+    # A new label leads to an earlier rollout, which does not bring it down to an older version.
     fleet.declare("other-0", {"site": "a"})
     same(until(lambda: members(fleet, "fw-1-1-0", "?state=Skipped"))[0]["message"], "it joined with a newer version")
+
+    # A release that was left for an older one is not given to a new device.
+    node.sh(f"aether rollout start {release(node, '0.9.0')} --stages 100% --soak 0s --label site=a --wait")
+    enrol("last", "a")
+    until(lambda: members(fleet, "fw-0-9-0", "?state=Skipped"))
+    assert "last-0" not in [each["name"] for each in members(fleet, "fw-1-1-0")]
 
 
 @scenario

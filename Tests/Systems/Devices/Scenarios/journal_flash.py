@@ -64,9 +64,11 @@ def a_power_cut_leaves_each_change_made_or_not_made(node):
     callbacks = {"read": transfer(flash.read), "program": transfer(flash.program), "erase": ctypes.CFUNCTYPE(ctypes.c_bool, ctypes.c_uint32)(flash.erase)}
     for name, callback in callbacks.items():
         ctypes.c_void_p.in_dll(journal, name + "_flash").value = ctypes.cast(callback, ctypes.c_void_p).value
-    content, possible = ctypes.create_string_buffer(SIZE), [b"\xff" * SIZE]
-    for _ in range(400):
-        journal.journal_open(content)
+    content = ctypes.create_string_buffer(SIZE)
+    for number in range(400):
+        if number % 100 == 0:
+            owner, possible = numbers.randbytes(8), [b"\xff" * SIZE]
+        journal.journal_open(content, owner, ctypes.c_size_t(8))
         assert content.raw in possible and not flash.mistakes
         flash.left, is_done = numbers.choice([1, 2, 3, 4, 5, 9, 40, 200]), True
         while is_done:

@@ -45,6 +45,8 @@ final class ModbusSerialLine: ModbusLine {
     var bytes: [UInt8] = []
     var lastByteAt = ContinuousClock.now
     var hasEnded = false
+    /// Whether the adapter receives what it sends; `nil` until a read has shown it.
+    var echoes: Bool?
   }
 
   /// Several of the longest frames.
@@ -75,14 +77,23 @@ final class ModbusSerialLine: ModbusLine {
   func close() { port.loop.execute { [port] in port.close() } }
 
   func transact(_ request: [UInt8], unit: UInt8) async throws -> [UInt8] {
+    // The answer to a single write equals its echo.
+    let isSingleWrite = request[0] == 5 || request[0] == 6
+    if isSingleWrite, input.value.echoes == nil {
+      _ = try await transact([request[0] == 5 ? 1 : 3, request[1], request[2], 0, 1], unit: unit)
+    }
+    let frame = ModbusSerialFrame.wrap(request, unit: unit)
     while case let quietAt = input.value.lastByteAt + gap, .now < quietAt { try await Task.sleep(until: quietAt) }
     await port.loop.run { [self] in
       input.update { $0.bytes = [] }
-      port.write(ModbusSerialFrame.wrap(request, unit: unit))
+      port.write(frame)
     }
-    return try await input.when { input in
+    let answer = try await input.when { input in
       guard !input.hasEnded else { throw APIError(.unavailable, "\(port.path) was disconnected") }
-      return ModbusSerialFrame.answer(to: request, unit: unit, in: input.bytes)
+      let skipped = isSingleWrite && input.echoes == true ? frame.count : 0
+      return ModbusSerialFrame.answer(to: request, unit: unit, in: Array(input.bytes.dropFirst(skipped)))
     }
+    if request[0] <= 4 { input.update { $0.echoes = $0.bytes.starts(with: frame) } }
+    return answer
   }
 }

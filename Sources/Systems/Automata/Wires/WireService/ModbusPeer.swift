@@ -167,8 +167,16 @@ private actor ModbusConnection {
     units[number] = unit
     if let answer { return answer }
     // A late answer must not be taken for that of the next request.
-    if destination.serial == nil { line.take()?.close() }
+    if destination.serial == nil { line.take()?.close() } else { linger() }
     throw silence
+  }
+
+  /// Keeps this connection, and what it knows of late answers, although all of its wires have failed.
+  private func linger() {
+    Task { [self] in
+      try? await Task.sleep(for: Self.timeout + .seconds(1))
+      withExtendedLifetime(self) {}
+    }
   }
 
   private func enter(isWrite: Bool) async throws {

@@ -27,13 +27,19 @@ extension Member {
     if !isUpdating { deadline = nil }
   }
 
+  static let unmatched = "its labels no longer match"
+  static let newer = "it joined with a newer version"
+
+  /// `false` if it was skipped for a reason that need not hold for another rollout.
+  var isDecided: Bool { state != .skipped || note == Self.newer }
+
   /// Settles a device that waits, if it cannot or need not be updated.
   mutating func exempt(_ view: DeviceView?, _ release: Release, _ selector: LabelSelector, approval: String?) {
     guard let view else { return enter(.skipped, "it was deleted", at: since) }
     if let needed = view.approval, needed != approval {
       enter(.skipped, "it needs the approval of \(needed), and the rollout does not", at: since)
     } else if !selector.matches(view.labels) {
-      enter(.skipped, "its labels no longer match", at: since)
+      enter(.skipped, Self.unmatched, at: since)
     } else if let obstacle = view.obstacle {
       enter(.skipped, obstacle, at: since)
     } else if view.isOnline, view.image == release.identity, !view.isOnTrial {

@@ -137,22 +137,22 @@ struct RolloutCore: Sendable {
   mutating func offer(_ device: String, _ view: DeviceView, _ surroundings: some Surroundings, at now: Timestamp)
     -> Bool
   {
-    // Unless another device has been enrolled under the name of one that was settled.
-    if let known = member(device),
-      known.state == .waiting || known.isUpdating || known.isBusy || view.createdAt ?? known.since <= known.since
-    {
-      return known.state != .skipped
+    let (known, matches) = (member(device), spec.selector.matches(view.labels))
+    if let known, known.state == .waiting || known.isUpdating || known.isBusy { return true }
+    // It is settled, unless another device has been enrolled under its name, or its labels have come back.
+    if let known, view.createdAt ?? known.since <= known.since, known.note != Member.unmatched {
+      return matches && known.isDecided
     }
-    guard let joined = head.joined, spec.includesLaterDevices, !isWithdrawn, !spec.isAborted,
-      spec.selector.matches(view.labels),
-      surroundings.release(withIdentity: head.release.identity) != nil
-    else { return false }
+    guard let joined = head.joined, matches, !isWithdrawn, !spec.isAborted else { return false }
+    guard spec.includesLaterDevices, surroundings.release(withIdentity: head.release.identity) != nil else {
+      return true
+    }
     var member = Member(device, since: now)
     member.exempt(view, head.release, spec.selector, approval: approval)
     if member.state == .waiting, let own = FirmwareVersion(view.version),
       let offered = FirmwareVersion(head.release.version), own > offered
     {
-      member.enter(.skipped, "it joined with a newer version", at: now)
+      member.enter(.skipped, Member.newer, at: now)
     }
     let index = indexes[device] ?? members.count
     if index < members.count {
@@ -167,7 +167,7 @@ struct RolloutCore: Sendable {
     widenLastStage()
     changed.insert(index)
     due.insert(index)
-    return member.state != .skipped
+    return member.isDecided
   }
 
   private mutating func widenLastStage() {

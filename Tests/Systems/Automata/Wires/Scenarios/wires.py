@@ -4,15 +4,18 @@ import contextlib
 import http.client
 import http.server
 import json
+import os
 import socket
 import socketserver
 import subprocess
 import sys
 import threading
+import time
 
 from lines import null_modem, terminal
 from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
 from pymodbus.client import ModbusTcpClient
+from pymodbus.framer import FramerRTU
 
 DEVICE = """
 import sys
@@ -454,6 +457,37 @@ def modbus_on_a_serial_line(node):
     apply(node, wire("relay", "a/heater", at("coil", 2)), wire("back", at("coil", 2), "a/door", every="100ms"))
     put(node, on=True)
     has(node, door=True)
+
+
+@scenario
+def an_echo_or_a_late_answer_is_no_answer(node):
+    line, port = terminal()
+    asked = []
+
+    def answer():
+        """Echoes everything. Unit 1 has 111 in register 1, and answers for register 2 too late."""
+        while request := os.read(line, 8):
+            os.write(line, request)
+            asked.append(request[:4])
+            if request[0] == 1:
+                time.sleep(3.4 if request[3] == 2 else 0)
+                frame = bytes([1, 3, 2, 0, 111 * request[3]])
+                os.write(line, frame + FramerRTU.compute_CRC(frame).to_bytes(2))
+
+    def at(unit, address):
+        return {"modbus": {"serial": port, "unit": unit, "table": "holdingRegister", "address": address}}
+
+    threading.Thread(target=answer, daemon=True).start()
+    node.start()
+    automaton(node)
+    node.sh("aether apply -f -", json.dumps([wire("x", at(1, 1), "a/count", every="100ms"), wire("y", at(1, 2), "a/temp")]))
+    counts = set()
+    until(lambda: counts.add(json.loads(api(node, "/v1/automata/a/state"))["inputs"]["count"]) or asked.count(b"\1\3\0\2") == 3)
+    assert 222 not in counts
+    node.sh("aether delete wire y")
+    has(node, count=111)
+    node.sh("aether apply -f -", json.dumps(wire("nobody", "a/power", at(2, 0))))
+    says(node, "nobody", "message", "unit 2 does not answer")
 
 
 @scenario
