@@ -22,7 +22,7 @@ export AETHER_INIT := $(CURDIR)/$(HELPER)
 export TEST_BUILD_FLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware sdk package install uninstall
+.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware sdk package package-arm64 test-arm64 install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9%-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -84,6 +84,16 @@ package: guest-image board ## Write the .deb, and the .tar.gz for other distribu
 	@scripts/setup package
 	@scripts/release/package $(BIN) -Zzstd -z12
 	@scripts/release/archive $(BIN)
+
+package-arm64: export BOARD := all
+package-arm64: console programs board ## Cross-compile the .deb for arm64, such as a Raspberry Pi, to .build/package
+	@scripts/setup package
+	@scripts/building/build-arm64
+	@NATIVE=.build/debug scripts/release/package .build/arm64/release -Zzstd -z12
+
+test-arm64: package-arm64 ## Run cells, automata, apps and a device from that package, on an emulated arm64 Debian
+	@scripts/build-apps
+	@scripts/testing/arm64-machine .build/package/aether_*_arm64.deb
 
 install: ## Build what is out of date, and install to PREFIX (/usr/local); for packages below DESTDIR
 	@[ -x $(BIN)/aether ] && [ -x $(BIN)/aetherd ] && \
