@@ -88,8 +88,8 @@ package: guest-image board ## Write the .deb, and the .tar.gz for other distribu
 package-arm64: export BOARD := all
 package-arm64: console programs board ## Cross-compile the .deb for arm64, such as a Raspberry Pi, to .build/package
 	@scripts/setup package
-	@scripts/building/build-arm64
-	@NATIVE=.build/debug scripts/release/package .build/arm64/release -Zzstd -z12
+	@scripts/building/build-arm64 $(CONFIGURATION)
+	@NATIVE=.build/debug scripts/release/package .build/arm64/$(CONFIGURATION) -Zzstd -z12
 
 test-arm64: package-arm64 ## Run cells, automata, apps and a device from that package, on an emulated arm64 Debian
 	@scripts/build-apps

@@ -97,4 +97,6 @@ void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count) {
 void serial_drain(void) {
   // The last packet leaves the buffer before the host has fetched it.
   if (has_room(CFG_TUD_CDC_TX_BUFSIZE)) delay(10);
+  // A reset or the image follows, which the host must take for a new device.
+  if (tud_inited() && tud_disconnect()) delay(20);
 }

@@ -353,7 +353,7 @@ import Wasmtime
     let folder = try guest.open(".", ways: 2, Self.reading).descriptor
     #expect(try guest.wasi("fd_fdstat_set_rights", folder, 1 << 13, Self.reading) == 0)
     #expect(try guest.open("file", from: folder, Self.writing).errno == Self.notcapable)
-    #expect(try guest.open("new", from: folder, ways: 1, Self.reading).errno == Self.badf)
+    #expect(try guest.open("new", from: folder, ways: 1, Self.reading).errno == Self.notcapable)
     #expect(try guest.open("file", from: folder, Self.reading).errno == 0)
     #expect(try guest.open("x", from: file, Self.reading).errno == Self.notdir)
     // With O_EXCL, and with O_DIRECTORY.
@@ -370,7 +370,7 @@ import Wasmtime
     #expect(try guest.number(at: 4096 + 40) == 1_500_000_000 && guest.number(at: 4096 + 48) == 2_000_000_001)
     #expect(try guest.bytes(at: 4096 + 16, 1) == [4])
     #expect(try guest.number(at: 4096 + 32) == 6)
-    #expect(try guest.wasi("fd_filestat_set_times", folder, 0, 0, 3) == Self.badf)
+    #expect(try guest.wasi("fd_filestat_set_times", folder, 0, 0, 3) == Self.notcapable)
     #expect(try guest.wasi("fd_filestat_set_times", 3, 0, 0, 12) == Self.inval)
   }
 

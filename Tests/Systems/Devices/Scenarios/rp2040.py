@@ -111,6 +111,7 @@ class Pico:
         self.usb, self.wanted = USBCDC(chip.usb_ctrl), None
         self.usb.on_serial_data = self.send
         self.read_endpoint, chip.usb_ctrl.on_endpoint_read = chip.usb_ctrl.on_endpoint_read, self.want
+        chip.usb_ctrl.on_usb_enabled = self.enumerate
         self.sensor = BME280(chip.i2c[0])
         self.display = St7735s(spi_index=0, cs_pin=17, dc_pin=20, rst_pin=21, height=128, col_offset=0, row_offset=0)
         self.display.attach(chip)
@@ -121,6 +122,12 @@ class Pico:
         self.alarm = chip.clock.create_alarm(self.poll)
         self.alarm.schedule(0)
         chip.leave_reset()
+
+    def enumerate(self):
+        """The emulator's host would not notice that the image starts the controller again after the bootloader."""
+        self.wanted = None
+        self.chip.usb_ctrl.on_reset()
+        self.chip.usb_ctrl.reset_device()
 
     def send(self, data):
         if select.select([], [self.line], [], 0)[1]:
