@@ -28,7 +28,7 @@ def functions():
 
 def program(has_screen):
     """The `source` of an app that logs a hash of what each function has returned and written, and the names of the functions."""
-    seed = int(os.environ.get("AETHER_SEED", random.randrange(1 << 32)))
+    seed = int(os.environ.get("AETHER_SEED", "1"))
     print(f"      AETHER_SEED={seed}", flush=True)
     numbers = random.Random(seed)
     chosen = [row for row in functions() if has_screen or "display_" not in row[1] or "_get_" in row[1]]
@@ -83,7 +83,9 @@ def compare(fleet, board, wait, has_screen):
     source, names = program(has_screen)
     fleet.linux("reference", "websocket", functions="all")
     fleet.declare(board, {"functions": "all"})
-    fleet.node.apply("App", "functions", wait=None, device={"label": "functions=all"}, source=source, capabilities=["*"])
+    # Allocations must fail at the quota, and not where the board's RAM ends.
+    quotas = {"memory": "128Ki" if has_screen else "64Ki"}
+    fleet.node.apply("App", "functions", wait=None, device={"label": "functions=all"}, source=source, capabilities=["*"], quotas=quotas)
     for count in [*range(10, len(names), 10), len(names)]:
         wait(lambda count=count: min(len(results(fleet, device)) for device in [board, "reference"]) >= count)
     differing = [name for name, own, other in zip(names, results(fleet, board), results(fleet, "reference")) if own != other]

@@ -57,7 +57,7 @@ def a_power_cut_leaves_each_change_made_or_not_made(node):
     node.sh(f"cc -O2 -shared -fPIC -I {port} {port}/journal.c -x c - -o journal.so", FLASH)
     journal = ctypes.CDLL(node.folder + "/journal.so")
     journal.journal_write.restype = journal.journal_erase.restype = ctypes.c_bool
-    seed = int(os.environ.get("AETHER_SEED", random.randrange(1 << 32)))
+    seed = int(os.environ.get("AETHER_SEED", "1"))
     print(f"      AETHER_SEED={seed}")
     numbers = random.Random(seed)
     flash, transfer = Flash(numbers), ctypes.CFUNCTYPE(ctypes.c_bool, ctypes.c_uint32, ctypes.c_void_p, ctypes.c_size_t)

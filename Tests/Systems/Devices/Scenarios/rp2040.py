@@ -78,6 +78,13 @@ def read_back(pin):
     pin.add_listener(changed)
 
 
+class Display(St7735s):
+    def _on_data(self, byte):
+        """The chip ignores the upper bits of the pixel format."""
+        super()._on_data(byte)
+        self.colmod &= 7
+
+
 class Log:
     """The emulator only warns of what a real Cortex-M0+ faults on."""
 
@@ -113,7 +120,7 @@ class Pico:
         self.read_endpoint, chip.usb_ctrl.on_endpoint_read = chip.usb_ctrl.on_endpoint_read, self.want
         chip.usb_ctrl.on_usb_enabled = self.enumerate
         self.sensor = BME280(chip.i2c[0])
-        self.display = St7735s(spi_index=0, cs_pin=17, dc_pin=20, rst_pin=21, height=128, col_offset=0, row_offset=0)
+        self.display = Display(spi_index=0, cs_pin=17, dc_pin=20, rst_pin=21, height=128, col_offset=0, row_offset=0)
         self.display.attach(chip)
         chip.peripherals[0x40060] = RingOscillator(chip, "ROSC")
         read_back(chip.gpio[3])
