@@ -10,9 +10,8 @@ finish() {
 
 # shows TEXT COMMAND...: waits until the command prints the text.
 shows() {
-  for _ in {1..90}; do
-    "${@:2}" >/tmp/output 2>&1
-    grep -q "$1" /tmp/output && echo "ok    ${*:2}" && return
+  for _ in {1..40}; do
+    "${@:2}" >/tmp/output 2>&1 && grep -q "$1" /tmp/output && echo "ok    ${*:2}" && return
     sleep 2
   done
   cat /tmp/output /tmp/log
@@ -35,7 +34,8 @@ shows "hello from hello" curl -s http://127.0.0.1:8088/
 shows "hello from hello" aether logs hello/worker
 shows aarch64 aether exec hello -- uname -m
 
-shows counter aether app install /test/counter.wasm
+echo '{kind: App, metadata: {name: counter}, spec: {source: {file: /test/counter.wasm}, capabilities: [app.info, ipc, settings]}}' >/tmp/app.yaml
+shows counter aether apply -f /tmp/app.yaml
 shows '[0-9]' aether app send counter add 5
 
 aether device enrol --state /root/device --server udp://127.0.0.1:4000 --token "$(aether device token --name pi)" >>/tmp/log 2>&1 &
