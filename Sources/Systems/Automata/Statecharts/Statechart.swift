@@ -26,9 +26,13 @@ public struct ImportedStatechart: Sendable {
     switch text.first(where: { $0 > 0x20 }) {
     case UInt8(ascii: "<"): chart = try SCXMLReader.chart(XMLElement.root(of: text), name: name)
     case UInt8(ascii: "{"):
-      guard let json = try? JSON.parse(text, limits: JSONLimits(sizeMax: bytesMax)), json["states"]?.objectValue != nil,
-        json["automata"] == nil
-      else { return nil }
+      func has(_ key: String) -> Bool { text.indices.contains { text[$0...].starts(with: key.utf8) } }
+      guard let json = try? JSON.parse(text, limits: JSONLimits(sizeMax: bytesMax)) else {
+        // A document in YAML's flow style is no JSON either.
+        guard has("\"states\""), !has("automata") else { return nil }
+        throw Refusal("It is not valid JSON; look for comments, trailing commas and functions.")
+      }
+      guard json["states"]?.objectValue != nil, json["automata"] == nil else { return nil }
       chart = try XStateReader.chart(json, name: name)
     default: return nil
     }

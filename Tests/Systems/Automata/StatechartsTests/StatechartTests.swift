@@ -79,6 +79,7 @@ struct StatechartTests {
     #expect(refusal("<!DOCTYPE a [<!ENTITY b SYSTEM 'file'>]><scxml/>") == "It has a <!DOCTYPE>; remove that.")
     #expect(refusal(String(repeating: "<a>", count: 100_000)) == "Elements are nested more than 100 levels deep.")
     #expect(refusal(#"{"states": {}}"#) == "It has no states.")
+    #expect(refusal(#"{"states": {"a": {},}}"#)?.hasPrefix("It is not valid JSON") == true)
   }
 
   /// Whatever is imported is YAML.
