@@ -45,5 +45,6 @@ final class PortPeripherals: Peripherals {
   }
 }
 
-/// A sleep outside of the main loop may have used up the interrupt that was to end the main loop's.
+/// A sleep outside of the main loop may have used up the interrupt that was to end the main loop's. The firmware has one
+/// thread, and no interrupt handler uses this.
 nonisolated(unsafe) var hasSlept = false
