@@ -8,7 +8,7 @@ final class AppBroker {
   static var filtersMax: Int { 8 }
   static var inboxBytesMax: Int { 8192 }
   /// What its queues and those of its client can grow to.
-  static var heapBytesMax: Int { 28 << 10 }
+  static var heapBytesMax: Int { 36 << 10 }
 
   let client: MQTTClient
   var filters: [TopicFilter] = []
@@ -16,7 +16,7 @@ final class AppBroker {
   var inbox: [(topic: [UInt8], payload: [UInt8])] = []
   /// The app waits for a message.
   var isAwaited = false
-  /// The app waits until the socket has taken its message, which its end would otherwise cut off.
+  /// The app waits until its message is sent and acknowledged, which its end would otherwise cut off.
   var isSending = false
 
   init(_ client: MQTTClient) { self.client = client }
@@ -118,7 +118,7 @@ extension Guest {
       case .trouble(let text): warn(.text("mqtt: %", text))
       case .connected:
         for filter in broker.filters { broker.client.subscribe(filter.text) }
-        for light in broker.lights { light.announce(broker.client) }
+        for light in broker.lights { light.isAnnounced = false }
       case .message(let topic, let payload):
         for light in broker.lights { light.take(topic, payload) }
         if let name = TopicFilter(topic), broker.filters.contains(where: { $0.covers(name) }) {
@@ -127,6 +127,7 @@ extension Guest {
         if broker.isAwaited { wakeTime = 1 }
       }
     }
+    for light in broker.lights { light.announce(broker.client) }
   }
 
   private func openBroker() throws(Errno) -> AppBroker {

@@ -10,6 +10,8 @@ final class Light {
   private let device: [UInt8]
   /// What has been asked for and not read yet: on, brightness, red, green and blue, each −1 if it is to stay.
   var commands: [[Int32]] = []
+  /// On this connection.
+  var isAnnounced = false
 
   init(id: [UInt8], name: [UInt8], device: [UInt8]) {
     (self.id, self.name) = (id, name)
@@ -24,6 +26,7 @@ final class Light {
   var stateTopic: [UInt8] { .text("%/light/%/state", device, id) }
 
   func announce(_ client: MQTTClient) {
+    guard !isAnnounced, client.isConnected, client.hasRoom else { return }
     let configuration: DataItem = [
       "schema": "json", "unique_id": .text(.text("%_%", device, id)), "name": .text(name),
       "command_topic": .text(commandTopic), "state_topic": .text(stateTopic), "brightness": .bool(true),
@@ -31,7 +34,7 @@ final class Light {
     ]
     let topic = [UInt8].text("homeassistant/light/%_%/config", device, id)
     client.subscribe(commandTopic)
-    try? client.publish(JSONText.encode(configuration), to: topic, quality: 1, isRetained: true)
+    isAnnounced = (try? client.publish(JSONText.encode(configuration), to: topic, quality: 1, isRetained: true)) != nil
   }
 
   func take(_ topic: [UInt8], _ payload: [UInt8]) {

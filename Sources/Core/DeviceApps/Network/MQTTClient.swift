@@ -3,7 +3,8 @@ import DataItems
 import DeviceProtocol
 import DeviceRuntime
 
-/// A connection to the broker of the setting `mqtt`, in MQTT 3.1.1 with a clean session. It connects again by itself.
+/// A connection to the broker of the setting `mqtt`, in MQTT 3.1.1 with a clean session. It connects again by itself,
+/// and then repeats the messages that the broker has not acknowledged.
 final class MQTTClient {
   enum Event {
     case connected
@@ -32,13 +33,15 @@ final class MQTTClient {
   private var awaitsAnswer = false
   private var lastIdentifier: UInt16 = 0
   private var output: [UInt8] = []
+  private var unacknowledged: [(identifier: [UInt8], header: UInt8, body: [UInt8])] = []
   private var input: [UInt8] = []
   /// The rest of a message that is too long.
   private var skipped = 0
 
   init(_ device: Device, _ sockets: Sockets) { (self.device, self.sockets) = (device, sockets) }
 
-  var hasOutput: Bool { !output.isEmpty }
+  var hasOutput: Bool { !output.isEmpty || !unacknowledged.isEmpty }
+  var hasRoom: Bool { max(output.count, unacknowledged.reduce(0) { $0 + $1.body.count + 64 }) < Self.messageBytesMax }
   var isConnected: Bool { if case .connected = phase { true } else { false } }
 
   private var socket: Int32? {
@@ -51,8 +54,12 @@ final class MQTTClient {
   func publish(_ payload: [UInt8], to topic: [UInt8], quality: UInt8, isRetained: Bool) throws(Errno) {
     guard topic.count + payload.count <= Self.messageBytesMax else { throw .messageSize }
     guard isConnected else { throw .notConnected }
-    guard output.count < Self.messageBytesMax else { throw .tryAgain }
-    send(0x30 | quality << 1 | (isRetained ? 1 : 0), counted(topic) + (quality > 0 ? nextIdentifier() : []) + payload)
+    guard hasRoom else { throw .tryAgain }
+    let identifier = quality > 0 ? nextIdentifier() : []
+    let header = 0x30 | quality << 1 | (isRetained ? 1 : 0)
+    let body = counted(topic) + identifier + payload
+    if quality > 0 { unacknowledged.append((identifier, header, body)) }
+    send(header, body)
   }
 
   /// Without a stored session, a higher quality of service would deliver nothing more than TCP does.
@@ -141,6 +148,7 @@ final class MQTTClient {
       }
       (phase, backOff, awaitsAnswer, deadline) = (.connected(socket), 1000, false, now + Self.keepAlive)
       isAtFirstAttempt = false
+      for message in unacknowledged { send(message.header, message.body) }
       handle(.connected)
     case (3, .connected) where header & 6 == 0:
       var reader = ByteReader(body)
@@ -149,7 +157,7 @@ final class MQTTClient {
     case (5, .connected) where body.count == 2 && output.count < 4 * Self.messageBytesMax: send(0x62, body)
     case (9, .connected): if body.last == 0x80 { handle(.trouble(.text("the broker has refused a subscription"))) }
     case (13, .connected): (awaitsAnswer, deadline) = (false, now + Self.keepAlive)
-    case (4, .connected), (7, .connected): break
+    case (4, .connected), (7, .connected): unacknowledged.removeAll { $0.identifier == body }
     default: return .text("it does not speak MQTT")
     }
     return nil

@@ -5,6 +5,7 @@ import json
 import os
 import random
 import shutil
+import signal
 import socket
 import subprocess
 import threading
@@ -107,13 +108,15 @@ def an_app_uses_sockets_and_a_broker(node):
         echoes(("127.0.0.1", forwarded), 20_000)
         assert "last crash: none" in node.sh("aether device shell board-1 board info")
 
+    # The broker ends before it has read a message that the app was told is published.
+    broker.send_signal(signal.SIGSTOP)
     node.sh(f"aether device shell board-1 settings set secret.http {TOKEN}")
-    same(answers.queue.get(timeout=60), "failed 98 0\n")
+    until(lambda: "said failed 98 0: 0" in log())
     until(lambda: "Bearer TOKEN" in node.result(f"curl -s 127.0.0.1:{forwarded}").stdout)
-
     broker.kill()
     broker.wait()
     start_broker()
+    same(retained("apps/gateway/done"), "failed 98 0")
     same(retained("apps/gateway/state"), "up")
     retained("homeassistant/light/board-1_lamp/config")
     assert TOKEN not in log() + node.sh("aether get device board-1 -o json")

@@ -14,7 +14,8 @@ static int32_t held_size[STREAMS], is_used[STREAMS];
 
 static void say(const char *word, int32_t first, int32_t second) {
   char line[64];
-  mqtt_publish("apps/gateway/done", line, aether_format(line, sizeof line, "%s %d %d", word, first, second), 1, 0);
+  int32_t size = aether_format(line, sizeof line, "%s %d %d", word, first, second);
+  aether_printf("said %s: %d", line, mqtt_publish("apps/gateway/done", line, size, 1, 1));
 }
 
 static int32_t use(int32_t stream) {
