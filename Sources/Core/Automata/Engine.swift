@@ -47,6 +47,8 @@ public final class Engine {
   var writeFlag = VariableStore.Flags.seen
   /// Whether the error policy must act at the end of the current step.
   var hasUnhandledError = false
+  /// A script has failed for want of ``EngineOptions/hasTimeOfDay``. The host clears this.
+  public var hasLackedTimeOfDay = false
   /// Scratch space for choosing a transition.
   var candidates = PositionList()
   var chosen = PositionList()

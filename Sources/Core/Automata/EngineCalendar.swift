@@ -1,6 +1,7 @@
 import Calendar
 
-/// Calendar timers. The `base` of such a timer is its time on the wall clock, in milliseconds since 1970.
+/// Calendar timers. The `base` of such a timer is its time on the wall clock, in milliseconds since 1970, or `.min` if
+/// it was armed without the time of day.
 extension Engine {
   /// Wall-clock time of the last call, in milliseconds since 1970.
   public var wallTime: Int64 { options.epoch &+ now }
@@ -10,13 +11,17 @@ extension Engine {
 
   /// Arms a calendar timer for its first time after `time` of the engine's clock.
   func armCalendar(_ index: Int, after time: Int64) {
-    timers[index].base = next(index, after: options.epoch &+ time) ?? .max
+    timers[index].base = options.hasTimeOfDay ? next(index, after: options.epoch &+ time) ?? .max : .min
     followWallClock(index)
   }
 
   /// Computes the deadline anew, since the host may have another `epoch` than the one that armed the timer.
   func followWallClock(_ index: Int) {
-    timers[index].deadline = timers[index].base == .max ? .max : timers[index].base &- options.epoch
+    let base = timers[index].base
+    if base == .min, options.hasTimeOfDay {
+      return armCalendar(index, after: activity[Int(automaton.transitions[index].from)].enteredAt)
+    }
+    timers[index].deadline = base == .max ? .max : options.hasTimeOfDay ? base &- options.epoch : .max - 1
   }
 
   private func next(_ index: Int, after wall: Int64) -> Int64? {

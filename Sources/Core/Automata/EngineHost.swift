@@ -129,6 +129,10 @@ final class EngineHost: ScriptHost {
     _ function: HostFunctions.Number, _ call: borrowing HostCall, _ engine: Engine
   ) throws(HostError) {
     guard let site = engine.automaton.extensions?.model.site else { throw HostError("config has no time_zone") }
+    guard engine.options.hasTimeOfDay else {
+      engine.hasLackedTimeOfDay = true
+      throw HostError("the time of day is not known yet")
+    }
     let instant = Site.seconds(engine.wallTime)
     let now = site.zone.localTime(at: instant)
     // Finding a sunrise costs about as much as this many instructions.

@@ -7,6 +7,8 @@ public struct EngineOptions: Sendable {
   public var budget: Budget
   /// Wall-clock time when the engine's clock is 0, in milliseconds since 1970.
   public var epoch: Int64
+  /// Without it, `epoch` means nothing: calendar timers wait, and a script that asks for the time of day fails.
+  public var hasTimeOfDay = true
   public var observed: Observation
   /// Instruction limit for all scripts of a tick or other call; 0 is unlimited.
   public var tickInstructions: Int64

@@ -164,10 +164,31 @@ struct AutomataTests {
     try rig.boot()
     var output: [UInt8] = []
     _ = rig.device.shell(bytes("automaton list"), output: &output)
-    #expect(string(output).contains("waiting for the time of day"))
+    #expect(string(output).hasSuffix("running  asleep\n"))
     // The rig begins at 15:06:40.
     try rig.run(for: 210_000)
     #expect(rig.received.contains(.stateChange(run: 1, from: 1, to: 2, transition: 1, time: Rig.epoch + 200_000)))
+  }
+
+  @Test func aScriptThatAsksForTheTimeOfDayWaitsForIt() throws {
+    let rig = try Rig()
+    let porch = """
+      config: {name: porch, time_zone_rule: UTC0}
+      automata:
+        states: {follow: {on_enter: "lamp = between('15:00', '16:00')"}}
+        transitions: {late: {from: follow, to: follow, type: timed, at: "16:00"}}
+      variables: {lamp: {type: bool, direction: output, safe: false}}
+      """
+    try rig.place(porch)
+    try rig.boot()
+    var output: [UInt8] = []
+    _ = rig.device.shell(bytes("automaton show a"), output: &output)
+    #expect(string(output).contains("waiting for the time of day") && string(output).contains("lamp = false"))
+    try rig.run { rig.device.isOnline }
+    try rig.run(for: 1000)
+    let shown = try rig.shell("automaton show a")
+    #expect(shown == "a  run 1  running  follow\n  lamp = true\n")
+    #expect(rig.reports(.health).last?["healthy"] == .bool(true))
   }
 
   @Test func afterThreeCrashesNothingStartsByItself() throws {

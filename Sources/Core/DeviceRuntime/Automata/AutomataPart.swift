@@ -43,7 +43,9 @@ public final class AutomataPart: DevicePart {
   public var problems: [[UInt8]] {
     if readAt ?? 0 > 0 { return [Self.flashProblem] }
     return unreadable.map { $0.problem } + automata.flatMap { $0.portProblems }
-      + automata.filter { $0.engine.execution == .error }.map { .text("automaton % has failed", $0.name) }
+      + automata.filter { $0.engine.execution == .error && $0.awaited == nil }.map {
+        .text("automaton % has failed", $0.name)
+      }
   }
 
   public var failing: [[UInt8]] {

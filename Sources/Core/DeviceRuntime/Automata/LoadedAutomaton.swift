@@ -16,7 +16,7 @@ final class LoadedAutomaton {
   /// The number of its file.
   let slot: Int
   private(set) var engine: Engine
-  /// What it is to do as soon as the time of day is known, which its schedules need.
+  /// What it is to do as soon as the time of day is known, which a script has asked for.
   var awaited: ExecutionState?
   let bound: BoundPorts
   /// Those from other automata on the device.
@@ -54,10 +54,11 @@ final class LoadedAutomaton {
     let budget = Budget(
       instructions: min(100_000, traits.tickInstructionsMax), memory: traits.scriptBytesMax,
       stringLength: min(traits.scriptBytesMax / 4, 4096), nestedRuns: 8, logVolume: 2048)
-    let options = EngineOptions(
+    var options = EngineOptions(
       seed: stored.seed, budget: budget, epoch: device.wallTime.map { Int64($0) - Int64(device.now) } ?? 0,
       observed: Observation(rawValue: Observation.all.rawValue & ~Observation.inputs.rawValue),
       tickInstructions: traits.tickInstructionsMax)
+    options.hasTimeOfDay = device.wallTime != nil
     engine = Engine(automaton, options: options, hardware: hardware)
     retainsByDefault = stored.setup.retained == nil
     // A server of version 1 expects the initial values after a reset.
@@ -68,7 +69,6 @@ final class LoadedAutomaton {
 
   var time: Int64 { Int64(device.now) &+ clockOffset }
   var isActive: Bool { engine.execution == .running || engine.execution == .paused }
-  var lacksTimeOfDay: Bool { device.wallTime == nil && engine.model.site != nil }
 
   var portProblems: [[UInt8]] {
     bound.failing.map { .text("automaton %: the pin or sensor of % does not work", name, $0) }
@@ -168,13 +168,19 @@ final class LoadedAutomaton {
     bound.drive(engine, isOff: isOff)
   }
 
-  /// Starts it now, or when the time of day is known.
   func begin(_ wanted: ExecutionState) {
     guard wanted == .running || wanted == .paused else { return }
-    awaited = wanted
-    guard !lacksTimeOfDay else { return }
+    followWallClock()
     try? start()
     if wanted == .paused { try? engine.pause(at: time) }
+  }
+
+  /// No answer to a script that asks for the time of day would be right, so the automaton waits with safe outputs.
+  private func awaitTimeOfDay() {
+    if !wasStopped { awaited = engine.execution == .paused ? .paused : .running }
+    wasStopped = true
+    if isActive { try? engine.stop(at: time) }
+    engine.hasLackedTimeOfDay = false
   }
 
   func tick() {
@@ -185,7 +191,7 @@ final class LoadedAutomaton {
 
   func advance() {
     followWallClock()
-    if let awaited, !lacksTimeOfDay {
+    if let awaited, device.wallTime != nil {
       begin(awaited)
       device.post(status)
     }
@@ -222,6 +228,7 @@ final class LoadedAutomaton {
     guard let wall = device.wallTime else { return }
     var options = engine.options
     options.epoch = Int64(wall) &- time
+    options.hasTimeOfDay = true
     guard (options.epoch &- engine.options.epoch).magnitude > 1000 else { return }
     // The model of a device form has no states, and does not tell whether there is a site.
     guard engine.model.site != nil || engine.model.states.isEmpty else { return }
@@ -285,6 +292,7 @@ final class LoadedAutomaton {
 
   /// Passes on what the engine has done: to the pins, the flash and the server.
   func reportEvents() {
+    if engine.hasLackedTimeOfDay { awaitTimeOfDay() }
     drivePins()
     retained.follow(engine, connections: connections)
     guard !engine.events.isEmpty else { return }
