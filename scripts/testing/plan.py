@@ -94,7 +94,7 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("apps", ["scripts/build-apps"], ["tests"] * is_whole, lock="swift"),
         Job("engine", ["scripts/building/build-toolchain"]),
         Job("board", ["scripts/building/build-board"]),
-        Job("ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all"}),
+        Job("ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all", "CORPUS": "yes"}),
         Job("renode", ["scripts/dependencies/setup-renode"]),
         Job("rp2040", ["scripts/dependencies/setup-rp2040"], ["python"]),
         Job("embedded", ["scripts/testing/check-embedded"], ["engine", "board"]),

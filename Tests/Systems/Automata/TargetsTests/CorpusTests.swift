@@ -40,6 +40,29 @@ import Testing
     for (run, answer) in zip(runs, answers) { expectSame(run.expected, answer, "\(run.name) on \(target)") }
   }
 
+  /// The runner keeps a whole trace in memory, and that of `long-run` is larger than the memory of these boards. So is
+  /// the script heap that `budget-of-memory` fills.
+  private func matchTraces(on board: String) throws {
+    let runs = try CorpusTests.runs.get().filter { !["long-run", "budget-of-memory"].contains($0.entry) }
+    let workspace = try Workspace(runs.map(\.request))
+    let script = "Tests/Systems/Devices/Scenarios/corpus_board.py"
+    try runProgram(
+      "env",
+      ["PYTHONPATH=Tests/Support/Scenarios", ".build/venv/bin/python3", "-B", script]
+        + [board, workspace.requests.path, workspace.answers.path], seconds: 2400)
+    let answers = Records.split(try Data(contentsOf: workspace.answers))
+    #expect(answers.count == runs.count)
+    for (run, answer) in zip(runs, answers) { expectSame(run.expected, answer, "\(run.name) on \(board)") }
+  }
+
+  @Test(.enabled(if: FileManager.default.fileExists(atPath: Images.root.path + "/.build/renode")))
+  func tracesMatchInRenode() throws {
+    try matchTraces(on: "nrf52840dk")
+    try matchTraces(on: "nucleo-h753zi")
+  }
+
+  @Test func tracesMatchOnAPico() throws { try matchTraces(on: "pico") }
+
   /// An automaton that was compiled on a host behaves on devices like one that was compiled on the device.
   @Test(arguments: [TargetPlace.linux, .cortexM4, .node]) func deviceFormatGivesTheSameTraces(_ target: TargetPlace)
     throws

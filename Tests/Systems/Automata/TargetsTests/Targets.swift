@@ -64,15 +64,17 @@ func expectSame(_ expected: [UInt8], _ actual: [UInt8], _ what: String) {
     """)
 }
 
-/// Runs a program on the host, and kills it after ten minutes.
+/// Runs a program on the host, and kills it after `seconds`.
 /// - Returns: its standard output.
-@discardableResult func runProgram(_ program: String, _ arguments: [String], input: String = "") throws -> Data {
+@discardableResult func runProgram(_ program: String, _ arguments: [String], input: String = "", seconds: Int = 600)
+  throws -> Data
+{
   let folder = FileManager.default.temporaryDirectory.appendingPathComponent("aether-targets-\(UUID().uuidString)")
   try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
   defer { try? FileManager.default.removeItem(at: folder) }
   let process = Process()
   process.executableURL = URL(fileURLWithPath: "/usr/bin/env")
-  process.arguments = ["timeout", "-k", "5", "600", program] + arguments
+  process.arguments = ["timeout", "-k", "5", "\(seconds)", program] + arguments
   process.currentDirectoryURL = Images.root
   let inputFile = folder.appendingPathComponent("input")
   try Data(input.utf8).write(to: inputFile)
