@@ -4,7 +4,7 @@
 import Glibc
 
 var failureCount = 0
-let checks = pinChecks + busChecks + pulseChecks + sensorChecks + portChecks + appChecks
+let checks = pinChecks + busChecks + pulseChecks + sensorChecks + portChecks + appChecks + linuxDeviceChecks
 say("checks: \(checks.count)")
 for check in checks {
   do {

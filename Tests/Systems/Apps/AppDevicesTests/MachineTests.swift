@@ -44,7 +44,7 @@ import Testing
     let passed = lines.filter { $0.contains("check passed: ") }
     let isWhole = announced == passed.count + failures.count && lines.contains { $0.hasPrefix("checks done: ") }
     #expect(isWhole, "the console ended with: \(lines.suffix(30).joined(separator: "\n"))")
-    for family in ["gpio", "i2c", "pwm", "sensors", "uart", "app"] {
+    for family in ["gpio", "i2c", "pwm", "sensors", "uart", "app", "device"] {
       #expect(passed.contains { $0.contains("check passed: \(family)") }, "\(family)")
     }
   }
