@@ -105,6 +105,28 @@ paths:
           content: {application/json: {schema: {$ref: "#/components/schemas/ClusterChange"}}}
         "409": {$ref: "#/components/responses/Conflict"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/cluster/spread:
+    post:
+      operationId: spreadReplicas
+      tags: [service]
+      summary: "Replace replicas on crowded nodes by new ones on emptier nodes"
+      description: "Requires the role `admin`, on a control plane. Returns when the replacements have been requested."
+      requestBody:
+        required: true
+        content:
+          application/json:
+            schema:
+              type: object
+              additionalProperties: false
+              properties:
+                dryRun: {type: boolean, nullable: true, description: "Only list the replicas"}
+      responses:
+        "200":
+          description: "The replicas that have yet to leave their nodes"
+          headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
+          content: {application/json: {schema: {$ref: "#/components/schemas/ClusterSpread"}}}
+        "422": {$ref: "#/components/responses/FailedPrecondition"}
+        "503": {$ref: "#/components/responses/Unavailable"}
   /v1/cluster/recover:
     post:
       operationId: recoverWorkers
@@ -195,6 +217,20 @@ components:
               change: {type: string, enum: [created, moved, replaced], description: "How the resource has changed since the backup"}
               rivals: {type: array, items: {type: string}, description: "Other nodes that have data under the same name"}
               kept: {type: boolean, description: "Whether this copy is kept; otherwise the node deletes it"}
+    ClusterSpread:
+      type: object
+      required: [items]
+      properties:
+        items:
+          type: array
+          items:
+            type: object
+            required: [owner, name, node, leaving]
+            properties:
+              owner: {type: string}
+              name: {type: string, description: "Of the replica's cell"}
+              node: {type: string}
+              leaving: {type: boolean, description: "Whether its replacement had been requested before"}
     NodeAmounts:
       type: object
       required: [cpu, memory, workloads]
@@ -220,6 +256,16 @@ components:
             awaitsRecovery: {type: boolean, default: false, description: "The node has seen later changes than the restored store"}
             refusal: {type: string, description: "Why the node is not connected"}
             diskPressure: {type: string}
+            memoryPressure: {type: string}
+            overlay:
+              type: object
+              description: "The node's part in networks that span nodes"
+              properties:
+                range: {type: string, description: "Where the members of networks on this node have their addresses"}
+                publicKey: {type: string, description: "Of WireGuard"}
+                port: {type: integer, default: 0, description: "UDP port of WireGuard"}
+                peers: {type: array, items: {type: string}, description: "Nodes to which its tunnel works"}
+                message: {type: string, description: "Why it has no tunnel"}
             capacity: {$ref: "#/components/schemas/NodeAmounts"}
             allocated: {$ref: "#/components/schemas/NodeAmounts"}
             kinds: {type: array, items: {type: string}, description: "Kinds that the node can run"}

@@ -515,6 +515,11 @@ export type Config = Resource<ConfigSpec, Schemas["ResourceStatus"]>;
 /** Replicas of a program behind the same ports, each in its own cell. A change triggers a rolling update. */
 export type DeploymentSpec = {
   /** Number of replicas. */ replicas?: number;
+  /** Runs one replica on each node that metadata.placement allows, instead of a number of replicas. */ everyNode?: boolean;
+  /** Volumes of which each replica has its own. A mount of the volume data in replica 2 of db gets the volume db-data-2, which is created when needed and never deleted automatically. */ replicaVolumes?: Array<{
+    /** The name by which mounts refer to it. */ name: string;
+    /** Size of each new volume, at least 16Mi. Default: no limit. */ size?: string | number;
+  }>;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** The specification of each replica's cell. */ cell?: {
     /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
@@ -1025,6 +1030,7 @@ export type NetworkSpec = {
   /** Private IPv4 network such as 172.28.0.0/16; its first address is the gateway. Default: assigned by the node. */ range?: string;
   /** Also give members an IPv6 address. Default: true if range6 is set. */ ipv6?: boolean;
   /** IPv6 network such as fd00:1::/64. Default: assigned by the node. */ range6?: string;
+  /** In a cluster, keeps all members on one node, as broadcast and multicast need. Implied by range, range6 and ipv6. */ local?: boolean;
   /** Blocks outbound traffic through this network, regardless of its members' egress. */ internal?: boolean;
   /** Bandwidth limits for each member. */ bandwidth?: {
     /** Incoming bytes per second, such as 10Mi. */ ingress?: string | number;
@@ -1404,6 +1410,11 @@ export type PodSpec = {
   /** Size of /dev/shm, which the containers of a pod share. Default: 64Mi. */ shmSize?: string | number;
   /** Kernel settings of the cell's own namespaces, such as net.core.somaxconn. */ sysctls?: Record<string, string>;
   /** Number of replicas. */ replicas?: number;
+  /** Runs one replica on each node that metadata.placement allows, instead of a number of replicas. */ everyNode?: boolean;
+  /** Volumes of which each replica has its own. A mount of the volume data in replica 2 of db gets the volume db-data-2, which is created when needed and never deleted automatically. */ replicaVolumes?: Array<{
+    /** The name by which mounts refer to it. */ name: string;
+    /** Size of each new volume, at least 16Mi. Default: no limit. */ size?: string | number;
+  }>;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** Rolling update settings. */ rollout?: {
     /** Number of extra replicas allowed during an update. With 0, an old replica stops before a new one starts. Default: 0 if a replica can write to a volume or a directory of the node, otherwise 1. */ surge?: number;
@@ -1878,8 +1889,9 @@ export interface Schemas {
   ClusterJoin: { token: string; name?: string | null; labels?: Record<string, string> | null; through?: Array<string> | null; listen?: string | null };
   ClusterChange: { node: string; removed?: boolean };
   ClusterRecovery: { nodes: Array<string>; items: Array<{ owner: string; kind: string; name: string; node: string; change: "created" | "moved" | "replaced"; rivals: Array<string>; kept: boolean }> };
+  ClusterSpread: { items: Array<{ owner: string; name: string; node: string; leaving: boolean }> };
   NodeAmounts: { cpu: number; memory: number; workloads: number };
-  NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
+  NodeResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; role?: "leader" | "follower" | "worker" | "kubernetes"; connected?: boolean; since?: string; version?: string; protocol?: number; address?: string; addresses?: Array<string>; key?: string; epoch?: number; arrivalRevision?: number; awaitsRecovery?: boolean; refusal?: string; diskPressure?: string; memoryPressure?: string; overlay?: { range?: string; publicKey?: string; port?: number; peers?: Array<string>; message?: string }; capacity?: Schemas["NodeAmounts"]; allocated?: Schemas["NodeAmounts"]; kinds?: Array<string>; onlyReplicas?: boolean; labels?: Schemas["Labels"]; taints?: Array<{ key: string; value?: string; effect?: string }> };
   ComposeRequest: { action: "up" | "start" | "stop" | "restart" | "down"; name?: string; files?: Array<{ path: string; text?: string; base64?: string }>; variables?: Record<string, string>; profiles?: Array<string>; removeOrphans?: boolean; services?: Array<string>; volumes?: boolean };
   ComposePlan: { name: string; set: string; findings: Array<Schemas["ComposeFinding"]>; unsetVariables: Array<string>; orphans: Array<string>; pulls: Array<string>; results: Array<Record<string, unknown>>; steps: Array<Schemas["ComposeStep"]> };
   ComposeFinding: { severity: "error" | "warning"; message: string; file?: string; line?: number; field?: string };
@@ -2075,6 +2087,7 @@ export interface Operations {
   "DELETE /v1/cluster/tokens/{name}": { params: { name: string }; answer: Schemas["JoinToken"] };
   "POST /v1/cluster/join": { json: Schemas["ClusterJoin"]; answer: Schemas["ClusterChange"] };
   "POST /v1/cluster/leave": { json: { force?: boolean | null }; answer: Schemas["ClusterChange"] };
+  "POST /v1/cluster/spread": { json: { dryRun?: boolean | null }; answer: Schemas["ClusterSpread"] };
   "POST /v1/cluster/recover": { json: { discard?: boolean | null; prefer?: Array<string> | null; dryRun?: boolean | null }; answer: Schemas["ClusterRecovery"] };
   "POST /v1/compose/plans": { json: Schemas["ComposeRequest"]; answer: Schemas["ComposePlan"] };
   "GET /v1/compose/projects/{project}/services/{service}": { params: { project: string; service: string }; query?: { condition?: "service_started" | "service_healthy" | "service_completed_successfully"; stage?: string; waited?: number }; answer: Schemas["ComposeProgress"] };

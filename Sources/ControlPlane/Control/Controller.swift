@@ -163,6 +163,8 @@ public actor Controller {
   private func take(_ change: Change) {
     let resource = change.resource
     if change.type != .deleted, isResponsible(for: resource) { return step(.resource(resource)) }
+    // It has not left this node: a daemon that catches up passes through the time before it was placed.
+    if change.type != .deleted, resource.metadata.node == nil, sites[resource.kind]?.isNode == true { return }
     if change.type == .deleted { records[resource.key] = nil }
     step(.resourceRemoved(resource.key, uid: resource.metadata.uid))
   }

@@ -29,6 +29,7 @@ public final class EtcdStore: SharedStore {
     /// Callers of `catchUp` that wait for the next read of the head.
     var readers: [CheckedContinuation<Result<Void, StoreError>, Never>] = []
     var isReading = false
+    var isDown = false
     var tasks: [Task<Void, Never>] = []
     var presence: EtcdLease?
     var beforeGoingBack: (@Sendable () -> Void)?
@@ -70,6 +71,9 @@ public final class EtcdStore: SharedStore {
 
   // MARK: Reads
 
+  /// Whether etcd has failed to answer the last ``catchUp()``, which a daemon calls every few seconds.
+  public var isDown: Bool { state.withLock { $0.isDown } }
+
   public func catchUp() async throws(StoreError) {
     let result = await withCheckedContinuation { continuation in
       let isFirst = state.withLock { state in
@@ -91,8 +95,10 @@ public final class EtcdStore: SharedStore {
       guard !readers.isEmpty else { return }
       do {
         try await reachHead()
+        state.withLock { $0.isDown = false }
         for reader in readers { reader.resume(returning: .success(())) }
       } catch {
+        if case EtcdError.unavailable = error { state.withLock { $0.isDown = true } }
         let late = state.withLock { exchange(&$0.readers, with: []) }
         for reader in readers + late { reader.resume(returning: .failure(StoreError(etcd: error))) }
       }

@@ -1,10 +1,12 @@
 import Etcd
+import Logging
 import Model
 import Store
 import System
 
 extension ResourceStore {
-  /// Opens the store in etcd, and creates it there if there is none and the cache knows of none.
+  /// Opens the store in etcd, and creates it there if there is none and the cache knows of none. While etcd is down, a
+  /// daemon opens what its cache has.
   ///
   /// - Parameters:
   ///   - cache: a directory of its own, which can be deleted while the store is closed.
@@ -25,10 +27,20 @@ extension ResourceStore {
       }
       opened = store
       etcd.state.withLock { $0.queue = store.cacheQueue }
-      if try await etcd.client.get(etcd.log.head) == nil {
-        try await etcd.log.create(isExpected: try await store.hasResources() || name == nil)
+      do {
+        if try await etcd.client.get(etcd.log.head) == nil {
+          try await etcd.log.create(isExpected: try await store.hasResources() || name == nil)
+        }
+        try await store.catchUp()
+      } catch {
+        switch error {
+        case EtcdError.unavailable, StoreError.unavailable: break
+        default: throw error
+        }
+        guard name != nil, try await store.hasResources() else { throw error }
+        etcd.logger.warning("starting from the cache; changes are refused until etcd answers", ["error": .init(error)])
+        etcd.state.withLock { $0.isDown = true }
       }
-      try await store.catchUp()
       if let name { await etcd.startUpkeep(name: name, settings.retention) }
       return store
     } catch {
@@ -45,6 +57,7 @@ extension ResourceStore {
 }
 
 private final class Offline: SharedStore {
+  var isDown: Bool { true }
   func commit(_ cache: any StoreCache, plan: () -> [EncodedChange]) throws(StoreError) { throw .closed }
   func catchUp() async throws(StoreError) { throw .closed }
   func close() {}

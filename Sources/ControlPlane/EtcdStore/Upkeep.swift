@@ -23,7 +23,7 @@ struct Retention: Sendable {
 /// What every daemon does in the background. None of it is needed for a correct result.
 extension EtcdStore {
   func startUpkeep(name: String, _ retention: Retention) async {
-    await announce(name)
+    if !isDown { await announce(name) }
     let tasks = [Task { await watch() }, Task { await tidy(name: name, retention) }]
     state.withLock { $0.tasks = tasks }
   }

@@ -20,7 +20,15 @@ extension Gateway {
     try await service((any DiskMeter).self)?.requireRoom(for: owner)
   }
 
-  /// The bytes that are left of it; `nil` without a quota.
+  /// The checks of quotas that the store does not make, for a new resource with data that no request declares.
+  public func requireRoom(for resource: Resource) async throws {
+    do throws(APIError) { try requireDeclaredLimits(resource, kinds.require(resource.kind)) } catch {
+      throw APIError(error.code, "\(resource.kind.lowercased()) \(resource.metadata.name): \(error.message)")
+    }
+    try await requireDiskRoom(for: resource.metadata.owner)
+  }
+
+  /// The bytes that are left of the disk quota; `nil` without a quota.
   public func diskRoom(for owner: String) async throws -> Int64? {
     guard case let limit = limits(of: owner)[.disk], limit != .max else { return nil }
     return limit - (try await service((any DiskMeter).self)?.bytes(of: owner) ?? 0)

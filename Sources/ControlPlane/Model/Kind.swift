@@ -73,6 +73,10 @@ public struct KindDefinition: Sendable {
   /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.
   public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
   public var site = Site.controlPlane
+  /// Of networks: whether all that is tied to one must be on one node, even if nodes have tunnels to each other.
+  public var keepsUsersTogether: (@Sendable (_ resource: Resource) -> Bool)?
+  /// Whether it starts another replica for one that ``Metadata/isLeaving``, before it removes that.
+  public var replacesReplicas: @Sendable (_ resource: Resource) -> Bool = { _ in false }
   /// The owner of all resources of a kind that describes the cluster. Only administrators see them.
   public var fixedOwner: String?
 

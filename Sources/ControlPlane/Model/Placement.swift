@@ -63,6 +63,10 @@ public struct Placement: Sendable, Equatable {
     }
     try reader.refuseUnknown()
   }
+
+  public func tolerates(_ key: String, value: String?) -> Bool {
+    tolerations.contains { $0 == "*" || $0 == key || $0 == "\(key)=\(value ?? "")" }
+  }
 }
 
 extension Metadata {
@@ -74,6 +78,18 @@ extension Metadata {
   public var node: String? {
     get { labels[Self.nodeLabel] }
     set { labels[Self.nodeLabel] = newValue }
+  }
+
+  /// Of a replica: the scheduler wants another one in its place, on another node.
+  public var isLeaving: Bool {
+    get { node != nil && annotations["aether/leaving"] == node }
+    set { annotations["aether/leaving"] = newValue ? node : nil }
+  }
+
+  /// Of a replica that was made for one node, as with `everyNode`.
+  public var onlyNode: String? {
+    get { annotations["aether/only-node"] }
+    set { annotations["aether/only-node"] = newValue }
   }
 
   /// As it was declared. Stored among the annotations.
@@ -102,8 +118,10 @@ public struct NodeNeeds: Sendable, Equatable {
   /// The feature of nodes that can run virtual machines.
   public static let machines = "aether/machines"
 
-  /// What must be on the same node, besides the resource that it is inside. All that name the same network are together.
+  /// What must be on the same node, besides the resource that it is inside. Networks may span nodes.
   public var ties: [ResourceKey] = []
+  /// It has a fixed address, so its networks cannot.
+  public var hasFixedAddress = false
   /// Ports of the node, such as `tcp/8080`.
   public var ports: [String] = []
   /// Labels that the node must have with the value `true`.

@@ -9,6 +9,8 @@ public protocol SharedStore: AnyObject, Sendable {
   func commit(_ cache: any StoreCache, plan: () -> [EncodedChange]) throws(StoreError)
   /// See ``ResourceStore/catchUp()``.
   func catchUp() async throws(StoreError)
+  /// Whether it has failed to answer the last time.
+  var isDown: Bool { get }
   /// Called after the last commit. Blocks.
   func close()
 }

@@ -130,7 +130,8 @@ final class WriterState {
     // A resource is written twice: as it is now, and into the log of changes.
     let giveBack = isFull ? DiskReserve.borrow(writes.reduce(64 << 10) { $0 + 3 * Int64($1.bytes.count) }) : nil
     defer { giveBack?() }
-    do { try engine.database.write(batch, synced: shared == nil) } catch {
+    // A cache too, since a daemon starts from it while the shared store is down.
+    do { try engine.database.write(batch, synced: true) } catch {
       let reason = StoreError(error)
       use.forget()
       refusalCount += 1

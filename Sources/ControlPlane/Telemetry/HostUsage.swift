@@ -36,13 +36,20 @@ public struct HostUsage: Sendable, Equatable {
   public static func current(root: String = "") -> HostUsage? {
     guard
       let load = ProcFile.read("\(root)/proc/loadavg")?.split(separator: " ").prefix(3).compactMap({ Double($0) }),
-      load.count == 3, let memory = ProcFile.read("\(root)/proc/meminfo"),
-      let total = kilobytes("MemTotal:", in: memory), let available = kilobytes("MemAvailable:", in: memory),
+      load.count == 3, let (total, available) = memory(root: root),
       let uptime = ProcFile.read("\(root)/proc/uptime")?.split(separator: " ").first.flatMap({ Double($0) })
     else { return nil }
     return HostUsage(
-      load: load, memoryTotalBytes: total << 10, memoryAvailableBytes: available << 10, uptimeSeconds: Int64(uptime),
+      load: load, memoryTotalBytes: total, memoryAvailableBytes: available, uptimeSeconds: Int64(uptime),
       temperatures: temperatures(root))
+  }
+
+  /// In bytes.
+  public static func memory(root: String = "") -> (total: Int64, available: Int64)? {
+    guard let text = ProcFile.read("\(root)/proc/meminfo"), let total = kilobytes("MemTotal:", in: text),
+      let available = kilobytes("MemAvailable:", in: text)
+    else { return nil }
+    return (total << 10, available << 10)
   }
 
   private static func kilobytes(_ name: String, in memory: String) -> Int64? {

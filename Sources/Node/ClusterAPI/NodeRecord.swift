@@ -40,6 +40,12 @@ public struct NodeRecord: Sendable, Equatable {
   /// A worker that knows more than a restored store, and takes no orders from it.
   public var awaitsRecovery: Bool { isConnected && status.awaitsRecovery }
   public var diskPressure: String? { status.diskPressure }
+  /// What it is too short of for new workloads.
+  public var shortage: (what: String, detail: String)? {
+    status.diskPressure.map { ("low on disk space", $0) } ?? status.memoryPressure.map { ("low on memory", $0) }
+  }
+  /// The nodes to which its tunnel works.
+  public var peers: [String] { status.overlay?.peers ?? [] }
   public var isDraining: Bool { spec.drain }
   public var taints: [Taint] { spec.taints + status.taints.map { Taint($0.json) } }
 
@@ -57,6 +63,13 @@ public struct NodeRecord: Sendable, Equatable {
   public var isConnected: Bool { status.connected }
   /// When ``isConnected`` last changed.
   public var since: Timestamp { status.since ?? resource.metadata.createdAt }
+
+  /// Whether what runs on every node has a replica here.
+  public func suits(_ placement: Placement) -> Bool {
+    (role == .leader || role == .follower || role == .worker) && !resource.isDeleting && !isDraining
+      && placement.node ?? name == name && placement.selector.matches(labels)
+      && taints.allSatisfy { $0.effect == .preferNoSchedule || placement.tolerates($0.key, value: $0.value) }
+  }
 
   /// What the node reports, unless `spec.capacity` says otherwise.
   public var capacity: Amounts {

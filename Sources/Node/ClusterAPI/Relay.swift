@@ -5,6 +5,7 @@ import HTTPServer
 import JSON
 import Model
 import Net
+import Tunnels
 
 /// Reaches work on the other nodes of a cluster.
 public protocol Relay: Sendable {
@@ -30,6 +31,17 @@ public protocol Relay: Sendable {
   ///
   /// - Returns: a socket, which the caller closes.
   func connect(toPort port: UInt16, of cell: Resource, on loop: EventLoop) async throws -> Int32
+  /// Answers the streams that other nodes open to the leader. Before the cluster's service serves.
+  func accept(_ purpose: String, _ handler: @escaping @Sendable (_ node: String, JSON, any Tunnel) async throws -> Void)
+  /// Keeps such a stream open until this daemon leads, or the task is cancelled.
+  func subscribe(_ purpose: String, _ request: JSON, _ body: @escaping @Sendable (any Tunnel) async throws -> Void)
+    async
+  /// Returns when the leader next refuses this node, since it is not in the cluster.
+  func untilRemoved() async throws
+  /// Opens one, whose handler sends an empty line and then carries a connection.
+  ///
+  /// - Returns: a socket, which the caller closes.
+  func connect(_ purpose: String, _ request: JSON, on loop: EventLoop) async throws -> Int32
 }
 
 /// The service that joins daemons.

@@ -69,6 +69,7 @@ actor Cell {
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]
   var isTryingPorts = false
+  var isTryingNetwork = false
   var network: CellNetwork?
   /// What is wrong with its network at present.
   var networkNotice: String?

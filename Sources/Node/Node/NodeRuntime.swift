@@ -411,7 +411,7 @@ public actor NodeRuntime {
 
   /// Replaces the services under whose names the cells of its network find a cell.
   public nonisolated func announce(_ services: [AnnouncedService], cell id: String) {
-    context.networks.state.withLock { $0.services[id] = services.isEmpty ? nil : services }
+    context.networks.announce(services, of: id)
   }
 
   /// The addresses of a cell in its network; none if it has loopback only.

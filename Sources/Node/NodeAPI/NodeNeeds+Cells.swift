@@ -10,6 +10,7 @@ extension NodeNeeds {
     let spec = resource.cellSpec
     for mount in spec.mounts { tie(resource, to: V1.Volume.kind, mount.volume) }
     for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }
+    hasFixedAddress = spec.network.map { $0.address != nil || $0.others.contains { $0.address != nil } } ?? false
     ports = spec.ports.map { "\($0.protocol == .udp ? "udp" : "tcp")/\($0.hostPort)" }
     if resource.kind == V1.Machine.kind || spec.isolation == .machine { features = [NodeNeeds.machines] }
   }

@@ -76,6 +76,14 @@ public struct NetworkLinks: ~Copyable {
     try socket.perform(naming, "name link", near.name)
   }
 
+  /// - Throws: `EOPNOTSUPP` if the kernel has no WireGuard.
+  public func makeWireGuard(_ name: String) throws(SystemError) {
+    var message = NetlinkMessage(type: 16, [.request, .acknowledge, .create, .exclusive], body: Self.link())
+    message.attribute(3, name)
+    message.nested(18) { $0.attribute(1, "wireguard") }
+    try socket.perform(message, "make link (wireguard)", name)
+  }
+
   public func setUp(_ link: UInt32, mtu: UInt32? = nil) throws(SystemError) {
     // 1: IFF_UP.
     var message = NetlinkMessage(
@@ -153,10 +161,14 @@ public struct NetworkLinks: ~Copyable {
 
   /// - Parameters:
   ///   - destination: `nil`: the default route.
+  ///   - length: of its prefix; `nil`: the address alone.
   ///   - gateway: `nil`: the destination is directly reachable on the link.
   ///   - localSource: the sender's address on a route in the local table, which goes before those of loopback.
   /// - Throws: `EEXIST` if a route to it exists.
-  public func add(routeTo destination: [UInt8]?, gateway: [UInt8]?, through link: UInt32, localSource: [UInt8]? = nil)
+  public func add(
+    routeTo destination: [UInt8]?, length: Int? = nil, gateway: [UInt8]?, through link: UInt32,
+    localSource: [UInt8]? = nil
+  )
     throws(SystemError)
   {
     let address = destination ?? gateway ?? []
@@ -164,7 +176,8 @@ public struct NetworkLinks: ~Copyable {
     var message = NetlinkMessage(
       type: 24, [.request, .acknowledge, .create, .exclusive],
       body: [
-        NetworkLinks.family(address), UInt8((destination?.count ?? 0) * 8), 0, 0, localSource == nil ? 254 : 255, 4,
+        NetworkLinks.family(address), UInt8(length ?? (destination?.count ?? 0) * 8), 0, 0,
+        localSource == nil ? 254 : 255, 4,
         gateway == nil && address.count == 4 ? 253 : 0, 1,
       ] + raw(UInt32(gateway == nil ? 0 : 4)))
     if let destination { message.attribute(1, destination) }

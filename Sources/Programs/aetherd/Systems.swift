@@ -64,4 +64,4 @@ let systems: [any ServicePlan] = [
 ]
 
 /// What runs in confined children.
-let roles: [Role] = [.routes, .egress, .unpacker, .apps]
+let roles: [Role] = [.routes, .dialer, .egress, .unpacker, .apps]

@@ -16,7 +16,7 @@ from node import free_port, read, until
 class Etcd:
     """with Etcd(members=3) as etcd: node.start(store=etcd.store())"""
 
-    def __init__(self, members=1, tls=False, flags=()):
+    def __init__(self, members=1, tls=False, flags=(), host="127.0.0.1"):
         self.folder, self.flags = tempfile.mkdtemp(prefix="aether-etcd-"), list(flags)
         ports = set()
         while len(ports) < 2 * members:
@@ -26,7 +26,7 @@ class Etcd:
             [f"http://127.0.0.1:{port}" for port in list(ports)[members:]],
         )
         self.endpoints = [
-            f"{'https' if tls else 'http'}://127.0.0.1:{port}" for port in self.ports
+            f"{'https' if tls else 'http'}://{host}:{port}" for port in self.ports
         ]
         self.files = self.certificates() if tls else {}
         self.processes = {}

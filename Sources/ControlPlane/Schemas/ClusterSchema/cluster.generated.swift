@@ -144,6 +144,34 @@ extension V1 {
       public var kept: Bool { get { object.value("kept", or: nil) } set { object.set("kept", newValue) } }
     }
   }
+  public struct ClusterSpread: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.ClusterSpread.Item]) {
+      object = [:]
+      object.add("items", items)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items }
+    public var items: [V1.ClusterSpread.Item] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+    public struct Item: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(owner: String, name: String, node: String, leaving: Bool) {
+        object = [:]
+        object.add("owner", owner)
+        object.add("name", name)
+        object.add("node", node)
+        object.add("leaving", leaving)
+      }
+      public enum Field: String, CaseIterable, Sendable { case owner, name, node, leaving }
+      public var owner: String { get { object.value("owner", or: nil) } set { object.set("owner", newValue) } }
+      /// Of the replica's cell
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      public var node: String { get { object.value("node", or: nil) } set { object.set("node", newValue) } }
+      /// Whether its replacement had been requested before
+      public var leaving: Bool { get { object.value("leaving", or: nil) } set { object.set("leaving", newValue) } }
+    }
+  }
   public struct NodeAmounts: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }

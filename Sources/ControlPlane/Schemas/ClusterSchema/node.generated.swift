@@ -71,7 +71,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Node.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, role: V1.Node.Status.Role? = nil, connected: Bool? = nil, since: Timestamp? = nil, version: String? = nil, protocol: Int64? = nil, address: String? = nil, addresses: [String]? = nil, key: String? = nil, epoch: Int64? = nil, arrivalRevision: Int64? = nil, awaitsRecovery: Bool? = nil, refusal: String? = nil, diskPressure: String? = nil, capacity: V1.NodeAmounts? = nil, allocated: V1.NodeAmounts? = nil, kinds: [String]? = nil, onlyReplicas: Bool? = nil, labels: V1.Labels? = nil, taints: [V1.Node.Status.Taint]? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Node.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, role: V1.Node.Status.Role? = nil, connected: Bool? = nil, since: Timestamp? = nil, version: String? = nil, protocol: Int64? = nil, address: String? = nil, addresses: [String]? = nil, key: String? = nil, epoch: Int64? = nil, arrivalRevision: Int64? = nil, awaitsRecovery: Bool? = nil, refusal: String? = nil, diskPressure: String? = nil, memoryPressure: String? = nil, overlay: V1.Node.Status.Overlay? = nil, capacity: V1.NodeAmounts? = nil, allocated: V1.NodeAmounts? = nil, kinds: [String]? = nil, onlyReplicas: Bool? = nil, labels: V1.Labels? = nil, taints: [V1.Node.Status.Taint]? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -96,6 +96,8 @@ extension V1 {
         object.add("awaitsRecovery", awaitsRecovery)
         object.add("refusal", refusal)
         object.add("diskPressure", diskPressure)
+        object.add("memoryPressure", memoryPressure)
+        object.add("overlay", overlay)
         object.add("capacity", capacity)
         object.add("allocated", allocated)
         object.add("kinds", kinds)
@@ -103,7 +105,7 @@ extension V1 {
         object.add("labels", labels)
         object.add("taints", taints)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, role, connected, since, version, `protocol`, address, addresses, key, epoch, arrivalRevision, awaitsRecovery, refusal, diskPressure, capacity, allocated, kinds, onlyReplicas, labels, taints }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, role, connected, since, version, `protocol`, address, addresses, key, epoch, arrivalRevision, awaitsRecovery, refusal, diskPressure, memoryPressure, overlay, capacity, allocated, kinds, onlyReplicas, labels, taints }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -140,6 +142,9 @@ extension V1 {
       /// Why the node is not connected
       public var refusal: String? { get { object.value("refusal") } set { object.set("refusal", newValue) } }
       public var diskPressure: String? { get { object.value("diskPressure") } set { object.set("diskPressure", newValue) } }
+      public var memoryPressure: String? { get { object.value("memoryPressure") } set { object.set("memoryPressure", newValue) } }
+      /// The node's part in networks that span nodes
+      public var overlay: V1.Node.Status.Overlay? { get { object.value("overlay") } set { object.set("overlay", newValue) } }
       public var capacity: V1.NodeAmounts? { get { object.value("capacity") } set { object.set("capacity", newValue) } }
       public var allocated: V1.NodeAmounts? { get { object.value("allocated") } set { object.set("allocated", newValue) } }
       /// Kinds that the node can run
@@ -169,6 +174,29 @@ extension V1 {
         case follower = "follower"
         case worker = "worker"
         case kubernetes = "kubernetes"
+      }
+      public struct Overlay: Fields {
+        public var object: JSONObject
+        public init(object: JSONObject) { self.object = object }
+        public init(range: String? = nil, publicKey: String? = nil, port: Int64? = nil, peers: [String]? = nil, message: String? = nil) {
+          object = [:]
+          object.add("range", range)
+          object.add("publicKey", publicKey)
+          object.add("port", port)
+          object.add("peers", peers)
+          object.add("message", message)
+        }
+        public enum Field: String, CaseIterable, Sendable { case range, publicKey, port, peers, message }
+        /// Where the members of networks on this node have their addresses
+        public var range: String? { get { object.value("range") } set { object.set("range", newValue) } }
+        /// Of WireGuard
+        public var publicKey: String? { get { object.value("publicKey") } set { object.set("publicKey", newValue) } }
+        /// UDP port of WireGuard
+        public var port: Int64 { get { object.value("port", or: 0) } set { object.set("port", newValue) } }
+        /// Nodes to which its tunnel works
+        public var peers: [String] { get { object.value("peers", or: nil) } set { object.set("peers", newValue) } }
+        /// Why it has no tunnel
+        public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       }
       public struct Taint: Fields {
         public var object: JSONObject

@@ -29,11 +29,18 @@ extension Cell {
       guard life == .running, context.networks.state.withLock({ $0.members[id] != nil }) else { return }
       do throws(NodeError) { try alignNetwork() } catch {
         noteNetwork("cannot apply a network change to the cell, retrying: \(error)")
-        loop.schedule(after: .seconds(1)) { [weak self] in Task { await self?.handle(.networkChanged) } }
+        if !exchange(&isTryingNetwork, with: true) {
+          loop.schedule(after: .seconds(1)) { [weak self] in Task { await self?.retryNetwork() } }
+        }
       }
       // Its addresses may be new.
       events.send(.cellChanged(id))
     }
+  }
+
+  private func retryNetwork() {
+    isTryingNetwork = false
+    handle(.networkChanged)
   }
 
   /// Reconnects a cell after a restart of the daemon. If that fails, its processes keep running without a network.

@@ -36,7 +36,7 @@ extension CellNetworks {
     if cell.hosts.values.contains(.gateway), !cell.keys.contains(where: { state.declared[$0] != nil }) {
       throw .invalid(field: "network.hosts", message: "gateway needs a declared Network")
     }
-    let routed = existing.first { $0.bridge == nil }
+    let routed = existing.first { $0.bridge == nil && suits($0, in: cell.keys.first, state) }
     if cell.memberships.isEmpty { return [Place(attachment: routed)] }
     var places: [Place] = []
     for (key, membership) in zip(cell.keys, cell.memberships) {
@@ -81,8 +81,9 @@ extension CellNetworks {
     func isFree(_ address: IPNetwork) -> Bool { !isTaken(address) && !state.claimed.contains(address) }
     let vacated = state.groups[network.definition.key]?.vacated ?? [:]
     let slot = request.slot?.name
-    let inherited = (slot.flatMap { vacated[$0] }?.addresses ?? []).filter(isFree)
-    let reserved = Set(vacated.values.flatMap(\.addresses))
+    let leased = state.leases[Self.lease(request.network.cell, in: network.definition.key)].map { [$0] } ?? []
+    let inherited = (leased + (slot.flatMap { vacated[$0] }?.addresses ?? [])).filter(isFree)
+    let reserved = Set(vacated.values.flatMap(\.addresses)).union(state.leases.values)
     let name = slot ?? request.network.cell
     let addresses = network.ranges.compactMap { range -> IPNetwork? in
       if let address = (membership.addresses + inherited).first(where: range.contains) { return address }
@@ -139,6 +140,7 @@ extension CellNetworks {
       let ranges = rules(state).networks[number]?.ranges ?? []
       state.claimed = state.claimed.filter { address in !ranges.contains { $0.contains(address) } }
       state.bridges[number] = nil
+      state.retired[number] = nil
       state.isStale = true
       // During adoption it may have members that are not known yet.
       if state.found == nil { try? NetworkLinks().remove(rules(state).bridge(number)) }

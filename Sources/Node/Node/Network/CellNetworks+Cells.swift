@@ -46,6 +46,7 @@ extension CellNetworks {
     let surroundings = try look(&state)
     let old = state.members[id]
     let existing = old?.rules.attachments ?? state.found?[id] ?? []
+    for key in network.keys { try span(key, &state) }
     claimAddresses(of: network, &state)
     let places = try places(for: request, existing: existing, state)
     if places.contains(where: { $0.network == nil }) { try checkPools(surroundings) }
@@ -72,12 +73,14 @@ extension CellNetworks {
     state.members[id] = member
     releaseBridges(&state)
     let rules = self.rules(state)
-    let isSame = before?.adding == rules.adding(member.rules)
+    let isSame =
+      before?.adding == rules.adding(member.rules) && (old?.rules.network == network || !isSpread(network, state))
     if state.found == nil, state.isStale || !isSame {
       var commands = before?.removing ?? ""
       if let group = member.rules.group, let key = network.keys.first, state.groups[key]?.routedCount == 1 {
         commands += rules.adding(group: group)
       }
+      state.hasRemoteChanges = true
       try update(&state, commands + rules.adding(present(member)) + (state.direct[id] == nil ? "" : directRules(state)))
     }
     if let failure { throw failure }
@@ -117,8 +120,11 @@ extension CellNetworks {
         attachment = existing
         member.rules.attachments.removeAll { $0.link == existing.link }
       } else if place.network == nil {
-        let former = reclaimLink(of: request.slot, in: place.key, state, links)
-        attachment = try makeLink(&state, request.id, preferring: former, links, namespace, surroundings)
+        let leased = place.key.flatMap { state.leases[Self.lease(request.network.cell, in: $0)] }
+        let former =
+          leased.flatMap { state.overlay?.number(of: $0) } ?? reclaimLink(of: request.slot, in: place.key, state, links)
+        attachment = try makeLink(
+          &state, request.id, isMember: place.key != nil, preferring: former, links, namespace, surroundings)
       } else {
         let used = member.rules.attachments.map(\.interface)
         let interface = position == 0 ? 0 : (1...places.count).first { !used.contains($0) } ?? position
@@ -135,7 +141,11 @@ extension CellNetworks {
           port: attachment, in: network, bridge: rules(state).bridge(network.number), links, inside,
           namespace: namespace, isJail: request.isJail)
       } else {
-        try configure(routed: &attachment, links, inside, hasIPv6: surroundings.hasIPv6, isJail: request.isJail)
+        try configure(routed: &attachment, state, links, inside, hasIPv6: surroundings.hasIPv6, isJail: request.isJail)
+      }
+      // Its last holder may have been another owner's, with connections that another node keeps alive.
+      if place.attachment == nil {
+        state.usedAddresses.formUnion(attachment.addresses.filter { state.overlay?.range.contains($0) == true })
       }
       try Self.forgetConnections(of: attachment.addresses, among: &state.usedAddresses)
       let shared = place.network?.definition.bandwidth ?? Bandwidth()
@@ -144,6 +154,7 @@ extension CellNetworks {
     let hasIPv6 = member.rules.addresses.contains(where: \.isIPv6)
     state.forwarding.add(try Forwarding.begin(surroundings.uplinks, hasIPv6: hasIPv6))
     try setDefaultRoutes(member.rules.attachments, rules(state), inside)
+    if let overlay = state.overlay { try setRoute(to: overlay, member.rules.attachments, rules(state), inside) }
   }
 
   private func startResolver(_ request: Request, _ namespace: Int32, _ state: inout State) throws {
@@ -163,15 +174,14 @@ extension CellNetworks {
         state.nextGroup += 1
         state.groups[key] = Group(number: state.nextGroup)
       }
-      state.groups[key]?.members.insert(id)
-      for name in member.rules.names(membership) { state.groups[key]?.names[name, default: []].insert(id) }
-      for name in member.rules.replicaNames { state.groups[key]?.replicaNames[name, default: []].insert(id) }
+      state.groups[key]?.add(id, member.rules, membership)
       if let slot = member.rules.slot { state.groups[key]?.vacated[slot.name] = nil }
       if member.rules.attachments.contains(where: { $0.network == key && $0.bridge == nil }) {
         member.rules.group = state.groups[key]?.number
         state.groups[key]?.routedCount += 1
       }
       state.source?.membersChanged(key)
+      state.follower?()
     }
   }
 
@@ -195,6 +205,7 @@ extension CellNetworks {
       }
       if !group.members.isEmpty { state.groups[key] = group }
       state.source?.membersChanged(key)
+      state.follower?()
     }
     return rules(state).removing(member.rules, isLast: isLast)
   }
@@ -223,6 +234,7 @@ extension CellNetworks {
       guard let member = state.members.removeValue(forKey: id) else { return }
       member.resolver?.close()
       let leaving = leave(&state, id, member) + (state.direct[id] == nil ? "" : directRules(state))
+      state.hasRemoteChanges = true
       for attachment in member.rules.attachments { detach(attachment, of: id, &state, removesLink: removesLink) }
       vacate(member.rules, &state)
       releaseBridges(&state)

@@ -59,7 +59,7 @@ public struct DeclaredNetworks: Sendable {
       do throws(NodeError) {
         state.declared[key] = try place(definition, pool, state)
         if let old, state.bridges[old.number] != nil { try networks.rebuild(&state) }
-        try store(state)
+        try networks.store(state)
       } catch {
         state.declared[key] = old
         if old == nil { state.refused[key] = "\(error)" } else if state.hasTable { try? networks.rebuild(&state) }
@@ -79,18 +79,11 @@ public struct DeclaredNetworks: Sendable {
       guard let network = state.declared[key] else { return true }
       if state.bridges[network.number] != nil { return false }
       state.declared[key] = nil
-      do throws(NodeError) { try store(state) } catch {
+      do throws(NodeError) { try networks.store(state) } catch {
         state.declared[key] = network
         throw error
       }
       return true
-    }
-  }
-
-  private func store(_ state: CellNetworks.State) throws(NodeError) {
-    let all = JSON.array(state.declared.values.sorted { $0.number < $1.number }.map(\.json))
-    do throws(SystemError) { try Files.replace(networks.file, with: all.bytes(.compact), durable: true) } catch {
-      throw NodeError(error, step: "network")
     }
   }
 
@@ -100,7 +93,13 @@ public struct DeclaredNetworks: Sendable {
   {
     try CellNetworks.checkSupport("the Network")
     let old = state.declared[definition.key]
-    if var old, old.suits(definition) {
+    // One that no longer spans nodes gets a larger range, unless that would disturb members.
+    let isTooSmall =
+      !definition.spans
+      && old.map {
+        $0.ranges[0].length > DeclaredNetwork.chosenLength && state.overlay?.pool.contains($0.ranges[0]) == true
+      } == true
+    if var old, old.suits(definition), !isTooSmall || state.bridges[old.number] != nil {
       old.definition = definition
       return old
     }
@@ -116,6 +115,7 @@ public struct DeclaredNetworks: Sendable {
     let surroundings: Surroundings
     do throws(SystemError) { surroundings = try Surroundings.look() } catch { throw NodeError(error, step: "network") }
     var taken = networks.occupied(surroundings)
+    if let pool = state.overlay?.pool { taken.append((pool, "\(pool), the cluster's pool")) }
     for other in state.declared.values where other.number != old?.number {
       let key = other.definition.key
       taken += other.ranges.map { ($0, isOwn(key) ? "\($0) of network \(key.name)" : "a network of another owner") }
@@ -138,9 +138,8 @@ public struct DeclaredNetworks: Sendable {
       }
       ranges.append(range)
     }
-    let numbers = Set(state.declared.values.map(\.number))
-    let free = (1...UInt32(numbers.count + 1)).first { !numbers.contains($0) }
-    return DeclaredNetwork(definition: definition, number: old?.number ?? free ?? 0, ranges: ranges)
+    if definition.spans, let range = networks.freeBridgeRange(state) { ranges[0] = range }
+    return DeclaredNetwork(definition: definition, number: old?.number ?? networks.freeNumber(state), ranges: ranges)
   }
 
   /// fd61:6574:6866::/48
@@ -148,6 +147,19 @@ public struct DeclaredNetworks: Sendable {
 }
 
 extension CellNetworks {
+  func store(_ state: State) throws(NodeError) {
+    let all = JSON.array(state.declared.values.sorted { $0.number < $1.number }.map(\.json))
+    do throws(SystemError) { try Files.replace(file, with: all.bytes(.compact), durable: true) } catch {
+      throw NodeError(error, step: "network")
+    }
+  }
+
+  /// A bridge can outlast its network's number for a moment.
+  func freeNumber(_ state: State) -> UInt32 {
+    let numbers = Set(state.declared.values.map(\.number)).union(state.bridges.keys)
+    return (1...UInt32(numbers.count + 1)).first { !numbers.contains($0) } ?? 0
+  }
+
   /// Addresses that no network of this daemon can have.
   func occupied(_ surroundings: Surroundings) -> [(range: IPNetwork, what: String)] {
     let routes = surroundings.networks + surroundings.bridges.filter { !$0.link.hasPrefix(prefix) }

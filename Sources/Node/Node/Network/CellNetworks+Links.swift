@@ -10,17 +10,23 @@ extension CellNetworks {
   }
 
   /// Creates a routed link. The offset of its address in the pool, unique on this machine, is in its name.
+  ///
+  /// - Parameter isMember: of a network, which may have members on other nodes.
   func makeLink(
-    _ state: inout State, _ id: String, preferring former: UInt32?, _ links: borrowing NetworkLinks, _ namespace: Int32,
+    _ state: inout State, _ id: String, isMember: Bool, preferring former: UInt32?, _ links: borrowing NetworkLinks,
+    _ namespace: Int32,
     _ surroundings: Surroundings
   ) throws -> Attachment {
-    let bits = min(24, 32 - options.pool.length)
-    var former = former
-    for _ in 0...min(1 << bits, 4096) {
-      if former == nil { state.next = (state.next + 1) & ((1 << UInt32(bits)) - 1) }
-      let number = former.take() ?? state.next
-      // The first address is the gateway; the last one is the broadcast address of the pool.
-      if number < 2 || number == (1 << UInt32(bits)) - 1 { continue }
+    let overlay = isMember ? state.overlay : nil
+    // The first address is the gateway; the last one is the broadcast address of the pool.
+    let numbers = overlay?.routedNumbers ?? 2..<(1 << UInt32(min(24, 32 - options.pool.length))) - 1
+    var former = former.flatMap { numbers.contains($0) ? $0 : nil }
+    let leased = Set(state.leases.values)
+    for _ in 0...min(numbers.count, 4096) {
+      let isNew = former == nil
+      if isNew { state.next &+= 1 }
+      let number = former.take() ?? numbers.lowerBound + state.next % UInt32(numbers.count)
+      if isNew, leased.contains(address(number, state)) { continue }
       do {
         try links.makePair(
           NetworkLinks.End(name: link(number), hardwareAddress: CellNetworks.nodeHardware), alias: id,
@@ -30,9 +36,9 @@ extension CellNetworks {
         // The node may have no IPv6.
         try? Surroundings.set("ipv6/conf/\(link(number))/accept_ra", "0")
         try links.setUp(near)
-        try links.add(routeTo: options.pool.address(number).address, gateway: nil, through: near)
+        try links.add(routeTo: address(number, state).address, gateway: nil, through: near)
         return Attachment(
-          link: link(number), index: near, addresses: [options.pool.address(number)], bandwidth: Bandwidth())
+          link: link(number), index: near, addresses: [address(number, state)], bandwidth: Bandwidth())
       } catch {
         if error.call != "make link" { try? links.remove(link(number)) }
         // The link of an earlier cell is about to disappear, or another daemon uses the address.
@@ -40,16 +46,19 @@ extension CellNetworks {
       }
     }
     throw NodeError.unavailable(
-      feature: "spec.network", reason: "all addresses of \(options.pool) are in use; enlarge network.pool")
+      feature: "spec.network",
+      reason: overlay.map { "all addresses of \($0.routedRange), this node's part of cluster.pool, are in use" }
+        ?? "all addresses of \(options.pool) are in use; enlarge network.pool")
   }
 
   /// Configures both ends of a routed link. Existing addresses and routes stay.
   func configure(
-    routed link: inout Attachment, _ links: borrowing NetworkLinks, _ inside: borrowing NetworkLinks, hasIPv6: Bool,
+    routed link: inout Attachment, _ state: State, _ links: borrowing NetworkLinks, _ inside: borrowing NetworkLinks,
+    hasIPv6: Bool,
     isJail: Bool
   ) throws(SystemError) {
     let number = UInt32(link.link.dropFirst(prefix.count), radix: 16) ?? 0
-    link.addresses = [options.pool.address(number)] + (hasIPv6 ? [options.pool6.address(number)] : [])
+    link.addresses = [address(number, state)] + (hasIPv6 ? [options.pool6.address(number)] : [])
     try Surroundings.set("ipv4/conf/\(link.link)/forwarding", "1")
     try links.setUp(link.index)
     let far = try inside.index(of: "eth0")
@@ -84,6 +93,21 @@ extension CellNetworks {
         through: inside.index(of: "eth\(chosen.interface)"))
     }
   }
+
+  /// The default route may go through a network that other nodes cannot answer.
+  func setRoute(
+    to overlay: Overlay, _ attachments: [Attachment], _ rules: FilterRules, _ inside: borrowing NetworkLinks
+  )
+    throws(SystemError)
+  {
+    guard attachments.count > 1,
+      let link = attachments.first(where: { $0.addresses.contains(where: overlay.range.contains) })
+    else { return }
+    try inside.route(
+      to: overlay.pool.address, length: overlay.pool.length,
+      gateway: gateway(for: overlay.pool, in: rules.network(of: link)),
+      through: inside.index(of: "eth\(link.interface)"))
+  }
 }
 
 extension NetworkLinks {
@@ -95,11 +119,13 @@ extension NetworkLinks {
   }
 
   /// Adds a route unless it exists.
-  func route(to destination: [UInt8]?, gateway: [UInt8]?, through link: UInt32, localSource: [UInt8]? = nil)
+  func route(
+    to destination: [UInt8]?, length: Int? = nil, gateway: [UInt8]?, through link: UInt32, localSource: [UInt8]? = nil
+  )
     throws(SystemError)
   {
     do throws(SystemError) {
-      try add(routeTo: destination, gateway: gateway, through: link, localSource: localSource)
+      try add(routeTo: destination, length: length, gateway: gateway, through: link, localSource: localSource)
     } catch {
       if error.errno != EEXIST { throw error }
     }

@@ -18,6 +18,15 @@ public struct AnnouncedService: Sendable, Equatable {
 
 /// Name resolution for cells.
 extension CellNetworks {
+  /// A member of a network on any node.
+  struct Named {
+    var rules: FilterRules.Member
+    var serves: Bool
+    var services: [AnnouncedService]
+    /// Its node may be down.
+    var isAway = false
+  }
+
   private enum Meaning {
     case records([NameRecord])
     case missing(String)
@@ -39,7 +48,7 @@ extension CellNetworks {
     }
     for find in [cells(named:in:_:), replicas(named:in:_:)] {
       for key in network.keys {
-        let addresses = find(name, key, state).flatMap { state.members[$0]?.rules.addresses(in: key) ?? [] }
+        let addresses = find(name, key, state).flatMap { $0.rules.addresses(in: key) }
         if !addresses.isEmpty { return .records(addresses.map { .address($0) }) }
       }
     }
@@ -54,6 +63,12 @@ extension CellNetworks {
         return .missing("no member has the address \(address)")
       }
       return .records([.name("\(holder.rules.network.hostName).\(key.name)")])
+    }
+    if let address = IPNetwork(reverseName: name),
+      let holder = state.remote.holders[address].flatMap({ state.remote.members[$0]?.rules }),
+      let key = network.keys.first(where: { state.declared[$0] != nil && holder.addresses(in: $0).contains(address) })
+    {
+      return .records([.name("\(holder.network.hostName).\(key.name)")])
     }
     let hasEgress = rules(state).hasEgress(member.rules)
     // These answers open addresses, so they must come from a server that the cell cannot impersonate.
@@ -73,40 +88,60 @@ extension CellNetworks {
     return [name] + (hasSuffix ? [String(name.dropLast(suffix.count))] : [])
   }
 
-  /// Single replicas, ready or not. Compose's `my_shop-web.api-1` is the slot `my-shop-web-api-1`.
-  private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [String] {
-    let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
-    let cells = Set(names.flatMap { state.groups[key]?.replicaNames[$0] ?? [] })
-    // During a rollout two replicas can have one slot.
-    let ready = cells.filter { state.replicas[$0] != nil }
-    return Array(ready.isEmpty ? cells : ready)
+  /// In a random order, which spreads the clients.
+  private func members(of key: NetworkKey, _ state: State, _ select: (Group) -> [String]) -> [Named] {
+    let near = Set(state.groups[key].map(select) ?? []).compactMap { id in
+      state.members[id].map {
+        Named(rules: $0.rules, serves: state.replicas[id] != nil, services: state.services[id] ?? [])
+      }
+    }
+    let far = Set(state.remote.groups[key].map(select) ?? []).compactMap { state.remote.members[$0] }
+    return (near + far.filter { !$0.rules.addresses(in: key).isEmpty }).shuffled()
   }
 
-  /// The members of a network that a name stands for, in a random order, which spreads the clients.
-  private func cells(named name: String, in key: NetworkKey, _ state: State) -> [String] {
+  /// Single replicas, ready or not. Compose's `my_shop-web.api-1` is the slot `my-shop-web-api-1`.
+  private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
+    let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
+    // During a rollout two replicas can have one slot.
+    return members(of: key, state) { group in names.flatMap { group.replicaNames[$0] ?? [] } }
+      .preferring { !$0.isAway }.preferring(\.serves)
+  }
+
+  /// The members of a network that a name stands for.
+  private func cells(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
     let names = spellings(of: name, in: key)
-    let cells = Set(names.flatMap { state.groups[key]?.names[$0] ?? [] }).shuffled()
-    let own = cells.filter { names.contains(state.members[$0]?.rules.network.hostName ?? "") }
-    if !own.isEmpty { return own }
-    let ready = cells.filter { state.replicas[$0] != nil || state.members[$0]?.rules.replicaOf == nil }
+    let cells = members(of: key, state) { group in names.flatMap { group.names[$0] ?? [] } }
+    let own = cells.filter { names.contains($0.rules.network.hostName) }
+    let ready = own.isEmpty ? cells.filter { $0.serves || $0.rules.replicaOf == nil } : own
     // Many programs give up on a name that does not exist, and try again when a connection is refused.
-    return ready.isEmpty && state.declared[key] != nil ? cells : ready
+    return (ready.isEmpty && state.declared[key] != nil ? cells : ready).preferring { !$0.isAway }
   }
 
   /// - Parameter name: what it is a replica of; nil while it does not serve.
   func announce(replica cell: String, of name: String?) {
-    state.withLock { $0.replicas[cell] = name.map(CellNetwork.hostName) }
+    state.withLock { state in
+      state.replicas[cell] = name.map(CellNetwork.hostName)
+      if state.members[cell] != nil { state.follower?() }
+    }
   }
 
-  /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782), in a random order, which spreads the clients.
+  func announce(_ services: [AnnouncedService], of cell: String) {
+    state.withLock { state in
+      state.services[cell] = services.isEmpty ? nil : services
+      if state.members[cell] != nil { state.follower?() }
+    }
+  }
+
+  /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782).
   private func records(ofService name: String, in key: NetworkKey, _ state: State) -> [NameRecord] {
-    (state.groups[key]?.members ?? []).shuffled().flatMap { cell -> [NameRecord] in
-      let service = state.services[cell]?.first {
-        name == "\($0.name).service" || name == "_\($0.name)._\($0.transport.rawValue).service"
-      }
-      guard let service, let rules = state.members[cell]?.rules else { return [] }
-      return rules.addresses(in: key).map { .address($0) } + [
-        .service(port: service.port, host: rules.network.hostName)
+    func isAsked(_ service: AnnouncedService) -> Bool {
+      name == "\(service.name).service" || name == "_\(service.name)._\(service.transport.rawValue).service"
+    }
+    let cells = members(of: key, state) { Array($0.members) }.filter { $0.services.contains(where: isAsked) }
+    return cells.preferring { !$0.isAway }.flatMap { cell -> [NameRecord] in
+      let port = cell.services.first(where: isAsked)?.port ?? 0
+      return cell.rules.addresses(in: key).map { .address($0) } + [
+        .service(port: port, host: cell.rules.network.hostName)
       ]
     }
   }
@@ -171,8 +206,8 @@ extension CellNetworks {
 
   /// Whether an address is one of the node's own, or one that its cells can have.
   func isInside(_ address: IPNetwork) -> Bool {
-    let ranges = state.withLock { $0.declared.values.flatMap(\.ranges) }
-    return (ranges + [options.pool, options.pool6]).contains { $0.contains(address) } || address.isOwn
+    let ranges = state.withLock { $0.declared.values.flatMap(\.ranges) + pools($0) }
+    return ranges.contains { $0.contains(address) } || address.isOwn
   }
 
   /// Allows connections to the addresses of a name before the cell receives the answer.
@@ -201,5 +236,12 @@ extension CellNetworks {
       }
       if !commands.isEmpty { try? update(&state, commands) }
     }
+  }
+}
+
+extension [CellNetworks.Named] {
+  /// All, if none is preferred.
+  fileprivate func preferring(_ isPreferred: (Element) -> Bool) -> Self {
+    contains(where: isPreferred) ? filter(isPreferred) : self
   }
 }

@@ -33,6 +33,12 @@ final class CellNetworks: Sendable {
     var vacated: [String: Attachment] = [:]
     /// The members that are not on a bridge.
     var routedCount = 0
+
+    mutating func add(_ id: String, _ member: FilterRules.Member, _ membership: CellNetwork.Membership) {
+      members.insert(id)
+      for name in member.names(membership) { names[name, default: []].insert(id) }
+      for name in member.replicaNames { replicaNames[name, default: []].insert(id) }
+    }
   }
 
   enum Event {
@@ -54,6 +60,18 @@ final class CellNetworks: Sendable {
     var members: [String: Member] = [:]
     var groups: [NetworkKey: Group] = [:]
     var declared: [NetworkKey: DeclaredNetwork]
+    /// `nil` unless the node has a range in a cluster.
+    var overlay: Overlay?
+    var remote: RemoteMembers
+    /// The rules about them must be compared with ``remoteRules``, those in effect.
+    var hasRemoteChanges = false
+    var remoteRules = ""
+    /// See ``DeclaredNetworks/keepAddresses(isTold:)``.
+    var leases: [String: IPNetwork] = [:]
+    /// Networks that have got another range, by the numbers of their old bridges, while those have members.
+    var retired: [UInt32: DeclaredNetwork] = [:]
+    /// Told when what other nodes know of the members may have changed.
+    var follower: (@Sendable () -> Void)?
     /// Why networks could not be declared.
     var refused: [NetworkKey: String] = [:]
     var source: (any NetworkSource)?
@@ -95,6 +113,7 @@ final class CellNetworks: Sendable {
 
   let options: NetworkOptions
   let prefix: String
+  let tunnel: String
   private let table: String
   /// Where the declared networks are stored.
   let file: String
@@ -108,16 +127,24 @@ final class CellNetworks: Sendable {
     let tag = instance == "main" ? "main" : String(0x100_0000 | hash >> 8, radix: 16).dropFirst().description
     prefix = "ae\(tag)-"
     table = "aether_\(tag)"
+    tunnel = Self.tunnelPrefix + tag
+    let overlay = Self.kept("overlay", beside: file).flatMap(Overlay.init(json:))
+    let leases = Self.kept("addresses", beside: file).texts.compactMapValues { IPNetwork(address: $0) }
     // Daemons that share a pool start at different offsets; the kernel's routes resolve collisions.
-    state = Mutex(State(declared: Self.storedNetworks(file), next: hash))
+    state = Mutex(
+      State(
+        declared: Self.storedNetworks(file), overlay: overlay, remote: RemoteMembers(overlay), leases: leases,
+        next: hash))
   }
 
   func rules(_ state: State) -> FilterRules {
     let raised = state.declared.values.lazy.filter { [bridges = state.bridges] in bridges[$0.number] != nil }
     return FilterRules(
-      table: table, prefix: prefix, pools: [options.pool, options.pool6], allowed: options.allowed,
-      networks: Dictionary(raised.map { ($0.number, $0) }) { $1 })
+      table: table, prefix: prefix, tunnel: tunnel, pools: pools(state), allowed: options.allowed,
+      networks: state.retired.merging(raised.map { ($0.number, $0) }) { $1 })
   }
+
+  func pools(_ state: State) -> [IPNetwork] { [options.pool, options.pool6] + (state.overlay.map { [$0.pool] } ?? []) }
 
   static var seconds: Int { Int(MonotonicInstant.now.nanoseconds / 1_000_000_000) }
 
@@ -137,8 +164,8 @@ final class CellNetworks: Sendable {
       state.foundKnown = (known ?? [:]).mapValues { $0.mapValues { $0 + now } }
       for link in links where link.name.hasPrefix(prefix) {
         if let number = UInt32(link.name.dropFirst(prefix.count), radix: 16) {
-          state.found?[link.alias.isEmpty ? link.name : link.alias, default: []].insert(
-            Attachment(link: link.name, index: link.index, addresses: [options.pool.address(number)]), at: 0)
+          let found = Attachment(link: link.name, index: link.index, addresses: [address(number, state)])
+          state.found?[link.alias.isEmpty ? link.name : link.alias, default: []].insert(found, at: 0)
         } else if let (cell, port) = Attachment.port(link.name, index: link.index, alias: link.alias) {
           state.found?[cell, default: []].insert(port, at: 0)
           for address in port.addresses { state.holders[address] = cell }
@@ -147,7 +174,7 @@ final class CellNetworks: Sendable {
       // It outlives the links when their cells end while no daemon runs.
       state.hasBridgeTable = hasBridgeTable
       // The rules were removed in the meantime: until the cells are known, all their traffic is blocked.
-      if !state.hasTable, state.found?.isEmpty == false { try? rebuild(&state) }
+      if !state.hasTable, state.found?.isEmpty == false || hasTunnel { try? rebuild(&state) }
     }
   }
 
@@ -180,11 +207,15 @@ final class CellNetworks: Sendable {
     guard geteuid() == 0 else { return }
     // The links of cells that have just ended disappear by themselves, but later.
     removeLinks(except: [])
+    try? Forwarding.endWhenUnused()
+    state.forwarding = .init()
+    if hasTunnel {
+      try? rebuild(&state)
+      return
+    }
     if state.hasBridgeTable { try? PacketFilter.apply(rules(state).withoutBridgeTable) }
     if state.hasTable { try? PacketFilter.apply("delete table inet \(table)\n") }
     (state.hasTable, state.hasBridgeTable, state.pending) = (false, false, "")
-    try? Forwarding.endWhenUnused()
-    state.forwarding = .init()
   }
 
   /// Elements of the name sets in the output of nft, with their remaining seconds.
@@ -210,7 +241,9 @@ final class CellNetworks: Sendable {
     for group in state.groups.values where group.routedCount > 0 { text += rules.adding(group: group.number) }
     for member in state.members.values { text += rules.adding(present(member)) }
     if !state.direct.isEmpty { text += directRules(state) }
-    text += rules.opening(state.published)
+    state.remoteRules = overlayRules(state)
+    state.hasRemoteChanges = false
+    text += rules.opening(state.published) + state.remoteRules
     if state.forwarding != .init() { text += Forwarding.rules(state.forwarding) }
     (state.pending, state.isStale) = ("", true)
     do throws(SystemError) { try PacketFilter.apply(text) } catch { throw NodeError(error, step: "network") }
@@ -219,6 +252,14 @@ final class CellNetworks: Sendable {
 
   /// Brings the tables to `state`, by these commands if that is possible: someone else may have changed them.
   func update(_ state: inout State, _ commands: String) throws(NodeError) {
+    var commands = commands
+    if exchange(&state.hasRemoteChanges, with: false), case let remote = overlayRules(state),
+      remote != state.remoteRules
+    {
+      commands += remote
+      state.remoteRules = remote
+    }
+    if commands.isEmpty, state.pending.isEmpty, !state.isStale { return }
     // During adoption a rebuild would leave out the cells that are not known yet.
     if (state.isStale && state.found == nil) || (try? PacketFilter.apply(state.pending + commands)) == nil {
       try rebuild(&state)
@@ -246,6 +287,7 @@ final class CellNetworks: Sendable {
       for member in state.members.values { member.resolver?.close() }
       // The rules of cells that have left stay until the next daemon starts.
       (state.members, state.source) = ([:], nil)
+      state.follower = nil
       defer { state.loop = nil }
       return state.loop.map { [$0] } ?? []
     }
@@ -295,13 +337,15 @@ final class CellNetworks: Sendable {
   /// Firewalls often start by flushing all rules, including ours: those of the cells are restored immediately.
   private func lookAtRules() {
     state.withLock { state in
-      if state.members.isEmpty { state.advice = nil }
-      guard state.found == nil, !state.members.isEmpty, let all = try? PacketFilter.everything() else { return }
+      let isInUse = !state.members.isEmpty || hasTunnel
+      if !isInUse { state.advice = nil }
+      guard state.found == nil, isInUse, let all = try? PacketFilter.everything() else { return }
       var tables = ["inet \(table)"] + (state.hasBridgeTable ? ["bridge \(table)"] : [])
       if state.forwarding != .init() { tables.append("inet \(Forwarding.table)") }
       if !tables.allSatisfy({ all.contains("table \($0) {") }) {
         do { try rebuild(&state) } catch {
           // Without rules a cell could reach every address.
+          try? NetworkLinks().remove(tunnel)
           for member in state.members.values {
             for attachment in member.rules.attachments { try? NetworkLinks().remove(attachment.link) }
             member.onEvent(
@@ -312,7 +356,7 @@ final class CellNetworks: Sendable {
           return
         }
       }
-      let advice = ForeignFilter.advice(all, pools: [options.pool, options.pool6])
+      let advice = ForeignFilter.advice(all, pools: pools(state))
       if state.advice == .some(advice) { return }
       state.advice = .some(advice)
       for (id, member) in state.members where isForwarded(id, state) { member.onEvent(.advice(advice)) }
@@ -325,12 +369,13 @@ final class CellNetworks: Sendable {
     if rules(state).hasEgress(member) || state.direct[id] != nil { return true }
     guard !member.network.keys.isEmpty else { return false }
     // Docker loads the module that sends bridged packets there, too.
-    return member.group != nil || Surroundings.get("bridge/bridge-nf-call-iptables") == "1"
+    return member.group != nil || isSpread(member.network, state)
+      || Surroundings.get("bridge/bridge-nf-call-iptables") == "1"
   }
 
   func advice(_ state: inout State) -> String? {
     if let known = state.advice { return known }
-    let advice = ForeignFilter.advice((try? PacketFilter.everything()) ?? "", pools: [options.pool, options.pool6])
+    let advice = ForeignFilter.advice((try? PacketFilter.everything()) ?? "", pools: pools(state))
     state.advice = .some(advice)
     return advice
   }

@@ -17,7 +17,8 @@ final class CellResolver: @unchecked Sendable {
   private static let connectionsMax = 32
   private static let connectionTime = Duration.seconds(30)
 
-  /// nftables rules for the network namespace of the cell. They match only what its own processes send.
+  /// nftables rules for the network namespace of the cell. They match only what its own processes send. While no daemon listens,
+  /// queries are not refused, so that clients ask again and outlast its restart.
   static let redirection = """
     table ip aether
     delete table ip aether
@@ -28,6 +29,10 @@ final class CellResolver: @unchecked Sendable {
         ip daddr 127.0.0.53 tcp dport 53 dnat to 127.0.0.53:30053
         ip daddr 127.0.0.11 udp dport 53 dnat to 127.0.0.53:30053
         ip daddr 127.0.0.11 tcp dport 53 dnat to 127.0.0.53:30053
+      }
+      chain refusals {
+        type filter hook output priority 0; policy accept;
+        ip saddr 127.0.0.53 icmp type destination-unreachable drop
       }
     }
 

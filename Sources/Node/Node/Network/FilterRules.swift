@@ -42,6 +42,8 @@ struct FilterRules {
   let table: String
   /// Prefix of the names of all links.
   let prefix: String
+  /// The link to other nodes, which need not exist.
+  let tunnel: String
   let pools: [IPNetwork]
   /// Destinations that the administrator allows for every cell with outside access.
   let allowed: [CellNetwork.Destination]
@@ -72,7 +74,8 @@ struct FilterRules {
       "iifname \"\(prefix)n*\" accept", "iifname . ip saddr @senders4 accept", "iifname . ip6 saddr @senders6 accept",
       "drop", "}",
       // Traffic to the node itself.
-      "chain input { type filter hook input priority -10; policy accept;", "iifname != \(links) accept",
+      "chain input { type filter hook input priority -10; policy accept;", "iifname \"\(tunnel)\" goto tunnelled",
+      "iifname != \(links) accept",
       "ct state established,related accept",
     ]
     lines += both("@outward# jump allowed") + both("@outward# meta pkttype host jump published") + [refusal, "}"]
@@ -81,11 +84,12 @@ struct FilterRules {
     lines += refusals(IPNetwork.private) + ["accept", "}"]
     // Between members the kernel would hold an ICMP error back, since it has just tried to send a redirect.
     lines += ["chain denied {", "meta l4proto tcp reject with tcp reset", refusal, "}"]
+    lines += tunnelChains
     // A network lets the sender in, whose own egress must allow it as well.
     lines += ["chain invited {"] + both("vmap @lists#") + both("@outward# accept") + [refusal, "}"]
     lines += [
       "chain leaving {", "ct state established,related accept", "iifname . oifname @open accept",
-      "ct state invalid drop",
+      "ct state invalid drop", "oifname \"\(tunnel)\" goto abroad",
     ]
     lines += both("vmap @groups#") + ["oifname vmap @networks", "oifname \"\(prefix)n*\" \(refusal)"]
     lines += both("@outward# goto outside") + [refusal, "}"]
@@ -94,8 +98,9 @@ struct FilterRules {
       "chain entering { type nat hook prerouting priority -100; policy accept;", "}",
       "chain local { type nat hook output priority -100; policy accept;", "}",
       "chain forward { type filter hook forward priority -10; policy accept;", "iifname \(links) goto leaving",
+      "iifname \"\(tunnel)\" goto visiting", "oifname \"\(tunnel)\" drop",
       "oifname != \(links) accept", "ct state established,related accept", "jump admitted", "drop", "}",
-      "chain outgoing { type nat hook postrouting priority 100; policy accept;",
+      "chain outgoing { type nat hook postrouting priority 100; policy accept;", "oifname \"\(tunnel)\" accept",
     ]
     lines += pools.map { "\(family($0)) saddr \($0) oifname != \(links) masquerade" }
     return (lines + ["}", "}", ""]).joined(separator: "\n") + networks.values.map { adding($0) }.joined()

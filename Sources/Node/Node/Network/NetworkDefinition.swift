@@ -86,6 +86,13 @@ public struct NetworkDefinition: Sendable, Equatable {
       names: Set((json?["names"]).words.map { CellNetwork.hostName(of: $0) }), labels: (json?["labels"]).texts)
   }
 
+  var spans: Bool { Self.spansNodes(spec) }
+
+  /// Whether its members may be on several nodes.
+  public static func spansNodes(_ spec: JSON) -> Bool {
+    spec["local"] != true && spec["ipv6"] != true && spec["range"] == nil && spec["range6"] == nil
+  }
+
   /// Whether some connections between members are refused.
   var restrictsMembers: Bool { !allowsByDefault || rules.contains { !$0.allows && $0.from.owner == key.owner } }
 }

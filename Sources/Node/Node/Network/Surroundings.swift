@@ -30,7 +30,9 @@ struct Surroundings {
         throw error
       }
       for route in routes {
-        guard let link = all[route.link], link.name != "lo" else { continue }
+        guard let link = all[route.link], link.name != "lo", !link.name.hasPrefix(CellNetworks.tunnelPrefix) else {
+          continue
+        }
         if CellNetworks.isLink(link.name) {
           guard link.name.contains("-n"), !route.destination.isEmpty else { continue }
           found.bridges.append((IPNetwork(route.destination, length: route.length), link.name))

@@ -4,7 +4,7 @@ import System
 
 /// Runs programs of the distribution, such as `mke2fs`.
 public enum SystemProgram {
-  static func path(_ name: String) -> String? {
+  public static func path(_ name: String) -> String? {
     ["/usr/sbin", "/usr/bin", "/sbin", "/bin"].map { "\($0)/\(name)" }.first { access($0, X_OK) == 0 }
   }
 

@@ -7,7 +7,7 @@ import Model
 
 /// Commands that decide which work a node gets.
 enum PlacementCommands {
-  static let all = [cordon, uncordon, drain, label, taint]
+  static let all = [cordon, uncordon, drain, spread, label, taint]
 
   private static let name = Operand("NAME", "node name", completion: .dynamic("kind:nodes"))
 
@@ -17,7 +17,8 @@ enum PlacementCommands {
 
   private static let uncordon = Command(
     "uncordon", "Mark a node as schedulable again, after cordon or drain",
-    discussion: "Workloads that have moved to other nodes do not move back.", operands: [name]
+    discussion: "Workloads that have moved to other nodes do not move back until you run `aether node spread`.",
+    operands: [name]
   ) { arguments in
     try await change(arguments, "uncordoned") { node in
       node.nodeSpec.cordoned = false
@@ -52,6 +53,38 @@ enum PlacementCommands {
       return (node.isObserved && (status.phase == "Drained" || isAway && left == 0), state)
     }
     try Output.write("node \(arguments.operand("NAME") ?? "") drained\n")
+    return 0
+  }
+
+  private static let spread = Command(
+    "spread", "Move replicas from crowded nodes to emptier ones, such as one that is new or back",
+    discussion: """
+      Each replica leaves when its replacement is ready. Replicas that have data or `rollout.surge: 0`,
+      and workloads that are not replicas, stay where they are.
+      """,
+    options: [
+      .flag("dry-run", nil, "Only list the replicas"), .flag("no-wait", nil, "Do not wait until they have left"),
+      .value("timeout", nil, "TIME", "How long to wait", default: "30m"),
+    ]
+  ) { arguments in
+    let client = try APIClient(arguments)
+    let deadline = try Waiting.deadline(arguments)
+    func replicas(isDryRun: Bool) async throws -> [V1.ClusterSpread.Item] {
+      V1.ClusterSpread(try await client.call("POST", "/v1/cluster/spread", body: ["dryRun": .bool(isDryRun)])).items
+    }
+    let items = try await replicas(isDryRun: arguments.flag("dry-run"))
+    var table = Table(["OWNER", "REPLICA", "LEAVES"])
+    for item in items { table.add([item.owner, item.name, item.node].map(Readable.whole)) }
+    try Output.write(items.isEmpty ? "no replica has a better node\n" : table.text)
+    guard !items.isEmpty, !arguments.flag("dry-run"), !arguments.flag("no-wait") else { return 0 }
+    var said = items.count
+    try await Waiting.poll(deadline) {
+      let left = try await replicas(isDryRun: true).count(where: \.leaving)
+      if exchange(&said, with: left) != left, left > 0 { Output.error("\(left) left") }
+      if left > 0 { try await Task.sleep(for: .seconds(1)) }
+      return (left == 0, "\(left) replicas wait for their replacements")
+    }
+    try Output.write("replicas spread\n")
     return 0
   }
 

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import ClusterSchema
 import Gateway
@@ -5,6 +6,7 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
+import Scheduler
 import Store
 
 /// Tokens, joining, leaving and recovery.
@@ -13,6 +15,8 @@ struct ClusterRoutes: Sendable {
   let node: ClusterNode?
   let joining: Joining
   let links: any Links
+  let planes: Planes?
+  let scheduler: Monitor<Scheduler?>
 
   var all: [Route] {
     [
@@ -24,7 +28,7 @@ struct ClusterRoutes: Sendable {
       Route(.get, "/v1/cluster/tokens", listTokens), Route(.post, "/v1/cluster/tokens", createToken),
       Route(.delete, "/v1/cluster/tokens/{name}", revokeToken),
       Route(.post, "/v1/cluster/join", join), Route(.post, "/v1/cluster/leave", leave),
-      Route(.post, "/v1/cluster/recover", recover),
+      Route(.post, "/v1/cluster/recover", recover), Route(.post, "/v1/cluster/spread", spread),
     ]
   }
 
@@ -41,10 +45,15 @@ struct ClusterRoutes: Sendable {
       }
       if request.head.method == .delete, context.parameter("kinds") == NodeKind.definition.plural,
         try context.caller().isAdministrator,
-        try await gateway.present(NodeRecord.key(context.parameter("name")))?.nodeStatus.role == .leader
+        let removed = try await gateway.present(NodeRecord.key(context.parameter("name")))
       {
-        throw APIError(
-          .failedPrecondition, "node \(context.parameter("name")) is the cluster's leader, and cannot be removed")
+        guard removed.nodeStatus.role != .leader else {
+          throw APIError(
+            .failedPrecondition, "node \(removed.metadata.name) is the cluster's leader, and cannot be removed")
+        }
+        do { try await planes?.recordRemoval(of: removed) } catch {
+          throw APIError(.unavailable, "cannot record the removal in etcd: \(error)")
+        }
       }
       return try await next(request, context)
     }
@@ -107,6 +116,17 @@ struct ClusterRoutes: Sendable {
     }
     try await gateway.store.delete(token.resource.key)
     return .json(token.json)
+  }
+
+  @Sendable private func spread(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    _ = try administrator(request, context)
+    var reader = try FieldReader(try await request.document(), path: "")
+    let isDryRun = try reader.optionalBool("dryRun") ?? false
+    try reader.refuseUnknown()
+    guard let scheduler = scheduler.value else {
+      throw APIError(.failedPrecondition, "this daemon is not a control plane; replicas are spread on one")
+    }
+    return .json(try await scheduler.spread(isDryRun: isDryRun).json)
   }
 
   // MARK: After a restore

@@ -1,3 +1,4 @@
+import Async
 import ClusterAPI
 import Control
 import Gateway
@@ -23,6 +24,8 @@ public struct ClusterService: Service, RelayProvider {
   private let forwarding: Forwarding
   /// `nil` unless the store is etcd.
   private let planes: Planes?
+  /// On the leader.
+  private let scheduler = Monitor<Scheduler?>(nil)
 
   public init(_ settings: ClusterSettings, _ context: ServiceContext) async throws {
     if let failure = settings.failure { throw failure }
@@ -58,13 +61,17 @@ public struct ClusterService: Service, RelayProvider {
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {
-    ClusterRoutes(gateway: gateway, node: node, joining: joining, links: links).all + [
-      Route(.get, "/v1/nodes/{name}/metrics") { try await forwarding.metrics($0, $1, gateway) }
-    ]
+    ClusterRoutes(gateway: gateway, node: node, joining: joining, links: links, planes: planes, scheduler: scheduler)
+      .all + [
+        Route(.get, "/v1/nodes/{name}/metrics") { try await forwarding.metrics($0, $1, gateway) }
+      ]
   }
 
   public func intercept(_ route: Route, _ gateway: Gateway) -> Route {
-    let route = ClusterRoutes(gateway: gateway, node: node, joining: joining, links: links).guarding(
+    let route = ClusterRoutes(
+      gateway: gateway, node: node, joining: joining, links: links, planes: planes, scheduler: scheduler
+    )
+    .guarding(
       planes?.publishing(route) ?? route)
     return settings.role == .controlPlane ? forwarding.intercept(route, gateway) : route
   }
@@ -76,14 +83,17 @@ public struct ClusterService: Service, RelayProvider {
 
     let endForwarding = forwarding.serve(gateway, on: group, isControlPlane: settings.role == .controlPlane)
     if settings.role == .worker { Recovery.answer(over: links, gateway) }
+    let spanning = node.spanNetworks(over: forwarding)
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }
     let endElection = await planes?.serve(redial: node.uplink.redial)
     return {
       contentWork.cancel()
+      spanning.cancel()
       await endElection?()
       await endNode()
       await contentWork.value
+      await spanning.value
       endForwarding()
     }
   }
@@ -93,8 +103,16 @@ public struct ClusterService: Service, RelayProvider {
     let scheduler = Scheduler(
       store: gateway.store, controller: gateway.controller, kinds: gateway.kinds,
       leader: context.membership.node ?? "", mover: content.mover)
+    self.scheduler.update { $0 = scheduler }
     await scheduler.run()
   }
 
-  public func stop(endsWork: Bool) async { await planes?.stop() }
+  public func stop(endsWork: Bool) async {
+    if endsWork { node?.overlay?.closeTunnel() }
+    await planes?.stop()
+  }
+
+  public static func endWork(_ settings: ClusterSettings, _ folders: ServiceFolders) {
+    OverlayNode.removeTunnel(state: folders.state)
+  }
 }

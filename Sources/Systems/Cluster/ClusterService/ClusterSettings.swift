@@ -1,9 +1,11 @@
 import Arguments
 import Control
+import Dialer
 import Gateway
 import JSON
 import Model
 import Net
+import Node
 
 /// The section `cluster` of the configuration, and what the daemon's state says about its place in a cluster.
 public struct ClusterSettings: ServiceSettings {
@@ -28,6 +30,10 @@ public struct ClusterSettings: ServiceSettings {
   /// After this much silence a session ends.
   private(set) var timeout = Duration.seconds(10)
   private(set) var certificateLifetime = Duration.seconds(365 * 86_400)
+  /// Only the leader's counts.
+  private(set) var pool = IPNetwork([10, 160, 0, 0], length: 11)
+  /// 0: no tunnel.
+  private(set) var tunnelPort: UInt16 = 7444
   private(set) var planes = PlaneSettings()
 
   // Known after `enter`.
@@ -59,6 +65,19 @@ public struct ClusterSettings: ServiceSettings {
     if reader.optional("kinds") != nil { kinds = try reader.stringArray("kinds") }
     timeout = try duration("timeout", 1...600, "1s to 10m") ?? timeout
     certificateLifetime = try duration("certificateLifetime", 3...31_536_000, "3s to 365d") ?? certificateLifetime
+    if let text = try reader.optionalString("pool") {
+      guard let given = IPNetwork(text), !given.isIPv6, Overlay.poolLengths.contains(given.length), !given.isGuarded
+      else {
+        throw .invalid(reader.path("pool"), "is \"\(text.prefix(80))\"", accepted: "a private IPv4 network, /11 to /14")
+      }
+      pool = given
+    }
+    if let number = try reader.optionalInteger("tunnelPort") {
+      guard let port = UInt16(exactly: number) else {
+        throw .invalid(reader.path("tunnelPort"), "is \(number)", accepted: "1 to 65535, or 0 for no tunnel")
+      }
+      tunnelPort = port
+    }
     try planes.read(&reader)
     try reader.refuseUnknown()
     if join?.hasPrefix("/") == false {
@@ -141,5 +160,6 @@ public struct ClusterSettings: ServiceSettings {
       throw .invalid("cluster.name", "is \"\(name)\", but a node cannot be renamed", accepted: saved.name)
     }
     membership = Membership(node: saved?.name ?? name ?? NodeNames.ofMachine(), isLeader: false)
+    if let saved, saved.isRemoved { throw Removal.refusal(of: saved.name) }
   }
 }

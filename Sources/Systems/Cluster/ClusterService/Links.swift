@@ -11,6 +11,9 @@ protocol Links: Sendable {
   func open<Value: Sendable>(
     _ purpose: String, _ request: JSON, to peer: Peer, _ body: @Sendable (any Tunnel) async throws -> Value
   ) async throws -> Value
+  func isConnected(to peer: Peer) -> Bool
+  func untilConnected(to peer: Peer) async throws
+  func untilRemoved() async throws
   /// Before links are started. The stream ends when the handler does.
   func handle(_ purpose: String, _ handler: @escaping Handler)
 }

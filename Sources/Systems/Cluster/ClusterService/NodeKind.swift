@@ -16,6 +16,7 @@ enum NodeKind {
         PrinterColumn("CPU", "status.allocated.cpu", .cpu), PrinterColumn("MEMORY", "status.allocated.memory", .bytes),
         PrinterColumn("VERSION", "status.version"), PrinterColumn("AGE", "metadata.createdAt", .age),
         PrinterColumn("ADDRESS", "status.address", isWide: true),
+        PrinterColumn("TUNNELS", "status.overlay.peers", .list, isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
       ], validate: validate)
     definition.fixedOwner = NodeRecord.owner

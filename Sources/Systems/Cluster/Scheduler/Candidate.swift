@@ -18,7 +18,11 @@ struct Candidate: Sendable {
     var isDraining: Bool
     var isRemoved: Bool
     var awaitsRecovery: Bool
-    var diskPressure: String?
+    /// What it is too short of for new workloads, and how much it has.
+    var shortage: String?
+    var shortageDetail: String?
+    var canTunnel: Bool
+    var peers: Set<String>
     /// `nil`: it is connected.
     var awaySince: Timestamp?
 
@@ -27,7 +31,10 @@ struct Candidate: Sendable {
       limitsProcessorTime = node.resource.nodeSpec.capacity?.cpu != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
       awaitsRecovery = node.awaitsRecovery
-      diskPressure = node.diskPressure
+      shortage = node.shortage?.what
+      shortageDetail = node.shortage?.detail
+      canTunnel = node.resource.nodeStatus.overlay?.publicKey != nil
+      peers = Set(node.peers)
       (isRemoved, awaySince) = (node.resource.isDeleting, node.isConnected ? nil : node.since)
     }
   }
@@ -75,8 +82,8 @@ struct Candidate: Sendable {
     let coming = group.members.filter { $0.node != name }
     // What belongs to work that is here already is not new to the node.
     if coming.count == group.members.count {
-      if offer.isCordoned { return "cordoned" }
-      if offer.diskPressure != nil { return "low on disk space" }
+      if offer.isCordoned, group.members.first?.onlyNode == nil || offer.awaitsRecovery { return "cordoned" }
+      if let shortage = offer.shortage { return shortage }
       if let taint = untolerated(.noSchedule, by: group) { return "taint \(taint.key)" }
     }
     for member in coming {
@@ -98,8 +105,7 @@ struct Candidate: Sendable {
 
   func untolerated(_ effect: NodeRecord.Taint.Effect, by group: Group) -> NodeRecord.Taint? {
     offer?.taints.first { taint in
-      let accepted = ["*", taint.key, "\(taint.key)=\(taint.value ?? "")"]
-      return taint.effect == effect && !group.placements.contains { $0.tolerations.contains(where: accepted.contains) }
+      taint.effect == effect && !group.placements.contains { $0.tolerates(taint.key, value: taint.value) }
     }
   }
 

@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Model
 
 /// Resources that must be on one node: each is inside another one of them, or tied to one.
@@ -11,6 +12,8 @@ struct Group: Sendable {
   var movesOnLoss: Bool
   /// The sets that it is spread among, each with the label that tells domains apart.
   var spreads: [(set: ResourceKey, label: String?)]
+  /// It has all members of its networks, also of those that may span nodes.
+  var isWhole = false
 
   var keys: [ResourceKey] { members.map(\.key) }
   var moveAfter: Duration { placements.map(\.moveAfter).max() ?? Placement.moveAfterDefault }
@@ -29,22 +32,57 @@ struct Inventory: Sendable {
   private var waiting: Set<ResourceKey> = []
   /// For each set that is spread, the number of its members on each node.
   private var spread: [ResourceKey: [String: Int]] = [:]
+  /// Pods and deployments that replace a replica that is leaving.
+  private var replacing: Set<ResourceKey> = []
+  /// Those that exist, and are not being deleted.
+  private var makers: Set<ResourceKey> = []
+  private var spans = Spans()
 
   init(_ kinds: KindRegistry) { self.kinds = kinds }
 
   mutating func set(_ workload: Workload?, for key: ResourceKey) {
-    if let old = workloads[key] { count(old, -1) }
+    let old = workloads[key]
+    if let old { count(old, -1) }
     workloads[key] = workload
     if let workload { count(workload, 1) }
+    if let workload, old?.uid == workload.uid, old?.networks != workload.networks { spans.noteJoin(of: workload) }
+    spans.forgetMended()
   }
 
   mutating func set(_ offer: Candidate.Offer?, ofNode name: String) {
     nodes[name, default: Candidate(name: name)].offer = offer
+    spans.peers[name] = offer?.peers.isEmpty == false ? offer?.peers : nil
+    if offer?.canTunnel == false { spans.isolated.insert(name) } else { spans.isolated.remove(name) }
     if offer == nil, nodes[name]?.residents.isEmpty == true { nodes[name] = nil }
   }
 
+  /// Takes a resource that runs on no node, such as a network or a pod.
+  ///
+  /// - Returns: what it affects.
+  mutating func take(_ resource: Resource, isRemoved: Bool) -> Set<ResourceKey> {
+    let key = resource.key
+    // The gateway has validated it.
+    let placement = isRemoved ? nil : try? resource.metadata.placement()
+    var affected = set(placement, ofMaker: key, isDeleting: resource.isDeleting)
+    if isRemoved || resource.isDeleting ? makers.remove(key) != nil : makers.insert(key).inserted {
+      affected.formUnion(made[key] ?? [])
+    }
+    let replaces =
+      !isRemoved && placement?.onNodeLoss != .wait && !resource.isDeleting
+      && kinds[key.kind]?.replacesReplicas(resource) == true
+    if replaces != replacing.contains(key) {
+      replacing.formSymmetricDifference([key])
+      affected.formUnion(made[key] ?? [])
+    }
+    if (!isRemoved && kinds[key.kind]?.keepsUsersTogether?(resource) == true) != spans.local.contains(key) {
+      spans.local.formSymmetricDifference([key])
+      affected.formUnion(neighbours(of: key))
+    }
+    return affected
+  }
+
   /// - Returns: the workloads whose placement changes with it.
-  mutating func set(_ placement: Placement?, ofMaker maker: ResourceKey, isDeleting: Bool) -> Set<ResourceKey> {
+  private mutating func set(_ placement: Placement?, ofMaker maker: ResourceKey, isDeleting: Bool) -> Set<ResourceKey> {
     let waits = placement?.onNodeLoss == .wait && !isDeleting
     guard inherited[maker] != placement || waits != waiting.contains(maker) else { return [] }
     if waits { waiting.insert(maker) } else { waiting.remove(maker) }
@@ -62,9 +100,10 @@ struct Inventory: Sendable {
     }
     for edge in workload.edges { note(in: &referrers, edge) }
     if let maker = workload.maker { note(in: &made, maker) }
+    spans.count(workload, sign)
     guard let node = workload.node else { return }
     nodes[node, default: Candidate(name: node)].count(workload, sign)
-    guard let set = spreadSet(of: workload), !workload.isDeleting else { return }
+    guard let set = spreadSet(of: workload), !workload.isDeleting, !workload.isLeaving else { return }
     let count = spread[set]?[node] ?? 0
     spread[set, default: [:]][node] = count + sign == 0 ? nil : count + sign
     if spread[set]?.isEmpty == true { spread[set] = nil }
@@ -82,15 +121,26 @@ struct Inventory: Sendable {
   }
 
   /// Whether its maker would start another in its place, while a node that is only cut off goes on with it.
-  func wouldRunTwice(_ workload: Workload) -> Bool {
-    workload.maker.map(waiting.contains) == true && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
+  func wouldRunTwice(_ workload: Workload, in group: Group) -> Bool {
+    let sharesData = !group.movesOnLoss && group.members.contains { $0.needs.keepsData && !$0.isDeleting }
+    return workload.maker.map { waiting.contains($0) || sharesData && makers.contains($0) && $0.kind != V1.Job.kind }
+      == true && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
   }
 
   func members(of set: ResourceKey, on node: String) -> Int { spread[set]?[node] ?? 0 }
   func members(of set: ResourceKey) -> Int { spread[set]?.values.reduce(0, +) ?? 0 }
   func neighbours(of key: ResourceKey) -> [ResourceKey] { (workloads[key]?.edges ?? []) + (referrers[key] ?? []) }
 
-  func group(of start: ResourceKey) -> Group {
+  /// Whether it is one replica and nothing else, for which its maker can start another.
+  func isReplaceable(_ group: Group) -> Bool {
+    guard let first = group.members.first, let maker = first.maker, replacing.contains(maker), first.onlyNode == nil
+    else { return false }
+    return group.members.allSatisfy { $0.maker == maker && !$0.needs.keepsData }
+      && group.members.count { $0.outer?.name == maker.name } == 1
+  }
+
+  /// - Parameter isWhole: see ``Group/isWhole``.
+  func group(of start: ResourceKey, isWhole: Bool = false) -> Group {
     var (seen, open, members) = (Set([start]), [start], [Workload]())
     while let key = open.popLast() {
       if let workload = workloads[key] {
@@ -98,18 +148,32 @@ struct Inventory: Sendable {
       } else if kinds[key.kind]?.site.isNode != false {
         // A network joins its members whether it is declared or not; a cell or a volume only if it exists.
         continue
+      } else if !isWhole, spans.spans(key) {
+        continue
       }
-      open += neighbours(of: key).filter { seen.insert($0).inserted }
+      // A replica that has only one node neither follows the other members of a network, nor draws them along.
+      let ties = neighbours(of: key).filter { other in
+        [(key, other), (other, key)].allSatisfy {
+          workloads[$0]?.onlyNode == nil || workloads[$0]?.networks.contains($1) == false
+        }
+      }
+      open += ties.filter { seen.insert($0).inserted }
     }
     func rank(_ member: Workload) -> (Int, Int, ResourceKey) {
       (kinds[member.key.kind]?.parentKind == nil ? 0 : 1, member.key.name.utf8.count, member.key)
     }
     members.sort { rank($0) < rank($1) }
-    var group = Group(members: members, placements: [], movesOnLoss: true, spreads: [])
+    var group = Group(members: members, placements: [], movesOnLoss: true, spreads: [], isWhole: isWhole)
     for member in members {
       let placement = placement(of: member)
       if let placement, !group.placements.contains(placement) { group.placements.append(placement) }
       if placement?.onNodeLoss ?? (member.needs.keepsData ? .wait : .move) == .wait { group.movesOnLoss = false }
+      if let node = member.onlyNode {
+        var only = Placement()
+        only.node = node
+        group.placements.append(only)
+        group.movesOnLoss = false
+      }
       if let set = spreadSet(of: member), !group.spreads.contains(where: { $0.set == set }) {
         group.spreads.append((set, placement?.spreadBy))
       }
@@ -118,7 +182,23 @@ struct Inventory: Sendable {
   }
 
   /// The best node for a group, or why none fits.
-  func choose(for group: Group, leader: String) -> Result<String, Unplaceable> {
+  ///
+  /// - Parameter favourite: it wins a tie.
+  func choose(for group: Group, leader: String, favourite: String? = nil) -> Result<String, Unplaceable> {
+    var partners = spans.partners(of: group).filter { nodes[$0]?.offer?.isRemoved == false }
+    // Those on a node that is being emptied must be able to join the rest.
+    if partners.count > 1 { partners = partners.filter { nodes[$0]?.offer?.isDraining == false } }
+    let isLocal = group.members.contains { $0.networks.contains(where: spans.isLocal) }
+    func lacksTunnel(_ node: String) -> Bool {
+      guard group.members.contains(where: { $0.node != node && !$0.networks.isEmpty }) else { return false }
+      return partners.contains { partner in
+        guard !isLocal else { return partner != node && group.members.first?.onlyNode != nil }
+        // A node that has joined in the meantime cannot have met one that is down.
+        let isLikely =
+          nodes[partner]?.offer.map { $0.awaySince != nil && !$0.peers.isEmpty } == true && spans.peers[node] != nil
+        return !isLikely && !spans.areLinked(node, partner)
+      }
+    }
     var refusals: [String: [String]] = [:]
     var best: (score: (Int, Int, Int, Int, Double, String), name: String)?
     // What runs where it may stay is not disturbed to make room for a newcomer.
@@ -126,7 +206,8 @@ struct Inventory: Sendable {
     let isRooted =
       homes.count == 1 && homes[0].offer?.awaySince == nil && homes[0].objection(to: group, leader: leader) == nil
     for node in isRooted ? homes : nodes.values.filter({ $0.offer != nil }) {
-      if let refusal = node.refusal(of: group, leader: leader) {
+      if let refusal = node.refusal(of: group, leader: leader) ?? (lacksTunnel(node.name) ? Unplaceable.noTunnel : nil)
+      {
         refusals[refusal, default: []].append(node.name)
         continue
       }
@@ -135,11 +216,38 @@ struct Inventory: Sendable {
       let score = (
         -staying, node.untolerated(.preferNoSchedule, by: group) == nil ? 0 : 1,
         group.spreads.reduce(0) { $0 + members(of: $1.set, near: node, by: $1.label) },
-        group.spreads.reduce(0) { $0 + members(of: $1.set, on: node.name) }, node.load(with: group), node.name
+        group.spreads.reduce(0) { $0 + members(of: $1.set, on: node.name) }, node.load(with: group),
+        node.name == favourite ? "" : node.name
       )
       if best.map({ score < $0.score }) ?? true { best = (score, node.name) }
     }
     return best.map { .success($0.name) } ?? .failure(Unplaceable(refusals, group))
+  }
+
+  /// The replicas that are leaving, and those that would get a better node if they were new.
+  func misplaced(leader: String) -> [Workload] {
+    var trial = self
+    return replacing.sorted().flatMap { maker in
+      (made[maker] ?? []).sorted().compactMap { workloads[$0] }.filter { $0.outer?.name == maker.name }
+    }.filter { replica in
+      let group = group(of: replica.key)
+      guard !replica.isLeaving, !replica.isDeleting, isReplaceable(group), let home = replica.node else {
+        return replica.isLeaving
+      }
+      func put(on node: String?) {
+        for var member in group.members {
+          member.node = node
+          trial.set(member, for: member.key)
+        }
+      }
+      put(on: nil)
+      let new = trial.group(of: replica.key)
+      // One that its own node would not take now stays, or `cordon` would be a drain.
+      let mayMove = trial.nodes[home]?.refusal(of: new, leader: leader) == nil
+      let best = mayMove ? try? trial.choose(for: new, leader: leader, favourite: home).get() : nil
+      put(on: best ?? home)
+      return best ?? home != home
+    }
   }
 
   private func members(of set: ResourceKey, near node: Candidate, by label: String?) -> Int {
@@ -150,16 +258,21 @@ struct Inventory: Sendable {
 }
 
 struct Unplaceable: Error, Equatable {
+  static let noTunnel = "no tunnel to the other members of its network"
+
   let message: String
+  let lacksTunnel: Bool
 
   /// - Parameter refusals: the nodes, by their reason.
   init(_ refusals: [String: [String]], _ group: Group) {
     let reasons = refusals.sorted { $0.key < $1.key }.map { reason, names in
       "\(reason) (\(names.sorted().prefix(3).joined(separator: ", "))\(names.count > 3 ? " and others" : ""))"
     }
-    let tied = group.members.first { !$0.needs.ties.isEmpty }.flatMap { member in
-      member.needs.ties.first.map { "; \(member.description) must be with \($0.kind.lowercased()) \($0.name)" }
-    }
+    let ties = group.members.flatMap { member in member.needs.ties.map { (member, $0) } }
+    let tied = ties.first { member, tie in
+      !member.networks.contains(tie) || ties.contains { $0.1 == tie && $0.0.key != member.key }
+    }.map { "; \($0.description) must be with \($1.kind.lowercased()) \($1.name)" }
+    lacksTunnel = refusals[Self.noTunnel] != nil
     message = "no node fits: " + (reasons.isEmpty ? "there is none" : reasons.joined(separator: ", ")) + (tied ?? "")
   }
 }

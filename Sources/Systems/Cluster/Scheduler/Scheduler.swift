@@ -49,7 +49,7 @@ public actor Scheduler {
       (writes, moves, writeCount, moveCount) = ([], [:], 0, 0)
       for kind in kinds.kinds {
         // They are neither placed nor make anything, and may be large.
-        if case .withUsers = kind.site { continue }
+        if case .withUsers = kind.site, kind.keepsUsersTogether == nil { continue }
         for resource in try await store.all(kind: kind.kind) { core.take(resource, at: .now()) }
       }
       work = [Task { await self.decide() }, Task { try? await self.keepReporting() }]
@@ -90,6 +90,19 @@ public actor Scheduler {
         return core.wakeAt.map { max(.zero, $0 - .now()) }
       }
     }
+  }
+
+  /// Has the replicas replaced that would get a better node now.
+  public func spread(isDryRun: Bool) async throws -> V1.ClusterSpread {
+    let replicas = core.misplaced
+    for replica in replicas where !isDryRun && !replica.isLeaving {
+      guard await write(.init(action: .replace, workloads: [replica])) else {
+        throw APIError(.unavailable, "\(replica.description) has just changed; try again", retryAfterSeconds: 1)
+      }
+    }
+    rounds.wake()
+    return V1.ClusterSpread(
+      items: replicas.map { .init(owner: $0.key.owner, name: $0.key.name, node: $0.node ?? "", leaving: $0.isLeaving) })
   }
 
   // MARK: Steps
@@ -171,6 +184,8 @@ public actor Scheduler {
         "Moved",
         "from \(old) to \(node)" + (step.workloads.contains(where: \.needs.keepsData) ? ", with its data" : ""), false
       )
+    case (.replace, let old?):
+      (reason, message, isWarning) = ("Leaving", "it is replaced, since it must leave \(old)", false)
     case (.markUnschedulable(let why), _): (reason, message, isWarning) = ("Unschedulable", why, true)
     default: return
     }
@@ -274,13 +289,17 @@ extension SchedulerCore.Step.Action {
     }
     switch self {
     case .place(let node):
-      let status: JSON = resource.hasEnded ? resource.status : ["phase": "Pending"]
+      let status: JSON = resource.hasEnded ? resource.status : resource.lostRun(at: now) ?? ["phase": "Pending"]
       return .place(key, uid: uid, expected: revision, node: node, status: status)
     case .move(let node):
       // The source may not have reported yet that it has halted it.
       let isFinal = Hold.isFinal(resource.status)
       let status = isFinal ? resource.status : unready("Pending", "Moving", "it is moving to node \(node)")
       return .place(key, uid: uid, node: node, status: status)
+    case .replace, .stay:
+      var marked = resource
+      marked.metadata.isLeaving = self == .replace
+      return .update(marked, expected: revision)
     case .release: return .discard(key, uid: uid)
     case .delete: return .delete(key, uid: uid)
     case .markUnschedulable(let message):

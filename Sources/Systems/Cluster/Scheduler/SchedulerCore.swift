@@ -15,6 +15,9 @@ struct SchedulerCore: Sendable {
   /// How long a replica that has moved, and does not get ready, holds up the next.
   static let settlingMax = Duration.seconds(120)
 
+  /// How long a replica waits for its replacement. Then it moves, since no owner may hold up a drain for ever.
+  static let replacementMax = Duration.seconds(600)
+
   /// Each is answered by ``finish(_:retryAt:problem:)``.
   struct Step: Sendable, Equatable {
     enum Action: Sendable, Equatable {
@@ -22,6 +25,11 @@ struct SchedulerCore: Sendable {
       case place(String)
       /// Stopped on their node, and then started with their data.
       case move(String)
+      /// Its maker starts another replica, and removes this one when that is ready.
+      case replace
+      /// That is no longer wanted.
+      case stay
+
       case markUnschedulable(String)
       /// Nobody knows how they are.
       case markUnknown(node: String)
@@ -38,7 +46,9 @@ struct SchedulerCore: Sendable {
   private let kinds: KindRegistry
   private let leader: String
   /// Nodes have not been away for longer than somebody has waited for them.
-  private let startedAt: Timestamp
+  private var startedAt: Timestamp
+  /// It has lost several nodes and reaches none, so the fault is more likely its own.
+  private var isCutOff = false
   private(set) var inventory: Inventory
   /// As they are stored; the inventory has those that are under way on their targets.
   private var stored: [ResourceKey: (workload: Workload, revision: Int64, mark: Mark?, isSettled: Bool)] = [:]
@@ -57,6 +67,9 @@ struct SchedulerCore: Sendable {
   /// For each set of replicas, those that have moved and are not ready yet.
   private var settling: [ResourceKey: [(keys: [ResourceKey], until: Timestamp)]] = [:]
 
+  /// When the replicas that are leaving were first seen so.
+  private var leavingSince: [ResourceKey: Timestamp] = [:]
+
   /// What the scheduler has written into a status.
   private enum Mark: Equatable {
     case unschedulable(String)
@@ -72,11 +85,11 @@ struct SchedulerCore: Sendable {
 
   mutating func take(_ resource: Resource, isRemoved: Bool = false, at now: Timestamp) {
     let key = resource.key
-    if resource.kind == NodeRecord.kind { return take(isRemoved ? nil : .init(NodeRecord(resource)), of: key.name) }
+    if resource.kind == NodeRecord.kind {
+      return take(isRemoved ? nil : .init(NodeRecord(resource)), of: key.name, at: now)
+    }
     guard let workload = Workload(resource, kinds) else {
-      // The gateway has validated it.
-      let placement = isRemoved ? nil : try? resource.metadata.placement()
-      return dirty.formUnion(inventory.set(placement, ofMaker: key, isDeleting: resource.isDeleting))
+      return dirty.formUnion(inventory.take(resource, isRemoved: isRemoved))
     }
     let old = stored[key]
     guard resource.metadata.revision > old?.revision ?? 0 else { return }
@@ -85,6 +98,7 @@ struct SchedulerCore: Sendable {
       ? .unknown
       : resource.commonStatus.reason == "Unschedulable" ? .unschedulable(resource.commonStatus.message ?? "") : nil
     stored[key] = isRemoved ? nil : (workload, resource.metadata.revision, mark, resource.isSettled)
+    leavingSince[key] = workload.isLeaving && !isRemoved ? leavingSince[key] ?? now : nil
     if old?.mark != mark { dirty.insert(key) }
     guard isRemoved || old?.workload != workload else { return }
     if isRemoved { (notBefore[key], blocked[key]) = (nil, nil) }
@@ -106,9 +120,16 @@ struct SchedulerCore: Sendable {
     take(resource, isRemoved: outcome.action == .removed, at: now)
   }
 
-  private mutating func take(_ offer: Candidate.Offer?, of node: String) {
+  private mutating func take(_ offer: Candidate.Offer?, of node: String, at now: Timestamp) {
     guard inventory.nodes[node]?.offer != offer else { return }
     inventory.set(offer, ofNode: node)
+    let others = inventory.nodes.values.filter { $0.name != leader }.compactMap(\.offer)
+      .filter { !$0.kinds.isEmpty && !$0.runsOnlyReplicas && !$0.isRemoved && !$0.isDraining }
+    if exchange(&isCutOff, with: others.count > 1 && others.allSatisfy { $0.awaySince != nil }), !isCutOff {
+      // The others get their time to come back.
+      startedAt = now
+      dirty.formUnion(stored.keys)
+    }
     nodeChanges += 1
     dirty.formUnion(inventory.nodes[node]?.residents ?? [])
     (hasMoreRoom, blockedTriedAt) = (true, Timestamp(milliseconds: 0))
@@ -171,7 +192,7 @@ struct SchedulerCore: Sendable {
       case .place(let node), .move(let node):
         (targets[workload.key], workload.node) = (node, node)
         inventory.set(workload, for: workload.key)
-      case .markUnschedulable, .markUnknown, .release, .delete: break
+      case .replace, .stay, .markUnschedulable, .markUnknown, .release, .delete: break
       }
     }
   }
@@ -190,11 +211,16 @@ struct SchedulerCore: Sendable {
     for key in whole.keys { (notBefore[key], blocked[key]) = (nil, nil) }
 
     let away = Dictionary(grouping: whole.members.filter { awaySince($0) != nil }) { $0.node ?? "" }
-    func isLost(_ member: Workload) -> Bool { awaySince(member).map { hasCome($0 + whole.moveAfter) } ?? false }
+    func isLost(_ member: Workload) -> Bool {
+      guard let since = awaySince(member) else { return false }
+      return since.milliseconds == 0 || !isCutOff && hasCome(since + whole.moveAfter)
+    }
     var released: Set<ResourceKey> = []
     // No control loop is going to delete what is inside them.
     for member in whole.members where member.isDeleting || member.outer.map(released.contains) == true {
-      if member.node == nil || isLost(member) && !inventory.wouldRunTwice(member) { released.insert(member.key) }
+      if member.node == nil || isLost(member) && !inventory.wouldRunTwice(member, in: whole) {
+        released.insert(member.key)
+      }
     }
     guard released.isEmpty else {
       return [Step(action: .release, workloads: whole.members.reversed().filter { released.contains($0.key) })]
@@ -217,11 +243,29 @@ struct SchedulerCore: Sendable {
     } else if isHeld, let node = away.keys.min() {
       if group.members.contains(where: { $0.node == nil }) {
         steps = block(group, "waiting for node \(node), which is unreachable and holds resources that this depends on")
+      } else if isCutOff, group.movesOnLoss {
+        steps = block(
+          group, "the leader reaches no other node, and may be cut off itself; remove the nodes that are gone")
       }
+    } else if away.isEmpty, let since = leavingSince[first], inventory.isReplaceable(group),
+      !hasCome(since + Self.replacementMax)
+    {
+      steps = block(group, "its replacement is not ready yet")
+    } else if leavingSince[first] != nil, isAtHome(group) {
+      steps = [Step(action: .stay, workloads: group.members.filter(\.isLeaving))]
     } else if !isAtHome(group) {
       switch inventory.choose(for: group, leader: leader) {
       case .success(let node): return bring(group, to: node, now)
-      case .failure(let reason): steps = block(group, reason.message)
+      case .failure(let reason):
+        // Members that share a node can go together where no tunnel leads.
+        if reason.lacksTunnel, !whole.isWhole, case let all = inventory.group(of: first, isWhole: true),
+          Set(all.members.compactMap(\.node)).count <= 1
+        {
+          guard all.keys.contains(where: busy.contains) else { return plan(all, now) }
+          _ = hasCome(now + .milliseconds(1))
+          return []
+        }
+        steps = block(group, reason.message)
       }
     }
     for (node, members) in away.sorted(by: { $0.key < $1.key }) {
@@ -257,6 +301,9 @@ struct SchedulerCore: Sendable {
     let coming = group.members.filter { $0.node != node }
     let running = coming.filter { $0.node != nil && awaySince($0) == nil }
     guard !running.isEmpty else { return [Step(action: .place(node), workloads: coming)] }
+    if inventory.isReplaceable(group), running.first?.key == group.keys.first, running.first?.isLeaving == false {
+      return [Step(action: .replace, workloads: Array(running.prefix(1)))]
+    }
     guard mayDisturb(group, now) else {
       wakes[now.milliseconds / 1000 + 1, default: []].formUnion(group.keys.prefix(1))
       return []
@@ -283,6 +330,9 @@ struct SchedulerCore: Sendable {
     return true
   }
 
+  /// See ``Inventory/misplaced(leader:)``; without those that are under way.
+  var misplaced: [Workload] { inventory.misplaced(leader: leader).filter { $0.isLeaving || !busy.contains($0.key) } }
+
   // MARK: Nodes
 
   /// The fields of each node's status that are the scheduler's.
@@ -305,7 +355,7 @@ struct SchedulerCore: Sendable {
       let message =
         stuck[node.name].map { count, key, why in
           "\(key.kind.lowercased()) \(key.name) of \(key.owner)\(count > 1 ? " and \(count - 1) more" : "") cannot leave: \(why)"
-        } ?? offer.diskPressure.map { "low on disk space: \($0)" }
+        } ?? offer.shortage.map { "\($0): \(offer.shortageDetail ?? "")" }
       var status = V1.Node.Status(phase: phase, allocated: node.allocated.status)
       status[.message] = .some(message?.json ?? .null)
       return status

@@ -20,6 +20,10 @@ struct Workload: Sendable, Equatable {
   /// The pod, deployment or job that made it.
   var maker: ResourceKey?
   var isDeleting: Bool
+  /// Those of its ties that may span nodes.
+  var networks: [ResourceKey]
+  var isLeaving: Bool
+  var onlyNode: String?
 
   /// - Returns: `nil` for other kinds.
   init?(_ resource: Resource, _ kinds: KindRegistry) {
@@ -30,6 +34,9 @@ struct Workload: Sendable, Equatable {
     // The gateway has validated it.
     placement = try? metadata.placement()
     (nests, isDeleting) = (kind.nests, resource.isDeleting)
+    networks = needs.ties.filter { kinds[$0.kind]?.keepsUsersTogether != nil }
+    isLeaving = metadata.isLeaving
+    onlyNode = metadata.onlyNode
     if let outerKind = kind.parentKind ?? (kind.nests ? kind.kind : nil), let name = ResourceName.parent(key.name) {
       outer = ResourceKey(owner: key.owner, kind: outerKind, name: name)
     }
@@ -49,6 +56,22 @@ struct Workload: Sendable, Equatable {
 extension Resource {
   /// Its work is over, and must not be done again on another node.
   var hasEnded: Bool { kind == V1.Process.kind && (phase == "Completed" || phase == "Failed") }
+
+  /// The status of a job's run whose node was lost; `nil` for other resources. It may have done its work there, so the job
+  /// decides whether another attempt follows.
+  func lostRun(at now: Timestamp) -> JSON? {
+    guard kind == V1.Process.kind, metadata.annotations[Gateway.madeBy]?.hasPrefix("job/") == true,
+      let node = metadata.node
+    else { return nil }
+    let message = "its node \(node) was lost; how it ended is unknown"
+    var status = processStatus
+    status.phase = "Failed"
+    status.observedGeneration = metadata.generation
+    status.reason = "Lost"
+    status.message = message
+    status.lastExit = .init(reason: .lost, summary: "Lost", finishedAt: now, message: message)
+    return status.json
+  }
 
   /// It has come as far as it will on its node.
   var isSettled: Bool {

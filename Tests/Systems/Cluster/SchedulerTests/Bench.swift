@@ -20,6 +20,8 @@ struct Bench {
       columns: [], parentKind: parent
     ) { _, _ in }
     kind.nests = nests
+    if name == "Network" { kind.keepsUsersTogether = { $0.spec["local"] == true } }
+    kind.replacesReplicas = { $0.spec["surges"] == true }
     kind.amounts = { spec in
       var amounts = QuotaAmounts()
       (amounts[.memory], amounts[.cpu]) = (spec["memory"].whole, spec["cpu"].whole)
@@ -31,6 +33,7 @@ struct Bench {
         for other in ["Volume", "Network", "Automaton"] {
           for name in resource.spec[other].items { needs.tie(resource, to: other, name.stringValue) }
         }
+        needs.hasFixedAddress = resource.spec["address"] != nil
         needs.ports = resource.spec["ports"].items.map { $0.stringValue ?? "" }
         needs.features = resource.spec["features"].items.map { $0.stringValue ?? "" }
         (needs.keepsData, needs.isPassive) = (name == "Volume" || name == "Automaton", name == "Volume")
@@ -70,10 +73,11 @@ struct Bench {
 
   mutating func node(
     _ name: String, _ spec: JSON = [:], labels: [String: String] = [:], isConnected: Bool = true,
-    awaitsRecovery: Bool = false
+    awaitsRecovery: Bool = false, peers: [String]? = nil
   ) {
     let status: JSON = [
       "awaitsRecovery": .bool(awaitsRecovery),
+      "overlay": peers.map { ["publicKey": "k", "peers": .array($0.map(JSON.string))] } ?? [:],
       "connected": .bool(isConnected), "since": .string(now.description),
       "capacity": ["cpu": 1000, "memory": 1000, "workloads": 100_000],
       "kinds": ["Cell", "Process", "Volume", "Automaton"],
@@ -116,6 +120,7 @@ struct Bench {
       switch step.action.write(resource, at: now) {
       case .place(_, _, _, let node, let status): (resource.metadata.node, resource.status) = (node, status)
       case .updateStatus(_, _, _, let status): resource.status = status
+      case .update(let changed, _): resource = changed
       case .delete: resource.metadata.deletedAt = now
       default: break
       }

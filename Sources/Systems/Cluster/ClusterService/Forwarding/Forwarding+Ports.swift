@@ -28,10 +28,18 @@ extension Forwarding {
   }
 
   func connect(toPort port: UInt16, of cell: Resource, on loop: EventLoop) async throws -> Int32 {
+    try await socket(on: loop) { try await self.stream(toPort: port, of: cell) }
+  }
+
+  func connect(_ purpose: String, _ request: JSON, on loop: EventLoop) async throws -> Int32 {
+    try await socket(on: loop) { try await self.stream(purpose, request, to: .leader) }
+  }
+
+  private func socket(on loop: EventLoop, _ open: @escaping @Sendable () async throws -> any Tunnel) async throws
+    -> Int32
+  {
     let ends = try Descriptor.pair()
-    guard let stream = try await atMost(Self.connectTimeout, { try await self.stream(toPort: port, of: cell) }) else {
-      throw NetError.connectTimeout
-    }
+    guard let stream = try await atMost(Self.connectTimeout, open) else { throw NetError.connectTimeout }
     let far = try await ByteStream(adopting: ends.1.duplicate(), on: loop)
     Task(executorPreference: loop) { await far.carry(over: stream, isClient: true) }
     return ends.0.duplicate()
@@ -40,8 +48,11 @@ extension Forwarding {
   private func stream(toPort port: UInt16, of cell: Resource) async throws -> any Tunnel {
     if let backend = backend(of: cell.metadata.node) { return try await backend.connect(toPort: port, of: cell) }
     let request: JSON = ["cell": .string(cell.metadata.uid), "port": .integer(Int64(port))]
-    let peer = try await peer(cell.metadata.node ?? "")
-    let stream = try await HeldStream(Self.portPurpose, request, to: peer, over: links, seats.take(.routes, to: peer))
+    return try await stream(Self.portPurpose, request, to: peer(cell.metadata.node ?? ""))
+  }
+
+  private func stream(_ purpose: String, _ request: JSON, to peer: Peer) async throws -> any Tunnel {
+    let stream = try await HeldStream(purpose, request, to: peer, over: links, seats.take(.routes, to: peer))
     // Until this empty line nothing has been sent, so that the request can still go to another replica.
     guard try await stream.readLine(bytesMax: 0) != nil else { throw NetError.connectTimeout }
     return stream

@@ -79,13 +79,23 @@ extension Forwarding {
     return !kinds.contains { $0.plural == segments[2] && !$0.lendsPath }
   }
 
+  /// What needs only the store and the node of a workload, such as its logs.
+  static func isAboutWorkload(_ path: String, _ kinds: [KindDefinition]) -> Bool {
+    let segments = path.split(separator: "/")
+    guard segments.count > 1, segments[0] == "v1" else { return false }
+    if ["workloads", "stats", "pods", "deployments"].contains(segments[1]) { return true }
+    return segments.count > 3 && kinds.contains { $0.site.isNode && !$0.lendsPath && $0.plural == segments[1] }
+  }
+
   /// Sends a follower's requests to the leader as they are, before any adapter has seen them.
   @Sendable func front(_ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler) async throws -> HTTPResponse
   {
     // With an admission it comes from within this process.
     guard isFollower, context[RelayMark.self] == nil, context[Admission.self] == nil,
       let gateway = try? serving().gateway,
-      Self.isForLeader(request.path, gateway.kinds.kinds)
+      Self.isForLeader(request.path, gateway.kinds.kinds),
+      // Without a leader, it answers for its own workloads.
+      links.isConnected(to: .leader) || !Self.isAboutWorkload(request.path, gateway.kinds.kinds)
     else { return try await next(request, context) }
     if request.headers.contains("aether-proof"), !request.headers.contains("authorization") {
       var context = context

@@ -23,8 +23,14 @@ enum Adoption {
     if role != nil { facts.role = nil }
     if try await store.find(NodeRecord.key(name)) == nil {
       try await store.create(NodeRecord.new(name, status: facts.json))
-    } else {
-      try await store.report(facts, ofNode: name)
+    } else if store.shared?.isDown != true {
+      // The leader has these from its session, too, so an etcd that is full or down must not keep it from starting.
+      do { try await store.report(facts, ofNode: name) } catch {
+        switch error {
+        case .storageFull, .unavailable: break
+        default: throw error
+        }
+      }
     }
   }
 

@@ -3,6 +3,7 @@ import Bytes
 import ClusterAPI
 import ClusterSchema
 import Crypto
+import Dialer
 import Gateway
 import Glibc
 import Identity
@@ -12,6 +13,7 @@ import Logging
 import MachinesSchema
 import Model
 import Net
+import Node
 import NodeProtocol
 import Store
 import System
@@ -27,6 +29,9 @@ final class ClusterNode: Sendable {
   let uplink: Uplink
   /// `nil` on a worker.
   let plane: (authority: LinkAuthority, roster: Roster)?
+  let overlay: OverlayNode?
+  /// It runs on the leader.
+  private let directory: OverlayDirectory
   private let settings: ClusterSettings
   private let context: ServiceContext
   private let links: NodeLinks
@@ -41,22 +46,28 @@ final class ClusterNode: Sendable {
   init?(_ settings: ClusterSettings, _ context: ServiceContext, _ links: NodeLinks, _ content: Content) async throws {
     let (store, state) = (context.store, context.folders.state)
     kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
+    let networks = context.service((any NodeProvider).self)?.node.networks
     guard let name = context.membership.node else {
       try await Adoption.undo(settings.saved, kinds, context)
+      if let networks { try OverlayNode.leave(networks, state: state) }
       return nil
     }
     (self.name, self.settings, self.context, self.links, self.content) = (name, settings, context, links, content)
-    let saved = settings.saved ?? SavedNode(name: name)
+    var saved = settings.saved ?? SavedNode(name: name)
     hello = try Self.hello(settings, context, kinds)
     if settings.role == .controlPlane {
       // The name comes first: what is placed under it must stay this machine's.
       if settings.saved == nil { try await saved.write(in: state) }
       try await Adoption.register(name, try hello.facts(role: .follower, addresses: hello.addresses), kinds, context)
+      saved.uid = try await store.find(NodeRecord.key(name))?.metadata.uid
+      if saved.uid != settings.saved?.uid { try await saved.write(in: state) }
       plane = (try await LinkAuthority(in: state), Roster(of: name, store, links, timeout: settings.timeout))
     } else {
       plane = nil
     }
-    uplink = try await Uplink(saved, settings, context, links, content, authority: plane?.authority)
+    overlay = networks.map { OverlayNode($0, state: state, port: settings.tunnelPort) }
+    directory = OverlayDirectory(store: store, kinds: kinds, pool: settings.pool)
+    uplink = try await Uplink(saved, settings, context, links, content, overlay, authority: plane?.authority)
     if plane == nil { store.sendDeclarations(to: uplink.declare) }
   }
 
@@ -83,7 +94,10 @@ final class ClusterNode: Sendable {
     if features.contains(where: { $0.name == "machines" && $0.reason == nil }) {
       hello.labels[NodeNeeds.machines] = "true"
     }
-    if settings.role == .controlPlane { hello.addresses = try settings.addresses() }
+    if settings.role == .controlPlane {
+      let overlay = context.service((any NodeProvider).self)?.node.networks.overlay
+      hello.addresses = try settings.addresses(outside: overlay?.pool)
+    }
     return hello
   }
 
@@ -114,6 +128,30 @@ final class ClusterNode: Sendable {
       await leading.value
       await hangUp()
       await server?.shutdown(grace: .zero)
+    }
+  }
+
+  /// Before links are started.
+  ///
+  /// - Returns: runs until it is cancelled.
+  func spanNetworks(over relay: any Relay) -> Task<Void, Never> {
+    relay.accept(OverlayDirectory.purpose) { [directory] node, _, stream in
+      try await race(
+        on: globalConcurrentExecutor,
+        [
+          { try await stream.receiveDocuments { await directory.take(OverlayReport($0), of: node) } },
+          { try await stream.sendDocuments(of: directory.documents) { $0[node] } },
+        ])
+    }
+    return Task { [self] in
+      guard let overlay else { return }
+      async let _: Void = overlay.run()
+      await relay.subscribe(OverlayDirectory.purpose, [:]) { [uplink] stream in
+        try await overlay.talk(over: stream, to: uplink.leaderHost)
+      }
+      guard await context.membership.leadership() else { return }
+      async let _: Void = directory.run()
+      try? await overlay.talk(to: directory, as: name)
     }
   }
 
@@ -151,13 +189,16 @@ extension Link.Hello {
 
 extension ClusterSettings {
   /// Where nodes reach this control plane.
-  func addresses() throws(APIError) -> [String] {
+  ///
+  /// - Parameter pool: the cluster's, in which the tunnel has its address.
+  func addresses(outside pool: IPNetwork?) throws(APIError) -> [String] {
     guard advertise.isEmpty else { return advertise }
     let address = try listenAddress()
     guard ["0.0.0.0", "::"].contains(address.host) else { return [address.description] }
     // The machine's own interfaces come before those of its cells.
     let found = ServerNames.ofMachine().compactMap { name -> String? in
-      guard case .ip(let bytes) = name, bytes.count == 4 || address.host == "::", bytes[0] != 127, bytes[0] != 0
+      guard case .ip(let bytes) = name, bytes.count == 4 || address.host == "::", bytes[0] != 127, bytes[0] != 0,
+        pool?.contains(IPNetwork(bytes)) != true
       else { return nil }
       return SocketAddress(literal: String(name.description.dropFirst("IP:".count)), port: address.port)?.description
     }

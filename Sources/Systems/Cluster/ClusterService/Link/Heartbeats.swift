@@ -1,6 +1,10 @@
 import Async
+import ClusterAPI
 import Model
+import NodeProtocol
 import Synchronization
+import System
+import Telemetry
 
 /// Notices that the other side of a session has gone silent.
 final class Heartbeats: Sendable {
@@ -33,5 +37,16 @@ final class Heartbeats: Sendable {
       }
       if missed >= Self.beatsPerTimeout { throw APIError(.unavailable, "nothing was received for \(timeout)") }
     }
+  }
+}
+
+extension Link.Heartbeat {
+  /// Memory is short when less than a twentieth of it, or of 20 GiB, is available.
+  static func current(state: String) -> Self {
+    var beat = Self(diskPressure: DiskSpace.pressure(at: state) ?? "")
+    if let (total, available) = HostUsage.memory(), available < min(total, 20 << 30) / 20 {
+      beat.memoryPressure = "\(available >> 20) of \(total >> 20) MiB are available"
+    }
+    return beat
   }
 }

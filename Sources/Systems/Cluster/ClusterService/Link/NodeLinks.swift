@@ -1,3 +1,4 @@
+import Async
 import JSON
 import Model
 import NodeProtocol
@@ -15,21 +16,33 @@ protocol StreamOpener: AnyObject, Sendable {
 final class NodeLinks: Links {
   private let handlers = Mutex<[String: Handler]>([:])
   /// By the names of nodes; the leader has the empty one.
-  private let sessions = Mutex<[String: any StreamOpener]>([:])
+  private let sessions = Monitor<[String: any StreamOpener]>([:])
+
+  /// How often the leader has said that this node is not in the cluster.
+  let removals = Monitor(0)
 
   func handle(_ purpose: String, _ handler: @escaping Handler) { handlers.withLock { $0[purpose] = handler } }
 
   func open<Value: Sendable>(
     _ purpose: String, _ request: JSON, to peer: Peer, _ body: @Sendable (any Tunnel) async throws -> Value
   ) async throws -> Value {
-    guard let session = sessions.withLock({ $0[Self.name(peer)] }) else { throw peer.notConnected }
+    guard let session = sessions.value[Self.name(peer)] else { throw peer.notConnected }
     let bytes = request.bytes()
     // A message above the limit of gRPC would end the whole session.
     guard bytes.count <= 2 << 20 else { throw APIError(.tooLarge, "the request for \(peer.title) is above 2 MiB") }
     return try await session.open(Link.Open(purpose: purpose, request: bytes), body)
   }
 
-  func set(_ session: (any StreamOpener)?, to peer: Peer) { sessions.withLock { $0[Self.name(peer)] = session } }
+  func set(_ session: (any StreamOpener)?, to peer: Peer) { sessions.update { $0[Self.name(peer)] = session } }
+
+  func untilRemoved() async throws {
+    let seen = removals.value
+    try await removals.wait { $0 != seen }
+  }
+
+  func isConnected(to peer: Peer) -> Bool { sessions.value[Self.name(peer)] != nil }
+
+  func untilConnected(to peer: Peer) async throws { try await sessions.wait { $0[Self.name(peer)] != nil } }
 
   func serve(_ stream: LinkStream, _ open: Link.Open, of peer: Peer) async throws {
     let handler = handlers.withLock { $0[open.purpose] }

@@ -91,7 +91,7 @@ struct NodeServer: Link.ClusterService {
       let receive: @Sendable () async throws -> Link.Up? = {
         let message = try await heartbeats.listen { try await requests.next() }
         if case .heartbeat(let beat) = message?.body {
-          roster.note(diskPressure: beat.diskPressure, of: node.metadata.name)
+          roster.note(beat, of: node.metadata.name)
         }
         return message
       }

@@ -14,8 +14,7 @@ final class Roster: Sendable {
   private struct State {
     var sessions: [String: NodeSession] = [:]
     var refusals: [String: String] = [:]
-    /// How full the disks of nodes are; empty for one that has enough space.
-    var pressures: [String: String] = [:]
+    var pressures: [String: Link.Heartbeat] = [:]
     var isStale = true
   }
 
@@ -78,7 +77,7 @@ final class Roster: Sendable {
         try await race(
           on: globalConcurrentExecutor,
           [
-            followNodes, followDisk,
+            followNodes, followOwnPressure,
             { [self] in
               while true {
                 state.update { $0.isStale = false }
@@ -94,18 +93,22 @@ final class Roster: Sendable {
     }
   }
 
-  /// Only its beginning and its end are stored.
-  func note(diskPressure: String, of node: String) {
-    guard state.value.pressures[node]?.isEmpty != diskPressure.isEmpty else { return }
+  /// Only the beginning and the end of a shortage are stored.
+  func note(_ beat: Link.Heartbeat, of node: String) {
+    let known = state.value.pressures[node]
+    guard
+      known?.diskPressure.isEmpty != beat.diskPressure.isEmpty
+        || known?.memoryPressure.isEmpty != beat.memoryPressure.isEmpty
+    else { return }
     state.update {
-      $0.pressures[node] = String(diskPressure.prefix(200))
+      $0.pressures[node] = beat
       $0.isStale = true
     }
   }
 
-  @Sendable private func followDisk() async throws {
+  @Sendable private func followOwnPressure() async throws {
     while true {
-      note(diskPressure: DiskSpace.pressure(at: store.path) ?? "", of: name)
+      note(.current(state: store.path), of: name)
       try await Task.sleep(for: .seconds(10))
     }
   }
@@ -146,7 +149,10 @@ final class Roster: Sendable {
         // Somebody else speaks for it.
         continue
       }
-      if let pressure = known.pressures[name] { fields[.diskPressure] = .some(pressure.nonEmpty?.json ?? .null) }
+      if let beat = known.pressures[name] {
+        fields[.diskPressure] = .some(String(beat.diskPressure.prefix(200)).nonEmpty?.json ?? .null)
+        fields[.memoryPressure] = .some(String(beat.memoryPressure.prefix(200)).nonEmpty?.json ?? .null)
+      }
       if let refusal = known.refusals[name] {
         fields.refusal = refusal
       } else if fields.connected {

@@ -28,6 +28,10 @@ struct SavedNode: Sendable, Equatable {
   var worker: Worker?
   /// Sections of the configuration that came from the leader.
   var configuration: JSON = [:]
+  /// Of a control plane's Node.
+  var uid: String?
+  /// See ``Removal``.
+  var isRemoved = false
 
   static func folder(in state: String) -> String { state + "/cluster" }
   private static func path(_ state: String) -> String { folder(in: state) + "/node.json" }
@@ -45,11 +49,15 @@ struct SavedNode: Sendable, Equatable {
         firstAddresses: json["firstAddresses"].words, through: json["through"].words,
         labels: [String: String](labels: json["labels"]), epoch: json["epoch"].whole)
     }
-    return SavedNode(name: json["name"].text, worker: worker, configuration: json["configuration"] ?? [:])
+    return SavedNode(
+      name: json["name"].text, worker: worker, configuration: json["configuration"] ?? [:],
+      uid: json["uid"]?.stringValue, isRemoved: json["removed"] == true)
   }
 
   func write(in state: String) async throws {
     var json: JSONObject = ["name": .string(name), "configuration": configuration]
+    json["uid"] = uid.map(JSON.string)
+    if isRemoved { json["removed"] = true }
     if let worker {
       json["worker"] = [
         "certificate": .string(worker.certificate), "authority": .string(worker.authority),

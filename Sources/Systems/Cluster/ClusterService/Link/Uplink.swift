@@ -21,6 +21,8 @@ final class Uplink: Sendable {
     var problem: String?
     var saved: SavedNode
     var redials = 0
+    /// Of the last attempt.
+    var address = ""
   }
 
   let state: Monitor<State>
@@ -28,6 +30,7 @@ final class Uplink: Sendable {
   private let context: ServiceContext
   private let links: NodeLinks
   private let content: Content
+  private let overlay: OverlayNode?
   /// `nil` on a worker.
   private let authority: LinkAuthority?
   private let key: PrivateKey?
@@ -35,11 +38,19 @@ final class Uplink: Sendable {
 
   init(
     _ saved: SavedNode, _ settings: ClusterSettings, _ context: ServiceContext, _ links: NodeLinks, _ content: Content,
-    authority: LinkAuthority?
+    _ overlay: OverlayNode?, authority: LinkAuthority?
   ) async throws {
     state = Monitor(State(problem: "the daemon is starting", saved: saved))
     (self.settings, self.context, self.links, self.content) = (settings, context, links, content)
+    self.overlay = overlay
     (self.authority, key) = (authority, authority == nil ? try await SavedNode.key(in: context.folders.state) : nil)
+  }
+
+  /// `nil` while it is reached through something else than its own address.
+  var leaderHost: (name: String, host: String)? {
+    let now = state.value
+    guard let name = now.leader, now.saved.worker?.through.isEmpty == true else { return nil }
+    return NodeNames.hostAndPort(now.address).map { (name, $0.host) }
   }
 
   /// Ends the session, and dials at once.
@@ -59,7 +70,8 @@ final class Uplink: Sendable {
   func addresses() async throws -> [String] {
     let saved = state.value.saved
     if let worker = saved.worker {
-      return worker.through.isEmpty ? (worker.addresses + worker.firstAddresses).distinct : worker.through
+      let found = overlay?.planeAddresses.value ?? []
+      return worker.through.isEmpty ? (worker.addresses + found + worker.firstAddresses).distinct : worker.through
     }
     let nodes = try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
     return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.nodeStatus.addresses }.distinct
@@ -93,6 +105,7 @@ final class Uplink: Sendable {
       let known = (try? await addresses()) ?? []
       for address in known.filter({ $0 != lastUsed }) + known.filter({ $0 == lastUsed }) {
         let (session, start) = (LeaderSession(Dialler(address: address, group: group), tls: tls), ContinuousClock.now)
+        state.update { $0.address = address }
         var failure = APIError(.unavailable, "the session has ended")
         do {
           try await race(
@@ -127,6 +140,8 @@ final class Uplink: Sendable {
 
   /// It has been started on other nodes. Data stays until somebody decides about it.
   private func endRemovedWork(_ kinds: KindRegistry) async {
+    await overlay?.forgetOthers()
+    links.removals.update { $0 += 1 }
     do {
       try await Mirror.discard(in: context.store, kinds) { kinds[$0.kind]?.needs(of: $0).keepsData != true }
     } catch { logger.error("cannot stop the workloads of a removed node", ["error": .init(error)]) }
@@ -152,8 +167,7 @@ final class Uplink: Sendable {
         },
         { [folder = context.folders.state] in
           try await heartbeats.run {
-            let heartbeat = Link.Heartbeat(diskPressure: DiskSpace.pressure(at: folder) ?? "")
-            if outbox.isEmpty { outbox.post(Link.Up(body: .heartbeat(heartbeat))) }
+            if outbox.isEmpty { outbox.post(Link.Up(body: .heartbeat(.current(state: folder)))) }
           }
         },
         { [self] in

@@ -21,6 +21,7 @@ final class Planes: Sendable {
   private let context: ServiceContext
   private let etcd: EtcdStore
   private let election: EtcdElection
+  private let kinds: [KindDefinition]
   private let candidate: [UInt8]
   private let files: FileExchange
   private let leadership = Mutex<EtcdLeadership?>(nil)
@@ -35,8 +36,13 @@ final class Planes: Sendable {
       return nil
     }
     (self.context, self.etcd) = (context, etcd)
+    kinds = context.services.flatMap { type(of: $0).kinds.map(\.definition) }
     // It is opened after this.
     context.membership.files.share("cluster/authority/ca.key", "cluster/authority/ca.pem", reload: nil)
+    // Otherwise it learns of its removal when it has caught up.
+    do { if !etcd.isDown { try await Removal(context: context, etcd: etcd).requireMembership() } } catch EtcdError
+      .unavailable
+    {}
     let keyFile = settings.keyFile ?? "\(context.folders.state)/\(Joining.clusterKey)"
     election = EtcdElection(etcd.client, key: etcd.prefix + "leader", ttl: settings.lease)
     candidate = Array((context.membership.node ?? "").utf8)
@@ -57,12 +63,13 @@ final class Planes: Sendable {
   /// - Parameter redial: called when another one has been elected: the last leader may be frozen, and close nothing.
   /// - Returns: ends its candidacy.
   func serve(redial: @escaping @Sendable () -> Void) async -> @Sendable () async -> Void {
-    await releaseEarlierLease()
+    if !etcd.isDown { await releaseEarlierLease() }
     // A failure is met again, and reported, by the campaign.
-    let won = try? await election.attempt(candidate)
+    let won = etcd.isDown ? nil : try? await election.attempt(candidate)
     if let won { await lead(won) }
     let tasks = [
       Task { await campaign(won) }, Task { await exchangeFiles() },
+      Task { await Removal(context: context, etcd: etcd).follow() },
       Task { for await leader in election.observe().dropFirst() where leader != nil { redial() } },
     ]
     return { [self] in
@@ -107,6 +114,7 @@ final class Planes: Sendable {
     do {
       try Files.replace(leaseFile, with: Array(String(won.lease.id).utf8), durable: false)
       try await context.store.catchUp()
+      try await Removal(context: context, etcd: etcd).requireMembership()
       try await files.synchronize()
       try await context.membership.prepareToLead()
       context.membership.lead()
@@ -143,22 +151,37 @@ final class Planes: Sendable {
 
   // MARK: Requests
 
-  /// Before a request is admitted: it sees every write and revocation that any gateway has acknowledged.
+  /// Before a request is admitted: it sees every write and revocation that any gateway has acknowledged, or while etcd
+  /// is down what the cache has.
   func catchingUp(before middleware: @escaping HTTPMiddleware) -> HTTPMiddleware {
     { [self] request, context, next in
-      do throws(APIError) { try await catchUp(for: request) } catch { return error.response }
+      do throws(APIError) { try await catchUp(for: request, isLocal: context.peer.address.isUnix) } catch {
+        return error.response
+      }
       return try await middleware(request, context, next)
     }
   }
 
-  private func catchUp(for request: HTTPRequest) async throws(APIError) {
+  private func catchUp(for request: HTTPRequest, isLocal: Bool) async throws(APIError) {
     guard request.path != "/healthz", request.path != "/metrics" else { return }
-    do { try await context.store.catchUp() } catch { throw error.apiError }
+    // Without etcd, nobody knows whether a token has been revoked elsewhere, so it is good only for reading.
+    let isRead = request.head.method == .get && !request.headers.contains("upgrade") && request.path != "/readyz"
+    let goesOn = isRead || isLocal && Forwarding.isAboutWorkload(request.path, kinds)
+    do {
+      if goesOn, etcd.isDown { return }
+      try await context.store.catchUp()
+    } catch {
+      guard goesOn, etcd.isDown else { throw error.apiError }
+      return
+    }
     guard leadership.withLock({ $0?.isHeld }) != false else {
       throw APIError(.unavailable, "this control plane is no longer the leader", retryAfterSeconds: 1)
     }
     if !context.membership.isLeader { try await files.synchronize() }
   }
+
+  /// Before the Node of a control plane is deleted.
+  func recordRemoval(of node: Resource) async throws { try await Removal(context: context, etcd: etcd).record(node) }
 
   /// What a request has changed in the shared files is in the store before it is answered.
   func publishing(_ route: Route) -> Route {

@@ -15,7 +15,7 @@ enum RolloutCommands {
     "NAME", "a deployment or pod, such as web", completion: .dynamic("workloads:scale"))
 
   /// The fields of a specification that stay when it returns to an earlier revision.
-  private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .stopped, .rollout]
+  private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .everyNode, .stopped, .rollout]
 
   private static func target(_ arguments: ParsedArguments) async throws -> (V1.WorkloadPart, APIClient) {
     let client = try APIClient(arguments)
@@ -78,6 +78,7 @@ enum RolloutCommands {
     var declared = spec.without(keptFields).object
     if target.kind == V1.Deployment.kind {
       declared = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).object
+      declared["replicaVolumes"] = spec[.replicaVolumes]
     }
     let wanted = arguments.value("to")
     let chosen = revisions.last { revision in

@@ -45,7 +45,9 @@ struct ProcessHistory: Sendable, Equatable {
   }
 
   func verdict(_ spec: ProcessSpec) -> Verdict {
-    guard !isForgiven, let exit = lastExit, spec.describes(fingerprint), exit.reason != .stopped else { return .start }
+    guard !isForgiven, let exit = lastExit, exit.reason != .stopped else { return .start }
+    // A node can be lost before it has reported the run.
+    guard spec.describes(fingerprint) || fingerprint == nil && exit.reason == .lost else { return .start }
     let mayRestart = spec.restart.allows(quickEnds: quickEnds)
     switch spec.restart.policy {
     case .always where mayRestart, .onFailure where mayRestart && exit.isFailure:

@@ -1,6 +1,10 @@
 import Confinement
+import Dialer
 import Glibc
+import Linux
+import Logging
 import Net
+import Node
 import System
 
 /// Why an address is not open.
@@ -15,11 +19,11 @@ actor ProxyKeeper {
   private static let socketName = "routes.sock"
 
   private let link: ProxyLink
-  private let settings: RouteSettings
-  /// Where the next daemon finds the proxy. `nil` among several control planes, where it ends with its daemon: balancers
-  /// find the leader by its open ports.
-  private let folder: String?
-  private let stamp: String
+  private var settings: RouteSettings
+  /// Where the next daemon finds the proxy.
+  private let folder: String
+  private let networks: DeclaredNetworks
+  private let program: String
   private let wake: @Sendable () -> Void
   private var proxy: Child?
   /// Of another version; it serves until ``proxy`` does.
@@ -28,17 +32,36 @@ actor ProxyKeeper {
   private var sockets: [RoutePort: [Descriptor]] = [:]
   /// What ``proxy`` has; the routes by uid.
   private var sent: (ports: Set<RoutePort>, routes: [String: SitePlan]) = ([], [:])
+  private var hasWarned = false
+  private var sentPeers: PeerPlan?
+  /// The dialer that ``proxy`` has, and a copy of the proxy's end of their socket, which shows whether it still runs.
+  private var dialer: (pool: IPNetwork, socket: Descriptor)?
 
-  /// - Parameter wake: asks for another ``serve(_:)``.
-  init(_ link: ProxyLink, _ settings: RouteSettings, folder: String?, wake: @escaping @Sendable () -> Void) {
+  /// - Parameter wake: asks for another ``serve(_:peers:)``.
+  init(
+    _ link: ProxyLink, _ settings: RouteSettings, folder: String, networks: DeclaredNetworks,
+    wake: @escaping @Sendable () -> Void
+  ) {
     self.link = link
     self.settings = settings
     self.folder = folder
     self.wake = wake
     var program = stat()
     stat("/proc/self/exe", &program)
-    stamp =
-      "\(program.st_ino) \(program.st_size) \(program.st_mtim.tv_sec) \(settings.connections) \(settings.trustedProxies)"
+    self.program = "\(program.st_ino) \(program.st_size) \(program.st_mtim.tv_sec)"
+    self.networks = networks
+  }
+
+  private var stamp: String { "\(program) \(settings.connections) \(settings.trustedProxies)" }
+
+  /// For the next ``serve(_:peers:)``.
+  func use(_ settings: RouteSettings) {
+    let before = stamp
+    self.settings = settings
+    guard stamp != before, let earlier = proxy.take() else { return }
+    predecessor?.leave()
+    predecessor = earlier
+    guardedByPredecessor = Set(sent.routes.filter { $0.value.spec.login != nil }.keys)
   }
 
   /// Ends the proxy that a daemon has left running.
@@ -48,7 +71,7 @@ actor ProxyKeeper {
 
   /// Takes that proxy over, before the control loop decides anything.
   func adopt() async {
-    guard let folder, let found = Child(listeningAt: Self.socketName, in: folder) else { return }
+    guard let found = Child(listeningAt: Self.socketName, in: folder) else { return }
     do {
       try listen(to: found)
       let greeting: ProxyGreeting = try await found.channel.ask(ProxyMessage.hello, within: ProxyLink.patience)
@@ -61,7 +84,7 @@ actor ProxyKeeper {
       guardedByPredecessor = greeting.guarded ?? []
       await link.forgetEndedCells()
       // Another listener of the daemon may have got the port.
-      closeAll(except: ports(https: true))
+      closeAll(except: ports(https: true) + relayPorts)
     } catch { found.kill() }
   }
 
@@ -79,7 +102,7 @@ actor ProxyKeeper {
     if let proxy, proxy.channel.isOpen { return proxy }
     // Its successor takes the socket at which it could be found.
     predecessor?.channel.post(ProxyMessage.retire)
-    let daemons = try folder.map { try Descriptor.bound(to: Self.socketName, in: $0) }
+    let daemons = try Descriptor.bound(to: Self.socketName, in: folder)
     let child = try Child(.routes)
     try listen(to: child)
     child.channel.post(
@@ -89,12 +112,27 @@ actor ProxyKeeper {
     link.use(child.channel)
     proxy = child
     sent = ([], [:])
+    sentPeers = nil
+    dialer = nil
     return child
   }
 
+  private func provideDialer(to proxy: Channel) throws {
+    guard let pool = networks.overlay?.pool, dialer?.pool != pool || dialer?.socket.hasHungUp == true else { return }
+    let ends = try MessageSocket.pair()
+    let near = Descriptor(owning: ends.0)
+    let child = try Child(.dialer)
+    child.channel.post(DialerSetup(socket: Descriptor(owning: ends.1), pool: "\(pool)"))
+    child.channel.flush()
+    child.leave()
+    proxy.post(ProxyMessage.dialer(near))
+    dialer = (pool, near)
+  }
+
   /// Returns when they are in effect.
-  func serve(_ routes: [String: SitePlan]) async -> ListenerProblems {
-    guard !routes.isEmpty else {
+  func serve(_ routes: [String: SitePlan], peers plan: PeerPlan = PeerPlan()) async -> ListenerProblems {
+    let peers = networks.hasTunnel ? plan : PeerPlan()
+    guard !routes.isEmpty || !peers.own.isEmpty else {
       dismiss()
       return ListenerProblems()
     }
@@ -102,14 +140,19 @@ actor ProxyKeeper {
     if routes.values.contains(where: { $0.spec.login != nil && !guardedByPredecessor.contains($0.uid) }) {
       predecessor.take()?.kill()
     }
-    let wanted = ports(https: routes.values.contains { $0.spec.certificate != nil })
+    let wanted =
+      (routes.isEmpty ? [] : ports(https: routes.values.contains { $0.spec.certificate != nil }))
+      + (peers.origins.isEmpty ? [] : relayPorts)
     closeAll(except: wanted)
     let problems = open(wanted)
     do {
       let channel = try running().channel
-      link.allow(Set(routes.values.flatMap(\.targets)))
+      link.allow(peers.own.union(routes.values.flatMap(\.targets)))
+      // If it fails, the proxy may still have the last one, and the next round tries again.
+      if !peers.nodes.isEmpty { try? provideDialer(to: channel) }
+      let news: [ProxyMessage] = exchange(&sentPeers, with: peers) == peers ? [] : [.peers(peers)]
       let messages =
-        changes(to: routes) + sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
+        news + changes(to: routes) + sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
       sent = (Set(sockets.keys), routes)
       for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.patience) }
       predecessor.take()?.leave()
@@ -134,6 +177,11 @@ actor ProxyKeeper {
       + (https ? settings.https : []).map { RoutePort(address: $0, isSecure: true) }
   }
 
+  private var relayPorts: [RoutePort] {
+    let address = networks.overlay.flatMap { SocketAddress(literal: "\($0.range.address(1))", port: Overlay.relayPort) }
+    return address.map { [RoutePort(address: $0, isSecure: false, isRelay: true)] } ?? []
+  }
+
   private func open(_ wanted: [RoutePort]) -> ListenerProblems {
     var problems = ListenerProblems()
     for port in wanted where sockets[port] == nil {
@@ -141,6 +189,13 @@ actor ProxyKeeper {
         sockets[port] = try Listener.sockets(for: port.address, count: ProxyProcess.threadCount).map(
           Descriptor.init(owning:))
       } catch {
+        // Other nodes then reach its targets through the leader.
+        if port.isRelay == true {
+          if !exchange(&hasWarned, with: true) {
+            Logger("routes").warning("cannot listen for other nodes", ["error": .init(error)])
+          }
+          continue
+        }
         let advice =
           error == .system(call: "bind", errno: EACCES) ? "; a port below 1024 needs root or CAP_NET_BIND_SERVICE" : ""
         let setting = port.isSecure ? "routes.https" : "routes.http"
@@ -172,5 +227,13 @@ actor ProxyKeeper {
     link.use(nil)
     for child in [proxy.take(), predecessor.take()] { child?.leave() }
     sockets = [:]
+    dialer = nil
+  }
+}
+
+extension Descriptor {
+  fileprivate var hasHungUp: Bool {
+    var wanted = pollfd(fd: raw, events: 0, revents: 0)
+    return poll(&wanted, 1, 0) > 0
   }
 }

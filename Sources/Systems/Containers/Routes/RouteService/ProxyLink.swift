@@ -1,13 +1,16 @@
+import Async
 import CLinux
 import ClusterAPI
 import Confinement
 import Dispatch
 import Glibc
+import JSON
 import Model
 import Net
 import Node
 import NodeAPI
 import Synchronization
+import Tunnels
 
 /// What the daemon and the running proxy tell each other about cells. ``ProxyKeeper`` says which proxy that is.
 final class ProxyLink: ClientProxy {
@@ -22,6 +25,8 @@ final class ProxyLink: ClientProxy {
     var inherited: Set<String> = []
     /// Those that serve on other nodes.
     var elsewhere: [String: Resource] = [:]
+    /// On other nodes than the leader: those that serve elsewhere, to which the leader connects.
+    var throughLeader: Set<String> = []
     var cluster: (relay: any Relay, group: EventLoopGroup)?
     var ports: (provider: any PortProvider, group: EventLoopGroup)?
   }
@@ -29,6 +34,10 @@ final class ProxyLink: ClientProxy {
   /// Longer than this, the proxy hangs.
   static let patience = Duration.seconds(20)
 
+  static let portPurpose = "route-port"
+
+  /// By host; every node that serves routes shows them.
+  let challenges = Monitor<[String: ChallengeAnswer]>([:])
   private let node: NodeRuntime
   private let state = Mutex(State())
 
@@ -53,6 +62,7 @@ final class ProxyLink: ClientProxy {
 
   private func serves(_ cell: String, _ state: State) -> Bool {
     node.clients.isServing(cell) || state.inherited.contains(cell) || state.elsewhere[cell] != nil
+      || state.throughLeader.contains(cell)
   }
 
   func isServing(_ cell: String) -> Bool { state.withLock { serves(cell, $0) } }
@@ -90,6 +100,14 @@ final class ProxyLink: ClientProxy {
         $0[$1.metadata.uid] = $1
       }
       state.inherited.subtract(cells.map(\.metadata.uid))
+      state.throughLeader = []
+      state.cluster = (relay, group)
+    }
+  }
+
+  func update(throughLeader cells: Set<String>, over relay: any Relay, on group: EventLoopGroup) {
+    state.withLock { state in
+      state.throughLeader = cells
       state.cluster = (relay, group)
     }
   }
@@ -116,6 +134,10 @@ final class ProxyLink: ClientProxy {
       if let cell = now.elsewhere[target.cell], let (relay, group) = now.cluster, attempt == 0 {
         return Descriptor(owning: try await relay.connect(toPort: target.port, of: cell, on: group.next()))
       }
+      if now.throughLeader.contains(target.cell), let (relay, group) = now.cluster, attempt == 0 {
+        let request: JSON = ["cell": .string(target.cell), "port": .integer(Int64(target.port))]
+        return Descriptor(owning: try await relay.connect(Self.portPurpose, request, on: group.next()))
+      }
       if let (provider, group) = now.ports,
         let socket = try await provider.connect(toPort: target.port, of: target.cell, on: group.next())
       {
@@ -131,13 +153,38 @@ final class ProxyLink: ClientProxy {
     }
   }
 
+  /// On the leader, for a node without a tunnel to the target's.
+  func carry(to request: JSON, over stream: any Tunnels.Tunnel, on loop: EventLoop) async throws {
+    let target = Target(cell: request["cell"].text, port: UInt16(clamping: request["port"].whole))
+    let client = node.clients.admit(to: target.cell)
+    defer { withExtendedLifetime(client) {} }
+    for attempt: UInt8 in 0...1 where isServing(target.cell) {
+      guard let socket = try? await answer(.connect(target, attempt: attempt)).duplicate(),
+        let cell = try? await ByteStream(adopting: socket, on: loop)
+      else { continue }
+      defer { cell.close() }
+      try await stream.write([10])
+      return await cell.carry(over: stream, isClient: false)
+    }
+    throw APIError(.unavailable, "the cell accepts no connections")
+  }
+
   // MARK: Challenges and metrics
 
   func show(_ answer: ChallengeAnswer, for host: String) async throws {
+    challenges.update { $0[host] = answer }
     _ = try await channel?.ask(ProxyMessage.challenge(host: host, answer), for: Bool.self, within: Self.patience)
   }
 
-  func removeChallenge(of host: String) { channel?.post(ProxyMessage.challenge(host: host, nil)) }
+  /// The CA may ask any node.
+  func letChallengeSpread() async throws {
+    if state.withLock({ $0.cluster != nil }) { try await Task.sleep(for: .seconds(1)) }
+  }
+
+  func removeChallenge(of host: String) {
+    challenges.update { $0[host] = nil }
+    channel?.post(ProxyMessage.challenge(host: host, nil))
+  }
 
   /// Blocks briefly. A later answer is added, too.
   func collect(_ add: @escaping @Sendable (Traffic) -> Void) {

@@ -8,6 +8,7 @@ import Logging
 import MachinesSchema
 import Model
 import Net
+import Node
 import Secrets
 import Store
 
@@ -15,6 +16,7 @@ import Store
 struct ServedRoute: Sendable {
   let key: ResourceKey
   let generation: Int64
+  let declared: JSON
   var plan: SitePlan
   var certificate: ServedCertificate? { didSet { plan.identity = certificate?.pair } }
   var users = RouteUsers() { didSet { plan.users = users.file } }
@@ -33,7 +35,10 @@ actor RouteKeeper {
   nonisolated let proxy: ProxyKeeper
   private let link: ProxyLink
   private let settings: RouteSettings
-  private let metrics: RouteMetrics
+  nonisolated let metrics: RouteMetrics
+  /// Those of the ``RouteMirror`` that has the proxy until this daemon leads.
+  nonisolated let mirrorSteps = WorkQueue<Never>()
+  private nonisolated let publisher: RoutePublisher
   private let certificates: Certificates
   private let secrets: (any SecretSource)?
   private let logger = Logger("routes")
@@ -45,18 +50,25 @@ actor RouteKeeper {
   private var cluster: (node: String, relay: any Relay, group: EventLoopGroup)?
   private let steps = WorkQueue<Never>()
 
-  init(_ link: ProxyLink, _ settings: RouteSettings, _ context: ServiceContext) {
+  init(_ link: ProxyLink, _ settings: RouteSettings, _ networks: DeclaredNetworks, _ context: ServiceContext) {
     self.link = link
     self.settings = settings
     store = context.store
     metrics = RouteMetrics(context.metrics, link)
-    proxy = ProxyKeeper(link, settings, folder: store.shared == nil ? context.folders.runtime : nil) { [steps] in
+    proxy = ProxyKeeper(link, settings, folder: context.folders.runtime, networks: networks) { [steps, mirrorSteps] in
       steps.wake()
+      mirrorSteps.wake()
     }
+    publisher = RoutePublisher(link, settings, context)
     secrets = context.service((any SecretSource).self)
     certificates = Certificates(
       folders: context.folders, userFolders: context.userFolders, acme: settings.acme, proxy: link, store: store,
       secrets: secrets)
+  }
+
+  /// Before the links to other nodes are started.
+  nonisolated func accept(over relay: any Relay, on group: EventLoopGroup) {
+    publisher.accept(over: relay, on: group, wake: steps.wake)
   }
 
   /// Until the task is cancelled.
@@ -64,6 +76,7 @@ actor RouteKeeper {
     if let node, let relay { cluster = (node, relay, loops) }
     await withDiscardingTaskGroup { group in
       for kind in [V1.Route.kind, V1.Cell.kind] { group.addTask { await self.follow(kind) } }
+      group.addTask { await self.publisher.followChallenges() }
       await steps.run(pause: Self.pause) { _ in await step() ? Self.interval : nil }
     }
     await certificates.keepOnly([])
@@ -103,8 +116,8 @@ actor RouteKeeper {
         }
         reports.append(report)
       }
+      let all = targetCells.values.joined().flatMap { $0 ?? [] }
       if let (node, relay, group) = cluster {
-        let all = targetCells.values.joined().flatMap { $0 ?? [] }
         await link.update(all.filter { $0.metadata.node != node && !$0.isDeleting }, over: relay, on: group)
       }
       for index in reports.indices {
@@ -130,7 +143,8 @@ actor RouteKeeper {
       if Task.isCancelled { return false }
       sites = served
       metrics.show(served)
-      let problems = await proxy.serve(served.mapValues(\.plan))
+      let peers = cluster == nil ? PeerPlan() : try await publisher.publish(served, cells: all)
+      let problems = await proxy.serve(served.mapValues(\.plan), peers: peers)
       await certificates.orderWhatIsDue(listeners: problems) { [steps] in steps.wake() }
       try await save(reports, problems, releasing: routes.filter(\.isDeleting))
       return !routes.isEmpty
@@ -153,7 +167,8 @@ actor RouteKeeper {
       // The configuration may have changed since the route was declared.
       try settings.check(spec)
       var site = ServedRoute(
-        key: route.key, generation: route.metadata.generation, plan: SitePlan(uid: route.metadata.uid, spec: spec))
+        key: route.key, generation: route.metadata.generation, declared: route.spec,
+        plan: SitePlan(uid: route.metadata.uid, spec: spec))
       if known?.spec.host == spec.host, spec.certificate != nil { site.certificate = known?.certificate }
       return site
     } catch {

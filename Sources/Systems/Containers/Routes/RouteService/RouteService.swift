@@ -20,6 +20,8 @@ public struct RouteService: Service {
   private let store: ResourceStore
   private let link: ProxyLink
   private let keeper: RouteKeeper
+  /// `nil` on a single host.
+  private let mirror: RouteMirror?
 
   public init(_ settings: RouteSettings, _ context: ServiceContext) async throws {
     guard let node = context.service((any NodeProvider).self)?.node else {
@@ -31,9 +33,12 @@ public struct RouteService: Service {
     context.membership.files.share("routes") {}
     let link = ProxyLink(node)
     self.link = link
-    keeper = RouteKeeper(link, settings, context)
+    keeper = RouteKeeper(link, settings, node.networks, context)
     node.clients.proxy.withLock { $0 = link }
-    if store.shared == nil { await keeper.proxy.adopt() } else { await Self.endWork(settings, context.folders) }
+    mirror = context.membership.node == nil ? nil : RouteMirror(keeper, link, settings, context)
+    if mirror == nil { try SavedPlan(context).remove() }
+    await mirror?.prepare()
+    await keeper.proxy.adopt()
   }
 
   public static func endWork(_ settings: RouteSettings, _ folders: ServiceFolders) async {
@@ -75,7 +80,9 @@ public struct RouteService: Service {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     if let provider = gateway.service((any PortProvider).self) { link.use(provider, on: group) }
+    if let relay = gateway.relay { keeper.accept(over: relay, on: group) }
     let task = Task {
+      if let relay = gateway.relay, !gateway.membership.isLeader { await mirror?.run(over: relay, on: group) }
       if await gateway.membership.leadership() {
         await keeper.run(on: gateway.membership.node, over: gateway.relay, group)
       }

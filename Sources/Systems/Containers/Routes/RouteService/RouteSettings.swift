@@ -29,6 +29,8 @@ public struct RouteSettings: ServiceSettings {
   var connections = 10_000
   var trustedProxies: [IPNetwork] = []
   var acme: ACME?
+  /// Whether the configuration names `http` or `https`.
+  private(set) var hasAddresses = false
 
   public init() {}
 
@@ -38,6 +40,7 @@ public struct RouteSettings: ServiceSettings {
 
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
+    hasAddresses = section["http"] != nil || section["https"] != nil
     http = try Self.addresses("http", &reader) ?? http
     https = try Self.addresses("https", &reader) ?? https
     if let count = try reader.optionalInteger("connections") {
@@ -57,6 +60,17 @@ public struct RouteSettings: ServiceSettings {
     }
     if let json = try reader.optionalObject("acme") { acme = try readACME(json, path: reader.path("acme")) }
     try reader.refuseUnknown()
+  }
+
+  /// For workers without addresses of their own: the section with those that mean the same on every host, such as
+  /// `0.0.0.0:80`. `nil` if there are none.
+  var inherited: JSON? {
+    let lists = [http, https].map { $0.filter { ["0.0.0.0", "::"].contains($0.host) }.map { JSON.string("\($0)") } }
+    guard !lists.joined().isEmpty else { return nil }
+    return [
+      "http": .array(lists[0]), "https": .array(lists[1]), "connections": .integer(Int64(connections)),
+      "trustedProxies": .array(trustedProxies.map { .string("\($0)") }),
+    ]
   }
 
   private static func addresses(_ name: String, _ reader: inout FieldReader) throws(APIError) -> [SocketAddress]? {

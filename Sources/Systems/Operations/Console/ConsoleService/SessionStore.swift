@@ -66,7 +66,8 @@ final class SessionStore: Sendable {
 
   /// Before a request is admitted: the session may have begun or ended elsewhere a moment ago.
   func refresh(for browser: BrowserRequest) async throws(StoreError) {
-    try await shared?.store.catchUp()
+    // While the store is down, only reads get this far.
+    if shared?.store.shared?.isDown == false { try await shared?.store.catchUp() }
     try await refresh(browser.claims.map(\.0))
   }
 

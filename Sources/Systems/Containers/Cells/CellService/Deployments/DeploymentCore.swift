@@ -54,7 +54,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     awakeSince = awakeSince ?? view.now
     let all = (view.observation as? DeploymentObservation)?.replicas ?? []
-    let replicas = readySinceSeen(declared.isDeleting ? all : all.filter { !$0.isAtRest }, at: view.now)
+    let replicas = readySinceSeen(
+      declared.isDeleting ? all : all.filter { !$0.isAtRest && !isLeftAlone($0, view) }, at: view.now)
     stays = replicas.reduce(into: [:]) { new, replica in
       // Its processes are newer than it is if it was stopped.
       let startedAt = replica.containers.compactMap(\.process?.metadata.createdAt).reduce(replica.createdAt, max)
@@ -62,7 +63,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       new[replica.uid] = stay.node == replica.node ? stay : (replica.node, view.now)
     }
     wereReady = Set(replicas.filter { $0.readySince != nil || wereReady.contains($0.uid) }.map(\.uid))
-    let wanted = declared.isDeleting || declared.spec?.isStopped != false ? 0 : declared.spec?.replicas ?? 0
+    let wanted =
+      declared.isDeleting || declared.spec?.isStopped != false ? 0 : nodes(view)?.count ?? declared.spec?.replicas ?? 0
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
     if let failure = view.failure, progress.reason != "RolledBack" {
@@ -89,6 +91,16 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return plan
   }
 
+  /// `nil` without `everyNode`, and until they are known.
+  private func nodes(_ view: WorkloadView) -> [String?]? {
+    declared.spec?.isOnEveryNode == true ? (view.observation as? DeploymentObservation)?.nodes?.present : nil
+  }
+
+  private func isLeftAlone(_ replica: Replica, _ view: WorkloadView) -> Bool {
+    declared.spec?.isOnEveryNode == true && declared.spec?.isStopped == false
+      && (view.observation as? DeploymentObservation)?.nodes?.absent.contains(replica.onlyNode) == true
+  }
+
   /// A status can arrive late, with the report of a crash right behind it, or come from a node with another clock. So
   /// `minReady` counts from when a replica was seen to be ready.
   private mutating func readySinceSeen(_ replicas: [Replica], at now: Timestamp) -> [Replica] {
@@ -112,8 +124,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return Progress(phase: "Terminating", reason: "Deleted", message: "waiting for \(replicas.count) replicas to end")
     }
     guard let spec = declared.spec else { return declared.invalid }
+    guard !spec.isOnEveryNode || nodes(view) != nil else {
+      plan.isTransient = true
+      return Progress(phase: "Progressing", reason: "RollingOut", message: "listing the nodes", isUpdated: false)
+    }
     let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
-    let overdue = wanted > 0 ? judgeRollout(replicas, spec, view, &plan) : nil
+    let overdue = wanted > 0 ? judgeRollout(replicas, wanted, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
     if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
       plan.isTransient = true
@@ -172,11 +188,11 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   ///
   /// - Returns: why it has failed, if it goes on all the same.
   private mutating func judgeRollout(
-    _ replicas: [Replica], _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
+    _ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
   ) -> String? {
     guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
     let new = replicas.filter { $0.version == latest.version && !$0.isDeleting && !$0.isStopped }
-    if new.count >= spec.replicas, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
+    if new.count >= wanted, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
       replicas.allSatisfy({ $0.version == latest.version })
     {
       revisions.endLatest(.complete)
@@ -197,7 +213,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
         plan.wake(at: deadline)
         continue
       }
-      guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version else {
+      guard spec.rollsBack, let fallback = revisions.lastComplete, fallback.version != latest.version,
+        // Nobody has checked the owner's right to other volumes, for this number of replicas.
+        fallback.template.replicaVolumes.allSatisfy({ old in
+          spec.template.replicaVolumes.contains { $0.name == old.name }
+        })
+      else {
         return trouble.text
       }
       revisions.endLatest(.rolledBack, trouble.text)
@@ -210,36 +231,49 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     _ replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView,
     _ plan: inout Plan
   ) -> DeploymentCommand? {
-    let all = ((view.observation as? DeploymentObservation)?.replicas ?? []).filter { !$0.isDeleting }
+    let observed = view.observation as? DeploymentObservation
+    let all = (observed?.replicas ?? []).filter { !$0.isDeleting && !isLeftAlone($0, view) }
+    let suitable = spec.isOnEveryNode ? observed?.nodes.map { $0.present + $0.absent } : nil
+    let unsuitable = all.filter { $0.onlyNode != nil && suitable?.contains($0.onlyNode) == false }
+    if !unsuitable.isEmpty { return removal(of: unsuitable) }
     if spec.isStopped {
       let running = all.filter { !$0.isStopped }
       return running.isEmpty ? nil : command(.stop(running))
     }
     if all.contains(where: \.isStopped) { return resumption(of: all, wanted, target, view) }
+    let slots = Slots(wanted: wanted, nodes: nodes(view), areFixed: !target.template.replicaVolumes.isEmpty)
+    let unwanted = replicas.filter { !$0.isDeleting && slots.excludes($0) }
     // Those that are of least use first.
-    let live = replicas.filter { !$0.isDeleting }.sorted {
+    let live = replicas.filter { !$0.isDeleting && !slots.excludes($0) }.sorted {
       ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
     }
-    let new = live.filter { $0.version == target.version && $0.isWhole }
-    let old = live.filter { $0.version != target.version || !$0.isWhole }
+    func isNew(_ replica: Replica) -> Bool {
+      replica.version == target.version && replica.isWhole && !(replica.isLeaving && spec.surge > 0)
+        && slots.fits(replica)
+    }
+    let new = live.filter(isNew)
+    let old = live.filter { !isNew($0) }
     for since in new.compactMap(\.readySince) where since + spec.minReady > view.now {
       plan.wake(at: since + spec.minReady)
     }
-    let oldReady = old.filter { $0.readySince != nil }
-    let available = oldReady.count + new.count { $0.isAvailable(after: spec.minReady, at: view.now) }
-    let spare = available - max(0, spec.surge == 0 ? wanted - 1 : wanted)
+    let available = new.filter { $0.isAvailable(after: spec.minReady, at: view.now) }
+    let replaced = Set(available.map(\.number))
+    let oldReady = old.filter { $0.readySince != nil }.sorted {
+      replaced.contains($0.number) && !replaced.contains($1.number)
+    }
+    let spare = oldReady.count + available.count - max(0, spec.surge == 0 ? wanted - 1 : wanted)
     // The lowest numbers stay, since clients may know them by name.
     let surplus = new.count <= wanted ? [] : new.sorted { $0.rank < $1.rank }.prefix(new.count - wanted)
-    let leaving = surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(0, spare))
+    // A drain does not wait for the other replicas to be well.
+    let relieved = oldReady.count { $0.isLeaving && replaced.contains($0.number) }
+    let leaving = unwanted + surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(relieved, spare))
     if !leaving.isEmpty { return removal(of: Array(leaving)) }
     let count = min(wanted - new.count, wanted + spec.surge - replicas.count)
-    guard count > 0 else { return nil }
-    let taken = Set(replicas.map(\.key.name))
-    // A replica that takes the number of one that has left gets its addresses.
-    let vacant = Set(1...wanted).subtracting(replicas.map(\.number))
-    let numbers = vacant.sorted() + (1...(wanted + replicas.count)).filter { !vacant.contains($0) }
-    let names = numbers.map { "\(declared.key.name)/v\(target.number)-\($0)" }.filter { !taken.contains($0) }
-    return command(.create(names.prefix(count).map { parts(of: $0, target, view) }))
+    let next = slots.next(
+      beside: new, among: observed?.replicas ?? [], prefix: "\(declared.key.name)/v\(target.number)-"
+    ).prefix(
+      max(0, count))
+    return next.isEmpty ? nil : command(.create(next.map { parts(of: $0.name, on: $0.node, target, view) }))
   }
 
   /// Stopped replicas start again with their files, unless the template has changed meanwhile.
@@ -253,12 +287,14 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return removal
     }
     let starts = fitting.filter(\.isAtRest).map {
-      ($0, parts(of: $0.key.name, target, view).filter { $0.kind == V1.Process.kind })
+      ($0, parts(of: $0.key.name, on: $0.onlyNode, target, view).filter { $0.kind == V1.Process.kind })
     }
     return starts.isEmpty ? nil : command(.start(starts))
   }
 
-  private func parts(of replica: String, _ target: Revisions<Template>.Revision, _ view: WorkloadView) -> [Resource] {
+  private func parts(of replica: String, on node: String?, _ target: Revisions<Template>.Revision, _ view: WorkloadView)
+    -> [Resource]
+  {
     var metadata = Metadata(
       name: replica, owner: declared.key.owner, labels: view.resource.metadata.labels,
       finalizers: [KindDefinition.nodeFinalizer])
@@ -269,11 +305,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     metadata.annotations[Replica.wholeAnnotation] = declared.workload
     metadata.approval = view.resource.metadata.approval
     metadata.pathLimit = view.resource.metadata.pathLimit
-    var parts = target.template.parts(metadata).map(\.resource)
+    var parts = target.template.ownParts(metadata).map(\.resource)
+    parts[0].metadata.onlyNode = node
     for index in parts.indices where !target.hasContainers && parts[index].kind == V1.Cell.kind {
       parts[index].cellSpec.container = nil
     }
-    return parts
+    return target.template.volumes(of: metadata) + parts
   }
 
   private func command(_ step: DeploymentCommand.Step) -> DeploymentCommand {
@@ -300,7 +337,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   {
     guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
       return replicas.isEmpty
-        ? Progress(phase: "Stopped", reason: "Stopped", message: "scaled to 0 replicas")
+        ? Progress(
+          phase: "Stopped", reason: "Stopped",
+          message: spec.isOnEveryNode && !spec.isStopped ? "no node suits it" : "scaled to 0 replicas")
         : Progress(
           phase: "Progressing", reason: "Stopping", message: "waiting for \(replicas.count) replicas to end",
           isUpdated: false)

@@ -20,6 +20,8 @@ final class DeploymentDriver: Driver {
     ControlledKind(PodKind.definition) { DeploymentCore<PodTemplate>(resource: $0) },
   ]
 
+  static let refusal = "ReplicasRefused"
+
   let store: ResourceStore
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
   let gateway = Monitor<Gateway?>(nil)
@@ -65,7 +67,7 @@ final class DeploymentDriver: Driver {
       }
       return .success(try await observe(command.key).flatMap { $0.workload == command.workload ? $0 : nil })
     } catch {
-      return .failure(NodeFailure(.node, code: "ReplicasRefused", message: error.apiError.message))
+      return .failure(NodeFailure(.node, code: Self.refusal, message: error.apiError.message))
     }
   }
 
@@ -85,6 +87,14 @@ final class DeploymentDriver: Driver {
   private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
     let gateway = try await servingGateway()
     var parts = parts
+    for volume in parts where volume.kind == V1.Volume.kind {
+      guard let present = try await store.find(volume.key) else {
+        do { try await gateway.requireRoom(for: volume) } catch { throw .refused(APIError(wrapping: error)) }
+        continue
+      }
+      guard !present.isDeleting else { throw .deleting(volume.key) }
+      parts.removeAll { $0.key == volume.key }
+    }
     if let approval = gateway.configuration.policy.approvals.approval(of: key) {
       for index in parts.indices { parts[index].metadata.approval = approval }
     }
@@ -136,9 +146,50 @@ final class DeploymentDriver: Driver {
   func reports() -> AsyncStream<NodeReport> {
     let (stream, continuation) = AsyncStream.makeStream(of: NodeReport.self)
     let start = store.revision
-    let task = Task { await follow(since: start, continuation) }
-    continuation.onTermination = { _ in task.cancel() }
+    let tasks = [Task { await follow(since: start, continuation) }, Task { await followNodes(continuation) }]
+    continuation.onTermination = { _ in for task in tasks { task.cancel() } }
     return stream
+  }
+
+  /// For those with `everyNode`, whose replicas depend on the nodes and on their own placement.
+  private func followNodes(_ reports: AsyncStream<NodeReport>.Continuation) async {
+    let kinds = Self.kinds.map(\.definition.kind)
+    var known: [ResourceKey: (uid: String, nodes: EveryNode?)] = [:]
+    func refresh(_ keys: some Sequence<ResourceKey>) async throws(StoreError) {
+      for key in keys {
+        guard let resource = try await store.find(key), let nodes = try await nodes(for: resource) else {
+          known[key] = nil
+          continue
+        }
+        guard known[key]?.uid != resource.metadata.uid || known[key]?.nodes != nodes,
+          let observed = try await observe(key)
+        else { continue }
+        known[key] = (observed.workload, observed.nodes)
+        reports.yield(.observed(observed))
+      }
+    }
+    await store.follow(logger: Logger("deployments")) {
+      for kind in kinds {
+        try await refresh(store.all(kind: kind).filter { $0.deploymentSpec.everyNode == true }.map(\.key))
+      }
+    } take: { changes in
+      let own = changes.map(\.resource).filter {
+        kinds.contains($0.kind) && ($0.deploymentSpec.everyNode == true || known[$0.key] != nil)
+      }
+      try await refresh(
+        Set(own.map(\.key)).union(changes.contains { $0.resource.kind == NodeRecord.kind } ? Array(known.keys) : []))
+    }
+  }
+
+  private func nodes(for resource: Resource) async throws(StoreError) -> EveryNode? {
+    guard resource.deploymentSpec.everyNode == true else { return nil }
+    let all = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).map(NodeRecord.init)
+    // The gateway has validated it.
+    let placement = (try? resource.metadata.placement()) ?? Placement()
+    guard !all.isEmpty else { return EveryNode(present: [nil]) }
+    return all.filter { $0.suits(placement) && $0.kinds.contains(V1.Cell.kind) }.reduce(into: EveryNode(present: [])) {
+      if $1.isConnected, $1.shortage == nil { $0.present.append($1.name) } else { $0.absent.append($1.name) }
+    }
   }
 
   private func follow(since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {
@@ -174,6 +225,8 @@ final class DeploymentDriver: Driver {
       .map { Replica($0, cells: cells, processes: processes) }
     pins[key.kind]?.adopt(from: all, of: resource)
     samples.withLock { $0[resource.metadata.uid] = replicas.last?.uid }
-    return DeploymentObservation(workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas)
+    return DeploymentObservation(
+      workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas,
+      nodes: try await nodes(for: resource))
   }
 }

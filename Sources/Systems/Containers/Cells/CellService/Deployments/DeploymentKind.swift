@@ -20,6 +20,7 @@ enum DeploymentKind {
         PrinterColumn("MESSAGE", "status.message"),
       ], validate: validate, rights: DeploymentTemplate.rights, consequence: DeploymentTemplate.consequence)
     definition.quotaFields = CellKind.definition.quotaFields.map { ($0.quota, "cell." + $0.path) }
+    definition.replacesReplicas = DeploymentTemplate.replacesReplicas
     definition.hasOwnFiles = DeploymentTemplate.hasOwnFiles
     return definition
   }()
@@ -41,6 +42,7 @@ struct DeploymentTemplate: ReplicaTemplate {
   init(_ spec: JSON) {
     let spec = V1.Deployment.Spec(spec)
     json = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).json
+      .with(["replicaVolumes": spec[.replicaVolumes]])
     fingerprint = Fingerprint(json).text
   }
 
@@ -57,6 +59,7 @@ struct DeploymentTemplate: ReplicaTemplate {
 
   func differences(from other: Self) -> [String] {
     ["cell", "process"].flatMap { part in JSON.differences(json[part], other.json[part]).map { "\(part).\($0)" } }
+      + (json["replicaVolumes"] == other.json["replicaVolumes"] ? [] : ["replicaVolumes"])
   }
 
   static func status(of replicas: [Replica]) -> JSONObject { [:] }

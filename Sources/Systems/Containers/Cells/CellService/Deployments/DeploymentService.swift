@@ -37,6 +37,11 @@ public struct DeploymentService: Service {
     if previous == nil {
       try await replicas.store.refuse(resource, ifNamedLike: [V1.Cell.kind, V1.Deployment.kind, V1.Pod.kind])
     }
+    if let index = resource.deploymentSpec.replicaVolumes.firstIndex(where: { $0.size != nil }),
+      let obstacle = SizedDirectory.obstacle
+    {
+      throw .invalid("spec.replicaVolumes[\(index)].size", "cannot be enforced: \(obstacle)", accepted: "no size")
+    }
     if resource.kind == V1.Pod.kind {
       try CellNetworkSpec.checkNames(in: resource.podSpec[.network], previous: previous?.podSpec[.network])
     } else {

@@ -13,11 +13,14 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
   static var templateBytesMax: Int { 128 << 10 }
 
   var replicas: Int
+  var isOnEveryNode: Bool
   var isStopped: Bool
   var template: Template
   var ports: [PublishedPort]
   /// The secrets and configs whose changes make a new revision.
   var references: [ValueReference]
+  /// Replicas write to a volume or a directory of the node.
+  var sharesFiles: Bool
   var surge: Int
   var minReady: Duration
   var timeout: Duration
@@ -28,6 +31,7 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     // A pod has the same fields.
     let spec = V1.Deployment.Spec(json)
     replicas = Int(spec.replicas)
+    isOnEveryNode = spec.everyNode == true
     isStopped = spec.stopped == true
     template = Template(json)
     let parts = template.parts(Metadata(name: "replica", owner: ""))
@@ -35,10 +39,10 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     references = parts.flatMap(\.references)
     let rollout = spec.rollout
     // Two versions of a database on the same files destroy them.
-    let sharesFiles = parts.flatMap { $0.resource.cellSpec.mounts }.contains { mount in
+    sharesFiles = parts.flatMap { $0.resource.cellSpec.mounts }.contains { mount in
       VolumeMount(mount)?.isWritable ?? (mount.source != nil && mount.mode == .readWrite)
     }
-    surge = Int(rollout.surge ?? (sharesFiles ? 0 : 1))
+    surge = Int(rollout.surge ?? (sharesFiles || spec.has(.replicaVolumes) ? 0 : 1))
     minReady = rollout.minReady
     timeout = rollout.timeout
     rollsBack = rollout.onFailure == .rollback && !template.mayEnd
@@ -49,6 +53,16 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
 extension ReplicaTemplate {
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try DeploymentSpec<Self>(resource.spec)
+    try checkVolumes(resource)
+    guard !spec.isOnEveryNode || spec.replicas == 1 else {
+      throw .invalid("spec.replicas", "is not possible with spec.everyNode", accepted: "one of them")
+    }
+    if spec.isOnEveryNode,
+      parts(of: resource).contains(where: { $0.resource.cellSpec.mounts.contains { $0.volume != nil } })
+    {
+      throw .invalid(
+        "spec.everyNode", "is not possible with a volume, which is on one node", accepted: "a directory of the node")
+    }
     var cell: JSON = [:]
     for part in parts(of: resource) {
       guard ResourceName.isValid(part.resource.metadata.name),
@@ -98,8 +112,22 @@ extension ReplicaTemplate {
 
   /// What its replicas use beyond themselves, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
-    parts(of: resource).flatMap { CellService.accesses(of: $0.resource, previous: nil) }
-      .filter { $0.kind != V1.Cell.kind && $0.kind != definition.kind }
+    let template = Self(resource.spec)
+    let count = template.replicaVolumes.isEmpty ? 1 : max(1, min(resource.deploymentSpec.replicas, 100))
+    return (1...count).flatMap { number in
+      let replica = Metadata(name: "\(resource.metadata.name)/v1-\(number)", owner: resource.metadata.owner)
+      let volumes: [ResourceAccess] = template.volumes(of: replica).map { (.apply, $0.kind, $0.metadata.name) }
+      return volumes + template.ownParts(replica).flatMap { CellService.accesses(of: $0.resource, previous: nil) }
+    }.filter { $0.kind != V1.Cell.kind && $0.kind != definition.kind }
+  }
+
+  /// Work that ends must not be done twice, and two replicas must not have to run at once unless the spec allows it.
+  @Sendable static func replacesReplicas(_ resource: Resource) -> Bool {
+    // Such as for a quota.
+    guard resource.commonStatus.reason != DeploymentDriver.refusal else { return false }
+    return (try? DeploymentSpec<Self>(resource.spec)).map {
+      $0.surge > 0 && !$0.sharesFiles && !$0.isStopped && !$0.template.mayEnd
+    } ?? false
   }
 
   @Sendable static func hasOwnFiles(_ resource: Resource) -> Bool {

@@ -60,6 +60,8 @@ struct Replica: Sendable {
   var nodeProblem: String?
   /// `nil` then, and on a single machine.
   var node: String?
+  var isLeaving: Bool
+  var onlyNode: String?
   /// One of its cells has written over its image, or may have.
   var hasFiles: Bool
   /// Its cells stay, without their processes, for the sake of those files.
@@ -76,6 +78,8 @@ struct Replica: Sendable {
     (key, uid, createdAt, isDeleting) = (cell.key, cell.metadata.uid, cell.metadata.createdAt, cell.isDeleting)
     version = cell.metadata.labels[Replica.versionLabel]
     addresses = cell.cellStatus.addresses
+    isLeaving = cell.metadata.isLeaving
+    onlyNode = cell.metadata.onlyNode
     let reason = cell.cellStatus.reason
     nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
     node = nodeProblem == nil ? cell.metadata.node : nil
@@ -149,6 +153,7 @@ struct DeploymentObservation: WorkloadObservation {
   /// Of the store, before they were read.
   var revision: Int64
   var replicas: [Replica]
+  var nodes: EveryNode?
 
   var isRunning: Bool { false }
   func isOlder(than other: DeploymentObservation) -> Bool { revision < other.revision }
@@ -157,7 +162,7 @@ struct DeploymentObservation: WorkloadObservation {
 
 struct DeploymentCommand: NodeCommand {
   enum Step {
-    /// The cells and processes of each.
+    /// The volumes, cells and processes of each.
     case create([[Resource]])
     case remove([Replica])
     case stop([Replica])

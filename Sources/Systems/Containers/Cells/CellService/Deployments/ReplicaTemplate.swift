@@ -70,7 +70,8 @@ extension ReplicaTemplate {
 
   /// The replica with the longest name that it can have.
   static func parts(of resource: Resource) -> [ReplicaPart] {
-    Self(resource.spec).parts(Metadata(name: resource.metadata.name + "/v1000000-200", owner: resource.metadata.owner))
+    Self(resource.spec).ownParts(
+      Metadata(name: resource.metadata.name + "/v1000000-200", owner: resource.metadata.owner))
   }
 }
 

@@ -34,6 +34,7 @@ enum NetworkKind {
         resource.networkSpec.only(.range, .range6).object.names.map { .init("spec.\($0)", .networkRange) }
       }
     ).at(.withUsers)
+    definition.keepsUsersTogether = { !NetworkDefinition.spansNodes($0.spec) }
     // As in Compose's `shop_default`.
     definition.allowsUnderscores = true
     return definition

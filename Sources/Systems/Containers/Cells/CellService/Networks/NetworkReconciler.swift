@@ -125,7 +125,7 @@ actor NetworkReconciler: NetworkSource {
       let list = users.prefix(3).joined(separator: ", ") + (users.count > 3 ? " and \(users.count - 3) more" : "")
       (phase, message) = ("Terminating", users.isEmpty ? "waiting for its members to end" : "is in use by \(list)")
     }
-    // Each node chooses its own ranges, and only those of the node with the members mean something.
+    // Each node chooses its own ranges, and the status has those of the leader if it has members.
     let local = networks.status(of: key).flatMap { membership.node == nil || !$0.members.isEmpty ? $0 : nil }
     var status = V1.Network.Status(local?.json)
     status.phase = phase

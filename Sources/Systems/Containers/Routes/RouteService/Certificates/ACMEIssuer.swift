@@ -70,6 +70,7 @@ actor ACMEIssuer {
     try await proxy.show(
       ChallengeAnswer(type, of: host, token: token, authorization: session.keyAuthorization(token)), for: host)
     defer { proxy.removeChallenge(of: host) }
+    try await proxy.letChallengeSpread()
     if challenge["status"] == "pending" { _ = try await session.post(ACMESession.url(challenge["url"]), [:]) }
     _ = try await wait(for: url, toBe: "valid", &session)
   }

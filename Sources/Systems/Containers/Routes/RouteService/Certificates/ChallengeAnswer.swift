@@ -2,7 +2,7 @@ import Crypto
 import Net
 
 /// What the proxy shows an ACME server for one host.
-enum ChallengeAnswer: Codable, Sendable {
+enum ChallengeAnswer: Codable, Equatable, Sendable {
   case http(path: String, content: String)
   case tls(KeyPair)
 

@@ -16,6 +16,8 @@ struct PasswordFile: Codable, Equatable, Sendable {
   /// By name. Each is a valid ``PasswordHash``.
   private(set) var hashes: [String: String] = [:]
 
+  var text: String { hashes.map { "\($0.key):\($0.value)\n" }.sorted().joined() }
+
   init(_ content: [UInt8]) throws(Problem) {
     for (index, bytes) in content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
       var line = bytes.drop { $0 <= 32 }

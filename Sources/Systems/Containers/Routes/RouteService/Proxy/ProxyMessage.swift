@@ -16,6 +16,9 @@ enum ProxyMessage: Codable, Sendable {
   /// - Parameter all: the uids of all routes.
   case routes(changed: [SitePlan], all: Set<String>, securePort: UInt16?)
   case serving([String: Bool])
+  case peers(PeerPlan)
+  /// See ``Role/dialer``.
+  case dialer(Descriptor)
   case challenge(host: String, ChallengeAnswer?)
   /// Answered with the number of requests in progress.
   case count(cell: String)
@@ -42,6 +45,26 @@ struct ProxyGreeting: Codable, Sendable {
 struct RoutePort: Codable, Hashable, Sendable {
   var address: SocketAddress
   var isSecure: Bool
+  /// For the proxies of other nodes; `nil` otherwise, as earlier versions have it.
+  var isRelay: Bool?
+}
+
+/// What the proxy knows of the other nodes of a cluster.
+struct PeerPlan: Codable, Equatable, Sendable {
+  struct Node: Codable, Equatable, Sendable {
+    /// Of its range in the cluster's pool.
+    var index: UInt8
+    var token: String
+    var cells: [String]
+  }
+
+  /// Those with targets of the routes that this node serves.
+  var nodes: [Node] = []
+  /// The targets on this node, also of routes that it does not serve.
+  var own: Set<Target> = []
+  /// What other nodes must show to reach them, and from which addresses.
+  var token = ""
+  var origins: Set<String> = []
 }
 
 struct Target: Codable, Hashable, Sendable {

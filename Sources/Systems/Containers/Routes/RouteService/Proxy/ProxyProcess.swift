@@ -16,6 +16,8 @@ extension Role {
 
 /// The main thread of the proxy, which does what one daemon after the other says.
 final class ProxyProcess {
+  private typealias Closing = @Sendable (_ grace: Duration) async -> Void
+
   static let threadCount = min(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 4)
 
   /// For requests in progress when a listener closes.
@@ -29,7 +31,7 @@ final class ProxyProcess {
   private var setup: (stamp: String, daemons: Descriptor?, proxy: ReverseProxy)?
   /// By the uid of their routes.
   private var sites: [String: Site] = [:]
-  private var listeners: [RoutePort: (server: HTTPServer, sockets: [Descriptor])] = [:]
+  private var listeners: [RoutePort: (close: Closing, sockets: [Descriptor])] = [:]
   private let closing = DispatchGroup()
   private var isRetired = false
 
@@ -38,6 +40,7 @@ final class ProxyProcess {
     let targets = Targets(loop: group.loops[0])
     self.targets = targets
     pools = group.loops.map { UpstreamPool(loop: $0, targets: targets) }
+    targets.peers.onEnd { [pools] node, end in for pool in pools { pool.loop.execute { pool.end(end, of: node) } } }
   }
 
   fileprivate func run(_ first: Channel) {
@@ -75,7 +78,8 @@ final class ProxyProcess {
     case .share(let port): return listeners[port]?.sockets ?? []
     case .retire: isRetired = true
     case .listen(let port, let sockets):
-      if listeners[port] == nil { listeners[port] = (try serve(port, sockets, proxy), sockets) }
+      guard listeners[port] == nil else { break }
+      listeners[port] = (try port.isRelay == true ? relay(port, sockets) : serve(port, sockets, proxy), sockets)
     case .close(let port): close(port, grace: Self.grace)
     case .routes(let changed, let all, let securePort):
       sites = sites.filter { all.contains($0.key) }
@@ -83,6 +87,8 @@ final class ProxyProcess {
       proxy.securePort.store(securePort ?? 443, ordering: .relaxed)
       proxy.serve(Array(sites.values))
     case .serving(let cells): targets.setServing(cells)
+    case .peers(let plan): targets.use(plan)
+    case .dialer(let socket): targets.peers.use(dialer: socket)
     case .challenge(let host, let answer): proxy.challenges.withLock { $0[host] = answer }
     case .count(let cell): return targets.clients.count(of: cell)
     case .traffic:
@@ -92,7 +98,18 @@ final class ProxyProcess {
     return true
   }
 
-  private func serve(_ port: RoutePort, _ sockets: [Descriptor], _ proxy: ReverseProxy) throws -> HTTPServer {
+  private func relay(_ port: RoutePort, _ sockets: [Descriptor]) throws -> Closing {
+    var options = ListenerOptions()
+    options.sockets = sockets.map { $0.duplicate() }
+    let listener = try Listener.bind(port.address, group: group, options: options) { [targets] _ in Inlet(targets) }
+    return { [targets] grace in
+      await listener.stopAccepting()
+      if grace == Self.retirement { targets.offer.update { $0.hasEnded = true } }
+      await listener.close(grace: grace)
+    }
+  }
+
+  private func serve(_ port: RoutePort, _ sockets: [Descriptor], _ proxy: ReverseProxy) throws -> Closing {
     var configuration = HTTPServerConfiguration()
     configuration.limits.connections = proxy.connectionsMax
     // Content is streamed; the target decides how much it takes.
@@ -100,22 +117,25 @@ final class ProxyProcess {
     // Each stream may need a connection to a target.
     configuration.limits.http2.concurrentStreams = 128
     configuration.answerFailedCallsWithStatus()
-    return try HTTPServer.bind(
+    let server = try HTTPServer.bind(
       port.address, group: group, tls: port.isSecure ? TLSContext(server: .ofRoutes, choose: proxy.context) : nil,
       configuration: configuration, sockets: sockets.map { $0.duplicate() },
       streams: { [pools] stream in
         proxy.accept(stream, port: port.address.port, pool: pools.first { $0.loop === stream.loop } ?? pools[0])
       })
-  }
-
-  private func close(_ port: RoutePort, grace: Duration) {
-    guard let server = listeners.removeValue(forKey: port)?.server else { return }
-    closing.enter()
-    Task { [closing] in
+    return { grace in
       await server.windDown()
       // Clients that are busy leave with their next response.
       for _ in 0..<100 where server.connectionCount > 0 { try? await Task.sleep(for: .milliseconds(20)) }
       await server.shutdown(grace: grace)
+    }
+  }
+
+  private func close(_ port: RoutePort, grace: Duration) {
+    guard let close = listeners.removeValue(forKey: port)?.close else { return }
+    closing.enter()
+    Task { [closing] in
+      await close(grace)
       closing.leave()
     }
   }

@@ -14,6 +14,7 @@ class Upstream: ConnectionHandler {
   var idleSince = MonotonicInstant(nanoseconds: 0)
   /// Whether an earlier exchange has used it.
   var isReused = false
+  var isReusable = true
   /// Whether any part of the present response has arrived.
   var hasReceived = false
   var exchange: Exchange?

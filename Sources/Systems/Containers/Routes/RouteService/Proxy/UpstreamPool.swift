@@ -1,4 +1,3 @@
-import Glibc
 import Net
 import Node
 
@@ -11,13 +10,21 @@ final class UpstreamPool: @unchecked Sendable {
   /// cannot be repeated therefore takes only a connection that was used less than this ago.
   private static let freshTime = Duration.seconds(1)
   private static let sweepInterval = Duration.milliseconds(250)
-  private static let connectTimeout = Duration.seconds(5)
+  private static let peerTimeout = Duration.seconds(3)
+
+  /// A connection to the proxy of another node. After an upgrade it outlives its upstream.
+  private struct Relayed {
+    let node: UInt8
+    weak var upstream: Upstream?
+    weak var connection: Connection?
+  }
 
   let loop: EventLoop
   private let targets: Targets
   /// The most recently used one is the last.
   private var idle: [Upstream.Key: [Upstream]] = [:]
   private var isSweeping = false
+  private var relayed: [Relayed] = []
 
   init(loop: EventLoop, targets: Targets) {
     self.loop = loop
@@ -29,13 +36,14 @@ final class UpstreamPool: @unchecked Sendable {
     while let last = idle.values[index].last {
       if onlyFresh, loop.now - last.idleSince >= Self.freshTime { return nil }
       idle.values[index].removeLast()
-      if last.isUsable { return last }
+      if last.isUsable, last.isReusable { return last }
+      last.close()
     }
     return nil
   }
 
   func keep(_ upstream: Upstream) {
-    guard idle[upstream.key]?.count ?? 0 < Self.idleCountMax else { return upstream.close() }
+    guard upstream.isReusable, idle[upstream.key]?.count ?? 0 < Self.idleCountMax else { return upstream.close() }
     upstream.idleSince = loop.now
     idle[upstream.key, default: []].append(upstream)
     if !isSweeping { scheduleSweep() }
@@ -50,7 +58,8 @@ final class UpstreamPool: @unchecked Sendable {
   private func sweep() {
     for (key, upstreams) in idle {
       let isServing = targets.clients.isServing(key.target.cell)
-      for upstream in upstreams where !isServing || loop.now - upstream.idleSince >= Self.idleTimeMax {
+      for upstream in upstreams
+      where !isServing || !upstream.isReusable || loop.now - upstream.idleSince >= Self.idleTimeMax {
         upstream.close()
       }
       let left = upstreams.filter(\.isUsable)
@@ -59,25 +68,40 @@ final class UpstreamPool: @unchecked Sendable {
     scheduleSweep()
   }
 
-  /// Connects from inside of the cell, so that nothing is reached that the cell cannot reach itself.
-  ///
   /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
   func connect(_ key: Upstream.Key, done: @escaping @Sendable (Upstream?) -> Void) {
-    Task(executorPreference: loop) { [loop, targets] in
-      for attempt: UInt8 in 0...1 {
-        guard let socket = await targets.connect(key.target, attempt: attempt) else { continue }
-        setsockopt(socket, Int32(IPPROTO_TCP), TCP_NODELAY, [Int32(1)], 4)
-        var options = ConnectOptions()
-        options.timeout = Self.connectTimeout
-        options.adopt(socket)
-        let connection = try? await Connection.connect(
-          to: .address(.loopback(port: key.target.port)), on: loop, options: options
-        ) {
-          key.isHTTP2 ? HTTP2Upstream($0, key: key, connected: done) : HTTP1Upstream($0, key: key, connected: done)
+    @Sendable func upstream(on connection: Connection) -> Upstream {
+      key.isHTTP2
+        ? HTTP2Upstream(connection, key: key, connected: done) : HTTP1Upstream(connection, key: key, connected: done)
+    }
+    Task(executorPreference: loop) { [self] in
+      var isConnected = false
+      if let node = targets.peers.node(of: key.target.cell) {
+        if let (socket, request) = await targets.peers.dial(node, "CONNECT", "\(key.target.cell):\(key.target.port)") {
+          isConnected = await Targets.adopt(socket, within: Self.peerTimeout, on: loop) { [self] connection in
+            PeerHandshake(request, for: track(upstream(on: connection), to: node)) { done(nil) }
+          }
         }
-        if connection != nil { return }
+      } else {
+        isConnected = await targets.connect(key.target, on: loop, makeHandler: upstream)
       }
-      loop.execute { done(nil) }
+      if !isConnected { loop.execute { done(nil) } }
+    }
+  }
+
+  private func track(_ upstream: Upstream, to node: UInt8) -> Upstream {
+    if relayed.count == relayed.capacity {
+      relayed.removeAll { $0.connection == nil }
+      relayed.reserveCapacity(2 * relayed.count)
+    }
+    relayed.append(Relayed(node: node, upstream: upstream, connection: upstream.connection))
+    return upstream
+  }
+
+  func end(_ end: Peers.End, of node: UInt8) {
+    for each in relayed where each.node == node {
+      each.upstream?.isReusable = false
+      if end == .lost { each.connection?.abort() }
     }
   }
 }

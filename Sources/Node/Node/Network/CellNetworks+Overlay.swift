@@ -1,0 +1,206 @@
+import Dialer
+import Glibc
+import JSON
+import Linux
+import System
+
+/// What the cluster's service does with the networks of its node.
+extension DeclaredNetworks {
+  /// The name of the link that leads to the other nodes.
+  public var tunnel: String { networks.tunnel }
+  public var overlay: Overlay? { networks.state.withLock { $0.overlay } }
+
+  /// - Parameter follower: called when ``members`` may have changed. Must not block or call the node.
+  public func follow(_ follower: (@Sendable () -> Void)?) { networks.state.withLock { $0.follower = follower } }
+
+  /// Those of this node, in a stable order.
+  public var members: [NetworkMember] {
+    networks.state.withLock { state in
+      guard let range = state.overlay?.range else { return [] }
+      return state.members.sorted { $0.key < $1.key }.filter { !$0.value.rules.network.memberships.isEmpty }.map {
+        NetworkMember($1.rules, in: range, serves: state.replicas[$0] != nil, services: state.services[$0] ?? [])
+      }
+    }
+  }
+
+  /// Why this node cannot take its addresses from a pool.
+  public func obstacle(to pool: IPNetwork) -> String? {
+    do throws(NodeError) { try CellNetworks.checkSupport("cluster.pool") } catch {
+      return "it needs a daemon that runs as root, and the package nftables"
+    }
+    guard networks.options.pool.length > 8 else { return "network.pool must be smaller than a /8" }
+    guard let surroundings = try? Surroundings.look() else { return "the node's routes cannot be read" }
+    let declared = networks.state.withLock { state in
+      state.declared.values.flatMap(\.ranges).filter { state.overlay?.range.contains($0) != true }
+    }
+    let taken =
+      [(networks.options.pool, "network.pool")] + declared.map { ($0, "the range \($0) of a Network") }
+      + surroundings.networks.map { ($0.network, "the node's route to \($0.network) through \($0.link)") }
+    return taken.first { $0.0.overlaps(pool) }.map { "cluster.pool, \(pool), overlaps \($0.1)" }
+  }
+
+  /// What to do about another firewall that drops the packets of cells.
+  public var firewallAdvice: String? { networks.state.withLock { networks.advice(&$0) } }
+
+  /// It takes effect at once, and is kept for the next daemon. After a failure it may be set again.
+  public func set(_ overlay: Overlay) throws(NodeError) {
+    if overlay != self.overlay { try networks.keep(overlay.json, as: "overlay") }
+    try networks.state.withLock { state throws(NodeError) in
+      if overlay.range != state.overlay?.range {
+        state.isStale = true
+        state.follower?()
+      }
+      state.overlay = overlay
+      state.remote = RemoteMembers(overlay)
+      var failure: NodeError?
+      for key in state.groups.keys { do throws(NodeError) { try networks.span(key, &state) } catch { failure = error } }
+      for member in state.members.values where !member.rules.attachments.allSatisfy({ networks.suits($0, state) }) {
+        member.onEvent(.networkChanged)
+      }
+      state.hasRemoteChanges = true
+      if state.hasTable { try networks.update(&state, "") }
+      if let failure { throw failure }
+    }
+  }
+
+  /// Keeps the addresses of ``members`` through a reboot, since other nodes may know of no others for a long time.
+  ///
+  /// - Parameter isTold: the leader learns of them, so those of cells that have gone are free again.
+  public func keepAddresses(isTold: Bool) throws(NodeError) {
+    let leases = networks.state.withLock { state -> [String: IPNetwork]? in
+      var leases = isTold ? [:] : state.leases
+      for member in state.members.values.map(\.rules) {
+        for key in member.network.keys {
+          let address = member.addresses(in: key).first { state.overlay?.range.contains($0) == true }
+          leases[CellNetworks.lease(member.network.cell, in: key)] = address
+        }
+      }
+      return exchange(&state.leases, with: leases) == leases ? nil : leases
+    }
+    if let leases {
+      try networks.keep(.object(JSONObject(leases.map { ($0.key, .string("\($0.value)")) })), as: "addresses")
+    }
+  }
+
+  public var hasTunnel: Bool { networks.hasTunnel }
+
+  /// The tunnel is never without the rules that filter it.
+  ///
+  /// - Parameter create: makes the link, unless it exists.
+  public func openTunnel(create: () throws -> Void) throws {
+    try networks.state.withLock { state in
+      guard let overlay = state.overlay else { return }
+      let links = try NetworkLinks()
+      if let other = try links.all().first(where: { $0.name.hasPrefix(CellNetworks.tunnelPrefix) && $0.name != tunnel })
+      {
+        throw NodeError.unavailable(feature: "a tunnel", reason: "another daemon on this host has one, \(other.name)")
+      }
+      if !state.hasTable { try networks.rebuild(&state) }
+      state.loop = try state.loop ?? networks.startLoop()
+      if !networks.hasTunnel { try create() }
+      try Surroundings.set("ipv4/conf/\(tunnel)/forwarding", "1")
+      // The node may have no IPv6.
+      try? Surroundings.set("ipv6/conf/\(tunnel)/disable_ipv6", "1")
+      // WireGuard adds up to 80 bytes.
+      try links.setUp(if_nametoindex(tunnel), mtu: Surroundings.look().mtu - 80)
+      try links.add(address: overlay.range.address(1).address, length: overlay.pool.length, to: if_nametoindex(tunnel))
+    }
+  }
+
+  public func closeTunnel() {
+    networks.state.withLock { state in
+      guard networks.hasTunnel else { return }
+      try? NetworkLinks().remove(tunnel)
+      if state.members.isEmpty { networks.tidyUp(&state) }
+    }
+  }
+}
+
+extension CellNetworks {
+  static let tunnelPrefix = "aew"
+
+  var hasTunnel: Bool { if_nametoindex(tunnel) != 0 }
+
+  /// Beside the file of the declared networks.
+  static func kept(_ name: String, beside file: String) -> JSON? {
+    try? JSON.parse(Files.read(file.replacing("networks.json", with: name + ".json"), limit: 256 << 20))
+  }
+
+  fileprivate func keep(_ json: JSON, as name: String) throws(NodeError) {
+    do throws(SystemError) {
+      try Files.replace(
+        file.replacing("networks.json", with: name + ".json"), with: json.bytes(.compact), durable: true)
+    } catch { throw NodeError(error, step: "network") }
+  }
+
+  /// Neither of the names has a space.
+  static func lease(_ cell: String, in key: NetworkKey) -> String { "\(cell) \(key.name) \(key.owner)" }
+
+  /// Of a routed link.
+  func address(_ number: UInt32, _ state: State) -> IPNetwork {
+    guard let overlay = state.overlay, number >= Overlay.firstNumber else { return options.pool.address(number) }
+    return overlay.pool.address(number - Overlay.firstNumber)
+  }
+
+  /// False for a link from before the node had its range, as soon as members on other nodes must reach it.
+  func suits(_ link: Attachment, in key: NetworkKey? = nil, _ state: State) -> Bool {
+    guard let overlay = state.overlay, let address = link.addresses.first else { return true }
+    let key = key ?? link.network
+    if link.bridge != nil { return key.flatMap { state.declared[$0]?.number } == link.bridge }
+    guard address == self.address(UInt32(link.link.dropFirst(prefix.count), radix: 16) ?? 0, state) else {
+      return false
+    }
+    return overlay.range.contains(address)
+      || !overlay.pool.contains(address) && key.flatMap { state.remote.groups[$0] } == nil
+  }
+
+  /// Gives a declared network with members on other nodes a part of this node's range, and a new bridge.
+  func span(_ key: NetworkKey, _ state: inout State) throws(NodeError) {
+    guard let overlay = state.overlay, var network = state.declared[key], !overlay.range.contains(network.ranges[0]),
+      overlay.pool.contains(network.ranges[0]) || network.definition.spans && state.remote.groups[key] != nil
+    else { return }
+    let members = (state.groups[key]?.members ?? []).compactMap { state.members[$0]?.rules.network }
+    // The scheduler brings the members of such a network together.
+    if members.contains(where: { $0.memberships.contains { $0.name == key.name && !$0.addresses.isEmpty } }) { return }
+    let old = network
+    if let free = freeBridgeRange(state) {
+      network.ranges[0] = free
+    } else if let (other, idle) = state.declared.first(where: {
+      state.bridges[$1.number] == nil && overlay.range.contains($1.ranges[0])
+    }) {
+      state.declared[other]?.ranges[0] = network.ranges[0]
+      network.ranges[0] = idle.ranges[0]
+    } else {
+      throw .unavailable(
+        feature: "network \(key.name)",
+        reason: "this node's part of cluster.pool is used up by other networks; set local: true for some")
+    }
+    if state.bridges[old.number] != nil { state.retired[old.number] = old }
+    network.number = freeNumber(state)
+    state.declared[key] = network
+    state.isStale = true
+    try store(state)
+  }
+
+  func freeBridgeRange(_ state: State) -> IPNetwork? {
+    let taken = state.declared.values.flatMap(\.ranges).filter { state.overlay?.range.contains($0) == true }
+    return state.overlay?.bridgeRanges.first { !taken.contains(where: $0.overlaps) }
+  }
+
+  /// Replaces the rules about members on other nodes.
+  func overlayRules(_ state: State) -> String {
+    guard state.overlay != nil else { return "" }
+    let rules = rules(state)
+    let groups = state.remote.groups.sorted { ($0.key.owner, $0.key.name) < ($1.key.owner, $1.key.name) }
+    return groups.reduce(rules.withoutRemoteMembers) { text, group in
+      let near = (state.groups[group.key]?.members ?? []).compactMap { state.members[$0]?.rules }
+      let far = group.value.members.compactMap { state.remote.members[$0]?.rules }
+      return text + rules.connecting(near, with: far, in: group.key, policy: state.declared[group.key]?.definition)
+    }
+  }
+
+  /// Whether it shares a network with a member on another node.
+  func isSpread(_ network: CellNetwork, _ state: State) -> Bool {
+    network.keys.contains { state.remote.groups[$0] != nil }
+  }
+}

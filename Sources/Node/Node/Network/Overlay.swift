@@ -1,0 +1,166 @@
+import Dialer
+import JSON
+
+/// This node's part in the networks that span a cluster (docs/internals/overlay.md).
+public struct Overlay: Sendable, Equatable {
+  public static let poolLengths = 11...14
+  /// A pool has a range for each of 64 nodes.
+  public static let nodeBits = 6
+  /// At the address of a node, its proxy leads those of other nodes to the targets of routes. It is below 1024,
+  /// so that no user can take it.
+  public static let relayPort: UInt16 = 745
+  /// The numbers of routed links from here on stand for the addresses of the pool.
+  static let firstNumber: UInt32 = 0xE0_0000
+
+  public let pool: IPNetwork
+  public let range: IPNetwork
+  /// By the names of the other nodes.
+  public var members: [String: [NetworkMember]] = [:]
+  /// The nodes that the leader does not reach.
+  public var away: Set<String> = []
+
+  public init?(pool: IPNetwork?, range: IPNetwork?) {
+    guard let pool, let range, !pool.isIPv6, Self.poolLengths.contains(pool.length), pool.contains(range),
+      range.length == pool.length + Self.nodeBits
+    else { return nil }
+    self.pool = pool
+    self.range = range
+  }
+
+  public static func range(_ index: Int, of pool: IPNetwork) -> IPNetwork {
+    pool.part(UInt32(index), length: pool.length + nodeBits)
+  }
+
+  /// The inverse of ``range(_:of:)``.
+  public static func index(of range: IPNetwork) -> UInt8 {
+    UInt8(range.number >> (32 - range.length) & (1 << nodeBits - 1))
+  }
+
+  /// The address of the node itself is the first.
+  var routedRange: IPNetwork { range.part(0, length: range.length + 3) }
+
+  var routedNumbers: Range<UInt32> {
+    let first = Self.firstNumber + range.number - pool.number
+    return first + 2..<first + 1 << (32 - routedRange.length)
+  }
+
+  func number(of address: IPNetwork) -> UInt32? {
+    routedRange.contains(address) ? Self.firstNumber + address.number - pool.number : nil
+  }
+
+  /// The first networks have room for as many members as on a single host, and further ones for 253.
+  var bridgeRanges: [IPNetwork] {
+    let large = range.part(1, length: range.length + 1)
+    return [(large, DeclaredNetwork.chosenLength), (range, 24)].flatMap { whole, length in
+      (0..<UInt32(1) << (length - whole.length)).map { whole.part($0, length: length) }
+    }.filter { !$0.overlaps(routedRange) }
+  }
+
+  /// The form stored on the node.
+  var json: JSON {
+    [
+      "pool": .string("\(pool)"), "range": .string("\(range)"), "away": .array(away.sorted().map(JSON.string)),
+      "members": .object(JSONObject(members.map { ($0.key, .array($0.value.map(\.json))) })),
+    ]
+  }
+
+  init?(json: JSON) {
+    self.init(pool: IPNetwork(json["pool"].text), range: IPNetwork(json["range"].text))
+    away = Set(json["away"].words)
+    for node in json["members"]?.objectValue?.members ?? [] {
+      members[node.name] = Optional(node.value).items.compactMap(NetworkMember.init)
+    }
+  }
+}
+
+/// A cell, machine or agent in networks, as other nodes know it.
+public struct NetworkMember: Sendable, Equatable {
+  private var network: CellNetwork
+  private let replicaOf: String?
+  /// By the names of its networks; none where it has no address of the pool yet.
+  private var addresses: [String: IPNetwork] = [:]
+  let serves: Bool
+  let services: [AnnouncedService]
+
+  init(_ member: FilterRules.Member, in range: IPNetwork, serves: Bool, services: [AnnouncedService]) {
+    network = CellNetwork(owner: member.network.owner, cell: member.network.cell)
+    network.memberships = member.network.memberships.map { .init(name: $0.name, aliases: $0.aliases) }
+    network.labels = member.network.labels
+    replicaOf = member.replicaOf
+    self.serves = serves
+    self.services = services
+    for key in network.keys { addresses[key.name] = member.addresses(in: key).first(where: range.contains) }
+  }
+
+  public var networks: [NetworkKey] { network.keys }
+
+  /// Without the networks and addresses that its node may not speak for; `nil` if no network is left.
+  public func limited(to range: IPNetwork, isAllowed: (NetworkKey) -> Bool) -> NetworkMember? {
+    var member = self
+    member.network.memberships = zip(networks, network.memberships).filter { isAllowed($0.0) }.map(\.1)
+    member.addresses = addresses.filter { name, address in
+      range.contains(address) && address != range.address(1) && member.networks.contains { $0.name == name }
+    }
+    return member.networks.isEmpty ? nil : member
+  }
+
+  var rules: FilterRules.Member {
+    let attachments = networks.map { key in
+      Attachment(link: "", index: 0, addresses: addresses[key.name].map { [$0] } ?? [], network: key)
+    }
+    return FilterRules.Member(attachments: attachments, network: network, replicaOf: replicaOf)
+  }
+
+  public var json: JSON {
+    let announced = services.map { service -> JSON in
+      [
+        "name": .string(service.name), "port": .integer(Int64(service.port)),
+        "protocol": .string(service.transport.rawValue),
+      ]
+    }
+    let own = addresses.sorted { $0.key < $1.key }.map { ($0.key, JSON.string("\($0.value)")) }
+    return JSON.object(["network": network.json, "addresses": .object(JSONObject(own)), "serves": .bool(serves)])
+      .with(["replicaOf": replicaOf.map(JSON.string), "services": announced.isEmpty ? nil : .array(announced)])
+  }
+
+  public init?(_ json: JSON) {
+    guard let network = CellNetwork(json: json["network"]) else { return nil }
+    self.network = network
+    replicaOf = json["replicaOf"]?.stringValue
+    addresses = json["addresses"].texts.compactMapValues { IPNetwork(address: $0) }
+    serves = json["serves"] == true
+    services = json["services"].items.compactMap { service in
+      UInt16(exactly: service["port"].whole).map {
+        AnnouncedService(name: service["name"].text, port: $0, transport: service["protocol"] == "udp" ? .udp : .tcp)
+      }
+    }
+  }
+}
+
+/// The members on other nodes, indexed like those of this one.
+struct RemoteMembers {
+  /// By ids that no cell has.
+  private(set) var members: [String: CellNetworks.Named] = [:]
+  private(set) var groups: [NetworkKey: CellNetworks.Group] = [:]
+  private(set) var holders: [IPNetwork: String] = [:]
+
+  init(_ overlay: Overlay?) {
+    for (node, all) in overlay?.members ?? [:] {
+      for member in all {
+        let id = "\(node) \(members.count)"
+        let rules = member.rules
+        members[id] = CellNetworks.Named(
+          rules: rules, serves: member.serves, services: member.services, isAway: overlay?.away.contains(node) == true)
+        for address in rules.addresses { holders[address] = id }
+        for (key, membership) in zip(rules.network.keys, rules.network.memberships) {
+          groups[key, default: .init(number: 0)].add(id, rules, membership)
+        }
+      }
+    }
+  }
+}
+
+extension IPNetwork {
+  /// Of IPv4.
+  fileprivate var number: UInt32 { address.reduce(0) { $0 << 8 | UInt32($1) } }
+}

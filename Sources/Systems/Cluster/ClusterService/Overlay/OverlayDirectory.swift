@@ -1,0 +1,157 @@
+import Async
+import ClusterAPI
+import ClusterSchema
+import Dialer
+import JSON
+import Logging
+import Model
+import Node
+import Store
+
+/// The leader's side of the networks that span nodes: gives each node a range, and tells it of the other nodes and of their
+/// members in its networks (docs/internals/overlay.md).
+actor OverlayDirectory {
+  static let purpose = "overlay"
+
+  /// By node.
+  nonisolated let documents = Monitor<[String: JSON]>([:])
+  private let store: ResourceStore
+  private let kinds: KindRegistry
+  private let pool: IPNetwork
+  private let steps = WorkQueue<Never>()
+  private let logger = Logger("overlay")
+  /// Those of nodes that have disconnected stay.
+  private var reports: [String: OverlayReport] = [:]
+  /// The resources that are in networks.
+  private var users: [ResourceKey: (node: String, networks: [NetworkKey])] = [:]
+  /// Other changes of a Node need no step.
+  private var nodeFacts: [String: V1.Node.Status] = [:]
+  private var hasListed = false
+
+  init(store: ResourceStore, kinds: KindRegistry, pool: IPNetwork) {
+    self.store = store
+    self.kinds = kinds
+    self.pool = pool
+  }
+
+  func take(_ report: OverlayReport, of node: String) {
+    let members = report.members ?? reports[node]?.members
+    reports[node] = report
+    reports[node]?.members = members
+    steps.wake()
+  }
+
+  /// Until the task is cancelled.
+  func run() async {
+    async let following: Void = follow()
+    await steps.run(pause: .milliseconds(20)) { _ in
+      do { if hasListed { try await step() } } catch {
+        if !Task.isCancelled { logger.error("cannot tell nodes of each other", ["error": .init(error)]) }
+        return .seconds(1)
+      }
+      return nil
+    }
+    await following
+  }
+
+  private func follow() async {
+    await store.follow(logger: logger) {
+      hasListed = false
+      users = [:]
+      for node in try await store.all(kind: NodeRecord.kind) { take(node, isGone: false) }
+      for kind in kinds.placed {
+        for resource in try await store.all(kind: kind.kind) { take(resource, isGone: false) }
+      }
+      hasListed = true
+      steps.wake()
+    } take: { changes in
+      for change in changes { take(change.resource, isGone: change.type == .deleted) }
+    }
+  }
+
+  private func take(_ resource: Resource, isGone: Bool) {
+    if resource.kind == NodeRecord.kind {
+      let facts =
+        isGone || resource.isDeleting ? nil : resource.nodeStatus.only(.connected, .address, .addresses, .overlay)
+      if exchange(&nodeFacts[resource.metadata.name], with: facts) != facts { steps.wake() }
+      return
+    }
+    let ties = isGone ? [] : kinds[resource.kind]?.needs(of: resource).ties ?? []
+    let networks = ties.filter { kinds[$0.kind]?.keepsUsersTogether != nil }.map {
+      NetworkKey(owner: $0.owner, name: $0.name)
+    }
+    let new = resource.metadata.node.flatMap { networks.isEmpty ? nil : (node: $0, networks: networks) }
+    guard users[resource.key]?.node != new?.node || users[resource.key]?.networks != new?.networks else { return }
+    users[resource.key] = new
+    steps.wake()
+  }
+
+  private func step() async throws {
+    let nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }.map(
+      NodeRecord.init)
+    let names = Set(nodes.map(\.name))
+    reports = reports.filter { names.contains($0.key) }
+    let states = states(of: nodes)
+    // A range is stored before anybody uses it.
+    for node in nodes where states[node.name] != node.resource.nodeStatus.overlay {
+      do { try await store.report(.init(overlay: states[node.name]), ofNode: node.name) } catch {
+        guard case .notFound = error else { throw error }
+      }
+    }
+    let networks = users.values.reduce(into: [String: Set<NetworkKey>]()) {
+      $0[$1.node, default: []].formUnion($1.networks)
+    }
+    let all = reports.keys.map { ($0, document(for: $0, nodes, states, networks)) }
+    documents.update { $0 = Dictionary(uniqueKeysWithValues: all) }
+  }
+
+  private func states(of nodes: [NodeRecord]) -> [String: V1.Node.Status.Overlay] {
+    let ranges = (0..<1 << Overlay.nodeBits).map { Overlay.range($0, of: pool).description }
+    var states = nodes.reduce(into: [String: V1.Node.Status.Overlay]()) { $0[$1.name] = $1.resource.nodeStatus.overlay }
+    let away = Set(nodes.filter { !$0.isConnected }.map(\.name))
+    let names = Set(nodes.map(\.name))
+    for (name, report) in reports.sorted(by: { $0.key < $1.key }) where !away.contains(name) {
+      let others = states.filter { $0.key != name }.values
+      let free = ranges.filter { range in !others.contains { $0.range == range } }
+      let own = [states[name]?.range, report.range?.description].compactMap(\.self).first(where: free.contains)
+      var state = V1.Node.Status.Overlay(range: states[name]?.range, message: report.problem)
+      if others.contains(where: { $0.publicKey != nil && $0.publicKey == report.publicKey }) {
+        state.message = "another node has its key; delete cluster/wireguard.key in its state directory, and restart it"
+      } else if let key = report.publicKey, let range = own ?? free.first {
+        // That a node is down says nothing about the way to it.
+        let peers = Set(report.peers).union(away.intersection(states[name]?.peers ?? [])).intersection(names)
+        state = .init(
+          range: range, publicKey: key, port: Int64(report.port), peers: peers.sorted(), message: report.problem)
+      } else if report.publicKey != nil {
+        state.message = "all \(ranges.count) ranges of cluster.pool are taken"
+      }
+      states[name] = state
+    }
+    return states
+  }
+
+  /// A node speaks only for the networks of what is placed on it, and learns only of those.
+  private func document(
+    for name: String, _ nodes: [NodeRecord], _ states: [String: V1.Node.Status.Overlay],
+    _ networks: [String: Set<NetworkKey>]
+  ) -> JSON {
+    let peers = nodes.filter { $0.name != name }.compactMap { node -> JSON? in
+      guard let state = states[node.name], let key = state.publicKey, let range = state.range.flatMap({ IPNetwork($0) })
+      else { return nil }
+      let status = node.resource.nodeStatus
+      let peer = OverlayPeer(
+        name: node.name, range: "\(range)", publicKey: key, host: status.address ?? "",
+        port: UInt16(clamping: state.port),
+        planePort: status.addresses.first.flatMap(NodeNames.hostAndPort)?.port)
+      let shared = networks[node.name, default: []].intersection(networks[name] ?? [])
+      // Without a report, the receiver keeps what an earlier leader has told it.
+      let members = shared.isEmpty ? [] : reports[node.name]?.members
+      // With all its networks, since it may send from any of its addresses, and policies may ask for them.
+      let told = members?.filter { $0.networks.contains(where: shared.contains) }
+        .compactMap { $0.limited(to: range, isAllowed: networks[node.name, default: []].contains)?.json }
+      return peer.json.with(["away": .bool(!node.isConnected), "members": told.map(JSON.array)])
+    }
+    return JSON.object(["pool": .string("\(pool)"), "nodes": .array(peers)])
+      .with(["range": states[name]?.range.map(JSON.string)])
+  }
+}

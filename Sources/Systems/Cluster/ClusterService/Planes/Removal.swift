@@ -1,0 +1,84 @@
+import Async
+import ClusterAPI
+import ClusterSchema
+import Etcd
+import EtcdStore
+import Gateway
+import Logging
+import Model
+import Store
+import System
+
+/// Keeps a removed control plane out. A missing Node proves nothing, since a restored store lacks those that joined later,
+/// so removals are recorded in etcd.
+struct Removal: Sendable {
+  /// For its workloads to move, and to stop.
+  private static let leaveTime = Duration.seconds(30)
+
+  let context: ServiceContext
+  let etcd: EtcdStore
+
+  private var state: String { context.folders.state }
+  private func key(_ uid: String) -> [UInt8] { Array("\(etcd.prefix)removed/\(uid)".utf8) }
+
+  static func refusal(of name: String) -> APIError {
+    APIError(
+      .failedPrecondition,
+      "the control plane \(name) was removed from its cluster; run `aetherd end-work`, and move its state directory away "
+        + "before this host joins again")
+  }
+
+  /// Does nothing for a worker.
+  func record(_ node: Resource) async throws {
+    guard [.leader, .follower].contains(node.nodeStatus.role) else { return }
+    try await etcd.client.txn(then: [.put(key(node.metadata.uid), [])])
+  }
+
+  /// The record is written first, and the deletion may have failed.
+  private func isRemoved() async throws -> Bool {
+    guard let saved = try SavedNode.read(in: state), let uid = saved.uid else { return false }
+    let node = try await context.store.find(NodeRecord.key(saved.name))
+    guard node?.metadata.uid != uid || node?.isDeleting == true else { return false }
+    return try await etcd.client.get(key(uid)) != nil
+  }
+
+  /// Erases the cluster's keys and throws if this control plane was removed.
+  func requireMembership() async throws {
+    guard try await isRemoved(), var saved = try SavedNode.read(in: state) else { return }
+    let paths =
+      context.membership.files.groups.flatMap(\.paths) + [Joining.clusterKey, "cluster/wireguard.key", "routes.plan"]
+    for path in paths where Files.exists("\(state)/\(path)") { try Files.removeTree("\(state)/\(path)") }
+    OverlayNode.removeTunnel(state: state)
+    saved.isRemoved = true
+    try await saved.write(in: state)
+    throw Self.refusal(of: saved.name)
+  }
+
+  /// Until the task is cancelled.
+  func follow() async {
+    await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: Logger("cluster")) {
+      try await leaveIfRemoved()
+    } take: { changes in
+      let deleted = changes.map(\.resource).filter(\.isDeleting)
+      for node in deleted { try await record(node) }
+      if !deleted.isEmpty { try await leaveIfRemoved() }
+    }
+  }
+
+  private func leaveIfRemoved() async throws {
+    guard try await isRemoved() else { return }
+    let selector = try LabelSelector("\(Metadata.nodeLabel)=\(context.membership.node ?? "")")
+    let deadline = ContinuousClock.now + Self.leaveTime
+    repeat { try await Task.sleep(for: .seconds(1)) } while try await hosts(selector) && .now < deadline
+    context.restart("since this control plane was removed")
+  }
+
+  private func hosts(_ selector: LabelSelector) async throws -> Bool {
+    for kind in context.services.flatMap({ type(of: $0).kinds }) where kind.definition.site.isNode {
+      if try await !context.store.list(kind: kind.definition.kind, selector: selector, limit: 1).items.isEmpty {
+        return true
+      }
+    }
+    return false
+  }
+}

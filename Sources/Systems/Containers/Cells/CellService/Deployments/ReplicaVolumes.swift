@@ -1,0 +1,74 @@
+import ContainersSchema
+import JSON
+import Model
+import Node
+
+/// The volumes of which each replica has its own, by its number. So it also has a name that no rollout changes.
+extension ReplicaTemplate {
+  var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { V1.Deployment.Spec(json).replicaVolumes }
+
+  /// Such as `db-data-2`.
+  static func volumeName(_ volume: String, of whole: String, _ number: Int) -> String { "\(whole)-\(volume)-\(number)" }
+
+  /// The volumes of a replica, whether they exist or not.
+  func volumes(of replica: Metadata) -> [Resource] {
+    guard let number = ReplicaSlot(cell: replica.name)?.number, let whole = ResourceName.parent(replica.name) else {
+      return []
+    }
+    return replicaVolumes.map { volume in
+      let name = Self.volumeName(volume.name, of: whole, number)
+      var metadata = Metadata(name: name, owner: replica.owner, finalizers: [KindDefinition.nodeFinalizer])
+      metadata.approval = replica.approval
+      let spec = JSON.object(["shared": false]).with(["size": volume[.size]])
+      return Resource(kind: V1.Volume.kind, metadata: metadata, spec: spec)
+    }
+  }
+
+  /// ``parts(_:)`` with those volumes in their mounts, the replica's name as its host name, and its number in a variable.
+  func ownParts(_ replica: Metadata) -> [ReplicaPart] {
+    var parts = parts(replica)
+    let names = Dictionary(zip(replicaVolumes.map(\.name), volumes(of: replica).map(\.metadata.name))) { $1 }
+    guard !names.isEmpty, let number = ReplicaSlot(cell: replica.name)?.number else { return parts }
+    for index in parts.indices {
+      guard parts[index].resource.kind == V1.Cell.kind else {
+        parts[index].resource.processSpec.environment["AETHER_REPLICA"] = .text(String(number))
+        continue
+      }
+      var cell = parts[index].resource.cellSpec
+      for (place, mount) in cell.mounts.enumerated() {
+        if let name = mount.volume.flatMap({ names[$0] }) { cell.mounts[place].volume = name }
+      }
+      if index == 0, cell.namespaces.uts,
+        cell.hostname == nil || cell.hostname == ReplicaSlot(cell: replica.name)?.hostname
+      {
+        cell.hostname = "\(ResourceName.leaf(ResourceName.parent(replica.name) ?? "").prefix(48))-\(number)"
+      }
+      parts[index].resource.cellSpec = cell
+    }
+    return parts
+  }
+
+  static func checkVolumes(_ resource: Resource) throws(APIError) {
+    let spec = resource.deploymentSpec
+    let mounted = Self(resource.spec).parts(resource.metadata).flatMap { $0.resource.cellSpec.mounts }.compactMap(
+      \.volume)
+    for (index, volume) in spec.replicaVolumes.enumerated() {
+      let field = "spec.replicaVolumes[\(index)]"
+      guard ResourceName.isValid(volumeName(volume.name, of: resource.metadata.name, 100)), !volume.name.contains("/"),
+        !spec.replicaVolumes.prefix(index).contains(where: { $0.name == volume.name })
+      else {
+        throw .invalid(field + ".name", "is \"\(volume.name)\"", accepted: "a name of its own, of a-z, 0-9 and -")
+      }
+      guard mounted.contains(volume.name) else {
+        throw .invalid(field + ".name", "is \"\(volume.name)\", which no mount has as its volume")
+      }
+      if let size = volume.size, !(SizedDirectory.bytesMin...SizedDirectory.bytesMax).contains(size) {
+        throw .invalid(field + ".size", "is \(size) bytes", accepted: "16Mi to 15Ti")
+      }
+      guard spec.rollout.surge ?? 0 == 0 else {
+        throw .invalid("spec.rollout.surge", "would let two replicas use one of spec.replicaVolumes", accepted: "0")
+      }
+      guard spec.everyNode != true else { throw .invalid("spec.everyNode", "is not possible with spec.replicaVolumes") }
+    }
+  }
+}

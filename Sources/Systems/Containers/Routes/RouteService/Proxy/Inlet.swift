@@ -1,0 +1,104 @@
+import Async
+import Crypto
+import Glibc
+import Net
+
+/// A connection from the proxy of another node, through the tunnel: `CONNECT CELL:PORT` for a target on this node, or
+/// `GET /serving` for a line whenever the cells that serve change. Confined to its loop.
+final class Inlet: ConnectionHandler, @unchecked Sendable {
+  // Sendable: used on the loop of its connection only.
+  static let servingPath = "/serving"
+  static let accepted = Array("HTTP/1.1 200 OK\r\n\r\n".utf8)
+  private static let headBytesMax = 1024
+
+  private let targets: Targets
+  private var head: [UInt8] = []
+  private var watch: Task<Void, Never>?
+
+  init(_ targets: Targets) { self.targets = targets }
+
+  /// Any program on a node can send from the node's address, so that alone is no proof.
+  static func authorization(_ token: String) -> String { "proxy-authorization: Bearer \(token)" }
+
+  func connected(_ connection: Connection) {
+    connection.idleTimeout = .seconds(10)
+    // A cell that drains must not wait for the connections of a node that is gone.
+    setsockopt(connection.descriptor, SOL_SOCKET, SO_KEEPALIVE, [Int32(1)], 4)
+    for option in [TCP_KEEPIDLE, TCP_KEEPINTVL, TCP_KEEPCNT] {
+      setsockopt(connection.descriptor, Int32(IPPROTO_TCP), option, [Int32(5)], 4)
+    }
+  }
+
+  func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
+    head += bytes
+    guard head.count <= Self.headBytesMax, watch == nil else { return connection.abort() }
+    guard head.suffix(4).elementsEqual([13, 10, 13, 10]) else { return }
+    let lines = head.split { $0 == 13 || $0 == 10 }
+    let words = (lines.first ?? []).split { $0 == 32 || $0 == UInt8(ascii: ":") }.map {
+      String(decoding: $0, as: UTF8.self)
+    }
+    let plan = targets.offer.value.plan
+    guard lines.count == 2, plan.origins.contains(connection.remoteAddress.host),
+      constantTimeEqual(lines[1], Self.authorization(plan.token).utf8)
+    else { return refuse("407 Proxy Authentication Required", connection) }
+    if words.starts(with: ["GET", Self.servingPath]) { return tellServing(on: connection) }
+    guard words.count == 4, words[0] == "CONNECT",
+      let target = UInt16(words[2]).map({ Target(cell: words[1], port: $0) }),
+      plan.own.contains(target), let client = targets.clients.admit(to: target.cell)
+    else { return refuse("503 Service Unavailable", connection) }
+    connection.pauseReading()
+    Task(executorPreference: connection.loop) { [self] in
+      let isConnected = await targets.connect(target, on: connection.loop) { _ in
+        Splice(from: connection, holding: client)
+      }
+      if !isConnected { connection.loop.execute { self.refuse("502 Bad Gateway", connection) } }
+    }
+  }
+
+  private func refuse(_ status: String, _ connection: Connection) {
+    connection.write(Array("HTTP/1.1 \(status)\r\ncontent-length: 0\r\n\r\n".utf8))
+    connection.close()
+  }
+
+  private func tellServing(on connection: Connection) {
+    connection.write(Self.accepted)
+    watch = Task { [offer = targets.offer, token = targets.offer.value.plan.token] in
+      var sent: Set<String>?
+      while !Task.isCancelled, case let now = offer.value, !now.hasEnded, now.plan.token == token,
+        now.plan.origins.contains(connection.remoteAddress.host)
+      {
+        let line = now.serving == sent ? "" : (["serving"] + now.serving).joined(separator: " ")
+        connection.loop.execute { connection.write(Array("\(line)\n".utf8)) }
+        sent = now.serving
+        await offer.wait(atMost: .seconds(1)) { $0.serving != now.serving || $0.hasEnded }
+      }
+      connection.loop.execute { connection.close() }
+    }
+  }
+
+  func closed(_ reason: CloseReason, on connection: Connection) { watch?.cancel() }
+}
+
+/// Joins a connection to a cell, once that is ready, with the one that has asked for it.
+private final class Splice: ConnectionHandler {
+  private let peer: Connection
+  private let client: Targets.Client
+
+  init(from peer: Connection, holding client: Targets.Client) {
+    self.peer = peer
+    self.client = client
+  }
+
+  func connected(_ cell: Connection) {
+    guard peer.isOpen else { return cell.abort() }
+    let tunnel = Tunnel(to: cell, first: Inlet.accepted, idleTimeout: nil, holding: (nil, client))
+    // A server may refuse content, such as with 413, and close without reading it.
+    cell.keepReadingAfterFailedWrite()
+    cell.replaceHandler(tunnel)
+    peer.replaceHandler(tunnel)
+    tunnel.connected(peer)
+    peer.resumeReading()
+  }
+
+  func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {}
+}

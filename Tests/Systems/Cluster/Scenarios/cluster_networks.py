@@ -1,0 +1,164 @@
+"""Networks that span nodes, over WireGuard."""
+
+import ipaddress
+import json
+import os
+import signal
+
+from hosts import Hosts, document, on_hosts, sh
+from node import main, same, scenario, until
+
+# It tells each client its name, and the client's address.
+SERVER = """import http.server, socket, sys
+class Handler(http.server.BaseHTTPRequestHandler):
+    def do_GET(self):
+        self.send_response(200)
+        self.end_headers()
+        self.wfile.write(b"x" * 300000 if self.path == "/large" else f"{socket.gethostname()} {self.client_address[0]}".encode())
+http.server.ThreadingHTTPServer(("", 8000), Handler).serve_forever()"""
+
+
+def pod(name, node=None, labels=None, /, replicas=1, **network):
+    container = {"name": "main", "command": ["/usr/bin/python3", "-c", SERVER], "probes": {"readiness": {"tcp": 8000}}, "stop": {"signal": "SIGKILL"}}
+    return document("Pod", name, node and {"node": node}, labels, replicas=replicas, containers=[container], network=network, rollout={"minReady": "0s"})
+
+
+def fetch(hosts, source, target, prefix=""):
+    return hosts.leader.result(f"{prefix} aether exec {source} -- curl -sS --noproxy '*' -m 10 http://{target}").stdout
+
+
+def refused(hosts, source, target, prefix=""):
+    """At once, and not because the command has failed."""
+    same(hosts.leader.result(f"{prefix} aether exec {source} -- curl -s --noproxy '*' -m 10 http://{target}").returncode, 7)
+
+
+def address(hosts, name, prefix=""):
+    return json.loads(hosts.leader.sh(f"{prefix} aether get pod {name} -o json"))["status"]["addresses"][0]
+
+
+def resolve(hosts, source, name):
+    return set(hosts.leader.sh(f"aether exec {source} -- dig +short {name}").split())
+
+
+@on_hosts()
+def members_reach_each_other_and_nobody_else(hosts):
+    leader = hosts.leader
+    hosts.apply(pod("web", replicas=3, name="shop"), pod("db", "w1", name="shop", aliases=["postgres"]), pod("client", "w2", name="shop"))
+    same(sorted(hosts.replicas("web").values()), ["c1", "w1", "w2"])
+    for name in ["db", "db.shop", "db-1", "postgres"]:
+        same(until(lambda name=name: fetch(hosts, "client", name + ":8000")), "db-v1-1 " + address(hosts, "client"))
+    assert ipaddress.ip_address(address(hosts, "db")) in ipaddress.ip_network(hosts.status("w1")["overlay"]["range"])
+    same(len(fetch(hosts, "client", "db:8000/large")), 300_000)
+    until(lambda: resolve(hosts, "client", "web") == set(leader.get("pod web")["status"]["addresses"]))
+
+    # Another network, another owner with the same names, a cell without a network, a node, and a host on the LAN.
+    leader.sh("aether user add ada")
+    ada = f"AETHER_TOKEN={leader.sh('aether user token ada')}"
+    hosts.apply(pod("other", "w2", name="lab", egress=[{"to": "10.0.0.0/8"}]), pod("alone", "w2", egress="all"))
+    hosts.apply(pod("client", "w2", name="shop", egress="all"), pod("own", "w1", name="shop"), prefix=ada)
+    until(lambda: fetch(hosts, "client", "own:8000", ada))
+    same(resolve(hosts, "client", "own") | resolve(hosts, "other", "db"), set())
+    target = address(hosts, "db") + ":8000"
+    for source, prefix in [("other", ""), ("alone", ""), ("client", ada)]:
+        refused(hosts, source, target, prefix)
+    refused(hosts, "client", address(hosts, "own", ada) + ":8000")
+    own_address = ipaddress.ip_network(hosts.status("w1")["overlay"]["range"])[1]
+    refused(hosts, "client", f"{own_address}:745")
+    leader.sh(f"{hosts.enter('w2')} curl -s --noproxy '*' -m 10 http://{target}", status=7)
+    for node in ["w1", "w2"]:
+        sh(f"{hosts.enter(node)} sysctl -qw net.ipv4.ip_forward=1; ip route replace 10.160.0.0/11 via {hosts.addresses[node]}")
+        leader.sh(f"curl -s --noproxy '*' -m 1 http://{target}", status=28)
+    same('"ada"' in leader.sh("cat state/*/overlay.json"), False)
+
+    # A firewall flushes all rules, and wireguard-go ends.
+    sh(f"{hosts.enter('w1')} nft flush ruleset")
+    until(lambda: "aether" in leader.sh(f"{hosts.enter('w1')} nft list tables"))
+    link = hosts.tunnel("w1")
+    for pid in leader.result(f"pgrep -f '^[^ ]*wireguard(-go)? {link}$'").stdout.split():
+        os.kill(int(pid), signal.SIGKILL)
+    until(lambda: fetch(hosts, "client", "db:8000"))
+
+    # Without a leader, also after a restart of their daemons, and after a reboot of one.
+    hosts.power_off("c1")
+    for name in ["w1", "w2"]:
+        hosts[name].restart()
+    ask = "aether exec client/v1-1/main -- curl -sS --noproxy '*' -m 5 http://db:8000"
+    until(lambda: hosts["w2"].result(ask).stdout)
+    hosts.power_off("w1")
+    hosts.power_on("w1")
+    until(lambda: hosts["w2"].result(ask).stdout)
+
+    hosts.power_on("c1")
+    hosts.wait_for_tunnels()
+    leader.sh("aether node remove w1")
+    for name in ["c1", "w2"]:
+        until(lambda name=name: len(leader.sh(f"{hosts.enter(name)} wg show {hosts.tunnel(name)} peers").splitlines()) == 1)
+
+
+@on_hosts()
+def a_policy_holds_across_nodes(hosts):
+    rules = [{"from": {"labels": {"tier": "web"}}, "to": {"names": ["db"]}, "ports": [8000]}]
+    hosts.apply(
+        document("Network", "back", policy={"default": "deny", "rules": rules}),
+        document("Network", "near", local=True),
+        pod("db", "w1", name="back"),
+        pod("web", "w2", {"tier": "web"}, name="near", others=[{"name": "back"}]),
+        pod("tool", "c1", name="back"),
+        pod("peers", replicas=3, name="near"),
+    )
+    same(set(hosts.replicas("peers").values()), {"w2"})
+    until(lambda: fetch(hosts, "web", "db:8000"))
+    same(resolve(hosts, "web", "-x " + address(hosts, "db")), {"v1-1.db.back."})
+    for source, target in [("tool", "db"), ("db", "web"), ("web", "tool")]:
+        refused(hosts, source, target + ":8000")
+    hosts.apply(document("Network", "back", policy={"rules": [rules[0] | {"action": "deny"}]}))
+    until(lambda: fetch(hosts, "tool", "db:8000"))
+    until(lambda: not fetch(hosts, "web", "db:8000"))
+    refused(hosts, "web", "db:8000")
+
+
+@scenario
+def members_stay_where_they_reach_each_other(_):
+    with Hosts() as hosts:
+        # These start with addresses of their node's own pools.
+        hosts.plane("c1", cluster={"tunnelPort": 0})
+        hosts.apply(document("Network", "back"), pod("db", name="shop"), pod("cache", name="back"))
+        hosts.add_worker("w1")
+        hosts.add_worker("w2")
+        hosts.wait_for_tunnels("w1", "w2")
+        hosts.apply(pod("web", replicas=2, name="shop"))
+        same(set(hosts.replicas("web").values()), {"c1"})
+        same(hosts.status("c1")["overlay"], {"message": "cluster.tunnelPort is 0"})
+
+        before = address(hosts, "db")
+        hosts.leader.restart(cluster=hosts.leader.configuration["cluster"] | {"tunnelPort": 7444})
+        hosts.wait_for_tunnels()
+        same(address(hosts, "db"), before)
+        hosts.apply(pod("client", "w1", name="shop", others=[{"name": "back"}]))
+        for name in ["db", "cache", "web"]:
+            until(lambda name=name: fetch(hosts, "client", name + ":8000"))
+
+        # A node whose firewall lets no tunnel through.
+        block = "'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i udp dport 7444 drop'"
+        prefix = hosts.boot("w3")
+        sh(f"{prefix} nft {block}")
+        hosts.worker("w3", prefix)
+        hosts.apply(pod("far", "w3", name="shop"), wait="")
+        until(lambda: "no tunnel to the other members of its network (w3)" in hosts.leader.sh("aether describe pod far"))
+        sh(f"{prefix} nft delete table inet f")
+        until(lambda: fetch(hosts, "far", "db:8000"))
+
+
+@on_hosts(workers=1)
+def workers_follow_the_control_plane(hosts):
+    hosts.power_off("c1")
+    hosts.readdress("c1", 99)
+    hosts.power_on("c1")
+    until(lambda: "192.168.77.99" in hosts["w1"].sh("cat state/cluster/peers.json"))
+    hosts.wait_connected("w1")
+    hosts.power_off("w1")
+    hosts.power_on("w1")
+    until(lambda: hosts["w1"].succeeds("aether node status"))
+
+
+main()
