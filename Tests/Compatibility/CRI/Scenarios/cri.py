@@ -246,10 +246,13 @@ def confinement(cri, pod):
     device = {"host_path": "/dev/zero", "container_path": "/dev/given", "permissions": "rwm"}
     mknod = {"capabilities": {"add_capabilities": ["MKNOD"]}}
     same(cri.says(pod, own, mknod, devices=[device]), "head: /dev/made: Permission denied")
+    for level in ["", "s0", "s0-s0:c0.c1023,c7"]:
+        same(cri.says(pod, "echo runs", {"selinux_options": {"type": "spc_t", "level": level}}), "runs")
     for text, security, fields in [
         ("seccomp", {"seccomp": {"profile_type": "Localhost", "localhost_ref": "/a.json"}}, {}),
         ("AppArmor", {"apparmor": {"profile_type": "Localhost", "localhost_ref": "a"}}, {}),
-        ("SELinux", {"selinux_options": {"type": "a"}}, {}),
+        ("SELinux level", {"selinux_options": {"level": "s0:c1,"}}, {}),
+        ("SELinux level", {"selinux_options": {"level": "high"}}, {}),
         ("privileged sandbox", {"privileged": True}, {}),
         ("run_as_user", {"run_as_user": {"value": -1}}, {}),
         ("permissions", {}, {"devices": [device | {"permissions": "r"}]}),

@@ -5,7 +5,7 @@ import Node
 /// What a container may do and see.
 extension ContainerPlan {
   mutating func confine(on node: NodeTraits) throws(GRPCError) {
-    try security.selinuxOptions?.refuse()
+    try security.selinuxOptions?.check()
     let appArmor = security.apparmor.map { $0.profileType != .unconfined }
     if appArmor ?? !["", "unconfined"].contains(security.apparmorProfile) {
       throw .invalid("apparmor", "this runtime applies no AppArmor profiles; accepted: Unconfined, or none")

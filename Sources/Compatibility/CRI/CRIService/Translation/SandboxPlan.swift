@@ -19,7 +19,7 @@ struct SandboxPlan: Sendable {
     guard config.logDirectory.isEmpty || config.logDirectory.hasPrefix("/") else {
       throw .invalid("log_directory", "an absolute path is needed")
     }
-    try config.linux?.securityContext?.selinuxOptions?.refuse()
+    try config.linux?.securityContext?.selinuxOptions?.check()
     cell = CellConfiguration(id: id, name: "\(metadata.namespace)/\(metadata.name)")
     cell.role = .kubernetes
     cell.owner = node.owner
@@ -117,9 +117,22 @@ extension CRI.DNSConfig {
 }
 
 extension CRI.SELinuxOption {
-  func refuse() throws(GRPCError) {
-    guard (user + role + type + level).isEmpty else {
-      throw .invalid("selinux_options", "this runtime sets no SELinux labels; remove seLinuxOptions")
+  /// Like containerd with its defaults, this runtime sets no labels. Charts such as Cilium's ask for them on every host.
+  func check() throws(GRPCError) {
+    func isSpan(_ text: Substring, of letter: Character, digits: Int, separator: Character) -> Bool {
+      let ends = text.split(separator: separator, maxSplits: 1, omittingEmptySubsequences: false)
+      return ends.allSatisfy { end in
+        end.first == letter && (2...digits + 1).contains(end.count)
+          && end.dropFirst().allSatisfy { $0.isASCII && $0.isNumber }
+      }
+    }
+    let parts = level.split(separator: ":", maxSplits: 1, omittingEmptySubsequences: false)
+    let categories = parts.dropFirst().flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
+    let isValid =
+      isSpan(parts[0], of: "s", digits: 1, separator: "-")
+      && categories.allSatisfy { isSpan($0, of: "c", digits: 4, separator: ".") }
+    guard level.isEmpty || isValid else {
+      throw .invalid("selinux_options.level", "expected an SELinux level such as s0 or s0-s0:c0.c1023,c7")
     }
   }
 }
