@@ -1,0 +1,133 @@
+"""TCP between cells on two nodes against a bare WireGuard tunnel, and requests for another node against local ones."""
+
+import argparse
+import json
+import os
+import platform
+import re
+import shutil
+import statistics
+import sys
+from collections.abc import Callable
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path += [str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in ROOT.glob(name)]
+
+from hosts import Hosts, document, sh
+from node import until, write
+from single_run import report, save
+
+RUNS, SECONDS = 5, 3
+BARE = {"c1": "172.31.0.1", "w1": "172.31.0.2"}
+
+
+def nginx(servers: str) -> str:
+    folders = "".join(f"{name}_temp_path /dev/shm;" for name in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
+    return f"""daemon off; master_process off; pid /dev/null; events {{}}
+        http {{ access_log off; keepalive_requests 1000000; {folders} {servers} }}"""
+
+
+def target(port: int) -> str:
+    return nginx(f"server {{ listen {port}; return 200 {'x' * 100}; }}")
+
+
+def proxy(port: int, address: str) -> str:
+    return nginx(
+        f"""upstream target {{ server {address}; keepalive 64; keepalive_requests 1000000; }}
+        server {{ listen {port};
+        location / {{ proxy_pass http://target; proxy_http_version 1.1; proxy_set_header Connection ""; }} }}"""
+    )
+
+
+def add_bare_tunnel(hosts: Hosts) -> None:
+    """Of the same kind as Aether's, between the same hosts."""
+    keys = {name: hosts[name].sh("umask 077; wg genkey | tee bare.key | wg pubkey") for name in BARE}
+    for name, other in [("c1", "w1"), ("w1", "c1")]:
+        link, enter = f"bare-{name}", hosts.enter(name)
+        if not hosts[name].succeeds(f"{enter} ip link add {link} type wireguard"):
+            hosts[name].sh(f"{enter} {shutil.which('wireguard-go') or 'wireguard'} {link} >/dev/null 2>&1")
+        peer = f"peer {keys[other]} endpoint {hosts.addresses[other]}:7500 allowed-ips {BARE[other]}"
+        hosts[name].sh(f"{enter} wg set {link} listen-port 7500 private-key bare.key {peer}")
+        sh(f"{enter} ip address add {BARE[name]}/24 dev {link}; {enter} ip link set {link} mtu 1420 up")
+
+
+def compare(unit: str, measures: dict[str, Callable[[], float]], ratio: str) -> None:
+    """Takes turns between the two, and reports medians."""
+    runs = [[measure() for measure in measures.values()] for _ in range(RUNS)]
+    for index, name in enumerate(measures):
+        report(name, unit, statistics.median(run[index] for run in runs))
+    report(ratio, "%", statistics.median(100 * first / second for first, second in runs))
+
+
+def streams(hosts: Hosts) -> None:
+    def pod(name: str, node: str, *command: str) -> dict[str, object]:
+        containers = [{"name": "main", "command": command, "stop": {"signal": "SIGKILL"}}]
+        return document("Pod", name, {"node": node}, containers=containers, network={"name": "bench"})
+
+    def rate(prefix: str, address: str) -> float:
+        command = f"{prefix} iperf3 -J -t {SECONDS} -c {address} | jq -e .end.sum_received.bits_per_second"
+        return float(until(lambda: hosts.leader.result(command).stdout.replace("null", "").strip())) / 1e6
+
+    hosts.apply(pod("sink", "w1", "/usr/bin/iperf3", "-s"), pod("source", "c1", "/bin/sleep", "infinity"))
+    hosts["w1"].spawn(f"{hosts.enter('w1')} iperf3 -s >/dev/null")
+    measures: dict[str, Callable[[], float]] = {
+        "TCP between cells on two nodes": lambda: rate("aether exec source --", "sink"),
+        "TCP through a bare tunnel": lambda: rate(hosts.enter("c1"), BARE["w1"]),
+    }
+    compare("Mbit/s", measures, "cells : bare tunnel (aim: 90)")
+
+
+def requests(hosts: Hosts) -> None:
+    def rate(name: str, port: int) -> float:
+        options = f"-t1 -c32 -d{SECONDS} -H 'Host: web.localhost'"
+        text = hosts.leader.sh(f"wrk {options} http://{hosts.addresses[name]}:{port}/")
+        assert not re.search("Socket errors|Non-2xx", text), text
+        return float(text.split("Requests/sec:")[1].split()[0])
+
+    def compare_at(title: str, port: int, aim: str) -> None:
+        measures: dict[str, Callable[[], float]] = {
+            f"{title}, target on another node": lambda: rate("c1", port),
+            f"{title}, target on the same node": lambda: rate("w1", port),
+        }
+        compare("requests/s", measures, f"another : the same{aim}")
+
+    script = 'echo "$0" >/dev/shm/conf; exec /usr/sbin/nginx -e stderr -c /dev/shm/conf'
+    container = {"name": "main", "command": ["/bin/sh", "-c", script, target(8000).replace("/dev/shm", "/tmp")]}
+    hosts.apply(
+        document("Pod", "web", {"node": "w1"}, containers=[container | {"probes": {"readiness": {"tcp": 8000}}}]),
+        document("Route", "web", host="web.localhost", paths=[{"pod": "web", "port": 8000}]),
+    )
+    until(lambda: all(hosts.visit(name)[0] == 200 for name in BARE))
+    compare_at("a route", 7080, " (aim: 60)")
+
+    servers = [("w1", target(8000))] + [(name, proxy(7090, BARE["w1"] + ":8000")) for name in BARE]
+    for number, (name, text) in enumerate(servers):
+        text = text.replace("/dev/shm", hosts[name].folder)
+        hosts[name].spawn(f"{hosts.enter(name)} nginx -e stderr -c {write(f'{hosts[name].folder}/{number}.conf', text)}")
+    until(lambda: all(hosts.leader.succeeds(f"curl -sf --noproxy '*' {hosts.addresses[name]}:7090") for name in BARE))
+    compare_at("nginx and a bare tunnel", 7090, "")
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--output", help="write the results as JSON")
+    options = parser.parse_args()
+    if os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{os.getppid()}/ns/net"):
+        os.execvp("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv])
+    sh("ip link set lo up")
+    with Hosts() as hosts:
+        hosts.plane("c1")
+        hosts.add_worker("w1")
+        hosts.wait_for_tunnels()
+        add_bare_tunnel(hosts)
+        link = json.loads(hosts.leader.sh(f"{hosts.enter('c1')} ip -json -details link show bare-c1"))[0]
+        tunnel = "wireguard-go" if link["linkinfo"]["info_kind"] == "tun" else "the kernel's WireGuard"
+        machine = f"{os.cpu_count()} CPUs, Linux {platform.release()}, {tunnel}"
+        print(machine, flush=True)
+        streams(hosts)
+        requests(hosts)
+    save(options.output, machine)
+
+
+main()
