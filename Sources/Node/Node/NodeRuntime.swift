@@ -419,6 +419,9 @@ public actor NodeRuntime {
     context.networks.state.withLock { $0.members[id]?.rules.addresses ?? [] }
   }
 
+  /// What the host name stands for in the containers of a pod, if not loopback.
+  public nonisolated func hostAddress(pod id: String) -> IPNetwork? { context.networks.hostAddress(pod: id) }
+
   /// Whether an address is one of the node's own, or in the pools of its cells.
   public nonisolated func isInside(_ address: IPNetwork) -> Bool {
     context.networks.isInside(address)

@@ -146,6 +146,8 @@ public struct WorkloadSummary: Sendable, Equatable {
   public var memoryLimit: Int64?
   /// Why it cannot host anything at present; empty if nothing is wrong.
   public var problem: String
+  /// The address for which the host name stands in its children; `nil`: loopback.
+  public var hostAddress: String?
   /// Whether it can answer clients; `nil`: it does not say.
   public var isReady: Bool?
   /// Changes with the files that it gives to its children.

@@ -66,13 +66,18 @@ extension Cell {
   /// to others, expect it to lead there.
   var podAddress: IPNetwork? {
     guard configuration.podNamespaces.contains(.network), let pod = configuration.ancestors.last else { return nil }
-    return context.networks.state.withLock { $0.members[pod]?.rules.attachments.first { $0.bridge != nil } }?
-      .addresses.first
+    return context.networks.hostAddress(pod: pod)
   }
 
   private func noteNetwork(_ notice: String?) {
     guard notice != networkNotice else { return }
     networkNotice = notice
     events.send(.cellChanged(id))
+  }
+}
+
+extension CellNetworks {
+  func hostAddress(pod: String) -> IPNetwork? {
+    state.withLock { $0.members[pod]?.rules.attachments.first { $0.bridge != nil } }?.addresses.first
   }
 }

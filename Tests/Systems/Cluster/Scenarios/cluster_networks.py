@@ -8,13 +8,14 @@ import signal
 from hosts import Hosts, document, on_hosts, sh
 from node import main, same, scenario, until
 
-# It tells each client its name, and the client's address.
-SERVER = """import http.server, socket, sys
+# It tells each client its name, and the client's address. On port 8001 it listens only at its host name.
+SERVER = """import http.server, socket, threading
 class Handler(http.server.BaseHTTPRequestHandler):
     def do_GET(self):
         self.send_response(200)
         self.end_headers()
         self.wfile.write(b"x" * 300000 if self.path == "/large" else f"{socket.gethostname()} {self.client_address[0]}".encode())
+threading.Thread(target=http.server.HTTPServer((socket.gethostname(), 8001), Handler).serve_forever).start()
 http.server.ThreadingHTTPServer(("", 8000), Handler).serve_forever()"""
 
 
@@ -135,8 +136,8 @@ def members_stay_where_they_reach_each_other(_):
         hosts.wait_for_tunnels()
         same(address(hosts, "db"), before)
         hosts.apply(pod("client", "w1", name="shop", others=[{"name": "back"}]))
-        for name in ["db", "cache", "web"]:
-            until(lambda name=name: fetch(hosts, "client", name + ":8000"))
+        for target in ["db:8000", "cache:8000", "cache:8001", "web:8000"]:
+            until(lambda target=target: fetch(hosts, "client", target))
 
         # A node whose firewall lets no tunnel through.
         block = "'add table inet f; add chain inet f i { type filter hook input priority 0; }; add rule inet f i udp dport 7444 drop'"

@@ -30,6 +30,10 @@ struct CellCore: WorkloadCore {
   private var layer: String?
   /// By its own specification, or that of a cell around it.
   private var isStopped = false
+  /// Its own as a pod, and that of the pod around it. See ``WorkloadSummary/hostAddress``.
+  private var hostAddress: (own: String?, ofPod: String?)
+  /// Its pod has got another address, while its program may listen at the old one or tell it to others.
+  private var hasOldAddress = false
 
   /// A cell that ran this long before it was lost is recreated immediately.
   private static let stableAfter = Duration.seconds(60)
@@ -49,6 +53,7 @@ struct CellCore: WorkloadCore {
       memoryLimit: declared.spec?.limits.memory, problem: problem)
     summary.filesVersion = filesVersion
     summary.isStopped = isStopped
+    summary.hostAddress = hostAddress.own
     summary.name = ResourceName.leaf(declared.key.name)
     (summary.stage, summary.isReady, summary.turn, summary.turns) = (
       place.stage, place.isReady, place.turn, place.turns
@@ -79,6 +84,7 @@ struct CellCore: WorkloadCore {
     isInside = cell?.host != nil && cell?.host == view.parent?.workload
     noteLoss(cell, view)
     noteLayer(cell, view)
+    noteAddress(cell, view)
     isStopped = declared.spec?.isStopped == true || view.parent?.isStopped == true
     var plan = Plan()
     let progress = decide(cell, view, &plan)
@@ -111,6 +117,18 @@ struct CellCore: WorkloadCore {
     }
   }
 
+  private mutating func noteAddress(_ cell: CellObservation?, _ view: WorkloadView) {
+    hostAddress.own = cell?.hostAddress
+    guard cell != nil else {
+      (hostAddress.ofPod, hasOldAddress) = (nil, false)
+      return
+    }
+    guard let present = view.parent?.hostAddress, let earlier = exchange(&hostAddress.ofPod, with: present) else {
+      return
+    }
+    if present != earlier, view.children.contains(where: \.isRunning) { hasOldAddress = true }
+  }
+
   private mutating func noteLayer(_ cell: CellObservation?, _ view: WorkloadView) {
     guard layer != nil || cell?.hasFiles == true, !view.resource.isDeleting,
       let fingerprint = cell?.fingerprint ?? declared.spec?.fingerprint
@@ -132,7 +150,7 @@ struct CellCore: WorkloadCore {
     let isCurrent = cell.fingerprint == spec.fingerprint || cell.fingerprint == spec.earlierFingerprint
     // It ends with the cell around it.
     let isLeaving = isInside && view.parent?.hosting == .leaving
-    if !isCurrent || isLeaving || view.inFlight?.isRemoval == true {
+    if !isCurrent || isLeaving || hasOldAddress || view.inFlight?.isRemoval == true {
       return decideRecreation(cell, isLeaving, view, &plan)
     }
     return decideUpdate(cell, spec, view, &plan)
@@ -204,7 +222,8 @@ struct CellCore: WorkloadCore {
       phase: "Creating", reason: "Recreating",
       message: isLeaving
         ? "its parent cell is being removed or recreated"
-        : "namespaces, root, mounts or hostname changed: the cell is recreated", isUpdated: false)
+        : "\(hasOldAddress ? "its pod's address" : "namespaces, root, mounts or hostname") changed: the cell is recreated",
+      isUpdated: false)
     if cell.isPaused {
       plan.command = CellCommand.setCellPaused(declared.workload, false)
     } else if running == 0 {

@@ -273,6 +273,7 @@ public struct CellDriver: Driver {
     (cell.serving, cell.filesVersion) = (status.serving, labels[Label.filesVersion])
     cell.hasFiles = status.configuration.root.isImage && supplies.layers?.folder(cell.workload).isKept == true
     cell.addresses = node.addresses(cell: cell.workload).map(\.description)
+    if status.configuration.isPod { cell.hostAddress = node.hostAddress(pod: cell.workload)?.description }
     return cell
   }
 

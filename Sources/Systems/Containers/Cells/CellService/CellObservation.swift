@@ -17,6 +17,8 @@ public struct CellObservation: WorkloadObservation, Equatable {
   public var notice: String?
   /// In its network.
   var addresses: [String] = []
+  /// See ``WorkloadSummary/hostAddress``.
+  var hostAddress: String?
   var serving = CellStatus.Serving(isOn: true)
   /// Of the secrets and configs that are mounted; `nil`: none, or an earlier version has created the cell.
   var filesVersion: String?
