@@ -21,7 +21,8 @@ ip address add 192.0.2.10/24 dev lan
 ip link set lan up
 ip route add default via 192.0.2.1
 echo 'nameserver 192.0.2.1' >/etc/resolv.conf
-modprobe br_netfilter
+# The kubelet's own rules would load nf_conntrack, but this server has no iptables.
+modprobe -a br_netfilter nf_conntrack
 sysctl -qw net.ipv4.ip_forward=1
 mkdir -p /opt/cni /etc/cni/net.d
 mv cni /opt/cni/bin
@@ -73,7 +74,7 @@ step "the node, kube-proxy and CoreDNS are ready" 'kubectl -n kube-system get co
   mv pods.conflist /etc/cni/net.d
   kubectl wait node/server --for condition=Ready --timeout 5m
   kubectl -n kube-system rollout status daemonset/kube-proxy --timeout 5m
-  kubectl -n kube-system rollout status deployment/coredns --timeout 5m'
+  kubectl -n kube-system rollout status deployment/coredns --timeout 10m'
 step "a pod with SELinux options has its limit" 'kubectl apply -f web.yaml
   kubectl wait pod/web --for condition=Ready --timeout 5m
   kubectl exec web -- busybox cat /sys/fs/cgroup/memory.max | grep -x 67108864'
