@@ -1,6 +1,7 @@
 """TCP between cells on two nodes against a bare WireGuard tunnel, and requests for another node against local ones."""
 
 import argparse
+import functools
 import json
 import os
 import platform
@@ -24,7 +25,7 @@ BARE = {"c1": "172.31.0.1", "w1": "172.31.0.2"}
 
 def nginx(servers: str) -> str:
     folders = "".join(f"{name}_temp_path /dev/shm;" for name in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
-    return f"""daemon off; master_process off; pid /dev/null; events {{}}
+    return f"""user root; daemon off; master_process off; pid /dev/null; events {{}}
         http {{ access_log off; keepalive_requests 1000000; {folders} {servers} }}"""
 
 
@@ -46,7 +47,9 @@ def add_bare_tunnel(hosts: Hosts) -> None:
     for name, other in [("c1", "w1"), ("w1", "c1")]:
         link, enter = f"bare-{name}", hosts.enter(name)
         if not hosts[name].succeeds(f"{enter} ip link add {link} type wireguard"):
-            hosts[name].sh(f"{enter} {shutil.which('wireguard-go') or 'wireguard'} {link} >/dev/null 2>&1")
+            program = shutil.which("wireguard-go") or "wireguard"
+            hosts[name].spawn(f"{enter} {program} --foreground {link} >/dev/null 2>&1")
+            until(functools.partial(hosts[name].succeeds, f"{enter} wg show {link}"))
         peer = f"peer {keys[other]} endpoint {hosts.addresses[other]}:7500 allowed-ips {BARE[other]}"
         hosts[name].sh(f"{enter} wg set {link} listen-port 7500 private-key bare.key {peer}")
         sh(f"{enter} ip address add {BARE[name]}/24 dev {link}; {enter} ip link set {link} mtu 1420 up")

@@ -14,6 +14,7 @@ import json
 import socket
 import sys
 import threading
+from pathlib import Path
 
 from node import Node, free_port, read, same, scenario, until, write
 
@@ -45,6 +46,15 @@ class Member(Node):
             self.sh(
                 f"aether wait {kind.lower()} {name} --for phase={wait} --timeout 60s"
             )
+
+    def remove(self):
+        """`end-work` does not see a tunnel in another network namespace. wireguard-go ends with its socket."""
+        links = []
+        with contextlib.suppress(FileNotFoundError, KeyError):
+            links.append(json.loads(read(self.root + "/cluster/peers.json"))["link"])
+        super().remove()
+        for link in links:
+            Path(f"/var/run/wireguard/{link}.sock").unlink(missing_ok=True)
 
     def log(self):
         return read(self.folder + "/log")

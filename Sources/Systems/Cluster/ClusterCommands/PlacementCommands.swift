@@ -64,27 +64,28 @@ enum PlacementCommands {
       """,
     options: [
       .flag("dry-run", nil, "Only list the replicas"), .flag("no-wait", nil, "Do not wait until they have left"),
-      .value("timeout", nil, "TIME", "How long to wait", default: "30m"),
+      .value("timeout", nil, "TIME", "How long to wait", default: "30m"), .json,
     ]
   ) { arguments in
     let client = try APIClient(arguments)
     let deadline = try Waiting.deadline(arguments)
-    func replicas(isDryRun: Bool) async throws -> [V1.ClusterSpread.Item] {
-      V1.ClusterSpread(try await client.call("POST", "/v1/cluster/spread", body: ["dryRun": .bool(isDryRun)])).items
+    func spread(isDryRun: Bool) async throws -> V1.ClusterSpread {
+      V1.ClusterSpread(try await client.call("POST", "/v1/cluster/spread", body: ["dryRun": .bool(isDryRun)]))
     }
-    let items = try await replicas(isDryRun: arguments.flag("dry-run"))
+    let answer = try await spread(isDryRun: arguments.flag("dry-run"))
+    let items = answer.items
     var table = Table(["OWNER", "REPLICA", "LEAVES"])
     for item in items { table.add([item.owner, item.name, item.node].map(Readable.whole)) }
-    try Output.write(items.isEmpty ? "no replica has a better node\n" : table.text)
+    try Output.write(answer.json, arguments, or: items.isEmpty ? "no replica has a better node\n" : table.text)
     guard !items.isEmpty, !arguments.flag("dry-run"), !arguments.flag("no-wait") else { return 0 }
     var said = items.count
     try await Waiting.poll(deadline) {
-      let left = try await replicas(isDryRun: true).count(where: \.leaving)
+      let left = try await spread(isDryRun: true).items.count(where: \.leaving)
       if exchange(&said, with: left) != left, left > 0 { Output.error("\(left) left") }
       if left > 0 { try await Task.sleep(for: .seconds(1)) }
       return (left == 0, "\(left) replicas wait for their replacements")
     }
-    try Output.write("replicas spread\n")
+    Output.error("replicas spread")
     return 0
   }
 
