@@ -57,6 +57,17 @@ YAML
 # Without a network, kubeadm cannot look up the latest version.
 VERSION=$(kubeadm version -o short)
 export VERSION
+# An emulated API server takes about as long to start as kubeadm waits by default.
+cat >kubeadm.yaml <<YAML
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: InitConfiguration
+nodeRegistration: {criSocket: "unix:///run/aether/cri.sock"}
+timeouts: {controlPlaneComponentHealthCheck: 15m, kubernetesAPICall: 5m}
+---
+apiVersion: kubeadm.k8s.io/v1beta4
+kind: ClusterConfiguration
+kubernetesVersion: $VERSION
+YAML
 
 step "the runtime has the images" 'dpkg -i ./*.deb
   echo "cri: {cni: {configurations: /etc/cni/net.d}}" >>/etc/aether/aetherd.yaml
@@ -67,7 +78,7 @@ step "the runtime has the images" 'dpkg -i ./*.deb
     aether image tag --owner system:kubernetes programs:1 "$name"
   done'
 step "kubeadm init" 'systemctl enable kubelet
-  kubeadm init --cri-socket unix:///run/aether/cri.sock --kubernetes-version "$VERSION"
+  kubeadm init --config kubeadm.yaml
   grep -x "cgroupDriver: systemd" /var/lib/kubelet/config.yaml'
 # CoreDNS 1.8 lacks the option `disable` of its cache.
 step "the node, kube-proxy and CoreDNS are ready" 'kubectl -n kube-system get configmap coredns -o yaml | grep -v "^ *disable " | kubectl replace -f -
