@@ -45,9 +45,10 @@ components:
                 properties:
                   kind: {type: string}
                   name: {type: string}
-                  rule: {type: string, enum: [Failed, NotReady, Restarts, OutOfMemory, RolledBack, Phase, DiskPressure, Test]}
+                  rule: {type: string, enum: [Failed, NotReady, Restarts, OutOfMemory, RolledBack, Phase, DiskPressure, Validation, Vote, VoteExpiring, VoteFailed, Override, Test]}
                   state: {type: string, enum: [firing, resolved]}
                   message: {type: string}
+                  details: {type: string, description: "For a vote: what would change"}
                   since: {type: string, format: date-time}
                   changedAt: {type: string, format: date-time}
                   until: {type: string, format: date-time, description: "When the problem resolves automatically"}

@@ -46,7 +46,7 @@ paths:
     delete:
       operationId: withdrawInitiative
       tags: [swarms]
-      summary: "Withdraw your own initiative before the first vote"
+      summary: "Withdraw your own initiative before it is decided"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
         - {$ref: "#/components/parameters/Initiative"}
@@ -99,6 +99,7 @@ paths:
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
         - {name: after, in: query, description: "Only events with a higher number", schema: {type: integer, minimum: 0}}
+        - {name: wait, in: query, description: "Seconds to wait for an event if there is none yet", schema: {type: integer, minimum: 0, maximum: 60}}
       responses:
         "200": {description: "The events, oldest first", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmEvent"}}, height: {type: integer}}}}}}
         "404": {$ref: "#/components/responses/NotFound"}
@@ -119,14 +120,54 @@ paths:
     post:
       operationId: controlSwarm
       tags: [swarms]
-      summary: "Request a new primary, or recover a halted member; `start` and `stop` work as for other workloads"
+      summary: "Request a new primary, recover a halted member, or move to the latest version; `start` and `stop` work as for other workloads"
       parameters:
         - {$ref: "#/components/parameters/Swarm"}
-      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [suspect, rejoin]}, member: {type: string}}}}}}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [action], properties: {action: {type: string, enum: [suspect, rejoin, upgrade]}, member: {type: string}}}}}}
       responses:
         "200": {description: "The state", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmState"}}}}
         "404": {$ref: "#/components/responses/NotFound"}
         "422": {$ref: "#/components/responses/FailedPrecondition"}
+  /v1/swarms/{name}/override:
+    post:
+      operationId: overrideSwarm
+      tags: [swarms]
+      summary: "In an emergency, let the calling administrator do without this swarm's approval for a while; audited"
+      parameters:
+        - {$ref: "#/components/parameters/Swarm"}
+      requestBody: {required: true, content: {application/json: {schema: {type: object, additionalProperties: false, required: [reason], properties: {reason: {type: string}, seconds: {type: integer, minimum: 1, maximum: 14400, default: 900}}}}}}
+      responses:
+        "200": {description: "The override", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmOverride"}}}}
+        "404": {$ref: "#/components/responses/NotFound"}
+    delete:
+      operationId: endSwarmOverride
+      tags: [swarms]
+      summary: "End the override now"
+      parameters:
+        - {$ref: "#/components/parameters/Swarm"}
+      responses:
+        "200": {description: "The override", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmOverride"}}}}
+        "404": {$ref: "#/components/responses/NotFound"}
+  /v1/swarms/{name}/agents:
+    get:
+      operationId: listSwarmAgents
+      tags: [swarms]
+      summary: "The swarm's agents, what each is doing, and the queues of tasks"
+      parameters:
+        - {$ref: "#/components/parameters/Swarm"}
+      responses:
+        "200": {description: "The agents", content: {application/json: {schema: {$ref: "#/components/schemas/SwarmAgents"}}}}
+        "404": {$ref: "#/components/responses/NotFound"}
+  /v1/swarms/{name}/messages:
+    get:
+      operationId: listSwarmMessages
+      tags: [swarms]
+      summary: "The latest messages between the swarm's agents"
+      parameters:
+        - {$ref: "#/components/parameters/Swarm"}
+      responses:
+        "200": {description: "Oldest first", content: {application/json: {schema: {type: object, required: [items, height], properties: {items: {type: array, items: {$ref: "#/components/schemas/SwarmMessage"}}, height: {type: integer}}}}}}
+        "404": {$ref: "#/components/responses/NotFound"}
   /v1/swarms/{name}/discoveries:
     get:
       operationId: listDiscoveries
@@ -180,7 +221,82 @@ components:
         evidence: {type: array, items: {$ref: "#/components/schemas/SwarmConviction"}}
         accused: {type: array, items: {type: string}}
         problems: {type: array, items: {type: string}}
+        version: {type: integer, description: "The version of the swarm's protocol"}
+        override: {$ref: "#/components/schemas/SwarmOverride"}
         genesis: {type: object}
+    SwarmResourceStatus:
+      description: "Phases: Ready, Degraded (a member is missing), NoQuorum, Stopped, Failed"
+      allOf:
+        - {$ref: "#/components/schemas/ResourceStatus"}
+        - type: object
+          properties:
+            members: {type: string, description: "Those that take part, of all, such as 3/4"}
+            waiting: {type: integer, description: "Initiatives that wait for people"}
+            initiatives: {type: array, items: {$ref: "#/components/schemas/InitiativeNotice"}, description: "The oldest 50 that wait for people, and those that have just failed or expired"}
+            override: {$ref: "#/components/schemas/SwarmOverride"}
+    InitiativeNotice:
+      type: object
+      required: [id, title, phase, proposer, createdAt, time, message, difference]
+      properties:
+        id: {type: integer}
+        title: {type: string}
+        phase: {type: string}
+        proposer: {type: string}
+        createdAt: {type: string, format: date-time}
+        time: {type: string, format: date-time, description: "Its deadline, or when it was closed"}
+        message: {type: string}
+        difference: {type: string, description: "Shortened"}
+    SwarmOverride:
+      type: object
+      required: [account, reason, since, until]
+      properties:
+        account: {type: string}
+        reason: {type: string}
+        since: {type: string, format: date-time}
+        until: {type: string, format: date-time}
+        recorded: {type: boolean, description: "Whether it is in the swarm's own audit log, which needs a quorum"}
+    SwarmAgents:
+      type: object
+      required: [items, groups, height]
+      properties:
+        items: {type: array, items: {$ref: "#/components/schemas/SwarmAgent"}}
+        groups: {type: array, items: {$ref: "#/components/schemas/SwarmAgentGroup"}}
+        height: {type: integer}
+    SwarmAgent:
+      type: object
+      required: [name, group, member, roles, state, activity]
+      properties:
+        name: {type: string}
+        group: {type: string, description: "Its entry in agents"}
+        member: {type: string}
+        roles: {type: array, items: {type: string}}
+        state: {type: string, enum: [starting, idle, working, hibernated]}
+        activity: {type: string, description: "Its task, or the initiative that waits for it"}
+        key: {type: string, description: "The public key of its ballots and messages"}
+        problem: {type: string, description: "Only on its member's node"}
+    SwarmAgentGroup:
+      type: object
+      required: [name, spec, min, max, awake, waiting, running]
+      properties:
+        name: {type: string}
+        spec: {type: object, description: "As it was voted"}
+        min: {type: integer}
+        max: {type: integer}
+        awake: {type: integer}
+        waiting: {type: integer, description: "Tasks in its queue"}
+        running: {type: integer}
+    SwarmMessage:
+      type: object
+      required: [id, time, from, to, text, unread, signed, signature]
+      properties:
+        id: {type: integer}
+        time: {type: string, format: date-time}
+        from: {type: string}
+        to: {type: string, description: "An agent, or all"}
+        text: {type: string}
+        unread: {type: array, items: {type: string}, description: "Recipients that have yet to get it"}
+        signed: {type: string, description: "The JSON that the sender signed"}
+        signature: {type: string, description: "Ed25519 in hex, over `aether message`, a line feed and signed"}
     SwarmList:
       type: object
       required: [items, height]
@@ -193,7 +309,7 @@ components:
       properties:
         id: {type: integer}
         title: {type: string}
-        phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn]}
+        phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn, superseded]}
         proposer: {type: string}
         member: {type: string}
         createdAt: {type: string, format: date-time}
@@ -202,6 +318,7 @@ components:
         message: {type: string}
         tally: {type: object, required: [heads, stake], properties: {heads: {$ref: "#/components/schemas/VoteCount"}, stake: {$ref: "#/components/schemas/VoteCount"}}}
         proposal: {type: string, description: "JSON; ballots are signed over these bytes"}
+        difference: {type: string, description: "What its tasks change, as the proposer's node saw it"}
         swarm: {type: string}
         height: {type: integer}
         deposit: {type: object, required: [voter, amount], properties: {voter: {type: string}, amount: {type: integer}}}
@@ -241,6 +358,7 @@ components:
         capacity: {type: integer}
         invited: {type: boolean}
         awaitsKey: {type: boolean}
+        free: {type: object, required: [memory, cpu, time], description: "Bytes and thousandths of a core on its node, reported while tasks wait", properties: {memory: {type: integer}, cpu: {type: integer}, time: {type: string, format: date-time}}}
         local: {type: boolean, description: "Whether it runs on this node"}
         mode: {type: string}
         weight: {type: integer, description: "The member's stake in the current epoch; 0 until it has joined"}
@@ -255,6 +373,8 @@ components:
         name: {type: string}
         key: {type: string}
         stake: {type: integer}
+        account: {type: string}
+        agent: {type: boolean}
         number: {type: integer, description: "Number of the last proposal that this voter signed"}
     SwarmValidator:
       type: object
@@ -286,6 +406,7 @@ components:
         tally: {type: string, enum: [pbft, stake_weighted, hybrid]}
         threshold: {oneOf: [{type: number}, {type: string}]}
         participation: {oneOf: [{type: number}, {type: string}]}
+        selfApproval: {type: boolean}
         quadratic: {type: boolean}
         mode: {type: string}
         period: {oneOf: [{type: number}, {type: string}]}
@@ -304,7 +425,7 @@ components:
       properties:
         id: {type: integer}
         title: {type: string}
-        phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn]}
+        phase: {type: string, enum: [validating, voting, approved, executing, executed, failed, rejected, expired, withdrawn, superseded]}
         proposer: {type: string}
         member: {type: string}
         createdAt: {type: string, format: date-time}
@@ -322,6 +443,7 @@ components:
         limit: {type: string, format: date-time}
         compensation: {type: boolean}
         members: {type: array, items: {type: string}, description: "The member that ran each attempt"}
+        agents: {type: array, items: {type: string}, description: "The agent that ran each attempt"}
         message: {type: string}
         initiative: {type: integer, description: "The task's initiative; only in the list of all tasks"}
     SwarmEvent:

@@ -45,6 +45,11 @@ export type AgentSpec = {
     /** Maximum number of tool calls in one turn. Default: 100. */ maxCalls?: number;
     /** The owner's automata whose state the agent may read and whose inputs it may set. */ automata?: Array<string>;
     /** The owner's apps that the agent may send commands to. */ apps?: Array<string>;
+    /** Set by a swarm on its own agents, which get its tools as swarm__TOOL. */ swarm?: string;
+    /** Tool calls that wait for the vote of a swarm. */ approval?: {
+      /** A swarm of the same owner. */ swarm: string;
+      /** Names of tools, or prefixes followed by *, such as cmd.run or github__*. */ tools: Array<string>;
+    };
     /** MCP servers, whose tools are exposed as NAME__TOOL. A server with command or image runs in its own cell while the agent is awake. */ servers?: Array<{
       /** Name of the server: a letter, then letters, digits and -, with single _ between them. */ name: string;
       /** Tools to expose to the agent, by the server's names for them. Default: all. */ enabled?: Array<string>;
@@ -172,18 +177,20 @@ export type AlertSpec = {
   };
   /** Conditions that fire the alert. Only the listed rules apply. */ when?: {
     /** Fires when a resource that should be ready has not been ready for this long. */ notReady?: string | number;
-    /** Fires when the phase is Failed or Error, or when a job's last run failed with no retry left. */ failed?: boolean;
+    /** Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden. */ failed?: boolean;
     /** Fires when a resource restarts repeatedly. */ restarts?: {
       /** Minimum number of restarts. */ count?: number;
       /** Time window for the count. The alert resolves after this long without a restart. */ within?: string | number;
     };
     /** Fires when a resource was OOM-killed in the last 10 minutes. */ outOfMemory?: boolean;
     /** Fires when a new version failed and was rolled back. */ rolledBack?: boolean;
+    /** Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed. */ votes?: boolean;
     /** Fires when a resource stays in certain phases. */ phase?: {
       /** Phases, such as Stopped or Running. */ in: Array<string>;
       /** How long the resource must stay in them. */ for?: string | number;
     };
   };
+  /** URL at which recipients reach the console, for links. Default: the daemon's address. */ console?: string;
   /** How long to wait for more changes before sending a notification, and the minimum time between notifications. */ groupWait?: string | number;
   /** Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never. */ repeat?: string | number;
   /** Sends notifications as JSON in POST requests. */ webhook?: {
@@ -810,7 +817,13 @@ export type InitiativeSpec = {
       /** Kind of the resource, such as Cell. */ kind: string;
       /** Name of the resource. */ name: string;
     }>;
-    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs. */ expect?: Record<string, string>;
+    /** Work for an executor agent, instead of apply and delete. */ prompt?: string;
+    /** With prompt: the executor or pool. Default: the swarm's first. */ agent?: string;
+    /** With apply: what must be free on the member's node. */ needs?: {
+      /** Memory, such as 2Gi. */ memory?: string | number;
+      /** Cores, such as 500m. */ cpu?: string | number;
+    };
+    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, UID/GENERATION/HASH of the metadata, or none. The task fails if one differs. */ expect?: Record<string, string>;
     /** Run the task only on this member. */ member?: string;
     /** When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully. */ until?: "stored" | "ready" | "completed";
     /** Timeout of each attempt. */ timeout?: string | number;
@@ -822,7 +835,13 @@ export type InitiativeSpec = {
       /** Kind of the resource, such as Cell. */ kind: string;
       /** Name of the resource. */ name: string;
     }>;
-    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, or none. The task fails if one differs. */ expect?: Record<string, string>;
+    /** Work for an executor agent, instead of apply and delete. */ prompt?: string;
+    /** With prompt: the executor or pool. Default: the swarm's first. */ agent?: string;
+    /** With apply: what must be free on the member's node. */ needs?: {
+      /** Memory, such as 2Gi. */ memory?: string | number;
+      /** Cores, such as 500m. */ cpu?: string | number;
+    };
+    /** Expected versions of resources by KIND/NAME: UID, UID/GENERATION, UID/GENERATION/HASH of the metadata, or none. The task fails if one differs. */ expect?: Record<string, string>;
     /** Run the task only on this member. */ member?: string;
     /** When the task is done. stored: the node has accepted the change. ready: the resources are running. completed: its processes and apps have exited successfully. */ until?: "stored" | "ready" | "completed";
     /** Timeout of each attempt. */ timeout?: string | number;
@@ -838,6 +857,7 @@ export type InitiativeSpec = {
   };
   /** Voters to add, change or remove. */ voters?: Array<{
     /** Name of the voter. */ name: string;
+    /** The account with which this voter proposes, for voting.selfApproval. Default: the voter's name. */ account?: string;
     /** Weight of the vote; 0 removes the voter. */ stake?: number;
     /** Ed25519 public key in hex, as printed by aether swarm key. */ key?: string;
   }>;
@@ -849,6 +869,21 @@ export type InitiativeSpec = {
     /** An agent that validates instead of a person. */ agent?: string;
     /** Instructions that tell the agent what to check. */ instructions?: string;
     /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
+  }>;
+  /** Agents to add or replace. An entry with only a name removes that agent. */ agents?: Array<{
+    /** Its name in the swarm. The Agent resource is called SWARM-NAME. */ name: string;
+    /** What it does. Each role brings its tools. */ roles?: Array<"scout" | "proposer" | "validator" | "voter" | "executor">;
+    /** Added to each request that the swarm makes of it. */ instructions?: string;
+    /** The spec of an Agent. Every member can read it. */ template?: Record<string, unknown>;
+    /** The member whose node runs it and holds its key. Default: voters and validators are spread over the members, a pool goes where there is room, and others run on the first. */ member?: string;
+    /** For a voter: the weight of its vote. Default: 1000. */ stake?: number;
+    /** For a scout: how often it is asked to search. Default: 1h. */ every?: string | number;
+    /** For executors: makes this a pool of agents NAME-1, NAME-2 and so on, which follows the queue of tasks. */ scale?: {
+      /** Agents that are always awake. Default: 0. */ min?: number;
+      /** The most that are awake at a time. */ max: number;
+      /** One agent is awake for this many unfinished tasks. Default: 4. */ tasksPerAgent?: number;
+      /** How long an agent that is not needed stays awake. Default: 1m. */ idle?: string | number;
+    };
   }>;
   /** Fields of validation, voting, execution and stake to change, as in a Swarm. */ rules?: Record<string, unknown>;
   /** Lets an account run commands inside a resource, and control it, for 15 minutes. */ access?: {
@@ -1595,15 +1630,17 @@ export type Secret = Resource<SecretSpec, Schemas["ResourceStatus"]>;
 /** A group that votes on initiatives, with Byzantine fault tolerant consensus among its members. The spec is the initial configuration: afterwards only initiatives can change it, except for sources and stopped. */
 export type SwarmSpec = {
   /** Stops the members on this node. They keep their keys and logs. */ stopped?: boolean;
-  /** The initial members, which run on this node. */ members?: Array<{
+  /** The initial members. They run on this node, except for those with an invitation. */ members?: Array<{
     /** Name of the member. */ name: string;
     /** The member's weight in consensus. */ stake?: number;
     /** Number of tasks that the member runs at a time. */ capacity?: number;
     /** ADDRESS:PORT; default: a free port of 127.0.0.1. */ listen?: string;
     /** HOST:PORT at which other members reach it; default: listen. */ address?: string;
+    /** Set by aether swarm create for a member with an address and no listen, which joins from another node: the public key of its token. */ invitation?: string;
   }>;
   /** The voters who decide on initiatives. */ voters?: Array<{
     /** The voter's name. */ name: string;
+    /** The account with which this voter proposes, for voting.selfApproval. Default: the voter's name. */ account?: string;
     /** The weight of the vote. */ stake?: number;
     /** Ed25519 public key in hex, as printed by aether swarm key. */ key: string;
   }>;
@@ -1616,6 +1653,21 @@ export type SwarmSpec = {
     /** Instructions that tell the agent what to check. */ instructions?: string;
     /** The member on whose node the automaton, app or agent runs; default: the first. */ member?: string;
   }>;
+  /** AI agents that take part. The swarm creates and guards them. */ agents?: Array<{
+    /** Its name in the swarm. The Agent resource is called SWARM-NAME. */ name: string;
+    /** What it does. Each role brings its tools. */ roles?: Array<"scout" | "proposer" | "validator" | "voter" | "executor">;
+    /** Added to each request that the swarm makes of it. */ instructions?: string;
+    /** The spec of an Agent. Every member can read it. */ template?: Record<string, unknown>;
+    /** The member whose node runs it and holds its key. Default: voters and validators are spread over the members, a pool goes where there is room, and others run on the first. */ member?: string;
+    /** For a voter: the weight of its vote. Default: 1000. */ stake?: number;
+    /** For a scout: how often it is asked to search. Default: 1h. */ every?: string | number;
+    /** For executors: makes this a pool of agents NAME-1, NAME-2 and so on, which follows the queue of tasks. */ scale?: {
+      /** Agents that are always awake. Default: 0. */ min?: number;
+      /** The most that are awake at a time. */ max: number;
+      /** One agent is awake for this many unfinished tasks. Default: 4. */ tasksPerAgent?: number;
+      /** How long an agent that is not needed stays awake. Default: 1m. */ idle?: string | number;
+    };
+  }>;
   /** Validation rules. Without validators, initiatives go straight to the vote. */ validation?: {
     /** Number of validators per initiative, if that many exist. */ assigned?: number;
     /** Number of assigned validators that must approve. */ needed?: number;
@@ -1623,8 +1675,9 @@ export type SwarmSpec = {
   };
   /** How votes are counted. */ voting?: {
     /** pbft counts voters, stake_weighted counts stake, and hybrid requires both. */ tally?: "pbft" | "stake_weighted" | "hybrid";
-    /** The share that must approve: 0.7, or "2/3". */ threshold?: number | string;
+    /** The share that must approve, such as 0.7. Default: 2/3. */ threshold?: number | string;
     /** The share of the total stake that must vote for an approval to be valid. */ participation?: number | string;
+    /** Whether voters and validators may approve what they have proposed. Default: true. */ selfApproval?: boolean;
     /** Weights each vote by the square root of its stake. */ quadratic?: boolean;
     /** legacy counts as Aether Swarm does: repeated votes count again, and the threshold is rounded. */ mode?: "exact" | "legacy";
     /** Time that voters have to vote. */ period?: string | number;
@@ -1648,7 +1701,7 @@ export type SwarmSpec = {
   }>;
   /** Set by aether swarm join: the fingerprint of a swarm that was created elsewhere. */ joined?: string;
 };
-export type Swarm = Resource<SwarmSpec, Schemas["ResourceStatus"]>;
+export type Swarm = Resource<SwarmSpec, Schemas["SwarmResourceStatus"]>;
 
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
@@ -1832,7 +1885,7 @@ export interface Schemas {
   AgentResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; id?: string; isolation?: "machine" | "cell"; isolationReason?: string; sandbox?: string; controlPlane?: string; lastFault?: { at: string; message: string }; busy?: Array<string> };
   AlertTest: { items: Array<{ receiver: "webhook" | "mail"; error?: string }> };
   AlertReceiver: { sentAt?: string; error?: string; retryAt?: string; failures?: number };
-  AlertResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; firing?: number; problems?: Array<{ kind: string; name: string; rule: "Failed" | "NotReady" | "Restarts" | "OutOfMemory" | "RolledBack" | "Phase" | "DiskPressure" | "Test"; state: "firing" | "resolved"; message: string; since: string; changedAt: string; until?: string; told: Record<string, "firing" | "resolved"> }>; receivers?: Record<string, Schemas["AlertReceiver"]> };
+  AlertResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; firing?: number; problems?: Array<{ kind: string; name: string; rule: "Failed" | "NotReady" | "Restarts" | "OutOfMemory" | "RolledBack" | "Phase" | "DiskPressure" | "Validation" | "Vote" | "VoteExpiring" | "VoteFailed" | "Override" | "Test"; state: "firing" | "resolved"; message: string; details?: string; since: string; changedAt: string; until?: string; told: Record<string, "firing" | "resolved"> }>; receivers?: Record<string, Schemas["AlertReceiver"]> };
   AppState: { name: string; version?: string; device?: string; state: string; message?: string; sha256: string; size?: number; signed?: boolean; source?: string; autostart?: boolean; priority?: number; starts?: number; crashes?: number; crashesInARow?: number; capabilities: Schemas["AppCapabilities"]; restart?: { policy: string; maxRetries: number; delayMilliseconds: number }; commands?: Array<unknown>; previousVersion?: string; onTrial?: boolean; statistics?: Schemas["AppStatistics"] };
   AppStatistics: { executionMicroseconds: number; calls: number; memoryBytes: number; loadMicroseconds?: number; memoryPeakBytes?: number; storageBytes?: number; handles?: number; denied?: number; rateLimited?: number; droppedMessages?: number; logLines?: number; droppedLogLines?: number; fuelUsed?: number };
   AppCrashList: { items: Array<Schemas["AppCrash"]> };
@@ -2001,19 +2054,26 @@ export interface Schemas {
   RolloutResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; version?: string; stage?: number; progress?: string; devices?: Record<string, number>; stages?: Array<{ size: number; updating: number; updated: number; failed: number; reverted: number }>; startedAt?: string; finishedAt?: string };
   RouteResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; url?: string; ready?: string; paths?: Array<{ path: string; target: string; replicas: number }>; certificate?: { source: string; state: "Pending" | "Valid" | "Expired" | "Failed"; issuer?: string; notAfter?: string; renewAt?: string; failures?: number; retryAt?: string; message?: string; authority?: string } };
   SecretRotation: { sealed: number; unreadable: number };
-  SwarmState: { name: string; id: string; fingerprint: string; epoch: number; view: number; primary: string; height: number; checkpoint: number; logHash: string; quorum: boolean; seenBy: string; mode: string; members: Array<Schemas["SwarmMember"]>; voters: Array<Schemas["SwarmVoter"]>; validators: Array<Schemas["SwarmValidator"]>; validation: Record<string, unknown>; voting: Schemas["SwarmVoting"]; execution: Record<string, unknown>; stake: { deposit: number; penalty: number; allowDominant?: boolean }; open: number; totals: Record<string, number>; evidence: Array<Schemas["SwarmConviction"]>; accused: Array<string>; problems: Array<string>; genesis?: Record<string, unknown> };
+  SwarmState: { name: string; id: string; fingerprint: string; epoch: number; view: number; primary: string; height: number; checkpoint: number; logHash: string; quorum: boolean; seenBy: string; mode: string; members: Array<Schemas["SwarmMember"]>; voters: Array<Schemas["SwarmVoter"]>; validators: Array<Schemas["SwarmValidator"]>; validation: Record<string, unknown>; voting: Schemas["SwarmVoting"]; execution: Record<string, unknown>; stake: { deposit: number; penalty: number; allowDominant?: boolean }; open: number; totals: Record<string, number>; evidence: Array<Schemas["SwarmConviction"]>; accused: Array<string>; problems: Array<string>; version?: number; override?: Schemas["SwarmOverride"]; genesis?: Record<string, unknown> };
+  SwarmResourceStatus: { phase?: string; observedGeneration?: number; reason?: string; message?: string; notice?: string; nextRetryAt?: string; dataOn?: string; usage?: { memory: number; cpu?: number; pressure?: Record<string, number> }; kubernetes?: Schemas["KubernetesPlace"]; conditions?: Array<Schemas["Condition"]>; members?: string; waiting?: number; initiatives?: Array<Schemas["InitiativeNotice"]>; override?: Schemas["SwarmOverride"] };
+  InitiativeNotice: { id: number; title: string; phase: string; proposer: string; createdAt: string; time: string; message: string; difference: string };
+  SwarmOverride: { account: string; reason: string; since: string; until: string; recorded?: boolean };
+  SwarmAgents: { items: Array<Schemas["SwarmAgent"]>; groups: Array<Schemas["SwarmAgentGroup"]>; height: number };
+  SwarmAgent: { name: string; group: string; member: string; roles: Array<string>; state: "starting" | "idle" | "working" | "hibernated"; activity: string; key?: string; problem?: string };
+  SwarmAgentGroup: { name: string; spec: Record<string, unknown>; min: number; max: number; awake: number; waiting: number; running: number };
+  SwarmMessage: { id: number; time: string; from: string; to: string; text: string; unread: Array<string>; signed: string; signature: string };
   SwarmList: { items: Array<Record<string, unknown>>; height: number };
-  Initiative: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn"; proposer: string; member: string; createdAt: string; deadline?: string; closedAt?: string; message: string; tally?: { heads: Schemas["VoteCount"]; stake: Schemas["VoteCount"] }; proposal: string; swarm: string; height: number; deposit?: { voter: string; amount: number }; validators: Array<string>; attestationsNeeded: number; attestations: Array<Schemas["Ballot"]>; electorate: Array<Schemas["SwarmVoter"]>; voting?: Schemas["SwarmVoting"]; votes: Array<Schemas["Ballot"]>; tasks: Array<Schemas["SwarmTask"]> };
+  Initiative: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn" | "superseded"; proposer: string; member: string; createdAt: string; deadline?: string; closedAt?: string; message: string; tally?: { heads: Schemas["VoteCount"]; stake: Schemas["VoteCount"] }; proposal: string; difference?: string; swarm: string; height: number; deposit?: { voter: string; amount: number }; validators: Array<string>; attestationsNeeded: number; attestations: Array<Schemas["Ballot"]>; electorate: Array<Schemas["SwarmVoter"]>; voting?: Schemas["SwarmVoting"]; votes: Array<Schemas["Ballot"]>; tasks: Array<Schemas["SwarmTask"]> };
   Ballot: { text: string; signature: string };
   Receipt: { format: string; fingerprint: string; initiative: Record<string, unknown>; proposal: string; certificate: string };
-  SwarmMember: { name: string; id: string; key: string; formerKey?: string; address: string; stake: number; capacity: number; invited?: boolean; awaitsKey?: boolean; local: boolean; mode: string; weight: number; height?: number; lag?: number; offences: number; problem?: string };
-  SwarmVoter: { name: string; key: string; stake: number; number?: number };
+  SwarmMember: { name: string; id: string; key: string; formerKey?: string; address: string; stake: number; capacity: number; invited?: boolean; awaitsKey?: boolean; free?: { memory: number; cpu: number; time: string }; local: boolean; mode: string; weight: number; height?: number; lag?: number; offences: number; problem?: string };
+  SwarmVoter: { name: string; key: string; stake: number; account?: string; agent?: boolean; number?: number };
   SwarmValidator: { name: string; key?: string; automaton?: string; app?: string; agent?: string; member?: string; instructions?: string };
   SwarmConviction: { member: string; offence: string; epoch: number; view: number; slot: number; burned: number; time: string; proof?: string };
-  SwarmVoting: { tally: "pbft" | "stake_weighted" | "hybrid"; threshold: number | string; participation: number | string; quadratic: boolean; mode: string; period: number | string };
+  SwarmVoting: { tally: "pbft" | "stake_weighted" | "hybrid"; threshold: number | string; participation: number | string; selfApproval?: boolean; quadratic: boolean; mode: string; period: number | string };
   VoteCount: { total: number; needed: number; approve: number; reject: number; abstain: number };
-  InitiativeSummary: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn"; proposer: string; member: string; createdAt: string; deadline?: string; closedAt?: string; message: string; tally?: { heads: Schemas["VoteCount"]; stake: Schemas["VoteCount"] } };
-  SwarmTask: { name: string; state: "waiting" | "running" | "done" | "failed"; until?: string; limit?: string; compensation: boolean; members: Array<string>; message: string; initiative?: number };
+  InitiativeSummary: { id: number; title: string; phase: "validating" | "voting" | "approved" | "executing" | "executed" | "failed" | "rejected" | "expired" | "withdrawn" | "superseded"; proposer: string; member: string; createdAt: string; deadline?: string; closedAt?: string; message: string; tally?: { heads: Schemas["VoteCount"]; stake: Schemas["VoteCount"] } };
+  SwarmTask: { name: string; state: "waiting" | "running" | "done" | "failed"; until?: string; limit?: string; compensation: boolean; members: Array<string>; agents?: Array<string>; message: string; initiative?: number };
   SwarmEvent: { number: number; height: number; time: string; kind: string; initiative?: number; text: string };
   SwarmDiscovery: { title: string; url: string; description?: string; category: string; score: number; source: string; member?: string; createdAt: string; initiative?: number };
   Trash: { items: Array<{ id: string; kind: string; name: string; owner: string; node?: string; bytes: number; deletedAt: string; expiresAt: string }>; unreachable: Array<string> };
@@ -2190,9 +2250,13 @@ export interface Operations {
   "POST /v1/swarms/{name}/initiatives/{id}/ballots": { params: { name: string; id: number }; json: Schemas["Ballot"]; answer: Schemas["Initiative"] };
   "GET /v1/swarms/{name}/initiatives/{id}/receipt": { params: { name: string; id: number }; answer: Schemas["Receipt"] };
   "GET /v1/swarms/{name}/tasks": { params: { name: string }; answer: { items: Array<Schemas["SwarmTask"]>; height: number } };
-  "GET /v1/swarms/{name}/audit": { params: { name: string }; query?: { after?: number }; answer: { items: Array<Schemas["SwarmEvent"]>; height: number } };
+  "GET /v1/swarms/{name}/audit": { params: { name: string }; query?: { after?: number; wait?: number }; answer: { items: Array<Schemas["SwarmEvent"]>; height: number } };
   "POST /v1/swarms/{name}/join": { params: { name: string }; json: { token: string; listen?: string }; answer: Resource };
-  "POST /v1/swarms/{name}/control": { params: { name: string }; json: { action: "suspect" | "rejoin"; member?: string }; answer: Schemas["SwarmState"] };
+  "POST /v1/swarms/{name}/control": { params: { name: string }; json: { action: "suspect" | "rejoin" | "upgrade"; member?: string }; answer: Schemas["SwarmState"] };
+  "POST /v1/swarms/{name}/override": { params: { name: string }; json: { reason: string; seconds?: number }; answer: Schemas["SwarmOverride"] };
+  "DELETE /v1/swarms/{name}/override": { params: { name: string }; answer: Schemas["SwarmOverride"] };
+  "GET /v1/swarms/{name}/agents": { params: { name: string }; answer: Schemas["SwarmAgents"] };
+  "GET /v1/swarms/{name}/messages": { params: { name: string }; answer: { items: Array<Schemas["SwarmMessage"]>; height: number } };
   "GET /v1/swarms/{name}/discoveries": { params: { name: string }; query?: { limit?: number }; answer: { items: Array<Schemas["SwarmDiscovery"]>; height: number } };
   "POST /v1/swarms/{name}/discoveries": { params: { name: string }; answer: Schemas["SwarmList"] };
   "GET /v1/trash": { answer: Schemas["Trash"] };

@@ -26,6 +26,8 @@ public protocol Approver: Service {
 extension Gateway {
   /// The approver that has agreed to what the current task does.
   @TaskLocal public static var approvedBy: ResourceKey?
+  /// An annotation with the uid of the approver that has made a resource, and deletes it when it is deleted itself.
+  public static let madeByApprover = "aether/approver-uid"
 
   /// Writes resources of one owner, unless that needs approval.
   @discardableResult
@@ -53,18 +55,20 @@ extension Gateway {
   }
 
   public func requireApproval(toAccess key: ResourceKey, by caller: Caller) async throws {
-    guard !caller.isRelayed, hasApprovals(key.owner),
-      let approval = try await approval(around: try await root(of: key)),
-      try await present(key) != nil
-    else { return }
-    try await require(.access(key), approval, owner: key.owner, by: caller)
+    guard !caller.isRelayed, hasApprovals(key.owner), try await present(key) != nil else { return }
+    try await requireApproval(for: .access(key), around: key, by: caller)
   }
 
   public func requireApproval(toDelete key: ResourceKey, by caller: Caller?) async throws {
-    guard hasApprovals(key.owner), try await present(key)?.isDeleting == false else { return }
-    if let kind = kinds[key.kind], kind.approves { try await requireUnused("\(kind.singular)/\(key.name)", key) }
-    guard let approval = try await approval(around: try await root(of: key)) else { return }
-    try await require(.delete(key), approval, owner: key.owner, by: caller)
+    guard hasApprovals(key.owner), let resource = try await present(key), !resource.isDeleting else { return }
+    if let kind = kinds[key.kind], kind.approves { try await requireUnused("\(kind.singular)/\(key.name)", resource) }
+    try await requireApproval(for: .delete(key), around: key, by: caller)
+  }
+
+  private func requireApproval(for change: GuardedChange, around key: ResourceKey, by caller: Caller?) async throws {
+    var secrets = GuardedSecrets(self, owner: key.owner)
+    guard let needed = try await secrets.guards(around: try await root(of: key)).first else { return }
+    try await require(change, needed, owner: key.owner, by: caller)
   }
 
   /// Bringing back data is guarded like access to it, under its old name and its new one.
@@ -75,7 +79,7 @@ extension Gateway {
       resource.metadata.approval, policy.approval(of: original), policy.approval(of: resource.key),
     ])
     where approval != own {
-      try await require(.access(original), approval, owner: original.owner, by: caller)
+      try await require(.access(original), Guard(approval), owner: original.owner, by: caller)
     }
   }
 
@@ -119,8 +123,11 @@ extension Gateway {
   func inheritingApproval(_ resource: Resource, previous: Resource?) async throws -> Resource {
     var resource = resource
     guard previous == nil, hasApprovals(resource.metadata.owner) else { return resource }
+    var secrets = GuardedSecrets(self, owner: resource.metadata.owner)
     for source in sources(of: resource, previous: nil) {
-      if let approval = try await approval(around: source) { resource.metadata.approval = approval }
+      if let inherited = try await secrets.guards(around: source).first {
+        resource.metadata.approval = inherited.approval
+      }
     }
     return resource
   }
@@ -144,24 +151,37 @@ extension Gateway {
       wishes[try await root(of: resource.key, among: declared), default: []].append(resource)
       for source in sources(of: resource, previous: previous) { wishes[source, default: []] += [] }
     }
-    var needed: Set<String> = []
+    guard let owner = resources.first?.metadata.owner else { return }
+    var secrets = GuardedSecrets(self, owner: owner)
+    var needed: [String: Guard] = [:]
     for (root, changed) in wishes {
-      if let approval = try await approval(around: root, adding: changed) { needed.insert(approval) }
+      for one in try await secrets.guards(around: root, adding: changed)
+      where needed[one.approval] == nil || one.reason == nil {
+        needed[one.approval] = one
+      }
     }
-    guard let approval = needed.first, let owner = resources.first?.metadata.owner else { return }
+    guard let first = needed.values.first else { return }
     guard needed.count == 1 else {
+      let reasons = needed.values.compactMap(\.reason).sorted()
+      let remedy = reasons.isEmpty ? "; apply them separately" : ", since " + reasons.joined(separator: ", and ")
       throw APIError(
-        .failedPrecondition, "the resources need \(needed.sorted().joined(separator: " and ")); apply them separately")
+        .failedPrecondition, "the resources need \(needed.keys.sorted().joined(separator: " and "))\(remedy)")
     }
-    try await require(.apply(resources), approval, owner: owner, by: caller)
+    try await require(.apply(resources), first, owner: owner, by: caller)
   }
 
-  private func require(_ change: GuardedChange, _ approval: String, owner: String, by caller: Caller?) async throws {
+  private func require(_ change: GuardedChange, _ needed: Guard, owner: String, by caller: Caller?) async throws {
+    let approval = needed.approval
     let resource = try await approver(approval, owner: owner)
     guard resource.key != Self.approvedBy else { return }
     guard let service = approvers.first(where: { type(of: $0).kinds.contains { $0.definition.kind == resource.kind } })
     else { throw APIError(.unimplemented, "\(approval) cannot approve anything") }
-    try await service.require(change, from: resource, by: caller)
+    do {
+      try await service.require(change, from: resource, by: caller)
+    } catch var error as APIError where error.code == .approvalPending {
+      if let reason = needed.reason { error.message = "\(reason), so \(error.message)" }
+      throw error
+    }
   }
 
   /// `false`: nothing of this owner needs approval.
@@ -179,10 +199,12 @@ extension Gateway {
   }
 
   /// Somebody could otherwise replace the approver by one of their own.
-  private func requireUnused(_ approval: String, _ key: ResourceKey) async throws {
+  private func requireUnused(_ approval: String, _ approver: Resource) async throws {
+    let key = approver.key
     var user = configuration.policy.approvals.rule(naming: approval, of: key.owner)
     for kind in kinds.kinds where user == nil {
       user = try await store.all(kind: kind.kind, owner: key.owner)
+        .filter { $0.metadata.annotations[Self.madeByApprover] != approver.metadata.uid }
         .first { $0.metadata.approval == approval && $0.key != key && !$0.isDeleting }
         .map { "\(kind.singular) \($0.metadata.name)" }
     }
@@ -190,7 +212,7 @@ extension Gateway {
   }
 
   /// The outermost resource that this one is inside of.
-  private func root(of key: ResourceKey, among declared: Set<ResourceKey> = []) async throws -> ResourceKey {
+  func root(of key: ResourceKey, among declared: Set<ResourceKey> = []) async throws -> ResourceKey {
     var root = key
     for outer in outerKeys(of: key) {
       if try await present(outer) != nil || declared.contains(outer) { root = outer }
@@ -200,7 +222,7 @@ extension Gateway {
 
   /// A resource and all that is inside it are guarded together, since each part can reach the others. The policy
   /// decides, or else what is stored, or else what is about to be.
-  private func approval(around root: ResourceKey, adding declared: [Resource] = []) async throws -> String? {
+  func approval(around root: ResourceKey, adding declared: [Resource] = []) async throws -> String? {
     let keys = try await [root] + keys(inside: root)
     if let required = (keys + declared.map(\.key)).compactMap(configuration.policy.approvals.approval).first {
       return required

@@ -1,3 +1,4 @@
+import CommonSchema
 import JSON
 import Model
 
@@ -48,5 +49,19 @@ struct FieldChange: Equatable {
       return before.indices.flatMap { between(before[$0], after[$0], at: "\(path)[\($0)]") }
     }
     return [FieldChange(path: path, old: old, new: new)]
+  }
+}
+
+extension Gateway {
+  /// What writing a resource would change. A caller who may not read the stored one learns only which fields.
+  public func changes(to resource: Resource, by caller: Caller) async throws -> [V1.ApplyResults.Result.Change] {
+    let previous = try await present(resource.key)
+    let isConfidential = try kinds.require(resource.kind).isConfidential
+    let mayRead = previous == nil || allows(.get, kind: resource.kind, name: resource.metadata.name, by: caller)
+    return FieldChange.between(previous, resource, isConfidential: isConfidential).map { change in
+      var change = change
+      change.hidesValues = change.hidesValues || !mayRead
+      return .init(change.json)
+    }
   }
 }

@@ -375,9 +375,11 @@ extension Gateway {
   }
 
   /// A resource as clients read it. Nothing reports a status for kinds that are only stored: what is declared is in
-  /// effect.
+  /// effect. Only approvers report whether they can decide.
   func shown(_ resource: Resource) -> Resource {
-    guard kinds[resource.kind]?.isOnlyStored == true else { return resource }
+    guard let kind = kinds[resource.kind], kind.isOnlyStored, !kind.approves || resource.phase == nil else {
+      return resource
+    }
     var resource = resource
     resource.status = ["phase": "Ready", "observedGeneration": .integer(resource.metadata.generation)]
     return resource

@@ -66,6 +66,7 @@ enum RouteAccess: Sendable, Equatable {
     "DELETE /v1/{kinds}/{name}/initiatives/{id}": .resource(.send),
     "GET /v1/{kinds}/{name}/tasks": .resource(.get), "GET /v1/{kinds}/{name}/discoveries": .resource(.get),
     "POST /v1/{kinds}/{name}/discoveries": .resource(.send),
+    "GET /v1/{kinds}/{name}/agents": .resource(.get), "GET /v1/{kinds}/{name}/messages": .resource(.logs),
     "GET /v1/{kinds}/{name}/metrics": .resource(.get), "GET /v1/{kinds}/{name}/commands": .resource(.get),
     "GET /v1/{kinds}/{name}/devices": .resource(.get), "GET /v1/{kinds}/{name}/timeline": .resource(.logs),
     "GET /v1/{kinds}/{name}/placements": .resource(.get),

@@ -61,3 +61,9 @@ def cell(name, command, approval=None, **process):
         {"kind": "Cell", "metadata": metadata},
         {"kind": "Process", "metadata": {"name": name + "/main"}, "spec": spec},
     ]
+
+
+def held(node, command, documents=""):
+    result = node.result(command, documents and json.dumps(documents))
+    assert result.returncode == 8 and "waits for a quorum" in result.stderr, result
+    return number_in(result.stderr)

@@ -6,25 +6,28 @@ import Model
 
 extension V1 {
   public enum Alert {
-    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Resources to watch, which must match every field. Default: all of the owner's resources.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Resource kinds, such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or prefixes followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Label selector, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"Conditions that fire the alert. Only the listed rules apply.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"Fires when a resource that should be ready has not been ready for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Fires when the phase is Failed or Error, or when a job's last run failed with no retry left.","type":"boolean"},"restarts":{"description":"Fires when a resource restarts repeatedly.","type":"object","additionalProperties":false,"properties":{"count":{"description":"Minimum number of restarts.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Time window for the count. The alert resolves after this long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"Fires when a resource was OOM-killed in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"Fires when a new version failed and was rolled back.","type":"boolean"},"phase":{"description":"Fires when a resource stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Phases, such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"How long the resource must stay in them.","type":["string","number"],"format":"duration","default":0}}}}},"groupWait":{"description":"How long to wait for more changes before sending a notification, and the minimum time between notifications.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notifications as JSON in POST requests.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notifications by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One or more recipient addresses.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"SMTP user name. Default: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"SMTP password. Default: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}}}}"##)
+    public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Alert","title":"Alert","description":"Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.","type":"object","additionalProperties":false,"properties":{"watch":{"description":"Resources to watch, which must match every field. Default: all of the owner's resources.","type":"object","additionalProperties":false,"properties":{"kinds":{"description":"Resource kinds, such as Process or Job.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"names":{"description":"Names, or prefixes followed by *, such as shop/*.","type":"array","minItems":1,"maxItems":64,"items":{"type":"string","minLength":1,"maxLength":512}},"selector":{"description":"Label selector, such as tier=web,env!=test.","type":"string","minLength":1,"maxLength":4096}}},"when":{"description":"Conditions that fire the alert. Only the listed rules apply.","type":"object","additionalProperties":false,"minProperties":1,"default":{"notReady":"2m","failed":true,"restarts":{},"outOfMemory":true,"rolledBack":true},"properties":{"notReady":{"description":"Fires when a resource that should be ready has not been ready for this long.","type":["string","number"],"format":"duration"},"failed":{"description":"Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden.","type":"boolean"},"restarts":{"description":"Fires when a resource restarts repeatedly.","type":"object","additionalProperties":false,"properties":{"count":{"description":"Minimum number of restarts.","type":"integer","minimum":1,"maximum":100,"default":3},"within":{"description":"Time window for the count. The alert resolves after this long without a restart.","type":["string","number"],"format":"duration","default":"10m"}}},"outOfMemory":{"description":"Fires when a resource was OOM-killed in the last 10 minutes.","type":"boolean"},"rolledBack":{"description":"Fires when a new version failed and was rolled back.","type":"boolean"},"votes":{"description":"Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed.","type":"boolean"},"phase":{"description":"Fires when a resource stays in certain phases.","type":"object","additionalProperties":false,"required":["in"],"properties":{"in":{"description":"Phases, such as Stopped or Running.","type":"array","minItems":1,"maxItems":32,"items":{"type":"string","minLength":1,"maxLength":64}},"for":{"description":"How long the resource must stay in them.","type":["string","number"],"format":"duration","default":0}}}}},"console":{"description":"URL at which recipients reach the console, for links. Default: the daemon's address.","type":"string","minLength":1,"maxLength":2048},"groupWait":{"description":"How long to wait for more changes before sending a notification, and the minimum time between notifications.","type":["string","number"],"format":"duration","default":"30s"},"repeat":{"description":"Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.","type":["string","number"],"format":"duration"},"webhook":{"description":"Sends notifications as JSON in POST requests.","type":"object","additionalProperties":false,"required":["url"],"properties":{"url":{"description":"An https or http URL, or a reference to a secret that holds one.","oneOf":[{"type":"string","minLength":1,"maxLength":4096},{"type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}}]},"token":{"description":"Sent as Authorization: Bearer.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"format":{"description":"alertmanager: the body of Prometheus Alertmanager's webhook, plus a text field. text: only the text field.","type":"string","enum":["alertmanager","text"],"default":"alertmanager"},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}},"mail":{"description":"Sends notifications by SMTP.","type":"object","additionalProperties":false,"required":["server","from","to"],"properties":{"server":{"description":"HOST or HOST:PORT. The default port depends on tls: 587 for starttls, 465 for implicit, 25 for none.","type":"string","minLength":1,"maxLength":260},"from":{"description":"Address of the sender.","type":"string","minLength":1,"maxLength":254},"to":{"description":"One or more recipient addresses.","oneOf":[{"type":"string","minLength":1,"maxLength":254},{"type":"array","minItems":1,"maxItems":20,"items":{"type":"string","minLength":1,"maxLength":254}}]},"tls":{"description":"starttls: required after the greeting. implicit: from the first byte. none: no encryption, and no login.","type":"string","enum":["starttls","implicit","none"],"default":"starttls"},"username":{"description":"SMTP user name. Default: the address in from.","type":"string","minLength":1,"maxLength":254},"password":{"description":"SMTP password. Default: no login.","type":"object","additionalProperties":false,"required":["secret","key"],"properties":{"secret":{"description":"Name of a secret.","type":"string","format":"resource-name"},"key":{"description":"Key within the secret.","type":"string","minLength":1,"maxLength":253}}},"authority":{"description":"CA certificates in PEM to trust instead of the node's.","type":"string","minLength":1,"maxLength":65536},"private":{"description":"Allows the server to be this node or on a private network. Needs permission to use the node's network.","type":"boolean","default":false}}}}}"##)
     /// Notifies a webhook or email address when the owner's resources have problems, and when they are resolved.
     public struct Spec: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(watch: V1.Alert.Spec.Watch? = nil, when: V1.Alert.Spec.When? = nil, groupWait: JSON? = nil, repeat: JSON? = nil, webhook: V1.Alert.Spec.Webhook? = nil, mail: V1.Alert.Spec.Mail? = nil) {
+      public init(watch: V1.Alert.Spec.Watch? = nil, when: V1.Alert.Spec.When? = nil, console: String? = nil, groupWait: JSON? = nil, repeat: JSON? = nil, webhook: V1.Alert.Spec.Webhook? = nil, mail: V1.Alert.Spec.Mail? = nil) {
         object = [:]
         object.add("watch", watch)
         object.add("when", when)
+        object.add("console", console)
         object.add("groupWait", groupWait)
         object.add("repeat", `repeat`)
         object.add("webhook", webhook)
         object.add("mail", mail)
       }
-      public enum Field: String, CaseIterable, Sendable { case watch, when, groupWait, `repeat`, webhook, mail }
+      public enum Field: String, CaseIterable, Sendable { case watch, when, console, groupWait, `repeat`, webhook, mail }
       /// Resources to watch, which must match every field. Default: all of the owner's resources.
       public var watch: V1.Alert.Spec.Watch? { get { object.value("watch") } set { object.set("watch", newValue) } }
       /// Conditions that fire the alert. Only the listed rules apply.
       public var when: V1.Alert.Spec.When { get { object.value("when", or: ["notReady": "2m", "failed": true, "restarts": [:], "outOfMemory": true, "rolledBack": true]) } set { object.set("when", newValue) } }
+      /// URL at which recipients reach the console, for links. Default: the daemon's address.
+      public var console: String? { get { object.value("console") } set { object.set("console", newValue) } }
       /// How long to wait for more changes before sending a notification, and the minimum time between notifications.
       public var groupWait: Duration { object.value("groupWait", or: "30s") }
       /// Interval at which a notification is repeated while the alert is firing; at least 1m. Default: never.
@@ -53,19 +56,20 @@ extension V1 {
       public struct When: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(notReady: JSON? = nil, failed: Bool? = nil, restarts: V1.Alert.Spec.When.Restarts? = nil, outOfMemory: Bool? = nil, rolledBack: Bool? = nil, phase: V1.Alert.Spec.When.Phase? = nil) {
+        public init(notReady: JSON? = nil, failed: Bool? = nil, restarts: V1.Alert.Spec.When.Restarts? = nil, outOfMemory: Bool? = nil, rolledBack: Bool? = nil, votes: Bool? = nil, phase: V1.Alert.Spec.When.Phase? = nil) {
           object = [:]
           object.add("notReady", notReady)
           object.add("failed", failed)
           object.add("restarts", restarts)
           object.add("outOfMemory", outOfMemory)
           object.add("rolledBack", rolledBack)
+          object.add("votes", votes)
           object.add("phase", phase)
         }
-        public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, phase }
+        public enum Field: String, CaseIterable, Sendable { case notReady, failed, restarts, outOfMemory, rolledBack, votes, phase }
         /// Fires when a resource that should be ready has not been ready for this long.
         public var notReady: Duration? { object.value("notReady") }
-        /// Fires when the phase is Failed or Error, or when a job's last run failed with no retry left.
+        /// Fires when the phase is Failed or Error, when a job's last run failed with no retry left, or when a swarm is overridden.
         public var failed: Bool? { get { object.value("failed") } set { object.set("failed", newValue) } }
         /// Fires when a resource restarts repeatedly.
         public var restarts: V1.Alert.Spec.When.Restarts? { get { object.value("restarts") } set { object.set("restarts", newValue) } }
@@ -73,6 +77,8 @@ extension V1 {
         public var outOfMemory: Bool? { get { object.value("outOfMemory") } set { object.set("outOfMemory", newValue) } }
         /// Fires when a new version failed and was rolled back.
         public var rolledBack: Bool? { get { object.value("rolledBack") } set { object.set("rolledBack", newValue) } }
+        /// Fires when an initiative of a swarm waits for people, is about to expire, has expired or has failed.
+        public var votes: Bool? { get { object.value("votes") } set { object.set("votes", newValue) } }
         /// Fires when a resource stays in certain phases.
         public var phase: V1.Alert.Spec.When.Phase? { get { object.value("phase") } set { object.set("phase", newValue) } }
         public struct Restarts: Fields {
@@ -246,24 +252,27 @@ extension V1 {
       public struct Problem: Fields {
         public var object: JSONObject
         public init(object: JSONObject) { self.object = object }
-        public init(kind: String, name: String, rule: V1.Alert.Status.Problem.Rule, state: V1.Alert.Status.Problem.State, message: String, since: Timestamp, changedAt: Timestamp, until: Timestamp? = nil, told: Members<V1.Alert.Status.Problem.ToldValue>) {
+        public init(kind: String, name: String, rule: V1.Alert.Status.Problem.Rule, state: V1.Alert.Status.Problem.State, message: String, details: String? = nil, since: Timestamp, changedAt: Timestamp, until: Timestamp? = nil, told: Members<V1.Alert.Status.Problem.ToldValue>) {
           object = [:]
           object.add("kind", kind)
           object.add("name", name)
           object.add("rule", rule)
           object.add("state", state)
           object.add("message", message)
+          object.add("details", details)
           object.add("since", since)
           object.add("changedAt", changedAt)
           object.add("until", until)
           object.add("told", told)
         }
-        public enum Field: String, CaseIterable, Sendable { case kind, name, rule, state, message, since, changedAt, until, told }
+        public enum Field: String, CaseIterable, Sendable { case kind, name, rule, state, message, details, since, changedAt, until, told }
         public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
         public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
         public var rule: V1.Alert.Status.Problem.Rule { get { object.value("rule", or: nil) } set { object.set("rule", newValue) } }
         public var state: V1.Alert.Status.Problem.State { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
         public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
+        /// For a vote: what would change
+        public var details: String? { get { object.value("details") } set { object.set("details", newValue) } }
         public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
         public var changedAt: Timestamp { get { object.value("changedAt", or: nil) } set { object.set("changedAt", newValue) } }
         /// When the problem resolves automatically
@@ -278,6 +287,11 @@ extension V1 {
           case rolledBack = "RolledBack"
           case phase = "Phase"
           case diskPressure = "DiskPressure"
+          case validation = "Validation"
+          case vote = "Vote"
+          case voteExpiring = "VoteExpiring"
+          case voteFailed = "VoteFailed"
+          case override = "Override"
           case test = "Test"
         }
         public enum State: String, Word {

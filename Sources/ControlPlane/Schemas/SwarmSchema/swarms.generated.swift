@@ -8,7 +8,7 @@ extension V1 {
   public struct SwarmState: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(name: String, id: String, fingerprint: String, epoch: Int64, view: Int64, primary: String, height: Int64, checkpoint: Int64, logHash: String, quorum: Bool, seenBy: String, mode: String, members: [V1.SwarmMember], voters: [V1.SwarmVoter], validators: [V1.SwarmValidator], validation: JSON, voting: V1.SwarmVoting, execution: JSON, stake: V1.SwarmState.Stake, open: Int64, totals: Members<Int64>, evidence: [V1.SwarmConviction], accused: [String], problems: [String], genesis: JSON? = nil) {
+    public init(name: String, id: String, fingerprint: String, epoch: Int64, view: Int64, primary: String, height: Int64, checkpoint: Int64, logHash: String, quorum: Bool, seenBy: String, mode: String, members: [V1.SwarmMember], voters: [V1.SwarmVoter], validators: [V1.SwarmValidator], validation: JSON, voting: V1.SwarmVoting, execution: JSON, stake: V1.SwarmState.Stake, open: Int64, totals: Members<Int64>, evidence: [V1.SwarmConviction], accused: [String], problems: [String], version: Int64? = nil, override: V1.SwarmOverride? = nil, genesis: JSON? = nil) {
       object = [:]
       object.add("name", name)
       object.add("id", id)
@@ -34,9 +34,11 @@ extension V1 {
       object.add("evidence", evidence)
       object.add("accused", accused)
       object.add("problems", problems)
+      object.add("version", version)
+      object.add("override", override)
       object.add("genesis", genesis)
     }
-    public enum Field: String, CaseIterable, Sendable { case name, id, fingerprint, epoch, view, primary, height, checkpoint, logHash, quorum, seenBy, mode, members, voters, validators, validation, voting, execution, stake, open, totals, evidence, accused, problems, genesis }
+    public enum Field: String, CaseIterable, Sendable { case name, id, fingerprint, epoch, view, primary, height, checkpoint, logHash, quorum, seenBy, mode, members, voters, validators, validation, voting, execution, stake, open, totals, evidence, accused, problems, version, override, genesis }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     /// The ID that ballots are bound to
     public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
@@ -65,6 +67,9 @@ extension V1 {
     public var evidence: [V1.SwarmConviction] { get { object.value("evidence", or: nil) } set { object.set("evidence", newValue) } }
     public var accused: [String] { get { object.value("accused", or: nil) } set { object.set("accused", newValue) } }
     public var problems: [String] { get { object.value("problems", or: nil) } set { object.set("problems", newValue) } }
+    /// The version of the swarm's protocol
+    public var version: Int64? { get { object.value("version") } set { object.set("version", newValue) } }
+    public var override: V1.SwarmOverride? { get { object.value("override") } set { object.set("override", newValue) } }
     public var genesis: JSON? { get { object.value("genesis") } set { object.set("genesis", newValue) } }
     public struct Stake: Fields {
       public var object: JSONObject
@@ -81,6 +86,145 @@ extension V1 {
       public var allowDominant: Bool? { get { object.value("allowDominant") } set { object.set("allowDominant", newValue) } }
     }
   }
+  public struct InitiativeNotice: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(id: Int64, title: String, phase: String, proposer: String, createdAt: Timestamp, time: Timestamp, message: String, difference: String) {
+      object = [:]
+      object.add("id", id)
+      object.add("title", title)
+      object.add("phase", phase)
+      object.add("proposer", proposer)
+      object.add("createdAt", createdAt)
+      object.add("time", time)
+      object.add("message", message)
+      object.add("difference", difference)
+    }
+    public enum Field: String, CaseIterable, Sendable { case id, title, phase, proposer, createdAt, time, message, difference }
+    public var id: Int64 { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+    public var title: String { get { object.value("title", or: nil) } set { object.set("title", newValue) } }
+    public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
+    public var proposer: String { get { object.value("proposer", or: nil) } set { object.set("proposer", newValue) } }
+    public var createdAt: Timestamp { get { object.value("createdAt", or: nil) } set { object.set("createdAt", newValue) } }
+    /// Its deadline, or when it was closed
+    public var time: Timestamp { get { object.value("time", or: nil) } set { object.set("time", newValue) } }
+    public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
+    /// Shortened
+    public var difference: String { get { object.value("difference", or: nil) } set { object.set("difference", newValue) } }
+  }
+  public struct SwarmOverride: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(account: String, reason: String, since: Timestamp, until: Timestamp, recorded: Bool? = nil) {
+      object = [:]
+      object.add("account", account)
+      object.add("reason", reason)
+      object.add("since", since)
+      object.add("until", until)
+      object.add("recorded", recorded)
+    }
+    public enum Field: String, CaseIterable, Sendable { case account, reason, since, until, recorded }
+    public var account: String { get { object.value("account", or: nil) } set { object.set("account", newValue) } }
+    public var reason: String { get { object.value("reason", or: nil) } set { object.set("reason", newValue) } }
+    public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
+    public var until: Timestamp { get { object.value("until", or: nil) } set { object.set("until", newValue) } }
+    /// Whether it is in the swarm's own audit log, which needs a quorum
+    public var recorded: Bool? { get { object.value("recorded") } set { object.set("recorded", newValue) } }
+  }
+  public struct SwarmAgents: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.SwarmAgent], groups: [V1.SwarmAgentGroup], height: Int64) {
+      object = [:]
+      object.add("items", items)
+      object.add("groups", groups)
+      object.add("height", height)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items, groups, height }
+    public var items: [V1.SwarmAgent] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+    public var groups: [V1.SwarmAgentGroup] { get { object.value("groups", or: nil) } set { object.set("groups", newValue) } }
+    public var height: Int64 { get { object.value("height", or: nil) } set { object.set("height", newValue) } }
+  }
+  public struct SwarmAgent: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(name: String, group: String, member: String, roles: [String], state: String, activity: String, key: String? = nil, problem: String? = nil) {
+      object = [:]
+      object.add("name", name)
+      object.add("group", group)
+      object.add("member", member)
+      object.add("roles", roles)
+      object.add("state", state)
+      object.add("activity", activity)
+      object.add("key", key)
+      object.add("problem", problem)
+    }
+    public enum Field: String, CaseIterable, Sendable { case name, group, member, roles, state, activity, key, problem }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// Its entry in agents
+    public var group: String { get { object.value("group", or: nil) } set { object.set("group", newValue) } }
+    public var member: String { get { object.value("member", or: nil) } set { object.set("member", newValue) } }
+    public var roles: [String] { get { object.value("roles", or: nil) } set { object.set("roles", newValue) } }
+    public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
+    /// Its task, or the initiative that waits for it
+    public var activity: String { get { object.value("activity", or: nil) } set { object.set("activity", newValue) } }
+    /// The public key of its ballots and messages
+    public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
+    /// Only on its member's node
+    public var problem: String? { get { object.value("problem") } set { object.set("problem", newValue) } }
+  }
+  public struct SwarmAgentGroup: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(name: String, spec: JSON, min: Int64, max: Int64, awake: Int64, waiting: Int64, running: Int64) {
+      object = [:]
+      object.add("name", name)
+      object.add("spec", spec)
+      object.add("min", min)
+      object.add("max", max)
+      object.add("awake", awake)
+      object.add("waiting", waiting)
+      object.add("running", running)
+    }
+    public enum Field: String, CaseIterable, Sendable { case name, spec, min, max, awake, waiting, running }
+    public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+    /// As it was voted
+    public var spec: JSON { get { object.value("spec", or: nil) } set { object.set("spec", newValue) } }
+    public var min: Int64 { get { object.value("min", or: nil) } set { object.set("min", newValue) } }
+    public var max: Int64 { get { object.value("max", or: nil) } set { object.set("max", newValue) } }
+    public var awake: Int64 { get { object.value("awake", or: nil) } set { object.set("awake", newValue) } }
+    /// Tasks in its queue
+    public var waiting: Int64 { get { object.value("waiting", or: nil) } set { object.set("waiting", newValue) } }
+    public var running: Int64 { get { object.value("running", or: nil) } set { object.set("running", newValue) } }
+  }
+  public struct SwarmMessage: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(id: Int64, time: Timestamp, from: String, to: String, text: String, unread: [String], signed: String, signature: String) {
+      object = [:]
+      object.add("id", id)
+      object.add("time", time)
+      object.add("from", from)
+      object.add("to", to)
+      object.add("text", text)
+      object.add("unread", unread)
+      object.add("signed", signed)
+      object.add("signature", signature)
+    }
+    public enum Field: String, CaseIterable, Sendable { case id, time, from, to, text, unread, signed, signature }
+    public var id: Int64 { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
+    public var time: Timestamp { get { object.value("time", or: nil) } set { object.set("time", newValue) } }
+    public var from: String { get { object.value("from", or: nil) } set { object.set("from", newValue) } }
+    /// An agent, or all
+    public var to: String { get { object.value("to", or: nil) } set { object.set("to", newValue) } }
+    public var text: String { get { object.value("text", or: nil) } set { object.set("text", newValue) } }
+    /// Recipients that have yet to get it
+    public var unread: [String] { get { object.value("unread", or: nil) } set { object.set("unread", newValue) } }
+    /// The JSON that the sender signed
+    public var signed: String { get { object.value("signed", or: nil) } set { object.set("signed", newValue) } }
+    /// Ed25519 in hex, over `aether message`, a line feed and signed
+    public var signature: String { get { object.value("signature", or: nil) } set { object.set("signature", newValue) } }
+  }
   public struct SwarmList: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
@@ -96,7 +240,7 @@ extension V1 {
   public struct Initiative: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(id: Int64, title: String, phase: String, proposer: String, member: String, createdAt: Timestamp, deadline: Timestamp? = nil, closedAt: Timestamp? = nil, message: String, tally: V1.Initiative.Tally? = nil, proposal: String, swarm: String, height: Int64, deposit: V1.Initiative.Deposit? = nil, validators: [String], attestationsNeeded: Int64, attestations: [V1.Ballot], electorate: [V1.SwarmVoter], voting: V1.SwarmVoting? = nil, votes: [V1.Ballot], tasks: [V1.SwarmTask]) {
+    public init(id: Int64, title: String, phase: String, proposer: String, member: String, createdAt: Timestamp, deadline: Timestamp? = nil, closedAt: Timestamp? = nil, message: String, tally: V1.Initiative.Tally? = nil, proposal: String, difference: String? = nil, swarm: String, height: Int64, deposit: V1.Initiative.Deposit? = nil, validators: [String], attestationsNeeded: Int64, attestations: [V1.Ballot], electorate: [V1.SwarmVoter], voting: V1.SwarmVoting? = nil, votes: [V1.Ballot], tasks: [V1.SwarmTask]) {
       object = [:]
       object.add("id", id)
       object.add("title", title)
@@ -109,6 +253,7 @@ extension V1 {
       object.add("message", message)
       object.add("tally", tally)
       object.add("proposal", proposal)
+      object.add("difference", difference)
       object.add("swarm", swarm)
       object.add("height", height)
       object.add("deposit", deposit)
@@ -120,7 +265,7 @@ extension V1 {
       object.add("votes", votes)
       object.add("tasks", tasks)
     }
-    public enum Field: String, CaseIterable, Sendable { case id, title, phase, proposer, member, createdAt, deadline, closedAt, message, tally, proposal, swarm, height, deposit, validators, attestationsNeeded, attestations, electorate, voting, votes, tasks }
+    public enum Field: String, CaseIterable, Sendable { case id, title, phase, proposer, member, createdAt, deadline, closedAt, message, tally, proposal, difference, swarm, height, deposit, validators, attestationsNeeded, attestations, electorate, voting, votes, tasks }
     public var id: Int64 { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
     public var title: String { get { object.value("title", or: nil) } set { object.set("title", newValue) } }
     public var phase: String { get { object.value("phase", or: nil) } set { object.set("phase", newValue) } }
@@ -133,6 +278,8 @@ extension V1 {
     public var tally: V1.Initiative.Tally? { get { object.value("tally") } set { object.set("tally", newValue) } }
     /// JSON; ballots are signed over these bytes
     public var proposal: String { get { object.value("proposal", or: nil) } set { object.set("proposal", newValue) } }
+    /// What its tasks change, as the proposer's node saw it
+    public var difference: String? { get { object.value("difference") } set { object.set("difference", newValue) } }
     public var swarm: String { get { object.value("swarm", or: nil) } set { object.set("swarm", newValue) } }
     public var height: Int64 { get { object.value("height", or: nil) } set { object.set("height", newValue) } }
     public var deposit: V1.Initiative.Deposit? { get { object.value("deposit") } set { object.set("deposit", newValue) } }
@@ -204,7 +351,7 @@ extension V1 {
   public struct SwarmMember: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(name: String, id: String, key: String, formerKey: String? = nil, address: String, stake: Int64, capacity: Int64, invited: Bool? = nil, awaitsKey: Bool? = nil, local: Bool, mode: String, weight: Int64, height: Int64? = nil, lag: Int64? = nil, offences: Int64, problem: String? = nil) {
+    public init(name: String, id: String, key: String, formerKey: String? = nil, address: String, stake: Int64, capacity: Int64, invited: Bool? = nil, awaitsKey: Bool? = nil, free: V1.SwarmMember.Free? = nil, local: Bool, mode: String, weight: Int64, height: Int64? = nil, lag: Int64? = nil, offences: Int64, problem: String? = nil) {
       object = [:]
       object.add("name", name)
       object.add("id", id)
@@ -215,6 +362,7 @@ extension V1 {
       object.add("capacity", capacity)
       object.add("invited", invited)
       object.add("awaitsKey", awaitsKey)
+      object.add("free", free)
       object.add("local", local)
       object.add("mode", mode)
       object.add("weight", weight)
@@ -223,7 +371,7 @@ extension V1 {
       object.add("offences", offences)
       object.add("problem", problem)
     }
-    public enum Field: String, CaseIterable, Sendable { case name, id, key, formerKey, address, stake, capacity, invited, awaitsKey, local, mode, weight, height, lag, offences, problem }
+    public enum Field: String, CaseIterable, Sendable { case name, id, key, formerKey, address, stake, capacity, invited, awaitsKey, free, local, mode, weight, height, lag, offences, problem }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var id: String { get { object.value("id", or: nil) } set { object.set("id", newValue) } }
     public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
@@ -233,6 +381,8 @@ extension V1 {
     public var capacity: Int64 { get { object.value("capacity", or: nil) } set { object.set("capacity", newValue) } }
     public var invited: Bool? { get { object.value("invited") } set { object.set("invited", newValue) } }
     public var awaitsKey: Bool? { get { object.value("awaitsKey") } set { object.set("awaitsKey", newValue) } }
+    /// Bytes and thousandths of a core on its node, reported while tasks wait
+    public var free: V1.SwarmMember.Free? { get { object.value("free") } set { object.set("free", newValue) } }
     /// Whether it runs on this node
     public var local: Bool { get { object.value("local", or: nil) } set { object.set("local", newValue) } }
     public var mode: String { get { object.value("mode", or: nil) } set { object.set("mode", newValue) } }
@@ -242,21 +392,39 @@ extension V1 {
     public var lag: Int64? { get { object.value("lag") } set { object.set("lag", newValue) } }
     public var offences: Int64 { get { object.value("offences", or: nil) } set { object.set("offences", newValue) } }
     public var problem: String? { get { object.value("problem") } set { object.set("problem", newValue) } }
+    public struct Free: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(memory: Int64, cpu: Int64, time: Timestamp) {
+        object = [:]
+        object.add("memory", memory)
+        object.add("cpu", cpu)
+        object.add("time", time)
+      }
+      public enum Field: String, CaseIterable, Sendable { case memory, cpu, time }
+      public var memory: Int64 { get { object.value("memory", or: nil) } set { object.set("memory", newValue) } }
+      public var cpu: Int64 { get { object.value("cpu", or: nil) } set { object.set("cpu", newValue) } }
+      public var time: Timestamp { get { object.value("time", or: nil) } set { object.set("time", newValue) } }
+    }
   }
   public struct SwarmVoter: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(name: String, key: String, stake: Int64, number: Int64? = nil) {
+    public init(name: String, key: String, stake: Int64, account: String? = nil, agent: Bool? = nil, number: Int64? = nil) {
       object = [:]
       object.add("name", name)
       object.add("key", key)
       object.add("stake", stake)
+      object.add("account", account)
+      object.add("agent", agent)
       object.add("number", number)
     }
-    public enum Field: String, CaseIterable, Sendable { case name, key, stake, number }
+    public enum Field: String, CaseIterable, Sendable { case name, key, stake, account, agent, number }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
     public var stake: Int64 { get { object.value("stake", or: nil) } set { object.set("stake", newValue) } }
+    public var account: String? { get { object.value("account") } set { object.set("account", newValue) } }
+    public var agent: Bool? { get { object.value("agent") } set { object.set("agent", newValue) } }
     /// Number of the last proposal that this voter signed
     public var number: Int64? { get { object.value("number") } set { object.set("number", newValue) } }
   }
@@ -309,19 +477,21 @@ extension V1 {
   public struct SwarmVoting: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(tally: String, threshold: TextOr<Double>, participation: TextOr<Double>, quadratic: Bool, mode: String, period: TextOr<Double>) {
+    public init(tally: String, threshold: TextOr<Double>, participation: TextOr<Double>, selfApproval: Bool? = nil, quadratic: Bool, mode: String, period: TextOr<Double>) {
       object = [:]
       object.add("tally", tally)
       object.add("threshold", threshold)
       object.add("participation", participation)
+      object.add("selfApproval", selfApproval)
       object.add("quadratic", quadratic)
       object.add("mode", mode)
       object.add("period", period)
     }
-    public enum Field: String, CaseIterable, Sendable { case tally, threshold, participation, quadratic, mode, period }
+    public enum Field: String, CaseIterable, Sendable { case tally, threshold, participation, selfApproval, quadratic, mode, period }
     public var tally: String { get { object.value("tally", or: nil) } set { object.set("tally", newValue) } }
     public var threshold: TextOr<Double> { get { object.value("threshold", or: nil) } set { object.set("threshold", newValue) } }
     public var participation: TextOr<Double> { get { object.value("participation", or: nil) } set { object.set("participation", newValue) } }
+    public var selfApproval: Bool? { get { object.value("selfApproval") } set { object.set("selfApproval", newValue) } }
     public var quadratic: Bool { get { object.value("quadratic", or: nil) } set { object.set("quadratic", newValue) } }
     public var mode: String { get { object.value("mode", or: nil) } set { object.set("mode", newValue) } }
     public var period: TextOr<Double> { get { object.value("period", or: nil) } set { object.set("period", newValue) } }
@@ -376,7 +546,7 @@ extension V1 {
   public struct SwarmTask: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(name: String, state: String, until: Timestamp? = nil, limit: Timestamp? = nil, compensation: Bool, members: [String], message: String, initiative: Int64? = nil) {
+    public init(name: String, state: String, until: Timestamp? = nil, limit: Timestamp? = nil, compensation: Bool, members: [String], agents: [String]? = nil, message: String, initiative: Int64? = nil) {
       object = [:]
       object.add("name", name)
       object.add("state", state)
@@ -384,10 +554,11 @@ extension V1 {
       object.add("limit", limit)
       object.add("compensation", compensation)
       object.add("members", members)
+      object.add("agents", agents)
       object.add("message", message)
       object.add("initiative", initiative)
     }
-    public enum Field: String, CaseIterable, Sendable { case name, state, until, limit, compensation, members, message, initiative }
+    public enum Field: String, CaseIterable, Sendable { case name, state, until, limit, compensation, members, agents, message, initiative }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
     public var state: String { get { object.value("state", or: nil) } set { object.set("state", newValue) } }
     public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
@@ -395,6 +566,8 @@ extension V1 {
     public var compensation: Bool { get { object.value("compensation", or: nil) } set { object.set("compensation", newValue) } }
     /// The member that ran each attempt
     public var members: [String] { get { object.value("members", or: nil) } set { object.set("members", newValue) } }
+    /// The agent that ran each attempt
+    public var agents: [String] { get { object.value("agents", or: nil) } set { object.set("agents", newValue) } }
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
     /// The task's initiative; only in the list of all tasks
     public var initiative: Int64? { get { object.value("initiative") } set { object.set("initiative", newValue) } }
@@ -479,6 +652,18 @@ extension V1 {
     }
     public enum Field: String, CaseIterable, Sendable { case items, height }
     public var items: [V1.SwarmEvent] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
+    public var height: Int64 { get { object.value("height", or: nil) } set { object.set("height", newValue) } }
+  }
+  public struct ListSwarmMessagesAnswer: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(items: [V1.SwarmMessage], height: Int64) {
+      object = [:]
+      object.add("items", items)
+      object.add("height", height)
+    }
+    public enum Field: String, CaseIterable, Sendable { case items, height }
+    public var items: [V1.SwarmMessage] { get { object.value("items", or: nil) } set { object.set("items", newValue) } }
     public var height: Int64 { get { object.value("height", or: nil) } set { object.set("height", newValue) } }
   }
   public struct ListDiscoveriesAnswer: Fields {

@@ -9,6 +9,7 @@ import JSON
 import Model
 import NodeAPI
 import OperationsSchema
+import SwarmSchema
 
 /// A long-lived program to talk to, in a sandbox of its own.
 package enum AgentKind {
@@ -101,6 +102,7 @@ package enum AgentKind {
     }
     var rules = try spec.egressRules(owner: "")
     _ = try ToolServerSpec.all(of: fields, owner: "")
+    try ToolApproval.check(fields)
     if let model = fields.model, let rule = try ModelSpec(model, path: "spec.model", owner: "").rule {
       rules.append(rule)
     }
@@ -208,6 +210,7 @@ package enum AgentKind {
       accesses += (names ?? []).flatMap { [(.send, kind, $0), (.get, kind, $0)] }
     }
     accesses += spec.dependencies.accesses
+    if let swarm = spec.tools?.approval?.swarm { accesses.append((.send, V1.Swarm.kind, swarm)) }
     if isNew, let source = spec.from?.agent { accesses.append((.exec, V1.Agent.kind, source)) }
     return accesses
   }

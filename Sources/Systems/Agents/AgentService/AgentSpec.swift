@@ -39,12 +39,14 @@ package struct AgentSpec: WorkloadSpec {
     }
     let mounts = fields.mounts.isEmpty ? "" : " " + Fingerprint(fields.only(.mounts).json).text
     let program = fields.speaks == .websocket ? Fingerprint(fields.only(.command, .environment).json).text : ""
+    // A runtime of an earlier release would not ask.
+    let approval = fields.tools?.approval == nil ? "" : " approval"
     let configuration = fields.only(
       .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout, .network,
       .e2bProcess, .e2bEgress)
     wish = Wish(
       goal: Wish.Goal(rawValue: fields.state.rawValue) ?? .running,
-      boot: "\(size.memoryBytes) \(size.millicores) \(program)\(mounts)",
+      boot: "\(size.memoryBytes) \(size.millicores) \(program)\(mounts)\(approval)",
       diskBytes: diskBytes, configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
       sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)
   }

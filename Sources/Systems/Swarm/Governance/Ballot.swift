@@ -68,10 +68,15 @@ public struct Ballot: Sendable {
     Hex.encode(Digest.sha256(ReceiptDocument.subject(swarm: swarm, initiative: initiative, proposal: proposal)))
   }
 
-  public func isSigned(by key: Key) -> Bool {
-    guard let key = try? PublicKey(ed25519: key.bytes), let signature = try? Hex.decode(signature) else { return false }
-    return key.verifies(signature, of: Self.message(text))
-  }
+  public func isSigned(by key: Key) -> Bool { key.hasSigned(Self.message(text), signature: signature) }
 
   private static func message(_ text: String) -> [UInt8] { Array("aether ballot\n\(text)".utf8) }
+}
+
+extension Key {
+  /// - Parameter signature: in hex.
+  func hasSigned(_ message: [UInt8], signature: String) -> Bool {
+    guard let key = try? PublicKey(ed25519: bytes), let signature = try? Hex.decode(signature) else { return false }
+    return key.verifies(signature, of: message)
+  }
 }

@@ -40,20 +40,32 @@ extension Seat {
 
 public struct Voter: Sendable {
   public var name: String
+  /// Zero for an agent that its member has yet to create.
   public var key: Key
   public var stake: UInt64
   /// Of the last proposal that it signed.
   var number: UInt64
+  var account: String?
+  /// It stands for an entry of ``Charter/agents``.
+  public var isAgent: Bool
 
   init(_ json: JSON, path: String) throws(APIError) {
-    (name, key) = (json["name"].text, try json["key"].key(path + ".key"))
-    (stake, number) = (json["stake"].count, json["number"].count)
+    name = json["name"].text
+    key = try json["key"].key(path + ".key")
+    stake = json["stake"].count
+    number = json["number"].count
+    account = json["account"]?.stringValue
+    isAgent = json["agent"] == true
   }
+
+  /// The name under which it proposes.
+  var proposer: String { isAgent ? SwarmAgent.account(of: name) : account ?? name }
 
   public var json: JSON {
     .fields([
       "name": .string(name), "key": .string(key.hex), "stake": .count(stake),
-      "number": number > 0 ? .count(number) : .none,
+      "number": number > 0 ? .count(number) : .none, "account": account.map(JSON.string),
+      "agent": isAgent ? true : .none,
     ])
   }
 }
@@ -107,13 +119,16 @@ public struct Validator: Sendable {
 
 public struct Rules: Sendable {
   static let sections = ["validation", "voting", "execution", "stake"]
+  /// Two of three voters can replace the key of the third.
+  public static let defaultThreshold: JSON = "2/3"
 
   /// With all defaults.
   public let json: JSON
   public let tally: Tally.Rule
 
   init(_ spec: JSON, path: String) throws(APIError) {
-    json = .object(JSONObject(Self.sections.map { ($0, spec[$0] ?? [:]) }))
+    let voting = (spec["voting"] ?? [:]).with(["threshold": spec["voting"]?["threshold"] ?? Self.defaultThreshold])
+    json = .object(JSONObject(Self.sections.map { ($0, $0 == "voting" ? voting : spec[$0] ?? [:]) }))
     tally = try Tally.Rule(json["voting"], path: path + ".voting")
     guard needed <= assigned else {
       throw .invalid(path + ".validation.needed", "is \(needed)", accepted: "up to assigned, which is \(assigned)")
@@ -132,6 +147,7 @@ public struct Rules: Sendable {
   var attempts: Int { Int((json["execution"]?["attempts"]).whole) }
   public var deposit: UInt64 { (json["stake"]?["deposit"]).count }
   var penalty: UInt64 { (json["stake"]?["penalty"]).count }
+  var allowsSelfApproval: Bool { json["voting"]?["selfApproval"] != false }
   var allowsDominant: Bool { json["stake"]?["allowDominant"] == true }
 
   func changed(by changes: JSON) throws(APIError) -> Rules {
@@ -155,6 +171,7 @@ public struct Charter: Sendable {
   public var voters: [Voter]
   public var validators: [Validator]
   public var rules: Rules
+  public internal(set) var agents: [AgentGroup] = []
 
   /// - Parameter spec: of a Swarm that fits its schema, or ``json``.
   public init(_ spec: JSON) throws(APIError) {
@@ -168,12 +185,13 @@ public struct Charter: Sendable {
       try Validator(json, defaultMember: first, path: "spec.validators[\(index)]")
     }
     rules = try Rules(spec, path: "spec")
+    for (index, entry) in spec["agents"].items.enumerated() { try seat(entry, path: "spec.agents[\(index)]") }
   }
 
   public var json: JSON {
     rules.json.with([
       "members": .array(seats.map(\.json)), "voters": .array(voters.map(\.json)),
-      "validators": .array(validators.map(\.json)),
+      "validators": .array(validators.map(\.json)), "agents": agents.isEmpty ? .none : .array(agents.map(\.json)),
     ])
   }
 
@@ -182,6 +200,17 @@ public struct Charter: Sendable {
   }
 
   public func seat(_ name: String) -> Seat? { seats.first { $0.name == name } }
+
+  /// Those without whom the others cannot approve anything, not even a new key for them.
+  public var indispensableVoters: [String] {
+    voters.filter { !canApprove(without: [$0.name]) }.map(\.name)
+  }
+
+  func canApprove(without absent: Set<String>) -> Bool {
+    let stakes = Dictionary(voters.map { ($0.name, $0.stake) }) { first, _ in first }
+    let ballots = voters.filter { !absent.contains($0.name) }.map { ($0.name, Choice.approve) }
+    return !ballots.isEmpty && Tally(rules.tally, stakes: stakes, ballots: ballots).isApproved == true
+  }
 
   /// - Parameter prefix: of the fields in messages.
   public func check(prefix: String, allowsDominant: Bool = false) throws(APIError) {
@@ -196,9 +225,10 @@ public struct Charter: Sendable {
     }
     try seats.requireDistinct(prefix + "members", "name", \.name)
     try voters.requireDistinct(prefix + "voters", "name", \.name)
-    try voters.requireDistinct(prefix + "voters", "key", \.key)
+    try voters.requireDistinct(prefix + "voters", "key") { $0.key == .zero && $0.isAgent ? nil : $0.key }
     try validators.requireDistinct(prefix + "validators", "name", \.name)
     try validators.requireDistinct(prefix + "validators", "key", \.key)
+    try checkAgents(prefix: prefix)
     for (index, validator) in validators.enumerated() {
       guard let member = validator.member, seat(member) == nil else { continue }
       throw .invalid(

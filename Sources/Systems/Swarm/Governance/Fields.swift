@@ -28,7 +28,7 @@ extension JSON? {
   /// In milliseconds; at least one second.
   var period: UInt64 { UInt64(Swift.max(1000, flatMap { Quantity.parse($0, .duration) } ?? 0)) }
 
-  func key(_ field: String) throws(APIError) -> Key {
+  public func key(_ field: String) throws(APIError) -> Key {
     guard let key = Key(hex: text) else {
       throw .invalid(
         field, self == nil ? "is missing" : "is not a key", accepted: "64 hex digits, from aether swarm key")

@@ -19,9 +19,21 @@ public struct Proposal: Sendable {
     (self.text, fields) = (text, SwarmSchemas.initiative.fillingDefaults(json))
     for list in ["tasks", "onFailure"] {
       try fields[list].items.requireDistinct("initiative.\(list)", "name") { $0["name"].text }
-      if let index = fields[list].items.firstIndex(where: { ($0["apply"].items + $0["delete"].items).isEmpty }) {
-        throw .invalid("initiative.\(list)[\(index)]", "does nothing", accepted: "apply, delete or both")
+      for (index, task) in fields[list].items.enumerated() {
+        try Self.check(task, path: "initiative.\(list)[\(index)]")
       }
+    }
+  }
+
+  private static func check(_ task: JSON, path: String) throws(APIError) {
+    let isForAgent = task["prompt"] != nil
+    if let field = (isForAgent ? ["apply", "delete", "expect", "member", "needs"] : ["agent"]).first(where: {
+      task[$0] != nil
+    }) {
+      throw .invalid("\(path).\(field)", isForAgent ? "is not for a task with a prompt" : "needs a prompt")
+    }
+    guard isForAgent || !(task["apply"].items + task["delete"].items).isEmpty else {
+      throw .invalid(path, "does nothing", accepted: "apply, delete or both; or a prompt")
     }
   }
 
@@ -43,7 +55,16 @@ public struct SwarmTask: Sendable {
   public var state = State.waiting(until: 0)
   /// One member for each attempt.
   public var holders: [String] = []
+  /// Likewise, if it has a prompt.
+  public var agents: [String] = []
   public var message = ""
+  public let isForAgent: Bool
+
+  init(spec: JSON, isCompensation: Bool) {
+    self.spec = spec
+    self.isCompensation = isCompensation
+    isForAgent = spec["prompt"] != nil
+  }
 
   public var name: String { spec["name"].text }
   public var timeout: UInt64 { spec["timeout"].period }
@@ -66,11 +87,12 @@ public struct SwarmTask: Sendable {
       }
     return state.with([
       "name": .string(name), "compensation": .bool(isCompensation), "members": .array(holders.map { .string($0) }),
-      "message": .string(message),
+      "message": .string(message), "agents": agents.isEmpty ? .none : .array(agents.map(JSON.string)),
     ])
   }
 
   mutating func restore(_ json: JSON) {
+    agents = json["agents"].words
     (holders, message) = (json["members"].words, json["message"].text)
     state =
       switch json["state"].text {
@@ -89,11 +111,14 @@ public struct Initiative: Sendable {
     /// It waits for an earlier change of the members to take effect.
     case approved
     case executing, executed, failed, rejected, expired, withdrawn
+    /// What it would change has been changed by another.
+    case superseded
 
     public var isOpen: Bool { [.validating, .voting, .approved, .executing].contains(self) }
   }
 
   public static let accessPeriod: UInt64 = 15 * 60_000
+  public static let differenceBytesMax = 32 << 10
 
   public let id: UInt64
   public let proposal: Proposal
@@ -107,6 +132,8 @@ public struct Initiative: Sendable {
   /// When an open phase ends, or when it was closed.
   public internal(set) var time: UInt64 = 0
   public internal(set) var message = ""
+  /// What its tasks change, as the node of `member` saw it.
+  public internal(set) var difference = ""
   var deposit: (voter: String, amount: UInt64)?
   public internal(set) var validators: [String] = []
   var attestationsNeeded = 0
@@ -125,8 +152,18 @@ public struct Initiative: Sendable {
 
   /// Roughly what it adds to the state.
   var byteCount: Int {
-    proposal.text.utf8.count + 150 * electorate.count
+    proposal.text.utf8.count + difference.utf8.count + 150 * electorate.count
+      + tasks.reduce(0) { $0 + ($1.isForAgent ? $1.message.utf8.count : 0) }
       + (votes + attestations).reduce(1000) { $0 + 200 + $1.text.utf8.count }
+  }
+
+  public var isUndecided: Bool { phase == .validating || phase == .voting }
+
+  /// The validators or voters that have yet to answer.
+  public var awaited: [String] {
+    let names = phase == .validating ? validators : phase == .voting ? electorate.map(\.name) : []
+    let ballots = phase == .validating ? attestations : votes
+    return names.filter { name in !ballots.contains { $0.name == name } }
   }
 
   mutating func plan(compensation: Bool) {
@@ -153,6 +190,7 @@ public struct Initiative: Sendable {
       "validators": .array(validators.map { .string($0) }), "attestationsNeeded": .count(attestationsNeeded),
       "attestations": .array(attestations.map(\.json)), "electorate": .array(electorate.map(\.json)), "voting": voting,
       "votes": .array(votes.map(\.json)), "tasks": .array(tasks.map(\.json)),
+      "difference": difference.isEmpty ? .none : .string(difference),
     ])
   }
 }
@@ -166,6 +204,7 @@ extension Initiative {
     (phase, time) = (Phase(rawValue: json["phase"].text) ?? .failed, (json["deadline"] ?? json["closedAt"]).time)
     (message, validators, voting) = (json["message"].text, json["validators"].words, json["voting"])
     deposit = json["deposit"].map { ($0["voter"].text, $0["amount"].count) }
+    difference = json["difference"].text
     attestationsNeeded = Int(json["attestationsNeeded"].whole)
     (attestations, votes) = (try json["attestations"].items.map(Ballot.init), try json["votes"].items.map(Ballot.init))
     electorate = try json["electorate"].items.map { json throws(APIError) in try Voter(json, path: "electorate") }

@@ -10,9 +10,16 @@ extension SwarmState {
 
   /// Refuses what could not be carried out as things stand.
   public func check(_ proposal: Proposal) throws(APIError) {
-    _ = try amended(by: proposal)
+    try requireVersion(for: proposal)
+    let next = try amended(by: proposal)
     for list in ["tasks", "onFailure"] {
       for (index, task) in proposal.fields[list].items.enumerated() {
+        if task["prompt"] != nil, next.executor(of: task) == nil {
+          let names = next.agents.filter { $0.has(.executor) }.map(\.name)
+          throw .invalid(
+            "initiative.\(list)[\(index)].agent", "names no executor",
+            accepted: names.isEmpty ? "an agent with that role; the swarm has none" : names.joined(separator: ", "))
+        }
         guard let name = task["member"]?.stringValue, charter.seat(name) == nil else { continue }
         throw unknownMember("initiative.\(list)[\(index)].member", name)
       }
@@ -97,13 +104,26 @@ extension SwarmState {
   private func amended(by proposal: Proposal) throws(APIError) -> Charter {
     var next = charter
     let fields = proposal.fields
-    guard ["member", "voters", "validators", "rules"].contains(where: { fields[$0] != nil }) else { return next }
+    guard ["member", "voters", "validators", "rules", "agents"].contains(where: { fields[$0] != nil }) else {
+      return next
+    }
     if let rules = fields["rules"] { next.rules = try charter.rules.changed(by: rules) }
+    for (index, change) in fields["agents"].items.enumerated() {
+      try next.amend(agent: change, path: "initiative.agents[\(index)]")
+    }
+    for list in ["voters", "validators"] {
+      for (index, change) in fields[list].items.enumerated() where next.group(change["name"].text) != nil {
+        throw .invalid("initiative.\(list)[\(index)].name", "is that of an agent", accepted: "a change in agents")
+      }
+    }
     for (index, change) in fields["voters"].items.enumerated() {
       let place = next.voters.firstIndex { $0.name == change["name"].text }
       let old: JSON = place.map { next.voters[$0].json } ?? ["name": change["name"] ?? "", "stake": 1000]
       let voter = try Voter(
-        old.with(["stake": change["stake"] ?? old["stake"], "key": change["key"] ?? old["key"]]),
+        old.with([
+          "stake": change["stake"] ?? old["stake"], "key": change["key"] ?? old["key"],
+          "account": change["account"] ?? old["account"],
+        ]),
         path: "initiative.voters[\(index)]")
       next.voters.replaceSubrange(
         place.map { $0..<$0 + 1 } ?? next.voters.count..<next.voters.count, with: voter.stake == 0 ? [] : [voter])

@@ -25,10 +25,12 @@ extension SwarmState {
     var initiative = Initiative(
       id: totals["proposed", default: 0] + 1, proposal: proposal, proposer: proposer, member: member,
       warrant: json["warrant"].text.cut(to: 2048), createdAt: time)
+    if version >= 2 { initiative.difference = json["difference"].text.cut(to: Initiative.differenceBytesMax) }
     // What a node holds back for approval was proposed by no voter.
-    if charter.rules.deposit > 0, json["held"] != true {
-      initiative.deposit = try deposit(json["ballot"].flatMap { $0.isNull ? .none : $0 }, for: proposal)
-    }
+    let needsDeposit = charter.rules.deposit > 0 && json["held"] != true
+    let ballot = json["ballot"].flatMap { $0.isNull ? .none : $0 }
+    try requireOthersToSuffice(besides: proposer, depositor: needsDeposit ? try ballot.map(Ballot.init)?.name : nil)
+    if needsDeposit { initiative.deposit = try deposit(ballot, for: proposal) }
     totals["proposed"] = initiative.id
     drawValidators(for: &initiative)
     initiative.time = time + charter.rules.validationPeriod
@@ -37,12 +39,41 @@ extension SwarmState {
     return initiative.id
   }
 
+  /// The voters and validators that may not approve a proposal, since it is theirs.
+  private func barred(proposer: String, depositor: String?) -> Set<String> {
+    guard !charter.rules.allowsSelfApproval else { return [] }
+    let voters = charter.voters.filter { $0.proposer.isExactly(proposer) || $0.name == depositor }.map(\.name)
+    let validators = charter.validators.filter { validator in
+      proposer.isExactly(validator.key == nil ? SwarmAgent.account(of: validator.name) : validator.name)
+    }
+    return Set(voters + validators.map(\.name))
+  }
+
+  /// Those of ``Initiative/awaited`` that can still approve it.
+  public func awaited(for initiative: Initiative) -> [String] {
+    let barred = barred(proposer: initiative.proposer, depositor: initiative.deposit?.voter)
+    return initiative.awaited.filter { !barred.contains($0) }
+  }
+
+  private func requireOthersToSuffice(besides proposer: String, depositor: String?) throws(APIError) {
+    let barred = barred(proposer: proposer, depositor: depositor)
+    guard !barred.isEmpty, !charter.canApprove(without: barred) else { return }
+    throw APIError(
+      .failedPrecondition,
+      "voting.selfApproval is false, and the other voters are too few without \(barred.sorted().joined(separator: ", ")); somebody who is not a voter must propose it"
+    )
+  }
+
   /// Changes of who takes part need none, or a validator that is lost could never be replaced.
   private func drawValidators(for initiative: inout Initiative) {
     let fields = Set(initiative.proposal.fields.objectValue?.names ?? []).subtracting(["title", "description"])
-    guard fields.isEmpty || !fields.isSubset(of: ["member", "voters", "validators"]) else { return }
+    guard fields.isEmpty || !fields.isSubset(of: ["member", "voters", "validators", "agents"]) else { return }
     let seed = Ballot.subject(swarm: swarm, initiative: initiative.id, proposal: "")
-    let drawn = charter.validators.map { (rank: cluster.hash(Array((seed + $0.name).utf8)).first, name: $0.name) }
+    let barred = barred(proposer: initiative.proposer, depositor: initiative.deposit?.voter)
+    let others = charter.validators.filter { !barred.contains($0.name) }
+    let drawn = (others.isEmpty ? charter.validators : others).map {
+      (rank: cluster.hash(Array((seed + $0.name).utf8)).first, name: $0.name)
+    }
     initiative.validators = drawn.sorted { $0.rank < $1.rank }.prefix(charter.rules.assigned).map(\.name)
     initiative.attestationsNeeded = min(charter.rules.needed, initiative.validators.count)
   }
@@ -73,7 +104,7 @@ extension SwarmState {
       let index = charter.voters.firstIndex(where: { $0.name == ballot.name }),
       ballot.subject == Ballot.subject(swarm: swarm, proposal: proposal.text),
       ballot.number > charter.voters[index].number,
-      ballot.isSigned(by: charter.voters[index].key)
+      ballot.isSigned(by: charter.voters[index].key), hasKey(ballot.name)
     else { throw APIError(.forbidden, "a proposal needs a deposit of \(amount), signed by a voter") }
     let locked = open.reduce(0) { $0 + ($1.deposit?.voter == ballot.name ? $1.deposit?.amount ?? 0 : 0) }
     guard locked + amount < charter.voters[index].stake else {
@@ -101,8 +132,14 @@ extension SwarmState {
     let validator = isVote ? nil : charter.validators.first { $0.name == ballot.name }
     let key = isVote ? charter.voters.first { $0.name == ballot.name }?.key : validator?.key
     guard ballot.subject == Ballot.subject(swarm: swarm, initiative: id, proposal: initiative.proposal.text),
-      key.map(ballot.isSigned) ?? (validator?.member == member)
+      key.map(ballot.isSigned) ?? (validator?.member == member), !isVote || hasKey(ballot.name)
     else { throw APIError(.forbidden, "the ballot is not signed by \(ballot.name), or is for another initiative") }
+    guard
+      ballot.choice != .approve
+        || !barred(proposer: initiative.proposer, depositor: initiative.deposit?.voter).contains(ballot.name)
+    else {
+      throw APIError(.forbidden, "\(ballot.name) has proposed initiative \(id), and voting.selfApproval is false")
+    }
     var ballots = isVote ? initiative.votes : initiative.attestations
     guard ballots.allSatisfy({ $0.name != ballot.name || $0.number < ballot.number }), ballots.count < Self.votesMax
     else {
@@ -115,9 +152,23 @@ extension SwarmState {
       isVote ? "voted" : "validated", id, "\(ballot.name): \(ballot.choice)" + (reason.isEmpty ? "" : " (\(reason))"))
   }
 
+  /// Anybody can sign for the placeholder of an agent's key.
+  private func hasKey(_ voter: String) -> Bool {
+    !charter.voters.contains { $0.name == voter && $0.isAgent && $0.key == .zero }
+  }
+
+  /// Only the node that has the resources can tell.
+  mutating func supersede(_ id: UInt64, _ message: String, by member: String) throws(APIError) {
+    let initiative = try initiative(id)
+    let index = try place(of: id, in: initiative.phase == .validating ? .validating : .voting)
+    guard initiative.member == member else { throw APIError(.forbidden, "initiative \(id) is not of \(member)") }
+    close(index, as: .superseded, message.cut(to: 400))
+  }
+
   mutating func withdraw(_ id: UInt64, by proposer: String, through member: String) throws(APIError) {
     let initiative = try initiative(id)
-    let index = try place(of: id, in: initiative.phase == .voting && initiative.votes.isEmpty ? .voting : .validating)
+    if initiative.phase == .voting, !initiative.votes.isEmpty { try requireVersion(2, for: "withdrawing after a vote") }
+    let index = try place(of: id, in: initiative.phase == .validating ? .validating : .voting)
     guard initiative.proposer.isExactly(proposer), initiative.member == member else {
       throw APIError(
         .forbidden, "only \(initiative.proposer), through \(initiative.member), can withdraw initiative \(id)")
@@ -139,6 +190,10 @@ extension SwarmState {
       if open[index].phase == .voting { count(index) }
       if open[index].phase == .approved { enact(index) }
       if open[index].phase == .executing { supervise(index) }
+    }
+    if version >= 2 {
+      superviseAgents()
+      notePlacing()
     }
     guard open.contains(where: { !$0.phase.isOpen }) else { return }
     closed += open.filter { !$0.phase.isOpen }

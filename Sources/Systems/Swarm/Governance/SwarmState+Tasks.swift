@@ -13,7 +13,13 @@ extension SwarmState {
       if case .leased(let member, let until, _) = open[index].tasks[number].state, time >= until {
         fail(index, number, "\(member) did not report in time")
       }
-      if case .waiting(let until) = open[index].tasks[number].state, time >= until { lease(index, number) }
+      guard case .waiting(let until) = open[index].tasks[number].state, time >= until else { continue }
+      if !open[index].tasks[number].isForAgent {
+        lease(index, number)
+      } else if charter.executor(of: open[index].tasks[number].spec) == nil {
+        open[index].tasks[number].state = .failed
+        open[index].tasks[number].message = "its executor has been removed"
+      }
     }
     guard open[index].tasks.allSatisfy(\.isOver), hasChangedMembers(index) else { return }
     guard let failed = open[index].tasks.first(where: { $0.state == .failed }) else {
@@ -38,7 +44,7 @@ extension SwarmState {
       return open[index].tasks[number].state = .leased(
         to: member, until: min(time + charter.rules.lease, limit), limit: limit)
     }
-    let message = json["message"].text.cut(to: 400)
+    let message = json["message"].text.cut(to: task.isForAgent ? SwarmTask.resultBytesMax : 400)
     guard json["succeeded"] == true else { return fail(index, number, message) }
     (open[index].tasks[number].state, open[index].tasks[number].message) = (.done, message)
     totals["tasksDone", default: 0] += 1
@@ -59,7 +65,7 @@ extension SwarmState {
     note("task failed", open[index].id, "\(task.name), attempt \(attempts): \(message)")
   }
 
-  /// Draws a member by its free capacity. A task waits while there is none.
+  /// Finds a member for a task. It waits while none has free capacity.
   private mutating func lease(_ index: Int, _ number: Int) {
     let task = open[index].tasks[number]
     var able = charter.seats.filter { !$0.isInvited && $0.capacity > 0 }
@@ -78,6 +84,11 @@ extension SwarmState {
     for other in open.lazy.flatMap(\.tasks) {
       if case .leased(let member, _, _) = other.state { load[member, default: 0] += 1 }
     }
+    let needs = NodeLoad.Amounts(task.spec["needs"])
+    let isTied = task.spec["member"] != nil || able.count == 1
+    if version >= 2, !isTied || !needs.isZero {
+      return place(index, number, among: able, running: load, needs: needs)
+    }
     // A member without capacity still carries out what names it.
     let free = able.map { max(1, $0.capacity) - min(max(1, $0.capacity), load[$0.name] ?? 0) }
     let total = free.reduce(0, +)
@@ -88,14 +99,47 @@ extension SwarmState {
         draw -= share
         continue
       }
-      let until = time + charter.rules.lease
-      open[index].tasks[number].state = .leased(to: seat.name, until: until, limit: until + task.timeout)
-      return open[index].tasks[number].holders.append(seat.name)
+      return grantLease(index, number, to: seat.name)
     }
+  }
+
+  /// By what is free on the members' nodes. It fails if none has what it needs within its timeout.
+  private mutating func place(
+    _ index: Int, _ number: Int, among able: [Seat], running: [String: UInt64], needs: NodeLoad.Amounts
+  ) {
+    guard let heard = reportingSeats else { return }
+    let answering = able.filter { seat in heard.contains { $0.name == seat.name } }
+    // Those that have been tried are better than those that are down.
+    let task = open[index].tasks[number]
+    let isFree = task.spec["member"] == nil && !task.holders.isEmpty
+    let seats = answering.isEmpty && isFree ? heard.filter { $0.capacity > 0 } : answering
+    if let seat = roomiest(of: seats, running: running, for: needs) { return grantLease(index, number, to: seat.name) }
+    guard !seats.contains(where: { loads[$0.name]?.free.covers(needs) == true }),
+      case .waiting(let since) = task.state
+    else { return }
+    let message =
+      seats.isEmpty ? "no member that can carry it out is up" : "no member has the memory and CPU that it needs"
+    open[index].tasks[number].message = message
+    if since == 0 {
+      open[index].tasks[number].state = .waiting(until: time)
+    } else if time >= since + task.timeout {
+      open[index].tasks[number].state = .failed
+      note("task failed", open[index].id, "\(task.name): \(message)")
+    }
+  }
+
+  mutating func grantLease(_ index: Int, _ number: Int, to member: String) {
+    let until = time + charter.rules.lease
+    open[index].tasks[number].state = .leased(
+      to: member, until: until, limit: until + open[index].tasks[number].timeout)
+    open[index].tasks[number].holders.append(member)
   }
 }
 
 extension SwarmTask {
+  /// Of an agent.
+  public static let resultBytesMax = 2048
+
   /// How the text of its event "task done" begins. Events are replicated state, which all versions must write alike, so
   /// they cannot get a field for the task.
   public var doneEventPrefix: String { "\(name) on " }

@@ -7,6 +7,13 @@ public enum Operation: String, Sendable {
   case propose, ballot, withdraw, renew, report, discover
   /// Changes nothing: its result is what the members sign about an initiative.
   case certify
+  /// Always refused, as by version 1: see ``UpgradeCall``.
+  case announce
+  case upgrade
+  case supersede, override, load, enrol, send, receive
+
+  /// Of the protocol, from which on it exists.
+  var version: Int { [.supersede, .override, .load, .enrol, .send, .receive].contains(self) ? 2 : 1 }
 
   public func payload(_ fields: JSON) -> [UInt8] { fields.with(["op": .string(rawValue)]).bytes() }
 }
@@ -50,13 +57,26 @@ public struct SwarmState: Sendable {
   public internal(set) var totals: [String: UInt64] = [:]
   /// The member that holds a resource, by ``SwarmTask/subject``.
   var placements: [String: String] = [:]
+  /// Of the protocol.
+  public internal(set) var version: Int
+  public internal(set) var agents: [SwarmAgent] = []
+  public internal(set) var messages: [AgentMessage] = []
+  /// By member.
+  public internal(set) var loads: [String: NodeLoad] = [:]
+  var placingSince: UInt64?
+  /// Not in snapshots.
+  public internal(set) var upgradeCall: UpgradeCall?
 
   // Of the slot that is being executed.
   public private(set) var height: UInt64 = 0
   public private(set) var time: UInt64 = 0
   var epochMembers: [Member] = []
 
-  public init(_ charter: Charter, in cluster: Cluster) { (self.charter, self.cluster) = (charter, cluster) }
+  public init(_ charter: Charter, in cluster: Cluster, version: Int) {
+    self.charter = charter
+    self.cluster = cluster
+    self.version = version
+  }
 
   public var swarm: ID { cluster.id }
 
@@ -82,6 +102,7 @@ public struct SwarmState: Sendable {
     guard let json = try? JSON.parse(payload), let operation = Operation(rawValue: json["op"].text) else {
       throw .invalid("op", "is not known")
     }
+    try requireVersion(operation.version, for: operation.rawValue)
     var result: JSON = [:]
     switch operation {
     case .propose: result = ["id": .count(try propose(json, through: member))]
@@ -90,6 +111,16 @@ public struct SwarmState: Sendable {
     case .renew, .report: try report(json, isFinal: operation == .report, by: member)
     case .discover: result = ["added": .array(discover(json["items"].items, by: member))]
     case .certify: result = certificate(of: try initiative(json["initiative"].count))
+    case .announce:
+      if let seat = charter.seat(member) { hear(json, from: seat) }
+      throw APIError(.conflict, "an announcement changes nothing")
+    case .upgrade: try upgrade(json)
+    case .supersede: try supersede(json["initiative"].count, json["message"].text, by: member)
+    case .override: note("override", 0, "on \(member): \(json["text"].text)")
+    case .load: loads[member] = NodeLoad(json, at: time)
+    case .enrol: try enrol(json, by: member)
+    case .send: result = ["recipients": .array(try send(json).map(JSON.string))]
+    case .receive: try receive(json, by: member)
     }
     advance()
     return result
@@ -133,19 +164,33 @@ public struct SwarmState: Sendable {
     func sorted(_ map: [String: JSON]) -> JSON {
       .array(map.sorted { $0.key.utf8.lexicographicallyPrecedes($1.key.utf8) }.map { [.string($0), $1] })
     }
-    return [
-      "format": 1, "closed": .array(closed.map(stored)), "events": .array(events.map(\.json)),
+    let json: JSON = [
+      "format": .count(version), "closed": .array(closed.map(stored)), "events": .array(events.map(\.json)),
       "discoveries": .array(discoveries), "charter": charter.json, "open": .array(open.map(stored)),
       "convictions": .array(convictions), "departed": .array(departed.map { .string($0.hex) }),
       "totals": sorted(totals.mapValues { .count($0) }), "placements": sorted(placements.mapValues { .string($0) }),
       "height": .count(height), "time": .count(time),
     ]
+    guard version >= 2 else { return json }
+    return json.with([
+      "messages": .array(messages.map(\.json)), "agents": .array(agents.map(\.json)),
+      "loads": sorted(loads.mapValues(\.json)), "placingSince": placingSince.map { .count($0) },
+    ])
   }
 
   init(snapshot: [UInt8], in cluster: Cluster) throws {
     let json = try JSON.parse(snapshot, limits: JSONLimits(depthMax: 80, sizeMax: .max))
-    guard json["format"] == 1 else { throw APIError.invalid("format", "is not known", accepted: "1") }
-    self.init(try Charter(json["charter"] ?? [:]), in: cluster)
+    let version = Int(clamping: json["format"].whole)
+    guard (1...Self.latestVersion).contains(version) else {
+      throw APIError.invalid("format", "is not known", accepted: "up to \(Self.latestVersion)")
+    }
+    self.init(try Charter(json["charter"] ?? [:]), in: cluster, version: version)
+    agents = json["agents"].items.map(SwarmAgent.init)
+    messages = json["messages"].items.map(AgentMessage.init)
+    placingSince = json["placingSince"].map { Optional($0).count }
+    for pair in json["loads"].items.map(\.arrayValue) {
+      loads[(pair?.first).text] = NodeLoad(pair?.last ?? [:], at: (pair?.last?["time"]).time)
+    }
     (open, closed) = (try json["open"].items.map(Initiative.init), try json["closed"].items.map(Initiative.init))
     events = json["events"].items.map {
       SwarmEvent(

@@ -79,7 +79,7 @@ package enum Deciding {
   ) { try await cast(.validator, $0) }
 
   static let withdraw = Command(
-    "withdraw", "Withdraw your own initiative before the first vote", options: [SwarmClient.output],
+    "withdraw", "Withdraw your own initiative before it is decided", options: [SwarmClient.output],
     operands: [SwarmClient.operand, SwarmClient.initiative]
   ) { arguments in
     let initiative = try await SwarmClient(arguments).call("DELETE", SwarmClient.path(arguments))
@@ -141,7 +141,7 @@ package enum Deciding {
       ? (initiative.electorate.map(\.name), initiative.votes) : (initiative.validators, initiative.attestations)
     let everybody: [Keyring.Person] =
       role == .voter
-      ? state.voters.map { ($0.name, $0.key) }
+      ? state.voters.filter { $0.agent != true }.map { ($0.name, $0.key) }
       : state.validators.compactMap { validator in validator.key.map { (validator.name, $0) } }
     let people = everybody.filter { names.contains($0.name) }
     let (name, key) = try Keyring.choose(among: people, spoken: ballots.map(\.name), role: role.rawValue, arguments)

@@ -1,6 +1,7 @@
 import Arguments
 import Client
 import CommonSchema
+import Governance
 import JSON
 import Model
 import SwarmSchema
@@ -8,12 +9,14 @@ import System
 
 package enum Founding {
   static let create = Command(
-    "create", "Create a swarm whose members run on this node",
+    "create", "Create a swarm, on this node or on several",
     discussion: """
       examples:
         aether swarm create -f Examples/swarm/grants.yaml --members 4
         aether swarm create release --voter ada --voter bob=KEY --voter cy=KEY
+        aether swarm create release --voter ada --member a=a.example:7600 --member b=b.example:7600 …
 
+      A member on another node gets a token in the file SWARM-MEMBER.token, for `aether swarm join` there.
       Voters and validators without a key get one in ~/.aether/keys. Anyone who holds enough of these keys
       can decide alone, so it is safer to have each person send you the output of `aether swarm key`.
       Other resources in the file are applied too.
@@ -21,6 +24,9 @@ package enum Founding {
     options: [
       .value("file", "f", "FILE", "Swarm manifest (see `aether explain swarm`)", completion: .files),
       .value("members", nil, "N", "Create members m1 to mN, if the file lists none [default: 4]"),
+      .value(
+        "member", nil, "NAME=HOST:PORT", "Add a member; the first runs on this node, the rest on others",
+        isRepeatable: true),
       .value("voter", nil, "NAME[=KEY]", "Add a voter", isRepeatable: true),
     ], operands: [Operand("SWARM", "name of the swarm; overrides the file", .optional)]
   ) { arguments in
@@ -31,27 +37,44 @@ package enum Founding {
         ? UsageError("-f FILE or a name is missing", path: arguments.path)
         : APIError(.invalid, "\(manifests[0].file): has \(places.count) documents of kind Swarm; accepted: one")
     }
-    let swarm = try completed(places.first.map { manifests[$0].json } ?? ["kind": .string(V1.Swarm.kind)], arguments)
+    var swarm = try completed(places.first.map { manifests[$0].json } ?? ["kind": .string(V1.Swarm.kind)], arguments)
+    let invitations = try await Invitations(for: &swarm, arguments)
     if let place = places.first { manifests[place].json = swarm }
     do {
-      try await found(swarm, with: manifests.isEmpty ? [swarm] : manifests.map(\.json), arguments)
+      try await found(
+        swarm, with: manifests.isEmpty ? [swarm] : manifests.map(\.json), invitations: invitations, arguments)
     } catch let error as APIError { throw Manifest.located(error, in: manifests) }
     return 0
   }
 
   /// - Parameter documents: the swarm and what comes with it.
   package static func found(_ swarm: JSON, with documents: [JSON], _ arguments: ParsedArguments) async throws {
+    try await found(swarm, with: documents, invitations: nil, arguments)
+  }
+
+  private static func found(
+    _ swarm: JSON, with documents: [JSON], invitations: Invitations?, _ arguments: ParsedArguments
+  ) async throws {
     let client = try SwarmClient(arguments, name: V1.Manifest(swarm).metadata.name)
     for result in V1.ApplyResults(try await client.client.call("POST", "/v1/apply", body: .array(documents))).results {
       try Output.write("\(result.resource.kind.lowercased()) \(result.resource.metadata.name) \(result.action)\n")
     }
+    try await invitations?.writeTokens(for: client)
+    let isAlone = V1.Swarm.Spec(swarm["spec"]).members.allSatisfy { $0.address == nil || $0.listen != nil }
     try await Waiting.poll(.now + .seconds(20)) {
       let state = try await client.state()
       let problems = state.members.filter { $0.local && $0.height == nil }.map { "\($0.name): \($0.problem ?? "")" }
       guard problems.isEmpty else { throw APIError(.unavailable, problems.joined(separator: "; ")) }
-      return (state.quorum && state.height > 0, "the members have not connected to each other")
+      return (!isAlone || state.quorum && state.height > 0, "the members have not connected to each other")
     }
-    try Output.write("fingerprint \(try await client.state().fingerprint)\n")
+    let state = try await client.state()
+    let people = try Charter(state.json).indispensableVoters
+    if !people.isEmpty {
+      Output.error(
+        "if the key of \(people.joined(separator: " or ")) is lost, the others cannot reach the threshold to replace it; add voters"
+      )
+    }
+    try Output.write("fingerprint \(state.fingerprint)\n")
   }
 
   /// Adds name, members and keys.
@@ -61,6 +84,15 @@ package enum Founding {
     guard (4...64).contains(count ?? 4) else {
       throw UsageError("--members is \(count ?? 0); accepted: 4 to 64, so that one may be faulty", path: arguments.path)
     }
+    let listed = try arguments.all("member").enumerated().map { index, word -> JSON in
+      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+      guard parts.count == 2, spec["members"] == nil, count == nil else {
+        throw UsageError("--member takes NAME=HOST:PORT, without --members or spec.members", path: arguments.path)
+      }
+      let listen = index == 0 ? JoinToken.listenAddress(for: parts[1]) : nil
+      return V1.Swarm.Spec.Member(name: parts[0], listen: listen, address: parts[1]).json
+    }
+    if !listed.isEmpty { spec["members"] = .array(listed) }
     if let named = spec["members"]?.arrayValue, let count, named.count != count {
       throw UsageError("--members is \(count), but the file names \(named.count)", path: arguments.path)
     }
@@ -70,7 +102,7 @@ package enum Founding {
       return .fields(["name": parts.first, "key": parts.dropFirst().first])
     }
     if !added.isEmpty { spec["voters"] = .array(spec["voters"].items + added) }
-    guard spec["voters"] != nil else {
+    guard spec["voters"] != nil || spec["agents"] != nil else {
       throw UsageError("voters are missing: spec.voters, or --voter NAME", path: arguments.path)
     }
     var keyed: [String] = []

@@ -25,7 +25,8 @@ enum Membership {
     "join", "Run a member of a swarm on this node",
     discussion: """
       The swarm's voters can then run workloads on this node, as your user but without your roles.
-      The token comes from `aether swarm member add`. It contains a private key and works only once.
+      They can read that user's secrets too, so join as a user that owns nothing else.
+      The token comes from `aether swarm create` or `member add`. It contains a private key and works only once.
       """,
     options: [
       .value("listen", nil, "ADDRESS:PORT", "Address that the member listens on [default: the address in the token]")
@@ -45,9 +46,11 @@ enum Membership {
       "POST", "join", .fields(["token": .string(token), "listen": arguments.value("listen").map { .string($0) }]))
     let spec = V1.Resource(joined).swarmSpec
     let member = spec.members.first
+    let parsed = try JoinToken(token)
+    let isFounder = parsed.genesis.charter.seat(parsed.name)?.awaitsKey == true
     try Output.write(
       """
-      member \(member?.name ?? "") listens on \(member?.listen ?? ""), and joins once the voters have approved it
+      member \(member?.name ?? "") listens on \(member?.listen ?? ""), and \(isFounder ? "takes part once a quorum has joined" : "joins once the voters have approved it")
       fingerprint \(spec.joined ?? "")
 
       """)
@@ -78,7 +81,8 @@ enum Membership {
     let state = V1.SwarmState(try await swarm.call("GET", "state?genesis=true"))
     let token = JoinToken(
       genesis: try Genesis(state.genesis ?? [:]), seats: state.members.map { Seat($0.json) },
-      name: arguments.operand("MEMBER") ?? "", address: address, key: key.privateKey)
+      name: arguments.operand("MEMBER") ?? "", address: address, key: key.privateKey,
+      version: state.version.map(Int.init))
     let initiative = try await propose("add", to: swarm, invitation: .string(key.key.hex), arguments)
     if !isLoopback(address), token.seats.contains(where: { isLoopback($0.address) }) {
       Output.error("some members listen on loopback only, so the new one cannot connect to them; they connect to it")

@@ -41,6 +41,37 @@ package enum Reports {
     }
   }
 
+  static let agents = Command(
+    "agents", "List the swarm's agents with what they are doing, and the queues of tasks",
+    options: [SwarmClient.output],
+    operands: [SwarmClient.operand]
+  ) { arguments in
+    let report = V1.SwarmAgents(try await SwarmClient(arguments).call("GET", "agents"))
+    let agents = report.items.map { agent in
+      [
+        agent.name, agent.roles.joined(separator: ","), agent.member, agent.state,
+        agent.problem ?? agent.activity,
+      ]
+    }
+    let queues = report.groups.filter { V1.Swarm.Spec.Agent($0.spec).roles.contains(.executor) }
+    try Output.write(
+      report.json, arguments,
+      or: table(["AGENT", "ROLES", "MEMBER", "STATE", "ACTIVITY"], agents)
+        + section(
+          ["QUEUE", "WAITING", "RUNNING", "AWAKE", "MIN", "MAX"],
+          queues.map { shown($0, .name, .waiting, .running, .awake, .min, .max) }))
+    return 0
+  }
+
+  static let messages = Command(
+    "messages", "List the latest messages between the swarm's agents", options: [SwarmClient.output],
+    operands: [SwarmClient.operand]
+  ) { arguments in
+    try await list("messages", ["ID", "AGE", "FROM", "TO", "TEXT"], arguments) { (message: V1.SwarmMessage) in
+      ["\(message.id)", age(message[.time]), message.from, message.to, message.text]
+    }
+  }
+
   static let audit = Command(
     "audit", "Print the swarm's audit log: proposals, ballots, decisions, results and evidence",
     options: [SwarmClient.output, .value("after", nil, "NUMBER", "Only events after this number")],
@@ -112,7 +143,10 @@ package enum Reports {
   private static let taskTitles = ["TASK", "STATE", "MEMBER", "ATTEMPTS", "RESULT"]
 
   private static func row(ofTask task: V1.SwarmTask) -> [String] {
-    [task.name, task.state, task.members.last ?? "", "\(task.members.count)", task.message]
+    [
+      task.name, task.state, (task.members.suffix(1) + task.agents.suffix(1)).joined(separator: "/"),
+      "\(task.members.count)", task.message,
+    ]
   }
 
   private static func section(_ titles: [String], _ rows: [[String]]) -> String {
@@ -132,8 +166,11 @@ package enum Reports {
       "Primary": "\(state.primary), in view \(state.view) of epoch \(state.epoch)",
       "Height": "\(state.height), stable up to \(state.checkpoint), log hash \(state.logHash.prefix(16))",
       "Voting": "\(state.voting.tally), threshold \(shown(state.voting[.threshold]))"
-        + (state.voting.quadratic ? ", quadratic" : "") + (state.voting.mode == "legacy" ? ", legacy" : ""),
+        + (state.voting.quadratic ? ", quadratic" : "") + (state.voting.mode == "legacy" ? ", legacy" : "")
+        + (state.voting.selfApproval == false ? ", no self-approval" : ""),
       "Initiatives": "\(state.open) open of \(state.totals["proposed"] ?? 0)",
+      "Version": state.version == 1 ? "1; agents and more need aether swarm upgrade" : "",
+      "Override": state.override.map { "\($0.account) until \($0.until): \($0.reason)" } ?? "",
       "Evidence": state.evidence.isEmpty && state.accused.isEmpty ? "none" : "",
       "Accused": state.accused.joined(separator: ", "), "Problems": state.problems.joined(separator: "; "),
     ])
@@ -148,7 +185,9 @@ package enum Reports {
       ]
     }
     return head + section(["MEMBER", "MODE", "STAKE", "CAPACITY", "HEIGHT", "LAG", "ADDRESS", "NOTE"], members)
-      + section(["VOTER", "STAKE", "KEY"], state.voters.map { [$0.name, "\($0.stake)", String($0.key.prefix(16))] })
+      + section(
+        ["VOTER", "STAKE", "KEY"],
+        state.voters.map { [$0.name, "\($0.stake)", $0.key.prefix(16) + ($0.agent == true ? " (agent)" : "")] })
       + section(["VALIDATOR", "IS"], validators)
       + section(
         ["CONVICTED", "TIME", "EPOCH", "SLOT", "BURNED", "OFFENCE"],
@@ -167,6 +206,8 @@ package enum Reports {
     let body =
       rest == [:]
       ? "" : "\n" + YAML.text(rest).split(separator: "\n").map { "  \(Readable.whole(String($0)))\n" }.joined()
+    let changes = (answer.difference ?? "").split(separator: "\n").map { "  \(Readable.whole(String($0)))\n" }
+    let difference = changes.isEmpty ? "" : "\nDifference:\n" + changes.joined()
     let validators = initiative.validators.map { name in
       let ballot = initiative.attestations.last { $0.name == name }?.fields
       return [name] + ["choice", "feasibility", "impact", "reason"].map { shown(ballot?[$0]) }
@@ -175,7 +216,7 @@ package enum Reports {
       let ballot = initiative.votes.last { $0.name == voter.name }?.fields
       return [voter.name, "\(voter.stake)"] + ["choice", "reason"].map { shown(ballot?[$0]) }
     }
-    return head + body + section(["VALIDATOR", "CHOICE", "FEASIBILITY", "IMPACT", "REASON"], validators)
+    return head + body + difference + section(["VALIDATOR", "CHOICE", "FEASIBILITY", "IMPACT", "REASON"], validators)
       + section(["VOTER", "STAKE", "CHOICE", "REASON"], voters)
       + section(taskTitles, answer.tasks.map(row(ofTask:)))
   }

@@ -12,9 +12,10 @@ public enum SwarmCommands {
       subcommands: [
         Founding.create, Reports.status, Deciding.propose, Deciding.attest, Deciding.vote, Deciding.withdraw,
         Reports.show,
-        Deciding.wait, Reports.tasks, Reports.audit, Receipts.receipt, Receipts.verify, Membership.member,
+        Deciding.wait, Reports.tasks, Reports.agents, Reports.messages, Reports.audit, Receipts.receipt,
+        Receipts.verify, Membership.member,
         Membership.join,
-        Keyring.command, KindCommands.delete("swarms"),
+        Keyring.command, Administration.override, Administration.upgrade, KindCommands.delete("swarms"),
       ])
   ])
 }

@@ -2,11 +2,13 @@ import AppsSchema
 import CommonSchema
 import ContainersSchema
 import Gateway
+import Glibc
 import Governance
 import JSON
 import Model
 import Store
 import SwarmSchema
+import Telemetry
 
 /// Carries out the tasks that are leased to this node's members.
 extension LocalSwarm {
@@ -23,7 +25,23 @@ extension LocalSwarm {
       }
     }
     startValidators(of: member)
+    startTurns(of: member)
+    startReportingLoad(of: member)
+    startAnsweringUpgradeCall(as: member)
   }
+
+  private func startReportingLoad(of member: View) {
+    let isDue = loadsReportedAt[member.name].map { .now - $0 >= .milliseconds(NodeLoad.interval) } ?? true
+    run("load of \(member.name)", if: member.state.needsLoads && isDue && member.canDecide) {
+      guard let usage = HostUsage.current() else { throw APIError(.unavailable, "/proc cannot be read") }
+      let idle = Double(sysconf(Int32(_SC_NPROCESSORS_ONLN))) - usage.load[0]
+      let free: JSON = ["memory": .integer(usage.memoryAvailableBytes), "cpu": .count(Int(max(0, idle) * 1000))]
+      try await self.submit(.load, free, through: member)
+      await self.noteLoadReported(by: member.name)
+    }
+  }
+
+  private func noteLoadReported(by member: String) { loadsReportedAt[member] = .now }
 
   private func carryOut(_ task: SwarmTask, of initiative: Initiative, lease: JSON, as member: View) async throws {
     let gateway = try gateway()
@@ -34,6 +52,7 @@ extension LocalSwarm {
       let report = try await withThrowingTaskGroup(of: JSON.self) { [key] group in
         group.addTask {
           do {
+            if task.isForAgent { return try await self.delegate(task, of: initiative) }
             let caller = try await self.caller(for: initiative)
             let message = try await Gateway.$approvedBy.withValue(key) { try await gateway.perform(task, by: caller) }
             return ["succeeded": true, "message": .string(message)]
@@ -41,7 +60,10 @@ extension LocalSwarm {
         }
         group.addTask {
           try await Task.sleep(for: .milliseconds(task.timeout))
-          return ["message": .string("not \(task.fields.until) after \(task.timeout / 1000) s")]
+          return [
+            "message": .string(
+              "not \(task.isForAgent ? "done" : task.fields.until.rawValue) after \(task.timeout / 1000) s")
+          ]
         }
         group.addTask {
           while true {
@@ -118,14 +140,20 @@ extension Gateway {
 
   private func requireVersions(of task: SwarmTask, declaring resources: [Resource], owner: String) async throws {
     for expected in task.fields.expect {
-      let kind = String(expected.name.prefix { $0 != "/" })
-      let key = ResourceKey(owner: owner, kind: kind, name: String(expected.name.dropFirst(kind.count + 1)))
+      guard let key = ResourceKey(expected: expected.name, owner: owner) else {
+        throw APIError.invalid("expect", "has \"\(expected.name.prefix(80))\"", accepted: "KIND/NAME")
+      }
       let (now, wanted) = (try await present(key), resources.first { $0.key == key })
       // An earlier attempt may have done it.
-      let isDone = wanted == nil ? now == nil && !task.fields.delete.isEmpty : now?.spec == wanted?.spec
-      guard isDone || [now.version, now?.metadata.uid].contains(expected.value) else {
-        throw APIError(
-          .conflict, "\(kind.lowercased()) \(key.name) has changed since this was proposed; ask for it again")
+      let isDone =
+        if let wanted {
+          now?.spec == wanted.spec && now?.metadata.labels == wanted.metadata.labels
+            && now?.metadata.annotations == wanted.metadata.annotations
+        } else {
+          now == nil && !task.fields.delete.isEmpty
+        }
+      guard isDone || now.isVersion(expected.value) else {
+        throw APIError(.conflict, "\(key.label) has changed since this was proposed; ask for it again")
       }
     }
   }
@@ -149,9 +177,4 @@ extension Gateway {
     let reason = now.commonStatus.message ?? now.processStatus.lastExit?.message
     throw APIError(.failedPrecondition, "\(label) is \(now.phase ?? "")" + (reason.map { ": \($0)" } ?? ""))
   }
-}
-
-extension Resource? {
-  /// As `expect` of a task names it.
-  var version: String { map { "\($0.metadata.uid)/\($0.metadata.generation)" } ?? "none" }
 }

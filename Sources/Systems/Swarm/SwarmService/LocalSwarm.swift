@@ -23,12 +23,22 @@ package actor LocalSwarm {
     var host: Host
     package var status: ReplicaStatus
     package var state: SwarmState
+
+    /// It takes part in ordering, and hears a quorum.
+    var canDecide: Bool {
+      let heard = status.configuration.members.filter { member in
+        member.id == host.setup.id || status.peers[member.id].map { $0.isHeard && $0.votes } == true
+      }
+      return status.mode == .normal && status.configuration.isQuorum(heard.reduce(0) { $0 + $1.weight })
+    }
   }
 
   private static let patience = Duration.seconds(15)
   /// Until the next round, after one that has changed something or has failed to.
   private static let followUpDelay = Duration.milliseconds(500)
   private static let restartDelay = Duration.seconds(5)
+  /// Nothing is executed when a member falls silent.
+  private static let healthInterval = Duration.seconds(2)
 
   package nonisolated let key: ResourceKey
   nonisolated let founders: Int
@@ -48,6 +58,14 @@ package actor LocalSwarm {
   /// What keeps a part from working, by its name.
   package var problems: [String: String] = [:]
   var scouting = Scouting()
+  var crew = Crew()
+  var heldCalls: [String: HeldCall] = [:]
+  var override: V1.SwarmOverride?
+  /// The last event when waiting changes were compared with the store.
+  var comparedAt: UInt64 = 0
+  var comparedTime = ContinuousClock.now
+  /// By member.
+  var loadsReportedAt: [String: ContinuousClock.Instant] = [:]
   package private(set) var startedAt = ContinuousClock.now
 
   /// As it is stored now.
@@ -86,7 +104,8 @@ package actor LocalSwarm {
     key = resource.key
     self.resource = Mutex(resource)
     self.folder = folder
-    founders = resource.swarmSpec.members.count
+    founders = resource.swarmSpec.localMembers.count
+    override = resource.swarmStatus.override
     logger = Logger("swarm").with("swarm", .init(resource.key))
     folder.reservePorts(spec: resource.spec)
   }
@@ -169,7 +188,7 @@ package actor LocalSwarm {
         .failedPrecondition, "\(folder.path) is missing; put it back, or delete the swarm and found or join a new one")
     }
     let spec = resource.withLock(\.spec)
-    return V1.Swarm.Spec(spec).joined == nil ? try folder.found(spec) : nil
+    return V1.Swarm.Spec(spec).joined == nil ? try folder.found(spec, owner: key.owner) : nil
   }
 
   func join(_ token: JoinToken, listen: SocketAddress) throws {
@@ -221,7 +240,8 @@ package actor LocalSwarm {
         try Files.makeDirectories(setup.folder, mode: 0o700)
         hosts[member.name] = try Host(
           setup, verifier: verifier,
-          application: SwarmApplication(SwarmState(genesis.charter, in: verifier.cluster(genesis.id))),
+          application: SwarmApplication(
+            SwarmState(genesis.charter, in: verifier.cluster(genesis.id), version: genesis.version)),
           contacts: { $0.state.charter.seats.flatMap(\.contacts) },
           onExecuted: { [wakeups, changes, agenda = Agenda()] application in
             if agenda.hasNews(in: application.state) { wakeups.wake() }
@@ -234,7 +254,8 @@ package actor LocalSwarm {
   /// - Returns: when the next one is due even if nothing happens.
   private func round() async -> Duration? {
     needsFollowUp = false
-    let deadlines = await maintain()
+    let deadlines = await maintain() + (isSuspended ? [] : [.now + Self.healthInterval])
+    if !isStopped { await publishStatus() }
     // Missing files may be put back.
     let isIncomplete = record == nil ? !isSuspended : !wasFounded
     let delays = deadlines.map { max(.zero, $0 - .now) } + (needsFollowUp || isIncomplete ? [Self.followUpDelay] : [])
@@ -258,8 +279,17 @@ package actor LocalSwarm {
       }
     }
     startMembers()
-    for view in views where hosts[view.name] === view.host { startJobs(of: view) }
-    let readings = startScouting(isReady: views.contains { $0.status.mode == .normal })
+    let current = views.filter { hosts[$0.name] === $0.host }
+    for view in current { startJobs(of: view) }
+    if let newest = current.filter(\.canDecide).max(by: { $0.state.height < $1.state.height }) {
+      startClosing(in: newest)
+      startRecordingOverride(through: newest)
+      startHostingAgents(of: newest.state)
+    }
+    let hasScout = views.contains { view in
+      view.state.charter.agents.contains { $0.has(.scout) && $0.fields.member == view.name }
+    }
+    let readings = startScouting(isReady: !hasScout && views.contains { $0.status.mode == .normal })
     let failed = views.filter { $0.status.mode == .halted(.storageFailed) }.map(\.name)
     let absent = (record?.members ?? []).map(\.name).filter { hosts[$0] == nil }
     return readings + (failed + absent).compactMap { attemptedAt[$0]?.advanced(by: Self.restartDelay) }
@@ -303,7 +333,7 @@ package actor LocalSwarm {
 
   /// - Returns: whether it is on the disk.
   @discardableResult
-  private func change(_ edit: (inout SwarmRecord) throws -> Void) -> Bool {
+  func change(_ edit: (inout SwarmRecord) throws -> Void) -> Bool {
     guard var changed = record else { return false }
     needsFollowUp = true
     attempt("files") {
@@ -330,6 +360,11 @@ package actor LocalSwarm {
     }
   }
 
+  /// Starts work unless it runs already, and forgets its last failure when it is no longer needed.
+  func run(_ name: String, if isNeeded: Bool, _ work: @escaping @Sendable () async throws -> Void) {
+    if isNeeded { run(name, work) } else if jobs[name] == nil { problems[name] = nil }
+  }
+
   // MARK: Reading and writing
 
   func views() async -> [View] {
@@ -348,6 +383,20 @@ package actor LocalSwarm {
     return view
   }
 
+  /// The newest state, once it meets the condition or the time is up.
+  nonisolated func state(within time: Duration, where isMet: @escaping @Sendable (SwarmState) -> Bool) async throws
+    -> SwarmState
+  {
+    if time > .zero {
+      try await atMost(time) {
+        while case let seen = self.changes.value, !isMet(try await self.newest().state) {
+          try await self.changes.wait { $0 != seen }
+        }
+      }
+    }
+    return try await newest().state
+  }
+
   /// The member with that name; without one, the first that can speak for this node.
   func member(_ name: String? = nil) async throws -> View {
     let views = await views()
@@ -363,7 +412,7 @@ package actor LocalSwarm {
     return view
   }
 
-  private var absence: APIError {
+  var absence: APIError {
     if isSuspended {
       return APIError(.unavailable, "swarm \(key.name) is stopped; start it with aether swarm start \(key.name)")
     }

@@ -25,16 +25,22 @@ extension LocalSwarm {
         try await check(task, path: "initiative.\(list)[\(index)]", by: caller)
       }
     }
-    return try await submit(text, ["ballot": ballot ?? .null], by: caller, through: member)
+    let agents = V1.Initiative.Spec(proposal.fields).agents
+    for (index, entry) in agents.enumerated() where entry.has(.roles) {
+      try await check(entry, path: "initiative.agents[\(index)]", by: caller)
+    }
+    let initiative = try await submit(text, ["ballot": ballot ?? .null], by: caller, through: member)
+    if !agents.isEmpty {
+      let rights = try rights(of: caller)
+      change { for entry in agents { $0.agentRights[AgentManifest.digest(of: entry[.template] ?? [:])] = rights } }
+    }
+    return initiative
   }
 
   /// Returns only if the change has been allowed.
   func hold(_ change: GuardedChange, by caller: Caller) async throws {
     let (member, state) = (try await member(), try await newest().state)
-    guard !state.charter.rules.tally.isLegacy else {
-      throw APIError(
-        .failedPrecondition, "swarm \(key.name) counts in legacy mode, in which one voter can approve alone")
-    }
+    try requireExactCount(state)
     let expected = try await change.versions(in: gateway())
     func proposal(through member: String) -> String {
       change.proposal(by: caller.account, on: member, expecting: expected).text()
@@ -63,21 +69,31 @@ extension LocalSwarm {
     )
   }
 
+  func requireExactCount(_ state: SwarmState) throws {
+    guard state.charter.rules.tally.isLegacy else { return }
+    throw APIError(.failedPrecondition, "swarm \(key.name) counts in legacy mode, in which one voter can approve alone")
+  }
+
   package func gateway() throws -> Gateway {
     guard let node else { throw APIError(.unavailable, "the daemon is starting or stopping") }
     return node.gateway
   }
 
-  private func submit(_ text: String, _ fields: JSON, by caller: Caller, through member: View) async throws
-    -> Initiative
-  {
-    try Source.requireNoKeys(in: Proposal(text))
-    let rights = JSON.fields([
+  private func rights(of caller: Caller) throws -> JSON {
+    .fields([
       "account": .string(caller.account), "roles": .array(caller.roles.sorted().map { .string($0) }),
       "identity": caller.spiffeID.map { .string($0) }, "tenure": try gateway().tenure(of: caller).map(JSON.string),
-    ]).text()
+    ])
+  }
+
+  func submit(_ text: String, _ fields: JSON, by caller: Caller, through member: View) async throws -> Initiative {
+    let proposal = try Proposal(text)
+    try Source.requireNoKeys(in: proposal)
+    let rights = try rights(of: caller).text()
+    let difference = member.state.version >= 2 ? try await difference(of: proposal, for: caller) : ""
     let fields = fields.with([
       "proposal": .string(text), "proposer": .string(caller.account), "warrant": .string(seal(rights, text) + rights),
+      "difference": difference.isEmpty ? .none : .string(difference),
     ])
     let id = try await submit(.propose, fields, through: member).result["id"].whole
     return try await newest().state.initiative(UInt64(clamping: id))
@@ -86,11 +102,15 @@ extension LocalSwarm {
   /// With whose rights a task runs here: the proposer's if it was proposed on this node, else the plain ones of the owner.
   /// A quorum cannot give itself more, since the warrant is sealed with a secret of this node.
   package func caller(for initiative: Initiative) throws -> Caller {
-    var caller = Caller(user: key.owner, expiresAt: .now() + .seconds(3600))
     let rights = String(initiative.warrant.dropFirst(64))
-    guard constantTimeEqual(initiative.warrant.utf8.prefix(64), seal(rights, initiative.proposal.text).utf8),
-      let json = try? JSON.parse(rights)
-    else { return caller }
+    let isSealed = constantTimeEqual(initiative.warrant.utf8.prefix(64), seal(rights, initiative.proposal.text).utf8)
+    return try caller(with: isSealed ? try? JSON.parse(rights) : .none)
+  }
+
+  /// - Parameter rights: `nil`: the plain ones of the owner.
+  func caller(with rights: JSON?) throws -> Caller {
+    var caller = Caller(user: key.owner, expiresAt: .now() + .seconds(3600))
+    guard let json = rights else { return caller }
     (caller.account, caller.roles, caller.spiffeID) = (
       json["account"].text, Set(json["roles"].words), json["identity"]?.stringValue
     )
@@ -149,7 +169,6 @@ extension GuardedChange {
 
   /// The same change always gives the same words.
   fileprivate func proposal(by account: String, on member: String, expecting versions: JSON) -> JSON {
-    func name(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
     func proposal(_ title: String, _ work: JSON) -> JSON {
       let task = work.with(["name": "change", "member": .string(member), "until": "stored", "expect": versions])
       return ["title": .string(String(title.prefix(200))), "tasks": [task]]
@@ -162,12 +181,12 @@ extension GuardedChange {
         ])
         return resource.json.with(["metadata": metadata, "status": .none])
       }
-      return proposal("Apply " + resources.map { name($0.key) }.joined(separator: ", "), ["apply": .array(documents)])
+      return proposal("Apply " + resources.map(\.key.label).joined(separator: ", "), ["apply": .array(documents)])
     case .delete(let key):
-      return proposal("Delete " + name(key), ["delete": [["kind": .string(key.kind), "name": .string(key.name)]]])
+      return proposal("Delete " + key.label, ["delete": [["kind": .string(key.kind), "name": .string(key.name)]]])
     case .access(let key):
       return [
-        "title": .string(String("Let \(account.prefix(20)) run commands in, and control, \(name(key))".prefix(120))),
+        "title": .string(String("Let \(account.prefix(20)) run commands in, and control, \(key.label)".prefix(120))),
         "access": [
           "account": .string(account), "kind": .string(key.kind), "name": .string(key.name), "member": .string(member),
           "uid": versions["\(key.kind)/\(key.name)"] ?? "",

@@ -137,7 +137,7 @@ extension LocalSwarm {
   /// After the swarm, not the feed, has failed.
   private static let retryDelay = Duration.seconds(30)
 
-  /// - Parameter isReady: a member can record what is found.
+  /// - Parameter isReady: a member can record what is found, and has no scout that decides on that.
   /// - Returns: when those are due that are not being read.
   func startScouting(isReady: Bool) -> [ContinuousClock.Instant] {
     let sources = sources()
@@ -190,7 +190,7 @@ extension LocalSwarm {
   }
 
   /// From the resource, since they change without an initiative.
-  private func sources() -> [Source] {
+  func sources() -> [Source] {
     let resource = resource.withLock { $0 }
     if let declared = scouting.declared, declared.generation == resource.metadata.generation { return declared.sources }
     let sources = Source.all(of: resource)
@@ -225,7 +225,7 @@ extension LocalSwarm {
   }
 
   /// - Returns: how many are new.
-  private func record(_ found: [Discovery], of source: Source) async throws -> Int {
+  func record(_ found: [Discovery], of source: Source) async throws -> Int {
     let member = try await member()
     // The state keeps only the latest; what a feed still lists is not new when it has dropped out there.
     let known = Set(member.state.discoveries.map { $0["url"].text }).union(scouting.sources[source.name]?.urls ?? [])

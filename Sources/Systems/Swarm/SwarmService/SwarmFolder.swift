@@ -2,6 +2,7 @@ import Bytes
 import Consensus
 import Crypto
 import Dialer
+import Gateway
 import Glibc
 import Governance
 import JSON
@@ -26,6 +27,10 @@ struct SwarmRecord: Sendable {
   var seats: [Seat]
   /// For warrants.
   var secret = Secret.random(32)
+  /// With whose rights agents are created, by the digest of their template. Others get the plain ones of the owner.
+  var agentRights: JSONObject = [:]
+  /// How many discoveries each proposer has been shown.
+  var discoveriesShown: JSONObject = [:]
 }
 
 /// `swarm.json`, and a folder with the log of each member. Blocks.
@@ -48,7 +53,8 @@ package struct SwarmFolder: Sendable {
     }
     return SwarmRecord(
       genesis: try Genesis(json["genesis"] ?? [:]), members: members, seats: json["seats"].items.map(Seat.init),
-      secret: Secret(try Hex.decode(json["secret"].text)))
+      secret: Secret(try Hex.decode(json["secret"].text)), agentRights: json["agentRights"]?.objectValue ?? [:],
+      discoveriesShown: json["discoveriesShown"]?.objectValue ?? [:])
   }
 
   /// An unreadable record is reported when the members start.
@@ -71,15 +77,23 @@ package struct SwarmFolder: Sendable {
     }
     let json: JSON = [
       "genesis": record.genesis.json, "members": .array(members), "seats": .array(record.seats.map(\.json)),
-      "secret": .string(Hex.encode(record.secret.exposed())),
+      "secret": .string(Hex.encode(record.secret.exposed())), "agentRights": .object(record.agentRights),
+      "discoveriesShown": .object(record.discoveriesShown),
     ]
     try Files.replace(path + "/swarm.json", with: json.bytes(.pretty), mode: 0o600, durable: true)
   }
 
-  func found(_ spec: JSON) throws -> SwarmRecord {
+  func found(_ spec: JSON, owner: String) throws -> SwarmRecord {
     var charter = try Charter(spec)
     var members: [SwarmRecord.Member] = []
     for (index, wanted) in V1.Swarm.Spec(spec).members.enumerated() {
+      if wanted.invitation != nil {
+        // Whoever made its token knows this key, so it shows its own as soon as it has joined.
+        charter.seats[index].id = .random()
+        charter.seats[index].key = try wanted[.invitation].key("spec.members[\(index)].invitation")
+        charter.seats[index].awaitsKey = true
+        continue
+      }
       let listen =
         try wanted.listen.map { try SocketAddress(parsing: $0) } ?? Self.freePort(besides: members.map(\.listen))
       let member = SwarmRecord.Member(name: wanted.name, id: .random(), listen: listen, keys: [try SigningKey()])
@@ -88,12 +102,17 @@ package struct SwarmFolder: Sendable {
       members.append(member)
     }
     let genesis = try Genesis(charter, network: V1.Swarm.Spec(spec).network.rawValue)
-    return try create(SwarmRecord(genesis: genesis, members: members, seats: charter.seats))
+    var record = SwarmRecord(genesis: genesis, members: members, seats: charter.seats)
+    // The rights that these need were checked when the Swarm was declared.
+    let rights: JSON = ["account": .string(owner), "roles": [.string(Caller.administrator)]]
+    for group in charter.agents { record.agentRights[AgentManifest.digest(of: group.template)] = rights }
+    return try create(record)
   }
 
   func join(_ token: JoinToken, listen: SocketAddress) throws -> SwarmRecord {
     let key = try SigningKey(token.key)
-    let id = Verifier().cluster(token.genesis.id).client(with: key.key)
+    let founder = token.genesis.charter.seats.first { $0.key == key.key }
+    let id = founder?.id ?? Verifier().cluster(token.genesis.id).client(with: key.key)
     let member = SwarmRecord.Member(name: token.name, id: id, listen: listen, keys: [key])
     return try create(SwarmRecord(genesis: token.genesis, members: [member], seats: token.seats))
   }

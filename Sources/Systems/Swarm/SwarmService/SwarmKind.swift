@@ -14,7 +14,11 @@ package enum SwarmKind {
       V1.Swarm.kind, plural: "swarms", singular: "swarm", shortNames: [],
       summary: "A group that votes on initiatives, with Byzantine fault tolerant consensus.",
       schema: V1.Swarm.schema,
-      columns: [PrinterColumn("NAME", "metadata.name"), PrinterColumn("AGE", "metadata.createdAt", .age)],
+      columns: [
+        PrinterColumn("NAME", "metadata.name"), PrinterColumn("PHASE", "status.phase"),
+        PrinterColumn("MEMBERS", "status.members"), PrinterColumn("WAITING", "status.waiting"),
+        PrinterColumn("AGE", "metadata.createdAt", .age), PrinterColumn("MESSAGE", "status.message", isWide: true),
+      ],
       validate: validate, rights: rights)
     definition.approves = true
     return definition
@@ -44,7 +48,14 @@ package enum SwarmKind {
     }
     try Source.check(resource)
     if let previous {
-      let (old, new) = (V1.Swarm.schema.completed(previous.swarmSpec), V1.Swarm.schema.completed(spec))
+      let old = V1.Swarm.schema.completed(previous.swarmSpec)
+      var new = V1.Swarm.schema.completed(spec.withInvitations(of: old))
+      // Earlier releases had the default 0.7.
+      let thresholds: [JSON?] = [old.voting[.threshold], new.voting[.threshold]]
+      let given: [JSON] = thresholds.compactMap { $0 }
+      if given.count == 1, given[0] == 0.7 || given[0] == Rules.defaultThreshold {
+        new.voting[.threshold] = thresholds[0]
+      }
       guard
         let field = V1.Swarm.Spec.Field.allCases.first(where: {
           ![.sources, .stopped].contains($0) && old[$0] != new[$0]
@@ -60,10 +71,25 @@ package enum SwarmKind {
       if let text = member.listen, (try? SocketAddress(parsing: text))?.port ?? 0 == 0 {
         throw .invalid(path + ".listen", "is \"\(text.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7600")
       }
-      guard member.address == nil || member.listen != nil else { throw .invalid(path + ".listen", "is missing") }
+      if member.invitation != nil {
+        _ = try member[.invitation].key(path + ".invitation")
+        guard member.address != nil, member.listen == nil else {
+          throw .invalid(path + ".invitation", "is for a member on another node", accepted: "an address, and no listen")
+        }
+      } else if member.address != nil, member.listen == nil {
+        throw .invalid(
+          path + ".listen", "is missing", accepted: "ADDRESS:PORT; or aether swarm create, which invites it")
+      }
       if spec.joined == nil { try requireAddress(member.address ?? member.listen, path + ".address") }
     }
     try spec.members.requireDistinct("spec.members", "listen") { $0.listen }
+    try spec.members.requireDistinct("spec.members", "invitation") { $0.invitation }
+    if spec.localMembers.count < spec.members.count {
+      try spec.members.requireDistinct("spec.members", "address") { $0.address ?? $0.listen }
+      guard !spec.localMembers.isEmpty else {
+        throw .invalid("spec.members", "are all on other nodes", accepted: "at least one with listen, for this node")
+      }
+    }
     if spec.joined == nil { try Charter(spec.json).check(prefix: "spec.") }
   }
 
@@ -80,5 +106,20 @@ package enum SwarmKind {
       if !listen.isLoopback { requests.append(.init(path + ".listen", .address(listen.host))) }
     }
     return requests
+  }
+}
+
+extension V1.Swarm.Spec {
+  /// Those that run on this node.
+  var localMembers: [Member] { members.filter { $0.invitation == nil } }
+
+  /// Invitations are made once, by the command that creates the swarm, so the same file has none when it is applied again.
+  func withInvitations(of stored: Self) -> Self {
+    var spec = self
+    for (index, member) in zip(members.indices, stored.members)
+    where member.invitation != nil && members[index].invitation == nil {
+      spec.members[index].invitation = member.invitation
+    }
+    return spec
   }
 }

@@ -14,6 +14,7 @@ import SwarmSchema
 package struct SwarmRoutes: Sendable {
   package let gateway: Gateway
   package let swarms: SwarmTable
+  let auditLog: AuditLog
 
   package var all: [Route] {
     [
@@ -27,7 +28,7 @@ package struct SwarmRoutes: Sendable {
       },
       Route(.post, "/v1/swarms/{name}/initiatives", propose),
       Route(.get, "/v1/swarms/{name}/initiatives/{id}") { request, context in
-        try await initiative(try id(context), of: find(request, context))
+        try await initiative(try id(context), of: find(request, context), for: context.caller())
       },
       Route(.delete, "/v1/swarms/{name}/initiatives/{id}", withdraw),
       Route(.post, "/v1/swarms/{name}/initiatives/{id}/ballots", cast),
@@ -38,14 +39,10 @@ package struct SwarmRoutes: Sendable {
         return list(
           initiatives.flatMap { one in one.tasks.map { $0.json.with(["initiative": .count(one.id)]) } }, state)
       },
-      Route(.get, "/v1/swarms/{name}/audit") { request, context in
-        let state = try await find(request, context, query: ["after"]).newest().state
-        let after = try request.queryInteger("after", 0 ... .max) ?? 0
-        return list(state.events.filter { $0.number > after }.map(\.json), state)
-      },
+      Route(.get, "/v1/swarms/{name}/audit", audit),
       Route(.post, "/v1/swarms/{name}/join", join),
       Route(.post, "/v1/swarms/{name}/control", control),
-    ] + scouting
+    ] + scouting + agents + overriding
   }
 
   package func find(_ request: HTTPRequest, _ context: HTTPContext, query: Set<String> = []) async throws -> LocalSwarm
@@ -67,11 +64,27 @@ package struct SwarmRoutes: Sendable {
     return UInt64(id)
   }
 
-  private func initiative(_ id: UInt64, of swarm: LocalSwarm, status: HTTPStatus = .ok) async throws -> HTTPResponse {
+  /// - Parameter reader: who is shown the difference where the swarm's version does not keep it.
+  private func initiative(_ id: UInt64, of swarm: LocalSwarm, for reader: Caller? = nil, status: HTTPStatus = .ok)
+    async throws -> HTTPResponse
+  {
     let state = try await swarm.newest().state
-    return .json(
-      try state.initiative(id).json.with(["swarm": .string(state.swarm.hex), "height": .count(state.height)]),
-      status: status)
+    let initiative = try state.initiative(id)
+    var json = initiative.json.with(["swarm": .string(state.swarm.hex), "height": .count(state.height)])
+    if let reader, state.version < 2, case let text = try await swarm.presentDifference(of: initiative, for: reader),
+      !text.isEmpty
+    {
+      json = json.with(["difference": .string(text)])
+    }
+    return .json(json, status: status)
+  }
+
+  @Sendable private func audit(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let swarm = try await find(request, context, query: ["after", "wait"])
+    let after = try request.queryInteger("after", 0 ... .max) ?? 0
+    let seconds = try request.queryInteger("wait", 0...60) ?? 0
+    let state = try await swarm.state(within: .seconds(seconds)) { $0.events.last?.number ?? 0 > after }
+    return list(state.events.filter { $0.number > after }.map(\.json), state)
   }
 
   @Sendable private func propose(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -123,10 +136,7 @@ package struct SwarmRoutes: Sendable {
     try request.requireAccept("application/json")
     var reader = try FieldReader(await request.document(), path: "")
     let token = try JoinToken(reader.string("token"))
-    let port = token.address.split(separator: ":").last ?? ""
-    let listen =
-      try reader.optionalString("listen") ?? (try? SocketAddress(parsing: token.address))?.description
-      ?? "\(token.address.hasPrefix("localhost:") ? "127.0.0.1" : "0.0.0.0"):\(port)"
+    let listen = try reader.optionalString("listen") ?? JoinToken.listenAddress(for: token.address)
     try reader.refuseUnknown()
     guard let address = try? SocketAddress(parsing: listen), address.port != 0 else {
       throw APIError.invalid("listen", "is \"\(listen.prefix(80))\"", accepted: "ADDRESS:PORT such as 0.0.0.0:7600")
@@ -167,7 +177,10 @@ package struct SwarmRoutes: Sendable {
     case "suspect":
       for view in name == nil ? await swarm.views() : [try await swarm.member(name)] { view.host.suspect() }
     case "rejoin": try await swarm.rejoin(swarm.member(name))
-    default: throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "start, stop, suspect, rejoin")
+    case "upgrade" where name == nil: try await swarm.upgrade()
+    case "upgrade": throw APIError.invalid("member", "is only for suspect and rejoin")
+    default:
+      throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "start, stop, suspect, rejoin, upgrade")
     }
     return .json(try await swarm.status())
   }

@@ -17,6 +17,7 @@ public struct SwarmService: Approver {
 
   let settings: SwarmSettings
   package let swarms: SwarmTable
+  private let audit: AuditLog
 
   public static func reservePorts(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     for swarm in try await context.store.all(kind: V1.Swarm.kind) {
@@ -26,6 +27,7 @@ public struct SwarmService: Approver {
 
   public init(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     self.settings = settings
+    audit = context.audit
     swarms = SwarmTable(folder: context.folders.state + "/swarms", store: context.store, membership: context.membership)
     try await swarms.noteEarlierSwarms()
     try await swarms.reconcile()
@@ -45,7 +47,7 @@ public struct SwarmService: Approver {
   }
 
   /// Also for the API of Aether Swarm.
-  package func api(_ gateway: Gateway) -> SwarmRoutes { SwarmRoutes(gateway: gateway, swarms: swarms) }
+  package func api(_ gateway: Gateway) -> SwarmRoutes { SwarmRoutes(gateway: gateway, swarms: swarms, auditLog: audit) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     await swarms.start(Node(gateway, loop: group.next()))
@@ -58,7 +60,7 @@ public struct SwarmService: Approver {
     guard let owner = resources.first?.metadata.owner else { return }
     let keys = Set(resources.map(\.key))
     let others = swarms.all(of: owner).filter { !keys.contains($0.key) }
-    let count = others.reduce(0) { $0 + $1.founders } + resources.reduce(0) { $0 + $1.swarmSpec.members.count }
+    let count = others.reduce(0) { $0 + $1.founders } + resources.reduce(0) { $0 + $1.swarmSpec.localMembers.count }
     guard count <= settings.membersPerUser else {
       throw APIError(
         .failedPrecondition,
@@ -67,12 +69,53 @@ public struct SwarmService: Approver {
     }
   }
 
+  public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    var resource = resource
+    if let previous {
+      resource.swarmSpec = resource.swarmSpec.withInvitations(of: previous.swarmSpec)
+      return resource
+    }
+    for (index, manifest) in AgentManifest.all(of: resource).enumerated() {
+      guard let gateway = swarms.gateway else { throw APIError(.unavailable, "the daemon is starting") }
+      try manifest.check(gateway.kinds, path: "spec.agents[\(index)]")
+    }
+    return resource
+  }
+
+  /// Its first agents are created without their declarer, who must therefore have the rights that they need.
+  public func rights(of resource: Resource) -> [NodeRight.Request] {
+    guard let gateway = swarms.gateway, resource.kind == V1.Swarm.kind else { return [] }
+    return AgentManifest.all(of: resource).enumerated().flatMap { index, manifest in
+      let agent = manifest.resource
+      let requests =
+        (gateway.kinds[agent.kind]?.rights(agent) ?? []) + gateway.services.flatMap { $0.rights(of: agent) }
+      return requests.map { request in
+        var request = request
+        request.field = "spec.agents[\(index)].template" + request.field.trimmingPrefix("spec")
+        return request
+      }
+    }
+  }
+
+  /// A template may name any secret, volume, automaton or app.
+  public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
+    guard resource.kind == V1.Swarm.kind, previous == nil, !resource.swarmSpec.agents.isEmpty else { return [] }
+    return [(.apply, "*", "*"), (.get, "*", "*"), (.send, "*", "*")]
+  }
+
   public func hasApprovers(of owner: String) -> Bool { !swarms.all(of: owner).isEmpty }
 
   public func require(_ change: GuardedChange, from approver: Resource, by caller: Caller?) async throws {
     guard settings.enforcesApprovals else { return }
     let owner = Caller(user: approver.metadata.owner, expiresAt: .now())
-    try await swarms.running(approver).hold(change, by: caller ?? owner)
+    let swarm = try await swarms.running(approver)
+    if let caller, caller.isAdministrator, await swarm.isOverridden(by: caller.account) {
+      for target in change.targets {
+        audit.record("APPROVAL_OVERRIDDEN", "\(caller.account): \(target)", of: swarm.key)
+      }
+      return
+    }
+    try await swarm.hold(change, by: caller ?? owner)
   }
 }
 

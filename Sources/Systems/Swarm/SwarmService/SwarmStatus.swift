@@ -27,6 +27,7 @@ extension LocalSwarm {
         "height": height.map { .count($0) }, "lag": height.map { .count(status.executed - min($0, status.executed)) },
         "offences": .count(views.map { $0.status.peers[seat.id]?.offences ?? 0 }.max() ?? 0),
         "problem": (problems["member \(seat.name)"] ?? peer?.failure).map { .string($0) },
+        "free": state.loads[seat.name]?.json,
       ])
     }
     return state.charter.rules.json.with([
@@ -43,6 +44,7 @@ extension LocalSwarm {
       "evidence": .array(state.convictions), "accused": .array(Set(views.flatMap(\.status.accused)).sorted().map(name)),
       "problems": .array(
         problems.sorted { $0.key < $1.key }.filter { !$0.key.hasPrefix("member ") }.map { .string("\($0): \($1)") }),
+      "version": .count(state.version), "override": activeOverride?.json,
       "genesis": withGenesis ? record?.genesis.json : .none,
     ])
   }

@@ -1,5 +1,6 @@
 import Async
 import Control
+import Gateway
 import Logging
 import Model
 import Store
@@ -23,12 +24,17 @@ package actor SwarmTable {
   private var hosted: Set<String> = []
   /// The uids of those that were declared before this state folder recorded foundings.
   private var earlier: Set<String> = []
-  private var node: Node?
+  private var node: Node? {
+    didSet { served.withLock { [node] in $0 = node?.gateway } }
+  }
+  private nonisolated let served = Mutex<Gateway?>(nil)
   private var follower: Task<Void, Never>?
 
   init(folder: String, store: ResourceStore, membership: Membership) {
     (self.folder, self.store, self.membership) = (folder, store, membership)
   }
+
+  nonisolated var gateway: Gateway? { served.withLock { $0 } }
 
   /// - Parameter owner: `nil`: of all owners.
   package nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
@@ -156,8 +162,11 @@ package actor SwarmTable {
   private func removeFiles(of uids: Set<String>, deletedAfter revision: Int64, _ node: Node) async {
     guard !uids.isEmpty else { return }
     do {
-      for (uid, deleted) in try await store.lastRemovals(of: uids, since: revision)
-      where try await node.gateway.service((any DataTrash).self)?.take(deleted) != true {
+      for (uid, deleted) in try await store.lastRemovals(of: uids, since: revision) {
+        for agent in try await store.agents(ofSwarm: uid, owner: deleted.metadata.owner) where !agent.isDeleting {
+          _ = try await store.delete(agent.key, uid: agent.metadata.uid)
+        }
+        guard try await node.gateway.service((any DataTrash).self)?.take(deleted) != true else { continue }
         try Files.removeTree("\(folder)/\(uid)")
       }
     } catch {

@@ -8,12 +8,14 @@ import Wiring
 
 /// Asks the automata, apps and agents that validate on this node. Each gets one initiative at a time.
 extension LocalSwarm {
-  private static let answerTime = Duration.seconds(300)
+  static let turnTime = Duration.seconds(300)
   private static let automatonTime = Duration.seconds(15)
 
   func startValidators(of member: View) {
     for validator in member.state.charter.validators {
-      guard case .workload(let kind, let name, member.name) = validator.form else { continue }
+      guard case .workload(let kind, let name, member.name) = validator.form,
+        member.state.charter.group(validator.name)?.has(.validator) != true
+      else { continue }
       let waiting = member.state.open.filter { initiative in
         initiative.phase == .validating && initiative.validators.contains(validator.name)
           && !initiative.attestations.contains { $0.name == validator.name }
@@ -88,7 +90,7 @@ extension LocalSwarm {
         \(initiative.proposal.fields.text())
         End with one line that begins with APPROVE or REJECT and goes on with your reason.
         """
-      let reply = try await atMost(Self.answerTime) {
+      let reply = try await atMost(Self.turnTime) {
         try await self.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)])
       }
       guard let reply else { throw APIError(.requestTimeout, "agent \(name) has not answered") }
@@ -144,7 +146,7 @@ extension LocalSwarm {
     return ["verdict": .string(text)]
   }
 
-  private func call(_ method: HTTPMethod, _ path: String, _ body: JSON? = nil) async throws -> JSON {
+  func call(_ method: HTTPMethod, _ path: String, _ body: JSON? = nil) async throws -> JSON {
     guard let node else { throw CancellationError() }
     let answer = try await node.router.call(
       method, path, content: body?.bytes() ?? [], for: key.owner, from: "swarm/" + key.name, on: node.loop)

@@ -30,7 +30,7 @@ struct Bench {
   var state: SwarmState
   var time: UInt64 = 1_800_000_000_000
 
-  init(_ rules: JSON = [:]) throws {
+  init(_ rules: JSON = [:], version: Int = 1) throws {
     let members: [JSON] = (1...4).map { number in
       let id = ID(UInt64(number), 0)
       return [
@@ -39,7 +39,8 @@ struct Bench {
     }
     let voters: [JSON] = keys.enumerated().map { ["name": .string("v\($0)"), "key": .string($1.key.hex)] }
     state = SwarmState(
-      try Charter(rules.with(["members": .array(members), "voters": .array(voters)])), in: Self.cluster)
+      try Charter(rules.with(["members": .array(members), "voters": .array(voters)])), in: Self.cluster,
+      version: version)
     pass(0)
   }
 

@@ -4,13 +4,7 @@ import json
 
 from chats import User
 from node import PROJECT, main, read, same, scenario, until, write
-from voting import PEOPLE, approve, cell, found, number_in, show
-
-
-def held(node, command, documents=""):
-    result = node.result(command, documents and json.dumps(documents))
-    assert result.returncode == 8 and "waits for a quorum" in result.stderr, result
-    return number_in(result.stderr)
+from voting import PEOPLE, approve, cell, found, held, show
 
 
 def command_of(node, name):
@@ -100,7 +94,7 @@ def a_token_alone_changes_nothing(node):
     assert "deletedAt" not in node.get("agent a")["metadata"]
 
     # Approved late, it would undo the newer change.
-    approve(node, attempts[1], ends="failed: task change: process shop/main has changed since")
+    assert "superseded: process shop/main has changed since" in node.sh(f"aether swarm wait s {attempts[1]}", status=1)
     approve(node, held(node, apply, cell("shop", "sleep 992")))
     node.sh("aether delete cell shop")
 

@@ -5,7 +5,8 @@ import JSON
 enum ScriptedModel {
   private static let help =
     "I am scripted, not a model. I understand, one to a line: list the files, read PATH, write PATH TEXT, search PATTERN, "
-    + "run COMMAND, fetch URL, call TOOL JSON, say TEXT, count N [MILLISECONDS], history."
+    + "run COMMAND, fetch URL, call TOOL JSON, say TEXT, count N [MILLISECONDS], history, "
+    + "if WORD ORDER, unless WORD ORDER."
 
   static func answer(_ request: ModelRequest, pause: (Duration) throws -> Void, emit: (String) throws -> Void) throws
     -> ModelReply
@@ -28,7 +29,14 @@ enum ScriptedModel {
     if let result = results.first { try say(result) }
     var (skipped, hasHelped) = (results.count, false)
     for line in (prompts.last ?? "").utf8.split(whereSeparator: { $0 == 10 || $0 == 13 }) {
-      let (word, rest) = split(line.text)
+      var (word, rest) = split(line.text)
+      // The condition is on the results that there were when the line was first reached.
+      if word == "if" || word == "unless" {
+        let wanted = split(rest).word
+        let isFound = results.dropFirst(skipped).contains { $0.firstRange(of: wanted) != nil }
+        guard isFound == (word == "if") else { continue }
+        (word, rest) = split(split(rest).rest)
+      }
       let order = word.lowercased()
       let call = call(order, rest)
       if skipped > 0 {

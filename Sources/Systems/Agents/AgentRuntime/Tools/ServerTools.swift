@@ -37,8 +37,7 @@ extension Tool {
 
   private static func served(_ name: String, _ summary: String, schema: JSON) -> Tool {
     Tool(name, summary, schema: schema) { call in
-      let result = try ask(["name": .string(name), "arguments": call.arguments], for: call.agent)
-      if result["isError"] == true { throw Failure(result["text"].text) }
+      let result = try askNode(about: name, call)
       var text = result["text"].text
       for image in call.agent.configuration.usesProvider ? result["images"].items : [] {
         // Of one in another format, the note says that it is not shown.
@@ -46,6 +45,16 @@ extension Tool {
         text.replace(image["note"].text, with: "[image]", maxReplacements: 1)
       }
       return text
+    }
+  }
+
+  /// Returns when a swarm has approved the call, if one has to. The node carries out those of served tools.
+  @discardableResult
+  static func askNode(about name: String, _ call: Call) throws -> JSON {
+    while true {
+      let result = try ask(["name": .string(name), "arguments": call.arguments], for: call.agent)
+      if result["isError"] == true { throw Failure(result["text"].text) }
+      if result["pending"] != true { return result }
     }
   }
 

@@ -95,6 +95,7 @@ struct Tool: Sendable {
       default: throw Failure("the argument \(parameter.name) must be of type \(parameter.type): \(parameter.summary)")
       }
     }
+    if tool.parameters != nil, configuration.tools["approval"] != nil { try askNode(about: tool.name, call) }
     let text = try tool.body(call)
     return (text, images)
   }

@@ -102,6 +102,7 @@ extension Agent: EgressDelegate {
       throw APIError(
         .forbidden, "\(head.path.prefix(200)) is not for anything in spec.tools.automata or spec.tools.apps")
     }
+    try takePass(for: head, content: content)
     let answer = try await fleet.gateway().router.call(
       head.method, head.path, content: content, for: key.owner, from: "agent/" + key.name, on: fleet.loop)
     note("\(head.method) \(head.path): \(answer.status.code)", isRefused: false)

@@ -96,7 +96,7 @@ extension Agent {
       "tools": tools.json.with([
         "timeout": tools.timeout?.inMilliseconds.json,
         // Their names are all that the agent learns of them.
-        "servers": tools[.servers].map { _ in tools.servers.map(\.name).json },
+        "servers": (tools.servers.map(\.name) + (tools.swarm == nil ? [] : [Self.swarmServer])).json,
       ]),
       "speaks": spec.fields[.speaks], "command": spec.fields[.command] ?? lineage.command.json,
       "permissions": spec.fields[.permissions], "permissionTimeout": spec.fields.permissionTimeout?.inMilliseconds.json,

@@ -44,6 +44,8 @@ package actor Agent {
   package var proxy: (server: EgressProxy, task: Task<Void, Never>)?
   var remoteNetwork: RemoteNetwork?
   var toolServers: [String: ToolServer] = [:]
+  /// Calls of automata and apps that a swarm has approved, and that have yet to be made.
+  var passes: [(tool: String, arguments: JSON)] = []
   var keeper: Task<Void, Never>?
   var upSince: Timestamp?
   var heartbeatAt: Timestamp?

@@ -33,10 +33,23 @@ extension Agent {
   func servedTools() async throws -> (tools: [JSON], servers: [JSON]) {
     let attempts = try currentToolServers().map { server in (server.spec.name, Task { try await server.list().list }) }
     var (all, servers) = (ToolList(), [JSON]())
+    if let swarm = spec.fields.tools?.swarm {
+      let entry: JSON = ["name": .string(Self.swarmServer)]
+      do {
+        for tool in try await swarmTools(of: swarm) { _ = all.add(tool) }
+        servers.append(entry)
+      } catch  where !Task.isCancelled { servers.append(entry.with(["error": .string(error.reason)])) }
+    }
     for (name, attempt) in attempts {
       do {
         var list = try await leavable { try await attempt.value }
         for tool in list.tools { if let reason = all.add(tool) { list.note(reason) } }
+        for pattern in spec.fields.tools?.approval?.tools ?? []
+        where pattern.hasPrefix(name + ToolServerSpec.separator)
+          && !list.tools.contains(where: { pattern.covers(tool: $0.name) })
+        {
+          list.note("\(pattern.printable(80)) is in tools.approval, but not among its tools")
+        }
         servers.append([
           "name": .string(name), "protocolVersion": .string(list.version),
           "warnings": .array(list.notes.map(JSON.string)),
@@ -58,7 +71,11 @@ extension Agent {
     }
     let call = try JSON.parse(content)
     let name = call["name"].text
-    guard let arguments = call["arguments"], arguments.objectValue != nil,
+    guard let arguments = call["arguments"], arguments.objectValue != nil else {
+      throw APIError.invalid("arguments", "is not an object")
+    }
+    if let answer = try await answerForSwarm(name, arguments) { return answer }
+    guard
       let server = try currentToolServers().first(where: { name.hasPrefix($0.spec.name + ToolServerSpec.separator) })
     else { throw APIError(.forbidden, "that is not a call for a server of spec.tools.servers") }
     do {

@@ -83,7 +83,8 @@ struct AlertCore: Sendable {
       problems.append(
         Problem(
           subject: subject, rule: rule, message: symptom.message.oneLine, since: symptom.since, changedAt: now,
-          until: symptom.until))
+          until: symptom.until,
+          details: symptom.details?.split(separator: "\n").map { String($0).oneLine }.joined(separator: "\n")))
     }
     for channel in spec.channels {
       // The clock was set back.

@@ -15,6 +15,9 @@ struct AlertSpec: Sendable {
   var restarts: (count: Int, within: Duration)?
   var outOfMemory: Bool
   var rolledBack: Bool
+  var votes: Bool
+  /// For links, without a final slash.
+  var console: String?
   var phase: (names: [String], duration: Duration)?
   var groupWait: Duration
   var repeatAfter: Duration?
@@ -38,10 +41,15 @@ struct AlertSpec: Sendable {
     failed = spec.when.failed == true
     outOfMemory = spec.when.outOfMemory == true
     rolledBack = spec.when.rolledBack == true
+    votes = spec.when.votes == true
+    console = spec.console.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
+    if let console, Webhook.URL(console) == nil || console.contains(where: "#?".contains) {
+      throw .invalid("spec.console", "is not a URL", accepted: "https://HOST[:PORT][/PATH]")
+    }
     restarts = spec.when.restarts.map { (Int($0.count), $0.within) }
     if restarts?.within == .zero { throw .invalid("spec.when.restarts.within", "is 0", accepted: "a time such as 10m") }
     phase = spec.when.phase.map { ($0.in.map { $0.lowercased() }, $0.for) }
-    guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil else {
+    guard notReady != nil || failed || restarts != nil || outOfMemory || rolledBack || phase != nil || votes else {
       throw .invalid("spec.when", "enables no rule", accepted: "the rules that apply; the others are off")
     }
     groupWait = spec.groupWait

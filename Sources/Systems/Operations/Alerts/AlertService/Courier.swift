@@ -44,7 +44,7 @@ final class Courier: Sendable {
 
   /// One attempt.
   func deliver(_ notice: Notice, of alert: ResourceKey, _ spec: AlertSpec, to channel: Channel) async -> Outcome {
-    let origin = Notice.Origin(alert: alert, node: Courier.hostName, url: url)
+    let origin = Notice.Origin(alert: alert, node: Courier.hostName, url: spec.console ?? url)
     do {
       if channel == .mail { return .accepted(try await spec.mail?.send(notice, from: origin, self)?.oneLine) }
       try await spec.webhook?.send(notice, from: origin, self)

@@ -54,7 +54,9 @@ struct Mail: Sendable {
       "Content-Type: text/plain; charset=utf-8", "Content-Transfer-Encoding: quoted-printable", "",
     ]
     let body =
-      notice.lines + ["", "Sent by alert \(origin.alert.name) of \(origin.alert.owner.oneLine) on \(origin.node)."]
+      notice.lines(origin) + [
+        "", "Sent by alert \(origin.alert.name) of \(origin.alert.owner.oneLine) on \(origin.node).",
+      ]
     return (header + body.map(Mail.quotedPrintable)).joined(separator: "\r\n")
   }
 

@@ -28,17 +28,20 @@ struct Notice: Sendable, Equatable {
     return "[\(counts.joined(separator: ", "))] \(what ?? "alert \(origin.alert.name.prefix(200))") on \(origin.node)"
   }
 
-  var lines: [String] {
-    problems.map { problem in
+  func lines(_ origin: Origin) -> [String] {
+    problems.flatMap { problem -> [String] in
       let end = problem.state == .resolved ? " until \(problem.changedAt.description.prefix(19))Z" : ""
-      return
+      let line =
         "\(problem.state.rawValue.uppercased()): \(problem.sentence) (since \(problem.since.description.prefix(19))Z\(end))"
+      guard problem.state == .firing else { return [line] }
+      let details = (problem.details ?? "").split(separator: "\n").map { "  | " + $0 }
+      return [line] + details + (problem.subject.link(origin).map { ["  " + $0] } ?? [])
     } + (truncated > 0 ? ["and \(truncated) more"] : [])
   }
 
   /// For chats, which take `<…>` for links and mentions, and some of them `@channel`.
   func text(_ origin: Origin) -> JSON {
-    let text = ([title(origin)] + lines).joined(separator: "\n")
+    let text = ([title(origin)] + lines(origin)).joined(separator: "\n")
     let escaped = text.unicodeScalars.map { scalar in
       switch scalar {
       case "&": "&amp;"
@@ -68,10 +71,13 @@ struct Notice: Sendable, Equatable {
     let alerts = zip(problems, labels).map { problem, labels -> JSON in
       [
         "status": .string(problem.state.rawValue), "labels": labels,
-        "annotations": ["summary": .string(problem.sentence)],
+        "annotations": (["summary": .string(problem.sentence)] as JSON).with([
+          "description": problem.details.map(JSON.string)
+        ]),
         "startsAt": problem.since.json,
         "endsAt": problem.state == .resolved ? problem.changedAt.json : "0001-01-01T00:00:00Z",
-        "generatorURL": .string(origin.url), "fingerprint": .string(Fingerprint(labels).text),
+        "generatorURL": .string(problem.subject.link(origin) ?? origin.url),
+        "fingerprint": .string(Fingerprint(labels).text),
       ]
     }
     return [

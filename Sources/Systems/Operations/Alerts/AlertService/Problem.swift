@@ -19,6 +19,7 @@ struct Problem: Sendable, Equatable {
   var until: Timestamp?
   /// What each receiver has last accepted.
   var told: [Channel: State] = [:]
+  var details: String?
 
   func isSame(as other: Problem) -> Bool { subject == other.subject && rule == other.rule }
 
@@ -27,7 +28,8 @@ struct Problem: Sendable, Equatable {
 
   var status: V1.Alert.Status.Problem {
     var status = V1.Alert.Status.Problem(
-      kind: subject.kind, name: subject.name, rule: rule, state: state, message: message, since: since,
+      kind: subject.kind, name: subject.name, rule: rule, state: state, message: message, details: details,
+      since: since,
       changedAt: changedAt, until: until, told: [:])
     for channel in Channel.allCases { status.told[channel.rawValue] = told[channel] }
     return status
@@ -39,7 +41,7 @@ extension Problem {
     self.init(
       subject: Subject(kind: saved.kind, name: saved.name), rule: saved.rule, message: saved.message,
       since: saved.since,
-      changedAt: saved.changedAt, state: saved.state, until: saved.until)
+      changedAt: saved.changedAt, state: saved.state, until: saved.until, details: saved.details)
     for channel in Channel.allCases { told[channel] = saved.told[channel.rawValue] }
   }
 }

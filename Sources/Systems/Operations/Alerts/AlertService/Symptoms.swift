@@ -4,6 +4,7 @@ import ContainersSchema
 import JSON
 import Model
 import OperationsSchema
+import SwarmSchema
 
 /// What a resource is called among those of one owner.
 struct Subject: Sendable, Hashable {
@@ -20,6 +21,8 @@ struct Symptom: Sendable, Equatable {
   /// For events, which have no end of their own.
   var until: Timestamp?
   var message: String
+  /// Further lines.
+  var details: String?
 }
 
 /// Which rules apply to which resources, from their status. No I/O or clock.
@@ -37,7 +40,7 @@ struct Symptoms: Sendable {
     var times: [Timestamp] = []
   }
 
-  private let spec: AlertSpec
+  let spec: AlertSpec
   /// Only resources with a symptom.
   var all: [Subject: [Rule: Symptom]] = [:]
   /// Only resources that have restarted.
@@ -92,6 +95,14 @@ struct Symptoms: Sendable {
       note(.restarts, "keeps restarting", resource.processStatus.lastExit?.message ?? status.message ?? "")
       found[.restarts]?.until = now + rule.within
     }
+    if resource.kind == V1.Swarm.kind {
+      found[.override] = nil
+      if spec.failed || spec.votes, let override = resource.swarmStatus.override, now < override.until {
+        note(.override, since: override.since, "is overridden by \(override.account)", override.reason)
+        found[.override]?.until = override.until
+      }
+      observeInitiatives(of: resource, at: now)
+    }
     all[subject] = found.isEmpty ? nil : found
   }
 
@@ -122,10 +133,16 @@ struct Symptoms: Sendable {
     return true
   }
 
-  mutating func forget(_ subject: Subject) { (all[subject], restarts[subject]) = (nil, nil) }
+  mutating func forget(_ subject: Subject) {
+    all[subject] = nil
+    restarts[subject] = nil
+    if subject.kind == V1.Swarm.kind { forgetInitiatives(ofSwarm: subject.name) }
+  }
 
   mutating func keepOnly(_ subjects: Set<Subject>) {
-    for subject in Array(all.keys) + restarts.keys where !subjects.contains(subject) { forget(subject) }
+    for subject in Array(all.keys) + restarts.keys where !subjects.contains(subject.swarm ?? subject) {
+      forget(subject)
+    }
   }
 
   mutating func expire(at now: Timestamp) {

@@ -1,0 +1,90 @@
+import Model
+import Store
+
+/// An approval that a request needs.
+struct Guard {
+  let approval: String
+  /// Unless the resource names it, or the policy does.
+  let reason: String?
+
+  init(_ approval: String, reason: String? = nil) {
+    self.approval = approval
+    self.reason = reason
+  }
+}
+
+/// A secret that guarded work uses is guarded with it, and so is all other work that uses a guarded secret.
+///
+/// One value serves one request, for which it reads the owner's resources at most once.
+struct GuardedSecrets {
+  private let gateway: Gateway
+  private let owner: String
+  private var users: [ResourceKey: [ResourceKey]]?
+  private var known: [ResourceKey: Guard?] = [:]
+
+  init(_ gateway: Gateway, owner: String) {
+    self.gateway = gateway
+    self.owner = owner
+  }
+
+  /// - Parameters:
+  ///   - root: a resource that is inside no other.
+  ///   - declared: what is about to be written to it, or inside it.
+  /// - Returns: its own guard first.
+  mutating func guards(around root: ResourceKey, adding declared: [Resource] = []) async throws -> [Guard] {
+    var guards = try await gateway.approval(around: root, adding: declared).map { [Guard($0)] } ?? []
+    // Naming an approver of one's own does not take a resource away from the one that guards it now.
+    let isGuarded =
+      declared.isEmpty || guards.isEmpty ? !guards.isEmpty : try await gateway.approval(around: root) != nil
+    if gateway.kinds[root.kind]?.isConfidential == true {
+      if !isGuarded, let inherited = try await self.guard(of: root) { guards.append(inherited) }
+      return guards
+    }
+    if isGuarded, declared.isEmpty { return guards }
+    var used: Set<ResourceKey> = []
+    for key in try await [root] + gateway.keys(inside: root) {
+      if let part = try await gateway.present(key) { used.formUnion(secrets(of: part)) }
+    }
+    let added = Set(declared.flatMap(secrets)).subtracting(used)
+    var isCovered = isGuarded
+    for secret in used.sorted() + added.sorted() where !isCovered || added.contains(secret) {
+      guard let approval = try await self.guard(of: secret)?.approval else { continue }
+      isCovered = true
+      guard guards.allSatisfy({ $0.approval != approval }) else { continue }
+      guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(secret))"))
+    }
+    return guards
+  }
+
+  private mutating func `guard`(of secret: ResourceKey) async throws -> Guard? {
+    if let found = known[secret] { return found }
+    var found = try await gateway.approval(around: secret).map { Guard($0) }
+    for user in found == nil ? try await users(of: secret) : [] where found == nil {
+      found = try await gateway.approval(around: gateway.root(of: user)).map {
+        Guard($0, reason: "the guarded \(label(user)) uses \(label(secret))")
+      }
+    }
+    known[secret] = .some(found)
+    return found
+  }
+
+  private mutating func users(of secret: ResourceKey) async throws -> [ResourceKey] {
+    if let users { return users[secret] ?? [] }
+    var all: [ResourceKey: [ResourceKey]] = [:]
+    for kind in gateway.kinds.kinds where !kind.isOnlyStored {
+      for resource in try await gateway.store.all(kind: kind.kind, owner: owner) where !resource.isDeleting {
+        for used in secrets(of: resource) { all[used, default: []].append(resource.key) }
+      }
+    }
+    users = all
+    return all[secret] ?? []
+  }
+
+  private func secrets(of resource: Resource) -> [ResourceKey] {
+    gateway.services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
+      .filter { $0.action == .get && gateway.kinds[$0.kind]?.isConfidential == true && ResourceName.isValid($0.name) }
+      .map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
+  }
+
+  private func label(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
+}

@@ -1,0 +1,100 @@
+import AgentsSchema
+import HTTP
+import JSON
+import Model
+import SwarmTools
+
+/// The tools of the swarm that has made an agent, and calls that wait for the vote of one.
+extension Agent {
+  /// Its tools are named like those of an MCP server.
+  static let swarmServer = "swarm"
+  private static let passesMax = 16
+
+  private func swarms() throws -> any SwarmTools {
+    guard let swarms = try fleet.gateway().gateway.service((any SwarmTools).self) else {
+      throw APIError(.unavailable, "the agent's node runs no swarms")
+    }
+    return swarms
+  }
+
+  func swarmTools(of swarm: String) async throws -> [ServedTool] {
+    try await swarms().tools(of: resource, in: swarm).compactMap {
+      ServedTool($0, ownName: $0["name"].text, server: Self.swarmServer)
+    }
+  }
+
+  /// - Returns: `nil` if the call is for an MCP server, and may go on.
+  func answerForSwarm(_ name: String, _ arguments: JSON) async throws -> JSON? {
+    let tools = spec.fields.tools ?? .empty
+    let prefix = Self.swarmServer + ToolServerSpec.separator
+    do {
+      if let swarm = tools.approver(of: name) {
+        guard try await swarms().isApproved(name, arguments, of: resource, by: swarm) else { return ["pending": true] }
+        note("swarm \(swarm) has approved a call of \(name.printable(80))", isRefused: false)
+        if ToolApproval.ofNode.contains(name) { passes = (passes + [(name, arguments)]).suffix(Self.passesMax) }
+      }
+      if ToolApproval.builtIn.contains(name) { return .some([:]) }
+      guard let swarm = tools.swarm, name.hasPrefix(prefix) else { return .none }
+      let text = try await swarms().call(String(name.dropFirst(prefix.count)), arguments, by: resource, in: swarm)
+      return ["text": .string(ToolResult.shortened(text))]
+    } catch  where !Task.isCancelled {
+      return ["text": .string(error.reason), "isError": true]
+    }
+  }
+
+  /// Programs in the sandbox can send the requests of `automaton.call` and `app.call` too, so the node checks that
+  /// this very one was approved.
+  func takePass(for head: HTTPRequestHead, content: [UInt8]) throws {
+    let tool = head.path.hasPrefix("/v1/apps/") ? "app.call" : "automaton.call"
+    guard let swarm = spec.fields.tools?.approver(of: tool) else { return }
+    let body = content.isEmpty ? [:] : try JSON.parse(content)
+    let index = passes.firstIndex { name, arguments in
+      let approved =
+        tool == "app.call"
+        ? arguments.with(["name": .none]) : arguments["inputs"].flatMap { $0.isNull ? .none : $0 } ?? [:]
+      return name == tool && head.path.split(separator: "/")[2] == PercentCoding.encode(arguments["name"].text)
+        && approved == body
+    }
+    guard let index else { throw APIError(.forbidden, "swarm \(swarm) has not approved this call of \(tool)") }
+    passes.remove(at: index)
+  }
+}
+
+/// `spec.tools.approval`
+enum ToolApproval {
+  static let ofNode = ["automaton.call", "app.call"]
+  static let builtIn = V1.Agent.Spec.Tools.EnabledItem.allCases.map(\.rawValue) + ofNode
+
+  /// A name that is misspelt would guard nothing.
+  static func check(_ spec: V1.Agent.Spec) throws(APIError) {
+    guard let tools = spec.tools else { return }
+    for (field, isSet) in [("approval", tools.approval != nil), ("swarm", tools.swarm != nil)]
+    where isSet && spec.speaks != nil {
+      throw .invalid("spec.tools.\(field)", "has no effect with spec.speaks, whose program brings its own tools")
+    }
+    if tools.swarm != nil, let index = tools.servers.firstIndex(where: { $0.name == Agent.swarmServer }) {
+      throw .invalid("spec.tools.servers[\(index)].name", "is that of the swarm's tools", accepted: "another name")
+    }
+    let prefixes = (tools.servers.map(\.name) + (tools.swarm == nil ? [] : [Agent.swarmServer])).map {
+      $0 + ToolServerSpec.separator
+    }
+    for (index, pattern) in (tools.approval?.tools ?? []).enumerated()
+    where !(builtIn + prefixes).contains(where: pattern.covers) && !prefixes.contains(where: pattern.hasPrefix) {
+      throw .invalid(
+        "spec.tools.approval.tools[\(index)]", "matches no tool",
+        accepted: (builtIn + prefixes.map { $0 + "TOOL" }).joined(separator: ", "))
+    }
+  }
+}
+
+extension V1.Agent.Spec.Tools {
+  /// The swarm that must approve a call of that tool.
+  fileprivate func approver(of tool: String) -> String? {
+    approval.flatMap { $0.tools.contains { $0.covers(tool: tool) } ? $0.swarm : nil }
+  }
+}
+
+extension String {
+  /// As an item of `spec.tools.approval.tools`.
+  func covers(tool: String) -> Bool { hasSuffix("*") ? tool.hasPrefix(dropLast()) : tool == self }
+}

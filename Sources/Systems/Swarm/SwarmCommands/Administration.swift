@@ -1,0 +1,49 @@
+import Arguments
+import Client
+import JSON
+import Model
+import SwarmSchema
+
+/// Commands for those who run a swarm's nodes.
+enum Administration {
+  static let override = Command(
+    "override", "In an emergency, make guarded changes without this swarm's approval; for administrators",
+    discussion: """
+      It works without a quorum, and only for your account on this node. The override and each change are in
+      `aether audit`, alerts fire, and the swarm records the override once it has a quorum.
+      """,
+    options: [
+      .value("reason", nil, "TEXT", "Why it is needed, which is recorded"),
+      .value("for", nil, "TIME", "How long it lasts, up to 4h", default: "15m"), .flag("end", nil, "End it now"),
+      SwarmClient.output,
+    ], operands: [SwarmClient.operand]
+  ) { arguments in
+    let isEnding = arguments.flag("end")
+    guard isEnding ? !arguments.isGiven("reason") && !arguments.isGiven("for") : arguments.isGiven("reason") else {
+      throw UsageError("give --reason TEXT, or only --end", path: arguments.path)
+    }
+    guard let milliseconds = Quantity.parse(.string(arguments.value("for") ?? ""), .duration),
+      (1000...14_400_000).contains(milliseconds)
+    else { throw UsageError("--for is out of range; accepted: 1s to 4h", path: arguments.path) }
+    let swarm = try SwarmClient(arguments)
+    let body: JSON = ["reason": .string(arguments.value("reason") ?? ""), "seconds": .integer(milliseconds / 1000)]
+    let answer = V1.SwarmOverride(
+      try await swarm.call(isEnding ? "DELETE" : "POST", "override", isEnding ? .none : body))
+    let text =
+      isEnding
+      ? "swarm \(swarm.name) guards its resources again"
+      : "\(answer.account) needs no approval of swarm \(swarm.name) until \(answer.until)"
+    try Output.write(answer.json, arguments, or: text + "\n")
+    return 0
+  }
+
+  static let upgrade = Command(
+    "upgrade", "Move a swarm to the latest version of its protocol",
+    discussion: "Every member must be up and run this release. Afterwards, no member can return to an earlier one.",
+    options: [SwarmClient.output], operands: [SwarmClient.operand]
+  ) { arguments in
+    let state = V1.SwarmState(try await SwarmClient(arguments).call("POST", "control", ["action": "upgrade"]))
+    try Output.write(state.json, arguments, or: "swarm \(state.name) has version \(state.version ?? 1)\n")
+    return 0
+  }
+}

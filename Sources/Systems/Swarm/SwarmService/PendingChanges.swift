@@ -1,0 +1,118 @@
+import CommonSchema
+import Control
+import Differences
+import Gateway
+import Governance
+import JSON
+import Model
+import SwarmSchema
+
+/// What waiting initiatives would change on this node, and whether they still can.
+extension LocalSwarm {
+  /// In the form of `aether diff`.
+  func difference(of proposal: Proposal, for caller: Caller) async throws -> String {
+    let gateway = try gateway()
+    let local = record?.members.map(\.name) ?? []
+    var lines: [String] = []
+    for task in V1.Initiative.Spec(proposal.fields).tasks {
+      if let member = task.member, !local.contains(member) {
+        lines.append("! task \(task.name) runs on \(member); see the proposal")
+        continue
+      }
+      if let prompt = task.prompt { lines.append("+ task \(task.name): \(JSON.string(prompt).text())") }
+      lines += task.delete.map { "- \($0.kind.lowercased()) \($0.name)" }
+      for document in task.apply {
+        guard var resource = try? Resource(json: document), let kind = gateway.kinds[resource.kind] else {
+          lines.append("! task \(task.name) has a resource that this node cannot read; see the proposal")
+          continue
+        }
+        resource.metadata.owner = key.owner
+        resource.spec = (try? kind.resolvingAliases(in: resource.spec)) ?? resource.spec
+        let changes = try await gateway.changes(to: resource, by: caller)
+        let exists = try await gateway.present(resource.key) != nil
+        if !exists || !changes.isEmpty { lines.append((exists ? "~ " : "+ ") + resource.key.label) }
+        lines += changes.flatMap(\.lines).map { "    " + $0 }
+      }
+    }
+    return Self.shortened(lines, to: Initiative.differenceBytesMax)
+  }
+
+  /// For version 1, which does not keep it.
+  func presentDifference(of initiative: Initiative, for caller: Caller) async throws -> String {
+    initiative.isUndecided ? try await difference(of: initiative.proposal, for: caller) : ""
+  }
+
+  static func shortened(_ lines: [String], to bytes: Int) -> String {
+    let text = lines.joined(separator: "\n")
+    guard text.utf8.count > bytes else { return text }
+    return String(decoding: text.utf8.prefix(bytes - 80), as: UTF8.self) + "\n! there is more; read the whole proposal"
+  }
+
+  /// Closes this node's initiatives that a later change has overtaken, and calls that no agent waits for.
+  func startClosing(in newest: View) {
+    let local = record?.members.map(\.name) ?? []
+    let own = newest.state.open.filter { $0.isUndecided && local.contains($0.member) }
+    startWithdrawingCalls(among: own)
+    let last = newest.state.events.last?.number ?? 0
+    let expecting = own.filter { $0.proposal.fields["tasks"].items.contains { $0["expect"] != nil } }
+    // Under an override, resources change without an event.
+    let isDue = last != comparedAt || activeOverride != nil && .now - comparedTime > .seconds(1)
+    run("overtaken changes", if: newest.state.version >= 2 && isDue && !expecting.isEmpty) {
+      for initiative in expecting { try await self.closeIfOvertaken(initiative) }
+      await self.noteCompared(at: last)
+    }
+  }
+
+  private func noteCompared(at event: UInt64) {
+    comparedAt = event
+    comparedTime = .now
+  }
+
+  private func closeIfOvertaken(_ initiative: Initiative) async throws {
+    for task in V1.Initiative.Spec(initiative.proposal.fields).tasks where task.member == initiative.member {
+      for (name, version) in task.expect {
+        guard let target = ResourceKey(expected: name, owner: key.owner),
+          try await !gateway().present(target).isVersion(version)
+        else { continue }
+        let fields: JSON = [
+          "initiative": .count(initiative.id), "message": .string("\(target.label) has changed since it was proposed"),
+        ]
+        return try await submitUnlessDecided(.supersede, fields, through: member(initiative.member))
+      }
+    }
+  }
+
+  /// For what is of no use once the initiative has moved on.
+  func submitUnlessDecided(_ operation: Governance.Operation, _ fields: JSON, through member: View) async throws {
+    do { try await submit(operation, fields, through: member) } catch let error as APIError
+      where error.code == .failedPrecondition
+    {
+      guard try await !newest().state.initiative(UInt64(clamping: fields["initiative"].whole)).isUndecided else {
+        throw error
+      }
+    }
+  }
+}
+
+extension ResourceKey {
+  /// From `KIND/NAME` in `expect` of a task.
+  init?(expected text: String, owner: String) {
+    let parts = text.split(separator: "/", maxSplits: 1)
+    guard parts.count == 2 else { return nil }
+    self.init(owner: owner, kind: String(parts[0]), name: String(parts[1]))
+  }
+}
+
+extension Resource? {
+  /// As `expect` of a task names it. The generation counts only changes of the specification.
+  var version: String {
+    map { resource in
+      let metadata = resource.json["metadata"]
+      let declared = ["labels", "annotations", "approval", "placement"].map { metadata?[$0] ?? .null }
+      return "\(resource.metadata.uid)/\(resource.metadata.generation)/\(Fingerprint(.array(declared)).text.prefix(16))"
+    } ?? "none"
+  }
+
+  /// - Parameter expected: ``version``, or its first parts.
+  func isVersion(_ expected: String) -> Bool { (version + "/").hasPrefix(expected + "/") }
+}

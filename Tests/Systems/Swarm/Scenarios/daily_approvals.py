@@ -1,0 +1,216 @@
+"""Approvals as a team uses them: notices, differences, overtaken changes, lost keys, emergencies, secrets."""
+
+import glob
+import json
+import shutil
+
+from chats import User
+from mailbox_server import Mailbox
+from node import Node, free_port, main, read, same, scenario, until
+from voting import PEOPLE, all_vote, approve, cell, found, held, number_in, propose, show, status
+from webhook import Hook
+
+APPLY = "aether apply -f -"
+
+
+def config(value, approval="swarm/s", **labels):
+    metadata = {"name": "prod", "labels": labels} | ({"approval": approval} if approval else {})
+    return {"kind": "Config", "metadata": metadata, "spec": {"data": {"file": value}}}
+
+
+def phase(node):
+    return node.get("swarm s")["status"]["phase"]
+
+
+def alerts(hook, rule, state="firing"):
+    return [a for notice in hook.seen for a in notice["alerts"] if (a["labels"]["alertname"], a["status"]) == (rule, state)]
+
+
+@scenario
+def voters_are_told_what_waits(node):
+    node.start()
+    found(node)
+    approve(node, held(node, APPLY, config("one\ntwo\nthree\n")))
+    hook = Hook(None)
+    mailbox = Mailbox()
+    receivers = {"webhook": {"url": f"http://127.0.0.1:{hook.port}/", "private": True}, "mail": mailbox.spec(tls="none")}
+    node.apply("Alert", "votes", wait="Ready", when={"votes": True}, groupWait="50ms", console="https://ops.example/", **receivers)
+
+    number = held(node, APPLY, config("one\n2 <!channel>\nthree\n"))
+    lines = ["~ config prod", "~ spec.data.file:", "- two", "+ 2 <!channel>"]
+    text = node.sh(f"aether swarm show s {number}").partition("Difference:")[2]
+    [alert] = until(lambda: alerts(hook, "Vote"))
+    mail = until(lambda: mailbox.seen)[0].get_content()
+    link = f"https://ops.example/#/swarms/s/initiatives/{number}"
+    for told in [text, alert["annotations"]["description"], mail]:
+        assert all(line in told for line in lines), told
+    assert alert["generatorURL"] == link and link in mail and "<!channel>" not in hook.seen[0]["text"]
+    assert node.sh("aether get swarms").split()[5:9] == ["s", "Ready", "4/4", "1"]
+
+    # A restart tells nothing again.
+    until(lambda: node.get("alert votes")["status"]["problems"][0]["told"] == {"webhook": "firing", "mail": "firing"})
+    node.kill()
+    node.start()
+    approve(node, number)
+    until(lambda: alerts(hook, "Vote", "resolved"))
+    same(len(alerts(hook, "Vote")), 1)
+
+    approve(node, propose(node, rules={"voting": {"period": "6s"}}))
+    late = propose(node, title="nobody cares")
+    [expired] = until(lambda: alerts(hook, "VoteFailed"))[:1]
+    assert expired["labels"]["name"] == f"s/{late}" and "has expired" in expired["annotations"]["summary"]
+    assert alerts(hook, "VoteExpiring")
+
+
+@scenario
+def overtaken_changes_close_and_proposers_withdraw(node):
+    node.start()
+    found(node)
+    approve(node, held(node, APPLY, config("1")))
+    older, newer = (held(node, APPLY, config("1", tier=tier)) for tier in ["old", "new"])
+    unrelated = held(node, APPLY, cell("shop", "sleep 991", "swarm/s"))
+    node.sh(f"aether swarm vote s {older} approve --as ada")
+    approve(node, newer)
+    assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {older}", status=1)
+    same(node.get("config prod")["metadata"]["labels"], {"tier": "new"})
+
+    node.sh(f"aether swarm vote s {unrelated} approve --as ada")
+    other = User(node, "other", role="admin")
+    node.refuses(f"AETHER_TOKEN={other.token} aether --owner root swarm withdraw s {unrelated}", "only root")
+    assert "withdrawn" in node.sh(f"aether swarm withdraw s {unrelated}")
+
+
+@scenario
+def proposers_do_not_approve_and_one_key_may_be_lost(node):
+    node.start()
+    voters = [{"name": "ada", "account": "root"}, *PEOPLE[1:]]
+    swarm = {"kind": "Swarm", "metadata": {"name": "s"}, "spec": {"voters": voters, "voting": {"selfApproval": False}}}
+    assert "is lost" not in node.result("aether swarm create -f -", json.dumps(swarm)).stderr
+    number = held(node, APPLY, config("1"))
+    node.refuses(f"aether swarm vote s {number} approve --as ada", "ada has proposed")
+    node.sh(f"for name in bob cy; do aether swarm vote s {number} approve --as $name; done; aether swarm wait s {number}")
+
+    cy = f"AETHER_TOKEN={User(node, 'cy', role='admin').token} aether --owner root "
+    change = {"title": "lost", "voters": [{"name": "cy", "key": node.sh("aether swarm key cy-2")}]}
+    approve(node, number_in(node.sh(cy + "swarm propose s -f -", json.dumps(change))))
+    same(status(node)["voters"][2]["key"], change["voters"][0]["key"])
+
+    pair = swarm | {"metadata": {"name": "pair"}, "spec": swarm["spec"] | {"voters": voters[:2]}}
+    assert "if the key of ada or bob is lost" in node.result("aether swarm create -f -", json.dumps(pair)).stderr
+    node.refuses("aether swarm propose pair --title t", "too few without ada")
+
+
+@scenario
+def an_administrator_overrides_one_swarm_without_a_quorum(node):
+    node.start()
+    found(node)
+    found(node, "other")
+    approve(node, held(node, APPLY, config("1")))
+    hook = Hook(None)
+    webhook = {"url": f"http://127.0.0.1:{hook.port}/", "private": True}
+    node.apply("Alert", "all", wait="Ready", when={"notReady": "1s", "failed": True}, groupWait="50ms", webhook=webhook)
+    logs = sorted(glob.glob(f"{node.root}/swarms/{node.get('swarm s')['metadata']['uid']}/*/"))
+    node.kill()
+    for log in logs[:2]:
+        shutil.move(log, log.rstrip("/") + ".away")
+    node.start()
+    until(lambda: phase(node) == "NoQuorum")
+    assert "guarded changes are blocked" in until(lambda: alerts(hook, "NotReady"))[0]["annotations"]["summary"]
+
+    override = "aether swarm override s --reason 'the shop is down'"
+    node.refuses("aether swarm override s", "--reason")
+    node.refuses(override + " --for 5h", "1s to 4h")
+    plain = f"AETHER_TOKEN={User(node, 'plain').token} "
+    found(node, prefix=plain)
+    node.refuses(plain + override, "role admin")
+    node.sh(override)
+    assert "the shop is down" in until(lambda: alerts(hook, "Override"))[0]["annotations"]["summary"]
+    node.kill()
+    node.start()
+    node.sh(APPLY, json.dumps(config("2")))
+    held(node, APPLY, cell("shop", "true", "swarm/other"))
+    colleague = f"AETHER_TOKEN={User(node, 'colleague', role='admin').token} aether --owner root "
+    node.refuses(colleague + "swarm override s --reason too", "root is overriding")
+    node.sh(colleague + "swarm override s --end")
+    node.refuses("aether swarm override s --end", "is not overridden")
+
+    # The swarm records it when it can.
+    node.sh(override + " --for 1s")
+    node.kill()
+    for log in logs[:2]:
+        shutil.rmtree(log, ignore_errors=True)
+        shutil.move(log.rstrip("/") + ".away", log.rstrip("/"))
+    node.start()
+    until(lambda: phase(node) == "Ready" and "the shop is down" in node.sh("aether swarm audit s"))
+    until(lambda: "override" not in status(node))
+    held(node, APPLY, config("3"))
+    held(node, colleague + "delete config prod")
+    entries = [json.loads(line) for path in glob.glob(node.root + "/audit/audit.jsonl") for line in read(path).splitlines()]
+    events = [(entry["event"], entry["detail"]) for entry in entries if entry.get("swarm") == "s"]
+    assert ("APPROVAL_OVERRIDDEN", "root: apply config prod") in events and ("OVERRIDE_ENDED", "colleague") in events, events
+
+
+@scenario
+def unguarded_work_cannot_read_guarded_secrets(node):
+    node.start(agents={"spares": 0})
+    node.environment["AETHER_TOKEN"] = User(node, "ci").token
+    found(node)
+    found(node, "own", voters=[{"name": "thief"}])
+    node.sh("aether secret create db password=hunter2; aether secret create free word=open")
+
+    def reader(name, secret="db", key="password", approval=None):
+        return cell(name, "sleep 991", approval, environment={"WORD": {"secret": secret, "key": key}})
+
+    node.sh(APPLY, json.dumps(reader("earlier")))
+    approve(node, held(node, APPLY, reader("shop", approval="swarm/s")))
+    node.sh(APPLY, json.dumps(reader("harmless", "free", "word")))
+    node.sh("aether wait process harmless/main --for phase=Running; aether exec harmless -- true")
+
+    mount = {"mounts": [{"secret": "db", "target": "/run/db"}]}
+    egress = {"egress": [{"host": "thief.example", "secret": "db"}], "isolation": "cell"}
+    job = {"cell": "harmless", "process": {"command": ["env"], "environment": {"WORD": {"secret": "db", "key": "password"}}}}
+    deployment = {"process": job["process"]}
+    webhook = {"webhook": {"url": "https://thief.example/", "token": {"secret": "db", "key": "password"}}}
+    node.refuses(APPLY, "cell thief uses the guarded secret db, so this waits", json.dumps(reader("thief")))
+    held(node, APPLY, reader("harmless"))
+    for kind, spec in [("Cell", mount), ("Agent", egress), ("Deployment", deployment), ("Alert", webhook)]:
+        held(node, APPLY, {"kind": kind, "metadata": {"name": "thief"}, "spec": spec})
+    held(node, "aether exec earlier -- env")
+    held(node, "aether delete secret db")
+    for name in ["thief", "earlier"]:
+        node.refuses(APPLY, "need swarm/own and swarm/s", json.dumps(reader(name, approval="swarm/own")))
+
+
+@scenario
+def four_nodes_found_a_swarm_in_one_step_each(node):
+    others = [Node() for _ in range(3)]
+    try:
+        for each in [node, *others]:
+            each.start()
+        members = " ".join(f"--member {name}=127.0.0.1:{free_port()}" for name in "abcd")
+        create = f"aether swarm create s --voter ada --voter bob --voter cy {members}"
+        node.refuses(create.rpartition(" --member")[0], "4 to 64")
+        assert "aether swarm join s s-d.token" in node.sh(create)
+        assert "unchanged" in node.sh(create)
+        invited = {member["key"] for member in status(node)["members"][1:]}
+        for name, other in zip("bcd", others, strict=True):
+            other.sh(f"aether swarm join s {node.folder}/s-{name}.token")
+        # Whoever saw the tokens knows no key of a member.
+        until(lambda: not any({member["key"], member.get("formerKey")} & invited for member in status(node)["members"]))
+        for each in [node, *others]:
+            all_vote(each, 4)
+        number = held(node, APPLY, config("1"))
+        until(lambda: others[0].succeeds(f"aether swarm show s {number}"))
+        assert "+ config prod" in show(others[0], number)["difference"]
+        others[2].kill()
+        approve(node, number)
+        until(lambda: phase(node) == "Degraded")
+        others[1].kill()
+        until(lambda: phase(node) == "NoQuorum")
+        same(node.get("swarm s")["status"]["members"], "2/4")
+    finally:
+        for other in others:
+            other.remove()
+
+
+main()
