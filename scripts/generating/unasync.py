@@ -2,7 +2,17 @@
 
 import re
 
-MODULES = ["agent.py", "client.py", "command.py", "connection.py", "typed.py", "watch.py", "workload.py"]
+MODULES = [
+    "agent.py",
+    "client.py",
+    "command.py",
+    "connection.py",
+    "follow.py",
+    "swarm.py",
+    "typed.py",
+    "watch.py",
+    "workload.py",
+]
 RULES = [
     (r"\b(async|await) ", ""),
     (r"\bAsyncGenerator\[(\w+), None\]", r"Generator[\1, None, None]"),

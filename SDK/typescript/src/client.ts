@@ -1,9 +1,10 @@
 import { AgentHandle } from "./agent.js";
 import { type Body, Connection, path, type RequestOptions, segment } from "./connection.js";
-import type { AgentSpec, App, Operations, Schemas } from "./contract.js";
+import type { AgentSpec, App, Operations, Schemas, SwarmSpec } from "./contract.js";
 import { invalid } from "./errors.js";
 import { Exec, type ExecOptions, execProtocol, Output, type RunResult } from "./exec.js";
 import type { ApplyResults, LogEntry, ManifestOf, Plural, ResourceOf } from "./resource.js";
+import { createSwarm, SwarmHandle } from "./swarm.js";
 import { upload, type UploadOptions } from "./upload.js";
 import { wait, type WaitOptions, watch, type WatchEvent, type WatchOptions } from "./watch.js";
 import { WorkloadHandle } from "./workload.js";
@@ -193,5 +194,18 @@ export class Client extends Connection {
     const agent = this.agent(name);
     await agent.settle({ signal });
     return agent;
+  }
+
+  /** A swarm that exists, by its name. */
+  swarm(name: string): SwarmHandle {
+    return new SwarmHandle(this, name);
+  }
+
+  /**
+   * Creates a swarm and waits until it has a quorum. Without `members` it gets m1 to m4. A `SigningKey` can stand for
+   * a voter or validator; only its name and public key are sent.
+   */
+  createSwarm(name: string, spec: SwarmSpec, options: WaitOptions = {}): Promise<SwarmHandle> {
+    return createSwarm(this, name, spec, options);
   }
 }

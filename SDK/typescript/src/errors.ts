@@ -57,6 +57,12 @@ export function unavailable(message: string): ApiError {
   return new ApiError(0, "UNAVAILABLE", message);
 }
 
+/** Whether the same request may succeed later, such as after a restart of the daemon. */
+export function isTransient(error: unknown): boolean {
+  if (!(error instanceof ApiError)) return false;
+  return [0, 408, 429].includes(error.status) || (error.status >= 500 && error.status !== 501);
+}
+
 export async function refusal(response: Response): Promise<ApiError> {
   const text = await response.text().catch(() => "");
   try {

@@ -18,6 +18,20 @@ export function sleep(milliseconds: number, signal?: AbortSignal): Promise<void>
   });
 }
 
+/** A signal that aborts after a time, or with `outer`. Its owner must release it. */
+export function timeLimit(seconds: number, outer?: AbortSignal): { signal: AbortSignal; release: () => void } {
+  const end = new AbortController();
+  const abort = () => end.abort();
+  const timer = setTimeout(abort, seconds * 1000);
+  outer?.addEventListener("abort", abort);
+  if (outer?.aborted) abort();
+  const release = () => {
+    clearTimeout(timer);
+    outer?.removeEventListener("abort", abort);
+  };
+  return { signal: end.signal, release };
+}
+
 export function bytesOf(content: string | Uint8Array): Uint8Array {
   return typeof content === "string" ? new TextEncoder().encode(content) : content;
 }

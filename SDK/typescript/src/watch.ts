@@ -1,7 +1,7 @@
 import type { Connection } from "./connection.js";
-import { ApiError, type ErrorBody, errorOf, invalid } from "./errors.js";
+import { ApiError, type ErrorBody, errorOf, invalid, isTransient } from "./errors.js";
 import type { Condition, Fields, Plural, Resource, Status } from "./resource.js";
-import { Inbox, sleep } from "./streams.js";
+import { Inbox, sleep, timeLimit } from "./streams.js";
 
 /** "reset": forget all resources; those that exist follow as "created", then "synced". */
 export type WatchEvent<R = Resource> =
@@ -62,7 +62,7 @@ export async function* watch<R>(connection: Connection, options: WatchOptions): 
         since = undefined;
         continue;
       }
-      const passes = [0, 408, 410, 429].includes(error.status) || (error.status >= 500 && error.status !== 501);
+      const passes = isTransient(error) || error.status === 410;
       if (!passes || (connected === undefined && !onState)) throw error;
     }
     if (signal?.aborted) return;
@@ -79,6 +79,12 @@ export interface WaitOptions {
   signal?: AbortSignal;
 }
 
+export function requireTimeout(timeoutSeconds: number): void {
+  if (!(timeoutSeconds > 0 && timeoutSeconds <= 604_800)) {
+    throw invalid("timeoutSeconds", `is ${timeoutSeconds}`, "more than 0, up to 604800");
+  }
+}
+
 export async function wait<R extends Resource<unknown>>(
   connection: Connection,
   plural: string,
@@ -86,16 +92,10 @@ export async function wait<R extends Resource<unknown>>(
   until: string | ((resource: R) => boolean),
   { timeoutSeconds = 60, signal }: WaitOptions,
 ): Promise<R> {
-  if (!(timeoutSeconds > 0 && timeoutSeconds <= 604_800)) {
-    throw invalid("timeoutSeconds", `is ${timeoutSeconds}`, "more than 0, up to 604800");
-  }
+  requireTimeout(timeoutSeconds);
   const title = `${plural}/${name}`;
   const holds = typeof until === "function" ? until : (resource: R) => hasReached(resource, until, title);
-  const end = new AbortController();
-  void sleep(timeoutSeconds * 1000, end.signal).then(() => end.abort());
-  const abort = () => end.abort();
-  signal?.addEventListener("abort", abort);
-  if (signal?.aborted) abort();
+  const end = timeLimit(timeoutSeconds, signal);
   let last: R | undefined;
   try {
     for await (const event of watch<R>(connection, { kinds: [plural], signal: end.signal })) {
@@ -108,8 +108,7 @@ export async function wait<R extends Resource<unknown>>(
       if (!last && event.type !== "reset") throw new ApiError(404, "NOT_FOUND", `${title} does not exist`);
     }
   } finally {
-    signal?.removeEventListener("abort", abort);
-    abort();
+    end.release();
   }
   if (signal?.aborted) throw signal.reason;
   throw new ApiError(408, "REQUEST_TIMEOUT", `after ${timeoutSeconds} s ${title} is ${stateOf(last?.status)}`);

@@ -4,11 +4,14 @@ import importlib
 from typing import TYPE_CHECKING
 
 from .agent import AgentHandle, ChatEvent
+from .ballots import BallotFields, Choice, Signer, digest_of, is_open, latest_ballots, sign_ballot, subject_of
 from .client import Client, LogEntry
 from .command import Exec, Exit, RunResult
 from .connection import path
 from .errors import ApiError
+from .messages import Gap
 from .resource import Resource, ResourceOf
+from .swarm import SwarmHandle
 from .watch import WatchEvent
 from .workload import WorkloadHandle
 
@@ -16,6 +19,7 @@ if TYPE_CHECKING:
     from .aio.agent import AsyncAgentHandle
     from .aio.client import AsyncClient
     from .aio.command import AsyncExec
+    from .aio.swarm import AsyncSwarmHandle
     from .aio.workload import AsyncWorkloadHandle
 else:
 
@@ -25,6 +29,7 @@ else:
             "AsyncAgentHandle": "agent",
             "AsyncClient": "client",
             "AsyncExec": "command",
+            "AsyncSwarmHandle": "swarm",
             "AsyncWorkloadHandle": "workload",
         }
         if name not in modules:
@@ -38,16 +43,27 @@ __all__ = [
     "AsyncAgentHandle",
     "AsyncClient",
     "AsyncExec",
+    "AsyncSwarmHandle",
     "AsyncWorkloadHandle",
+    "BallotFields",
     "ChatEvent",
+    "Choice",
     "Client",
     "Exec",
     "Exit",
+    "Gap",
     "LogEntry",
     "Resource",
     "ResourceOf",
     "RunResult",
+    "Signer",
+    "SwarmHandle",
     "WatchEvent",
     "WorkloadHandle",
+    "digest_of",
+    "is_open",
+    "latest_ballots",
     "path",
+    "sign_ballot",
+    "subject_of",
 ]

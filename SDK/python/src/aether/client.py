@@ -17,6 +17,7 @@ from .resource import Resource, has_reached, state_of
 from .agent import AgentHandle
 from .command import PROTOCOL, Exec, ExecOptions, RunOptions, RunResult
 from .connection import lines_of
+from .swarm import SwarmHandle, create_swarm
 from .transport import Body, sleep
 from .typed import Typed
 from .watch import WatchEvent, watch
@@ -214,3 +215,11 @@ class Client(Typed):
         agent = self.agent(name)
         agent.settle()
         return agent
+
+    def swarm(self, name: str) -> SwarmHandle:
+        """A swarm that exists, by its name."""
+        return SwarmHandle(self, name)
+
+    def create_swarm(self, name: str, spec: contract.SwarmSpec, *, timeout: float = 60) -> SwarmHandle:
+        """Creates a swarm and waits until it has a quorum. Without `members` it gets m1 to m4."""
+        return create_swarm(self, name, spec, timeout)

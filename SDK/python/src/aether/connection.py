@@ -126,6 +126,14 @@ class Connection:
             with reaching():
                 return response.read()
 
+    def _get_within(self, seconds: float, path: str, query: Query | None) -> Any:
+        """A daemon that is silent for `seconds` counts as unreachable."""
+        exchange = self._send("GET", path, query=query, silence_seconds=seconds)
+        with contextlib.closing(exchange):
+            with reaching():
+                answer = exchange.response.read()
+        return jsonlib.loads(answer)
+
     def _send(
         self,
         method: str,
@@ -135,6 +143,7 @@ class Connection:
         json: object = None,
         body: Body | None = None,
         headers: Headers | None = None,
+        silence_seconds: float | None = None,
     ) -> Exchange:
         fields = self._endpoint.credentials | {"host": self._endpoint.authority}
         if json is not None:
@@ -150,7 +159,7 @@ class Connection:
         attempt = 1
         while True:
             with reaching():
-                exchange = send_request(self._endpoint, method, address, content, fields)
+                exchange = send_request(self._endpoint, method, address, content, fields, silence_seconds)
             if exchange.response.status < 400:
                 return exchange
             with contextlib.closing(exchange):

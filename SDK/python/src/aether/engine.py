@@ -12,7 +12,9 @@ from typing import Any, Literal, TypeAlias, cast
 
 from typing_extensions import NotRequired, Required, TypedDict
 
+from .ballots import Choice
 from .client import Client
+from .contract import InitiativeSummary, Receipt
 
 try:
     import wasmtime
@@ -110,6 +112,29 @@ class Replay(TypedDict):
     now: NotRequired[str | None]
 
 
+class ReceiptMember(TypedDict):
+    id: str
+    # Ed25519, in hex.
+    key: str
+    stake: int
+    signed: bool
+
+
+class CertifiedTask(TypedDict):
+    name: str
+    state: str
+
+
+class CertifiedInitiative(InitiativeSummary):
+    """An initiative as the members have signed it."""
+
+    # Its digest.
+    subject: str
+    attestations: dict[str, Choice]
+    votes: dict[str, Choice]
+    tasks: list[CertifiedTask]
+
+
 class ValidReceipt(TypedDict):
     valid: Literal[True]
     # Anybody can found a swarm: the receipt is worth something only if this is the expected one.
@@ -119,8 +144,8 @@ class ValidReceipt(TypedDict):
     # Of those who have signed.
     stake: int
     totalStake: int
-    members: list[dict[str, Any]]
-    initiative: dict[str, Any]
+    members: list[ReceiptMember]
+    initiative: CertifiedInitiative
 
 
 class InvalidReceipt(TypedDict):
@@ -250,9 +275,17 @@ class Engine:
         """What `aether automaton analyze -o json` prints, with the Petri net. Options: invariants, goals, maxMarkings."""
         return dict(self.call("analyze", {**source, **(options or {})}))
 
-    def verify_receipt(self, receipt: Content, *, fingerprint: str | None = None) -> ValidReceipt | InvalidReceipt:
-        """`receipt` is what `aether swarm receipt` prints. With `fingerprint`, that of another swarm is not valid."""
-        request = {"receipt": receipt, "fingerprint": fingerprint}
+    def verify_receipt(
+        self, receipt: Content | Receipt, *, fingerprint: str | None = None
+    ) -> ValidReceipt | InvalidReceipt:
+        """`receipt` is what `aether swarm receipt` prints or `SwarmHandle.receipt` returns.
+
+        With `fingerprint`, the receipt of another swarm is not valid.
+        """
+        request = {
+            "receipt": json.dumps(receipt) if isinstance(receipt, Mapping) else receipt,
+            "fingerprint": fingerprint,
+        }
         verdict = self.call("receipt", request)
         # The module has the rules, and asks its host about the signatures.
         if "signatures" in verdict:

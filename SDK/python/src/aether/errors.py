@@ -60,3 +60,8 @@ def invalid(field: str, found: str, accepted: str) -> ApiError:
 
 def unavailable(message: str) -> ApiError:
     return ApiError(0, "UNAVAILABLE", message)
+
+
+def is_transient(error: ApiError) -> bool:
+    """Whether the same request may succeed later, such as after a restart of the daemon."""
+    return error.status in (0, 408, 429) or (error.status >= 500 and error.status != 501)

@@ -3,7 +3,7 @@
 from collections.abc import Callable, Mapping
 from dataclasses import dataclass
 from datetime import datetime
-from typing import Any, Literal, TypeAlias
+from typing import Any, Literal, Protocol, TypeAlias
 
 from typing_extensions import NotRequired, TypedDict
 
@@ -139,3 +139,16 @@ class FileEntry(TypedDict):
     type: str
     size: int
     modified: int
+
+
+class Gap(TypedDict):
+    """The numbers of the first and the last event of a swarm that were missed."""
+
+    first: int
+    last: int
+
+
+class StopEvent(Protocol):
+    """Such as `threading.Event`."""
+
+    def is_set(self) -> bool: ...

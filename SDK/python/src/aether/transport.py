@@ -56,13 +56,16 @@ class Exchange:
         self._connection.close()
 
 
-def send_request(endpoint: Endpoint, method: str, address: str, body: Body | None, headers: Headers) -> Exchange:
+def send_request(
+    endpoint: Endpoint, method: str, address: str, body: Body | None, headers: Headers, seconds: float | None = None
+) -> Exchange:
+    """seconds: how long the daemon may be silent."""
     connection = http.client.HTTPConnection(endpoint.host, blocksize=PIECE_BYTES)
     try:
         connection.sock = open_socket(endpoint)
         if endpoint.tls:
             connection.sock = endpoint.tls.wrap_socket(connection.sock, server_hostname=endpoint.host)
-        connection.sock.settimeout(None)
+        connection.sock.settimeout(seconds)
         # The daemon may refuse a body before it has all of it; its answer says why.
         with contextlib.suppress(ConnectionError, ssl.SSLEOFError):
             connection.request(method, address, body, headers)

@@ -7,7 +7,7 @@ from collections.abc import Generator, Callable, Sequence
 
 from websockets.exceptions import ConnectionClosed
 
-from .errors import ApiError, error_of
+from .errors import ApiError, error_of, is_transient
 from .messages import Change, Reset, Synced, WatchEvent
 from .connection import Connection
 from .transport import close_websocket, receive_message, sleep
@@ -67,7 +67,7 @@ def watch(
             if since is not None and error.code == "COMPACTED":
                 since = None
                 continue
-            passes = error.status in (0, 408, 410, 429) or (error.status >= 500 and error.status != 501)
+            passes = is_transient(error) or error.status == 410
             if not passes or (connected is None and not on_state):
                 raise
         report(False)

@@ -1,4 +1,5 @@
 // Receipts of swarms. The module applies the rules of `aether swarm verify`; WebCrypto checks the signatures.
+import type { Schemas } from "../contract.js";
 import type { Engine } from "./index.js";
 
 export interface ReceiptMember {
@@ -41,12 +42,16 @@ async function holds({ key, message, signature }: Claim): Promise<boolean> {
   }
 }
 
-/** `receipt` is what `aether swarm receipt` prints. With `fingerprint`, that of another swarm is not valid. */
+/**
+ * `document` is what `aether swarm receipt` prints or `SwarmHandle.receipt` returns. With `fingerprint`, the receipt of
+ * another swarm is not valid.
+ */
 export async function verifyReceipt(
   engine: Engine,
-  receipt: string | Uint8Array,
+  document: string | Uint8Array | Schemas["Receipt"],
   { fingerprint }: { fingerprint?: string } = {},
 ): Promise<ReceiptVerdict> {
+  const receipt = typeof document === "string" || ArrayBuffer.isView(document) ? document : JSON.stringify(document);
   const first = engine.call<ReceiptVerdict | { signatures: Claim[] }>("receipt", { receipt, fingerprint });
   if (!("signatures" in first)) return first;
   return engine.call("receipt", { receipt, fingerprint, checked: await Promise.all(first.signatures.map(holds)) });

@@ -63,9 +63,26 @@ declare module "node:buffer" {
 declare module "node:fs" {
   export function existsSync(path: string | URL): boolean;
   export function readFileSync(path: string | URL): Uint8Array;
+  export function statSync(
+    path: string,
+    options: { throwIfNoEntry: false },
+  ): { mode: number; isFile(): boolean } | undefined;
+  export function mkdirSync(path: string, options: { recursive: true; mode: number }): void;
+  export function openSync(path: string, flags: "wx", mode: number): number;
+  export function writeFileSync(descriptor: number, text: string): void;
+  export function fsyncSync(descriptor: number): void;
+  export function closeSync(descriptor: number): void;
+  export function linkSync(existing: string, path: string): void;
+  export function unlinkSync(path: string): void;
+}
+
+declare module "node:path" {
+  export function dirname(path: string): string;
+  export function join(...parts: string[]): string;
 }
 
 declare module "node:process" {
+  export const platform: string;
   export const env: Record<string, string | undefined>;
   export const geteuid: (() => number) | undefined;
 }

@@ -7,6 +7,12 @@ import { Engine, EngineError } from "../engine/index.js";
 import { invalid } from "../errors.js";
 import { transport } from "./transport.js";
 
+export { ensureKey, loadKey, saveKey } from "./keys.js";
+export type { KeyFileOptions } from "./keys.js";
+
+// Ballots and receipts need WebCrypto, which Node 18 does not make global.
+if (typeof crypto === "undefined") Object.assign(globalThis, { crypto: webcrypto });
+
 export interface ConnectOptions {
   /** `https://HOST:PORT` or `unix:///PATH`. By default AETHER_SERVER, or else the daemon of this machine. */
   url?: string;
@@ -38,8 +44,6 @@ export function connect(options: ConnectOptions = {}): Client {
 
 /** The engine, from a client's daemon or the path of toolchain.wasm; by default from this package. */
 export async function loadEngine(source?: Client | string | URL): Promise<Engine> {
-  // Receipts need WebCrypto, which Node 18 does not make global.
-  if (typeof crypto === "undefined") Object.assign(globalThis, { crypto: webcrypto });
   return await Engine.load(source instanceof Client ? source.downloadEngine() : readModule(source));
 }
 

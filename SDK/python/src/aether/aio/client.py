@@ -14,6 +14,7 @@ from ..resource import Resource, has_reached, state_of
 from .agent import AsyncAgentHandle
 from .command import PROTOCOL, AsyncExec, ExecOptions, RunOptions, RunResult
 from .connection import lines_of
+from .swarm import AsyncSwarmHandle, create_swarm
 from .transport import AsyncBody, sleep
 from .typed import AsyncTyped
 from .watch import WatchEvent, watch
@@ -211,3 +212,11 @@ class AsyncClient(AsyncTyped):
         agent = self.agent(name)
         await agent.settle()
         return agent
+
+    def swarm(self, name: str) -> AsyncSwarmHandle:
+        """A swarm that exists, by its name."""
+        return AsyncSwarmHandle(self, name)
+
+    async def create_swarm(self, name: str, spec: contract.SwarmSpec, *, timeout: float = 60) -> AsyncSwarmHandle:
+        """Creates a swarm and waits until it has a quorum. Without `members` it gets m1 to m4."""
+        return await create_swarm(self, name, spec, timeout)

@@ -123,6 +123,14 @@ class AsyncConnection:
             with reaching():
                 return await response.read()
 
+    async def _get_within(self, seconds: float, path: str, query: Query | None) -> Any:
+        """A daemon that is silent for `seconds` counts as unreachable."""
+        exchange = await self._send("GET", path, query=query, silence_seconds=seconds)
+        async with contextlib.aclosing(exchange):
+            with reaching():
+                answer = await exchange.response.read()
+        return jsonlib.loads(answer)
+
     async def _send(
         self,
         method: str,
@@ -132,6 +140,7 @@ class AsyncConnection:
         json: object = None,
         body: AsyncBody | None = None,
         headers: Headers | None = None,
+        silence_seconds: float | None = None,
     ) -> Exchange:
         fields = self._endpoint.credentials | {"host": self._endpoint.authority}
         if json is not None:
@@ -147,7 +156,7 @@ class AsyncConnection:
         attempt = 1
         while True:
             with reaching():
-                exchange = await send_request(self._endpoint, method, address, content, fields)
+                exchange = await send_request(self._endpoint, method, address, content, fields, silence_seconds)
             if exchange.response.status < 400:
                 return exchange
             async with contextlib.aclosing(exchange):

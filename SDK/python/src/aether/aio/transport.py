@@ -91,8 +91,14 @@ class Exchange:
 
 
 async def send_request(
-    endpoint: Endpoint, method: str, address: str, body: AsyncBody | None, headers: Headers
+    endpoint: Endpoint,
+    method: str,
+    address: str,
+    body: AsyncBody | None,
+    headers: Headers,
+    seconds: float | None = None,
 ) -> Exchange:
+    """seconds: how long the daemon may be silent."""
     connector: aiohttp.BaseConnector
     if endpoint.tls:
         connector = TLSConnector(ssl=endpoint.tls, socket_factory=tcp_socket)
@@ -100,7 +106,7 @@ async def send_request(
         connector = aiohttp.UnixConnector(endpoint.socket_path)
     session = aiohttp.ClientSession(
         connector=connector,
-        timeout=aiohttp.ClientTimeout(sock_connect=CONNECT_SECONDS),
+        timeout=aiohttp.ClientTimeout(sock_connect=CONNECT_SECONDS, sock_read=seconds),
         skip_auto_headers=["accept-encoding", "content-type"],
         auto_decompress=False,
         middlewares=[only_once],

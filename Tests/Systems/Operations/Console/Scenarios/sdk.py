@@ -10,7 +10,7 @@ import shutil
 import subprocess
 import sys
 
-from browser import PROJECT, main, read, same, scenario, write
+from browser import PROJECT, main, read, same, scenario, until, write
 from playwright.sync_api import sync_playwright
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -51,6 +51,9 @@ def run_examples(node, command):
     same(node.sh(f"{command.format('app')} {PROJECT}/.build/apps/counter.wasm").lower(), "counter is running")
     said = node.sh(command.format("agent"))
     assert "Buy milk" in said.replace("\n", "") and said.endswith("2 notes.txt"), said
+
+    same(node.sh(command.format("swarm")), "ada: approve\nbob: approve\nShip version 2: executed")
+    until(lambda: not node.succeeds("aether get swarm release"))
 
     node.sh(
         f"aether automaton run {THERMOSTAT} --seed 7 --clock virtual --ticks 200 --input 100:temp=17.5 --trace trace"

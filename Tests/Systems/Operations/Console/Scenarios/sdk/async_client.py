@@ -45,7 +45,7 @@ def check_methods():
     def methods(kind):
         return {name: list(inspect.signature(each).parameters) for name, each in inspect.getmembers(kind, callable) if name[0] != "_"}
 
-    for name in ["Client", "AgentHandle", "Exec", "WorkloadHandle"]:
+    for name in ["Client", "AgentHandle", "Exec", "SwarmHandle", "WorkloadHandle"]:
         same(methods(getattr(aether, "Async" + name)), methods(getattr(aether, name)))
 
 

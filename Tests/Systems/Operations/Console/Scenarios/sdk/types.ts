@@ -1,7 +1,7 @@
 // Compiled against the installed package: what is right is accepted, and each mistake is an error.
 import type { Cell, Client } from "aether";
-import type { Report, View } from "aether/engine";
-import { connect, loadEngine } from "aether/node";
+import { type Report, verifyReceipt, type View } from "aether/engine";
+import { connect, ensureKey, loadEngine } from "aether/node";
 
 const client: Client = connect();
 export const cell: Cell = await client.get("cells", "a");
@@ -29,3 +29,14 @@ await client.apply([
 ]);
 // @ts-expect-error: the path needs a name
 await client.call("DELETE /v1/users/{name}");
+
+const key = await ensureKey("ada");
+const swarm = await client.createSwarm("a", { voters: [key, { ...key, stake: 2 }] });
+export const valid: boolean = (await verifyReceipt(await loadEngine(), await swarm.receipt(1))).valid;
+for await (const event of swarm.follow({ onGap: ({ first }) => first + 1 })) event.number.toFixed();
+// @ts-expect-error: not a field of an initiative
+await swarm.propose({ titel: "a" });
+// @ts-expect-error: not a choice
+await swarm.vote(1, "yes", { key });
+// @ts-expect-error: only validators give scores
+await swarm.vote(1, "approve", { key, impact: 1 });

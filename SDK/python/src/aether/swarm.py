@@ -1,0 +1,253 @@
+# Written by scripts/generate from aio/swarm.py; do not edit.
+# fmt: off
+# ruff: noqa
+import re
+import time
+from collections.abc import Generator, Callable
+from typing import TYPE_CHECKING, Literal
+
+from . import contract
+from .ballots import (
+    BallotDetails,
+    BallotFields,
+    Choice,
+    Signer,
+    exact_json,
+    holder_of,
+    is_open,
+    latest_ballots,
+    sign_ballot,
+    subject_of,
+)
+from .contract import Initiative, SwarmEvent
+from .errors import ApiError, invalid
+from .messages import Gap, StopEvent
+from .follow import Follower, follow
+from .transport import sleep
+
+if TYPE_CHECKING:
+    from .client import Client
+
+__all__ = ["SwarmHandle", "create_swarm"]
+
+DEFAULT_MEMBERS = ("m1", "m2", "m3", "m4")
+DEPOSIT_ATTEMPTS_MAX = 64
+VALIDATION_POLLS_MAX = 30
+POLL_SECONDS = 0.1
+
+
+def require_seconds(field: str, seconds: float) -> None:
+    if not seconds > 0:
+        raise invalid(field, f"is {seconds}", "more than 0 seconds")
+
+
+def details_of(reason: str | None, feasibility: int | None = None, impact: int | None = None) -> BallotDetails:
+    details: BallotDetails = {}
+    if reason is not None:
+        details["reason"] = reason
+    if feasibility is not None:
+        details["feasibility"] = feasibility
+    if impact is not None:
+        details["impact"] = impact
+    return details
+
+
+def create_swarm(
+    client: "Client", name: str, spec: contract.SwarmSpec, timeout: float
+) -> "SwarmHandle":
+    require_seconds("timeout", timeout)
+    members = [{"name": member} for member in DEFAULT_MEMBERS]
+    manifest = {"kind": "Swarm", "metadata": {"name": name}, "spec": {"members": members, **spec}}
+    client.request("POST", "/v1/resources/swarms", json=manifest)
+    swarm = client.swarm(name)
+    if spec.get("stopped"):
+        return swarm
+    deadline = time.monotonic() + timeout
+    while time.monotonic() < deadline:
+        state = swarm.state()
+        failed = [each for each in state["members"] if each["local"] and "height" not in each and "problem" in each]
+        if failed:
+            raise ApiError(503, "UNAVAILABLE", "; ".join(f"{each['name']}: {each['problem']}" for each in failed))
+        if state["quorum"] and state["height"] > 0:
+            return swarm
+        sleep(POLL_SECONDS)
+    raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s the members of swarm {name} have no quorum")
+
+
+class SwarmHandle:
+    """A swarm, as the members on the daemon's node see it. Ballots are signed here, and private keys are never sent."""
+
+    def __init__(self, client: "Client", name: str) -> None:
+        self.client = client
+        self.name = name
+
+    def state(self) -> contract.SwarmState:
+        """Its members, voters, rules and fingerprint."""
+        return self.client.call("GET /v1/swarms/{name}/state", name=self.name)
+
+    def initiatives(self) -> list[contract.InitiativeSummary]:
+        """The open initiatives and the most recent closed ones."""
+        return (self.client.call("GET /v1/swarms/{name}/initiatives", name=self.name))["items"]
+
+    def initiative(self, id: int) -> Initiative:
+        return self.client.call("GET /v1/swarms/{name}/initiatives/{id}", name=self.name, id=id)
+
+    def propose(self, proposal: contract.InitiativeSpec | str, *, key: Signer | None = None) -> Initiative:
+        """A string is JSON, and is proposed byte for byte. Repeating a proposal that is open returns the same initiative.
+
+        key: of the voter who pays the deposit. It is used only if the swarm requires one.
+        """
+        text = proposal if isinstance(proposal, str) else exact_json("initiative", proposal)
+        state = self.state()
+        deposit = state["stake"]["deposit"]
+        if deposit == 0:
+            return self._submit({"initiative": text})
+        if key is None:
+            raise invalid("key", f"is missing, and swarm {self.name} takes a deposit of {deposit}", "a voter's key")
+        subject = subject_of(state["id"], 0, text)
+        voter = holder_of(key, state["voters"], "voter")
+        attempt = 1
+        while True:
+            number = voter.get("number", 0) + 1
+            fields = BallotFields(subject=subject, role="proposer", name=voter["name"], choice="approve", number=number)
+            try:
+                return self._submit({"initiative": text, "ballot": sign_ballot(fields, key)})
+            except ApiError as error:
+                if error.code != "FORBIDDEN" or attempt == DEPOSIT_ATTEMPTS_MAX:
+                    raise
+                # Another proposal of this voter may have taken the number.
+                voter = holder_of(key, (self.state())["voters"], "voter")
+                if voter.get("number", 0) < number:
+                    raise
+            attempt += 1
+
+    def vote(
+        self, id: int, choice: Choice, *, key: Signer, reason: str | None = None, digest: str | None = None
+    ) -> Initiative:
+        """Votes, or changes the vote of the key's holder.
+
+        digest: sign only if the initiative's digest starts with this. See `digest_of`.
+        """
+        return self._cast(id, "voter", choice, details_of(reason), key, digest)
+
+    def attest(
+        self,
+        id: int,
+        choice: Choice,
+        *,
+        key: Signer,
+        reason: str | None = None,
+        digest: str | None = None,
+        feasibility: int | None = None,
+        impact: int | None = None,
+    ) -> Initiative:
+        """Says as a validator whether the initiative should go to a vote. The scores are 0 to 100."""
+        return self._cast(id, "validator", choice, details_of(reason, feasibility, impact), key, digest)
+
+    def withdraw(self, id: int) -> Initiative:
+        """Withdraws your own initiative before the first vote."""
+        return self.client.call("DELETE /v1/swarms/{name}/initiatives/{id}", name=self.name, id=id)
+
+    def wait(
+        self, id: int, *, until: Literal["closed", "validated"] = "closed", timeout: float = 60
+    ) -> Initiative:
+        """Waits until an initiative is closed, also across a restart of the daemon. Its `phase` tells how it has ended.
+
+        until: "validated" ends as soon as the initiative is in any other phase than `validating`.
+        """
+        if until not in ("closed", "validated"):
+            raise invalid("until", f'is "{until}"', "closed, validated")
+        require_seconds("timeout", timeout)
+        follower = Follower(self.client, self.name, timeout)
+        phase = "not known"
+        after = 0
+        while initiative := follower.initiative(id):
+            phase = initiative["phase"]
+            if not is_open(initiative) or (until == "validated" and phase != "validating"):
+                return initiative
+            if events := follower.next(after):
+                after = events[-1]["number"]
+        raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s initiative {id} is {phase}")
+
+    def events(self, *, after: int = 0) -> list[SwarmEvent]:
+        """The events that the swarm keeps, oldest first."""
+        return (self.client.call("GET /v1/swarms/{name}/audit", name=self.name, query={"after": after}))["items"]
+
+    def follow(
+        self,
+        *,
+        after: int | None = None,
+        seconds: float | None = None,
+        stop: StopEvent | None = None,
+        on_state: Callable[[bool], object] | None = None,
+        on_gap: Callable[[Gap], object] | None = None,
+    ) -> Generator[SwarmEvent, None, None]:
+        """The events that the swarm keeps, then each new one. Connects again, and neither skips nor repeats an event.
+
+        after: begin after the event with this number; by default with the oldest that the swarm keeps.
+        seconds: end after this time.
+        stop: end when this is set, such as by another thread. It is checked about once a second.
+        on_state: called when the connection is made or lost. Without it, a failure of the first attempt is raised.
+        on_gap: called when the swarm no longer keeps the next events. Without it, that is raised as COMPACTED.
+        """
+        if seconds is not None:
+            require_seconds("seconds", seconds)
+        return follow(Follower(self.client, self.name, seconds, stop, on_state), after, on_gap)
+
+    def receipt(self, id: int) -> contract.Receipt:
+        """Proof of an initiative's state, for `aether.engine.Engine.verify_receipt`."""
+        return self.client.call("GET /v1/swarms/{name}/initiatives/{id}/receipt", name=self.name, id=id)
+
+    def _submit(self, proposal: contract.ProposeJson) -> Initiative:
+        return self.client.call("POST /v1/swarms/{name}/initiatives", name=self.name, json=proposal)
+
+    def _cast(
+        self,
+        id: int,
+        role: Literal["voter", "validator"],
+        choice: Choice,
+        details: BallotDetails,
+        key: Signer,
+        digest: str | None,
+    ) -> Initiative:
+        if digest is not None and not re.fullmatch(r"[0-9a-fA-F]{1,64}", digest):
+            raise invalid("digest", f'is "{digest}"', "1 to 64 hex digits, the start of an initiative's digest")
+        is_vote = role == "voter"
+        state = self.state()
+        initiative = (self._after_validation(id, state) if is_vote else self.initiative(id))
+        phase = "voting" if is_vote else "validating"
+        if initiative["phase"] != phase:
+            raise ApiError(422, "FAILED_PRECONDITION", f"initiative {id} is {initiative['phase']}, not {phase}")
+        subject = subject_of(initiative["swarm"], id, initiative["proposal"])
+        if not subject.startswith((digest or "").lower()):
+            message = f"digest is {digest}, but that of initiative {id} is {subject}: it is not what you have read"
+            raise ApiError(409, "CONFLICT", message, "digest")
+        names = [voter["name"] for voter in initiative["electorate"]] if is_vote else initiative["validators"]
+        # Today's keys count, not those from when the vote began.
+        everyone = state["voters"] if is_vote else state["validators"]
+        name = holder_of(key, [person for person in everyone if person["name"] in names], role)["name"]
+        previous = latest_ballots(initiative["votes"] if is_vote else initiative["attestations"]).get(name)
+        number = previous["number"] + 1 if previous else 1
+        fields: BallotFields = {
+            "subject": subject,
+            "role": role,
+            "name": name,
+            "choice": choice,
+            "number": number,
+            **details,
+        }
+        ballot = sign_ballot(fields, key)
+        return self.client.call(
+            "POST /v1/swarms/{name}/initiatives/{id}/ballots", name=self.name, id=id, json=ballot
+        )
+
+    def _after_validation(self, id: int, state: contract.SwarmState) -> Initiative:
+        """Like the CLI, gives automata and apps a moment to validate."""
+        is_automated = any("key" not in validator for validator in state["validators"])
+        initiative = self.initiative(id)
+        for _ in range(VALIDATION_POLLS_MAX if is_automated else 0):
+            if initiative["phase"] != "validating":
+                break
+            sleep(POLL_SECONDS)
+            initiative = self.initiative(id)
+        return initiative
