@@ -1,22 +1,16 @@
 // The keys of voters and validators. They stay in this browser, where not even the page can read them back.
+import { ApiError, generateKey, importKey, type SigningKey } from "aether";
 import { useEffect } from "react";
-import { fromBase64, hex, pem, utf8 } from "@/data/bytes";
+import { pem } from "@/data/bytes";
 import { Signal, useSignal } from "@/data/signal";
 import { readText, report } from "@/ui";
 
-export interface HeldKey {
-  name: string;
-  /** The public key in hex, as a Swarm has it. */
-  key: string;
-  privateKey: CryptoKey;
-}
+export type HeldKey = SigningKey;
 
 /** A key that was just made: the only time at which it can be saved as a file. */
 export interface NewKey extends HeldKey {
   der: Uint8Array;
 }
-
-const ed25519 = { name: "Ed25519" };
 
 function stored<T>(mode: IDBTransactionMode, use: (keys: IDBObjectStore) => IDBRequest<T>): Promise<T> {
   return new Promise((resolve, reject) => {
@@ -46,28 +40,20 @@ export const forgetKey = (key: string) => stored("readwrite", (keys) => keys.del
 export const keepKey = ({ name, key, privateKey }: HeldKey) =>
   stored("readwrite", (keys) => keys.put({ name, key, privateKey })).then(load);
 
-async function fromDer(name: string, der: Uint8Array): Promise<HeldKey> {
-  const { x } = await crypto.subtle.exportKey(
-    "jwk",
-    await crypto.subtle.importKey("pkcs8", der, ed25519, true, ["sign"]),
-  );
-  const privateKey = await crypto.subtle.importKey("pkcs8", der, ed25519, false, ["sign"]);
-  return { name, key: hex(fromBase64(x ?? "")), privateKey };
-}
-
 export async function makeKey(name: string): Promise<NewKey> {
-  const pair = await crypto.subtle.generateKey(ed25519, true, ["sign"]) as CryptoKeyPair;
-  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", pair.privateKey));
-  return { ...await fromDer(name, der), der };
+  const { privateKey } = await generateKey(name, { extractable: true });
+  const der = new Uint8Array(await crypto.subtle.exportKey("pkcs8", privateKey));
+  return { ...await importKey(name, pem("PRIVATE KEY", der)), der };
 }
 
 export const keyFile = (key: NewKey) => pem("PRIVATE KEY", key.der);
 
 async function readKey(file: File): Promise<HeldKey> {
-  const body = /-----BEGIN PRIVATE KEY-----([^-]+)-----END/.exec(await readText(file, 1 << 16))?.[1] ?? "";
+  const text = await readText(file, 1 << 16);
   try {
-    return await fromDer(file.name.replace(/\.pem$/, ""), fromBase64(body));
-  } catch {
+    return await importKey(file.name.replace(/\.pem$/, ""), text);
+  } catch (error) {
+    if (!(error instanceof ApiError && error.code === "INVALID")) throw error;
     throw new Error(`${file.name} is not a private key; accepted: Ed25519 in PKCS #8, as aether swarm key writes it`);
   }
 }
@@ -76,6 +62,3 @@ async function readKey(file: File): Promise<HeldKey> {
 export async function importKeys(files: File[]): Promise<void> {
   for (const key of await Promise.all(files.map(readKey))) await keepKey(key);
 }
-
-export const sign = async (key: HeldKey, text: string) =>
-  hex(new Uint8Array(await crypto.subtle.sign(ed25519, key.privateKey, utf8(text))));
