@@ -166,7 +166,7 @@ bench: setup-test helper console ## Run all benchmarks; prints tables and writes
 bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
-generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/; also the blocking Python client
+generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/; also the blocking Python client and the modules of AuraeScript
 	.build/venv/bin/python3 scripts/generate
 
 docs: programs ## Write the pages of commands from their help, and build the manual as a searchable site in .build/site

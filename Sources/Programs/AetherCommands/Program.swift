@@ -34,7 +34,7 @@ public enum Program {
     "kinds of workloads": "job machine agent app automaton swarm device firmware",
     "images and data": "image volume secret backup trash",
     "administration": "doctor node host user quota pki audit alert",
-    "connect": "login config console mcp discover completion version",
+    "connect": "login config console mcp aurae discover completion version",
   ]
 
   /// Commands that no group names come last.

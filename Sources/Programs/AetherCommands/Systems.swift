@@ -3,6 +3,7 @@ import AetherSwarmCommands
 import AgentCommands
 import AlertCommands
 import AppCommands
+import AuraeCommands
 import AutomatonCommands
 import CellCommands
 import Client
@@ -28,4 +29,5 @@ let systems: [CommandSet] = [
   SwarmCommands.all, SecretCommands.all, HostCommands.all, JobCommands.all, AlertCommands.all, ConsoleCommands.all,
   DeviceCommands.all, MCPCommands.all, VolumeCommands.all, ComposeCommands.all, ClusterCommands.all,
   RecoveryCommands.all, ACPCommand.all, E2BCommands.all, OpenAICommands.all, AetherSwarmCommands.all,
+  AuraeCommands.all,
 ]

@@ -45,6 +45,10 @@ for (index, word) in words.enumerated() where word.unicodeScalars.contains("\u{F
   Output.error("argument \(index + 1) is not valid UTF-8: \(word)")
   exit(2)
 }
+// For scripts that begin with `#!/usr/bin/env auraescript`.
+if CommandLine.arguments.first?.split(separator: "/").last == "auraescript" {
+  exit(await run(["aurae", "script"] + words))
+}
 switch words.first {
 case "__complete": exit(await CompletionCommands.answer(Array(words.dropFirst())))
 // Used when packages are built: prints the manual page.

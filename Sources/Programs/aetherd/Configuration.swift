@@ -1,5 +1,6 @@
 import System
 import Arguments
+import AuraeAPI
 import ClusterService
 import EtcdStore
 import Gateway
@@ -87,10 +88,11 @@ struct Configuration: Sendable {
 }
 
 extension Configuration {
-  static let options: [Option] = [
-    .value("root", nil, "DIR", "Directory for state, runtime files and configuration", completion: .directories),
-    .value("config", "c", "FILE", "Configuration file (see docs/reference/settings.md)", completion: .files),
-  ]
+  static let options: [Option] =
+    [
+      .value("root", nil, "DIR", "Directory for state, runtime files and configuration", completion: .directories),
+      .value("config", "c", "FILE", "Configuration file (see docs/reference/settings.md)", completion: .files),
+    ] + AuraedOptions.folders
 
   static let runOptions: [Option] =
     [
@@ -115,7 +117,11 @@ extension Configuration {
   /// - Throws: ``UsageError`` for an invalid option, ``APIError`` for an invalid configuration file.
   init(_ arguments: ParsedArguments) throws {
     self.arguments = arguments
-    paths = Paths.standard(root: try arguments.value("root").map(Configuration.absolute))
+    try AuraedOptions.validate(arguments)
+    let auraed = AuraedOptions(arguments)
+    let root = AuraedOptions.root(arguments, usual: Paths.standard(root: nil).state)
+    paths = Paths.standard(root: try (arguments.value("root") ?? root).map(Configuration.absolute))
+    paths.runtime = AuraedOptions.runtime(arguments) ?? paths.runtime
     let file = arguments.value("config")
     if let file { paths.configuration = file }
     var joined = self
@@ -131,6 +137,12 @@ extension Configuration {
     } catch {
       // The leader may be newer. A node that did not start could not be updated; and the leader checks every request.
       report("using its own configuration, since that of the cluster is not understood: \(error.message)")
+    }
+    if auraed?.isVerbose == true { log.level = "trace" }
+    if auraed?.isNested == true {
+      // The outer daemon may have the port, and nothing adopts the workloads of a nested one.
+      listen = "unix:" + paths.runtime + "/gateway.sock"
+      onExit = .stop
     }
     if let listen = arguments.value("listen") { self.listen = listen }
     if let onExit = arguments.value("on-exit").flatMap(OnExit.init(rawValue:)) { self.onExit = onExit }

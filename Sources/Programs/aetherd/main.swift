@@ -6,8 +6,10 @@ import EtcdStore
 import Gateway
 import Glibc
 import JSON
+import Linux
 import Model
 import Store
+import System
 import Version
 
 /// Prints a message on standard error.
@@ -35,15 +37,8 @@ enum Program {
           the next aetherd adopts them. With --on-exit stop, they are stopped and removed from the host, and
           the next aetherd starts them again.
           SIGHUP reloads the certificate files.
-          """, options: Configuration.runOptions
-      ) { arguments in
-        var configuration = try Configuration(arguments)
-        for index in configuration.services.indices {
-          await configuration.services[index].enter(CommandLine.arguments, configuration.paths.services) { report($0) }
-        }
-        try await Daemon.run(configuration)
-        return 0
-      },
+          """, options: Configuration.runOptions, run: runDaemon),
+      AuraedOptions.command(adding: Configuration.runOptions, run: runDaemon),
       Command(
         "backup", "Back up the store to a new directory",
         discussion: """
@@ -140,6 +135,16 @@ enum Program {
       },
     ])
 
+  @Sendable private static func runDaemon(_ arguments: ParsedArguments) async throws -> Int32 {
+    var configuration = try Configuration(arguments)
+    if let warning = AuraedOptions(arguments)?.warning { report(warning) }
+    for index in configuration.services.indices {
+      await configuration.services[index].enter(CommandLine.arguments, configuration.paths.services) { report($0) }
+    }
+    try await Daemon.run(configuration)
+    return 0
+  }
+
   static func completionScript(_ shell: Shell) -> String { root.completionScript(for: shell) }
 
   static func run(_ words: [String]) async -> Int32 {
@@ -177,8 +182,19 @@ if words.first == "__manual" {
   print(Program.root.manualPage(section: 8, version: Version.current), terminator: "")
   exit(0)
 }
+if AuraedOptions.isMeant(by: words, Program.root, isCalledAuraed: false) {
+  exit(await Program.run([AuraedOptions.name] + words))
+}
+if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
+  AuraedOptions.isMeant(by: words, Program.root, isCalledAuraed: true)
+{
+  // A restart in place keeps the arguments but not the name, so they must say what the name says.
+  let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", ["aetherd", AuraedOptions.name] + words)
+  report("\(failure)")
+  exit(1)
+}
 switch words.first {
-case "--version": exit(await Program.run(["version"]))
+case "--version", "-V": exit(await Program.run(["version"]))
 case "help": exit(await Program.run(words.dropFirst() + ["--help"]))
 default: exit(await Program.run(words))
 }

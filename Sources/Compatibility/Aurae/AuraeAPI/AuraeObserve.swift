@@ -10,6 +10,9 @@ import Store
 
 /// `aurae.observe.v0.ObserveService`.
 struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
+  /// Clients limit the size of a status message.
+  private static let candidatesNamedMax = 8
+
   let node: NodeRuntime
 
   func getAuraeDaemonLogStream(
@@ -127,10 +130,14 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
   }
 
   /// The latest process with that pid on the node or in its cell, which may have ended since.
+  ///
+  /// - Throws: `failedPrecondition` if several cells have that pid.
   private func find(_ pid: Int32, in wanted: String?, _ resources: NodeResources) async throws -> (
     cell: String, process: Resource
   ) {
     var found: [(cell: String, process: Resource)] = []
+    var cellNames: Set<String> = []
+    var candidates: [String] = []
     for cell in await node.list() where cell.configuration.owner.isExactly(resources.caller.user) {
       if let wanted, wanted != cell.configuration.name { continue }
       for status in cell.processes where pid > 0 && (status.pid == pid || status.innerPid == pid) {
@@ -141,7 +148,19 @@ struct AuraeObserve: AuraeObserveV0.ObserveServiceService {
           continue
         }
         found.append((cell.configuration.id, process))
+        cellNames.insert(cell.configuration.name)
+        // The node does not learn the pid of a process that ends at once.
+        let hint = status.pid > 0 ? "\(status.pid) on the node" : "ended; see `aether logs \(name)`"
+        candidates.append("'\(name)' (\(hint))")
       }
+    }
+    guard cellNames.count <= 1 else {
+      let named = candidates.sorted().prefix(Self.candidatesNamedMax).joined(separator: ", ")
+      throw GRPCError(
+        .failedPrecondition,
+        "process_id \(pid) is ambiguous, since \(cellNames.count) cells have it; pass the process's pid on the node "
+          + "as process_id, or set cell_name. Candidates: \(named)"
+          + (candidates.count > Self.candidatesNamedMax ? ", and more (see `aether get processes`)" : ""))
     }
     guard let latest = found.max(by: { $0.process.metadata.createdAt < $1.process.metadata.createdAt }) else {
       throw GRPCError(.notFound, "process \(pid) not found")

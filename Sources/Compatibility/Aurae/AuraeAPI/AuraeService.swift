@@ -39,29 +39,35 @@ public struct AuraeService: Service, GuestCallProvider {
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let health = GRPCHealth()
-    let tls = try await tls(gateway.access)
+    let isNested = settings.auraed?.isNested == true
+    let tls = try await tls(gateway.access, isNested ? nil : settings.certificates)
     let listeners = guests.map { GuestListeners(gateway, self, $0, tls: tls, group: group) }
     for machine in try await gateway.store.all(kind: V1.Machine.kind) where gateway.membership.hosts(machine) {
       try await listeners?.address(of: machine)
     }
     var services = services(health, listeners)
-    services += GRPCReflection.services(for: services) + runtimeServices
+    // The older names of CRI have no schema.
+    let described = runtimeServices.filter { !type(of: $0).descriptors.isEmpty }
+    for service in described { health.set(.serving, for: type(of: service).serviceName) }
+    services += GRPCReflection.services(for: services + described) + runtimeServices
     var configuration = HTTPServerConfiguration()
-    // Certificates say who may call, not accounts.
-    configuration.unixMode = 0o666
+    // With TLS, certificates say who may call. Without it, the gateway identifies the caller's account.
+    configuration.unixMode = isNested ? 0o600 : 0o666
     func bind(_ address: SocketAddress) throws -> GRPCServer {
       if case .unix(let path) = address, let slash = path.lastIndex(of: "/") {
         try Files.makeDirectories(String(path[..<slash]), mode: 0o755)
       }
       let server = try GRPCServer.bind(
-        address, group: group, tls: tls, configuration: configuration, services: services,
+        address, group: group, tls: isNested ? nil : tls, configuration: configuration, services: services,
         interceptor: interceptor(gateway))
       logger.info("Aurae's API is served", ["address": .string(server.address.description)])
       return server
     }
     var servers: [GRPCServer] = []
     if let addresses = try settings.addresses() {
-      do { servers = try addresses.map(bind) } catch { throw APIError(.unavailable, "aurae.listen: \(error)") }
+      do { servers = try addresses.map(bind) } catch {
+        throw APIError(.unavailable, "\(settings.auraed == nil ? "aurae.listen" : "--socket"): \(error)")
+      }
     } else {
       // Aurae's own daemon may have the socket, which is no reason not to start.
       do { servers = [try bind(SocketAddress(parsing: "unix:" + usualSocket))] } catch {
@@ -84,21 +90,26 @@ public struct AuraeService: Service, GuestCallProvider {
       AuraeCells(node: node), AuraeObserve(node: node), AuraeDiscovery(), AuraeMachines(listeners: listeners),
     ]
     for service in services { health.set(.serving, for: type(of: service).serviceName) }
+    // Aurae lists it, so its clients ask. It is serving only where CRI is added.
+    health.set(.notServing, for: "runtime.v1.RuntimeService")
     return services + [health]
   }
 
-  private func tls(_ access: Access) async throws -> TLSContext {
+  private func tls(_ access: Access, _ certificates: AuraeCertificates?) async throws -> TLSContext {
     var tls = access.tls.aurae
-    guard let pki = settings.pki else { return try access.tls.context(tls) }
-    do {
-      access.certificates.trust(try FurtherAuthority(file: pki + "/ca.crt", roles: [Caller.administrator]))
-      try await access.renewCertificates()
-      tls.identity = TLSConfiguration.Identity(
-        chain: .file(pki + "/_signed.server.crt"), key: .file(pki + "/server.key"))
-      return try access.tls.context(tls)
-    } catch {
-      throw APIError.invalid(
+    guard let certificates else { return try access.tls.context(tls) }
+    func unusable(_ flags: String, _ error: any Error, accepted: String) -> APIError {
+      guard settings.auraed == nil else { return .invalid(flags, "cannot be used: \(error)", accepted: accepted) }
+      return .invalid(
         "aurae.pki", "cannot be used: \(error)", accepted: "a directory with ca.crt, _signed.server.crt and server.key")
+    }
+    do {
+      access.certificates.trust(try FurtherAuthority(file: certificates.authority, roles: [Caller.administrator]))
+      try await access.renewCertificates()
+    } catch { throw unusable("--ca-crt", error, accepted: "a PEM file with a self-signed CA certificate") }
+    tls.identity = TLSConfiguration.Identity(chain: .file(certificates.server), key: .file(certificates.key))
+    do { return try access.tls.context(tls) } catch {
+      throw unusable("--server-crt or --server-key", error, accepted: "PEM files with a certificate and its key")
     }
   }
 

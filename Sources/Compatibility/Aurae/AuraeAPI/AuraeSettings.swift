@@ -1,5 +1,6 @@
 import Arguments
 import Gateway
+import Glibc
 import JSON
 import Model
 import Net
@@ -17,7 +18,9 @@ public struct AuraeSettings: ServiceSettings {
   /// `nil`: the usual socket.
   private var listen: [String]?
   /// A directory with `ca.crt`, `_signed.server.crt` and `server.key`.
-  private(set) var pki: String?
+  private var pki: String?
+  /// `nil` for `aetherd run`.
+  private(set) var auraed: AuraedOptions?
   /// Whose cells administrators work with.
   private(set) var owner = Access.ownAccount
 
@@ -46,6 +49,27 @@ public struct AuraeSettings: ServiceSettings {
   public mutating func take(_ arguments: ParsedArguments) {
     if arguments.isGiven("aurae-listen") { listen = arguments.all("aurae-listen") }
     pki = arguments.value("aurae-pki") ?? pki
+    auraed = AuraedOptions(arguments)
+    if let auraed, listen == nil || auraed.choosesSocket { listen = [auraed.socket] }
+    if listen == nil, let folder = AuraedOptions.runtimeFolder(arguments) { listen = [folder + "/aurae.sock"] }
+  }
+
+  /// Without its certificates, `auraed` exits with status 1. This does so before any state is created.
+  public mutating func enter(
+    _ arguments: [String], _ folders: ServiceFolders, _ say: @escaping @Sendable (String) -> Void
+  ) async {
+    guard auraed?.isNested == false, let files = certificates else { return }
+    for (flag, path) in [("ca-crt", files.authority), ("server-crt", files.server), ("server-key", files.key)]
+    where access(path, R_OK) != 0 {
+      let reason = String(cString: strerror(errno))
+      say("--\(flag): \(path): \(reason); name a PEM file, or use `aetherd run`, which has its own CA")
+      exit(1)
+    }
+  }
+
+  /// `nil`: those of the daemon's own CA.
+  var certificates: AuraeCertificates? {
+    auraed?.certificates(in: pki) ?? pki.map(AuraeCertificates.init(in:))
   }
 
   /// - Returns: `nil` if none were chosen.

@@ -2,11 +2,11 @@ import JSON
 
 /// A reader for a subset of TOML: tables, bare, quoted and dotted keys, all string forms, numbers, booleans, arrays,
 /// inline tables and comments. Dates are skipped; arrays of tables are refused.
-struct TOMLReader {
+public struct TOMLReader {
   /// A value with its full dotted key.
-  struct Entry {
-    var path: String
-    var value: JSON
+  public struct Entry {
+    public var path: String
+    public var value: JSON
     /// The line where it begins, from 1.
     var line: Int
   }
@@ -20,10 +20,10 @@ struct TOMLReader {
   private var line = 1
 
   /// - Parameter bytes: UTF-8.
-  init(_ bytes: [UInt8]) { self.bytes = bytes }
+  public init(_ bytes: [UInt8]) { self.bytes = bytes }
 
   /// All values in document order; no key occurs twice.
-  mutating func entries() throws(AppFormatError) -> [Entry] {
+  public mutating func entries() throws(AppFormatError) -> [Entry] {
     var entries: [Entry] = []
     var paths: Set<String> = []
     var table = ""

@@ -11,6 +11,7 @@ from aurae_suite import (
     answers,
     cell_stubs,
     cells,
+    certificates,
     client,
     fails,
     life,
@@ -22,20 +23,10 @@ from aurae_suite import (
     validation,
 )
 from grpc_health.v1 import health_pb2
+from grpc_reflection.v1alpha.proto_reflection_descriptor_database import (
+    ProtoReflectionDescriptorDatabase,
+)
 from node import Collected, free_port, main, read, same, scenario, until
-
-
-def certificates(node):
-    """As Aurae makes them, in `pki`."""
-    node.sh("""mkdir pki; cd pki
-        openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /O=Aurae/CN=unsafe.aurae.io
-        sign() {
-          openssl req -newkey rsa:2048 -nodes -keyout $1.key -subj /O=Aurae/CN=$2.unsafe.aurae.io |
-            openssl x509 -req -CA ca.crt -CAkey ca.key -out _signed.$1.crt -extfile <(echo "$3")
-        }
-        sign server server subjectAltName=DNS:server.unsafe.aurae.io
-        sign client.nova nova keyUsage=digitalSignature,nonRepudiation,keyEncipherment,dataEncipherment""")
-    return [f"{node.folder}/pki/{file}" for file in ["ca.crt", "client.nova.key", "_signed.client.nova.crt"]]
 
 
 @scenario
@@ -60,6 +51,52 @@ def over_tcp_with_auraes_certificates(node):
 def invalid_fields(node):
     node.start()
     validation(node, client(node))
+
+
+@scenario
+def health_of_the_runtime_service(node):
+    name = "runtime.v1.RuntimeService"
+
+    def status(aurae):
+        return aurae.health.Check(health_pb2.HealthCheckRequest(service=name)).status
+
+    def version(aurae):
+        return aurae.channel.unary_unary(f"/{name}/Version")(b"", timeout=60)
+
+    node.start()
+    aurae = client(node)
+    same(status(aurae), health_pb2.HealthCheckResponse.SERVING)
+    assert b"aether" in version(aurae)
+    same(ProtoReflectionDescriptorDatabase(aurae.channel).FindFileContainingSymbol(name).package, "runtime.v1")
+    aurae.channel.close()
+    node.kill()
+    node.start(cri={"enabled": False})
+    aurae = Client(f"unix:{node.root}/run/aurae.sock", *aurae.files)
+    same(status(aurae), health_pb2.HealthCheckResponse.NOT_SERVING)
+    with fails("UNIMPLEMENTED"):
+        version(aurae)
+
+
+@scenario
+def a_pid_of_several_cells_is_refused(node):
+    node.start()
+    aurae = client(node)
+    started = {}
+    for cell in ["a", "b"]:
+        aurae.allocate(cell, **ISOLATED)
+        started[cell] = aurae.start(cell, "x", f"echo from {cell}; exec sleep 1000")
+    pid = started["a"].pid
+    same(started["b"].pid, pid)
+    for cell, process in started.items():
+        with fails("FAILED_PRECONDITION", f"'{cell}/x' ({process.node_pid} on the node)"):
+            next(aurae.lines(pid))
+        same(next(aurae.lines(pid, cell_name=cell)).item.line, "from " + cell)
+        same(next(aurae.lines(process.node_pid)).item.line, "from " + cell)
+    # The cells of other owners neither count nor show.
+    with fails("NOT_FOUND"):
+        next(client(node, "ci", role="").lines(pid))
+    aurae.stop("b", "x")
+    same(next(aurae.lines(pid)).item.line, "from a")
 
 
 @scenario

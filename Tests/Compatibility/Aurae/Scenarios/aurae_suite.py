@@ -82,6 +82,19 @@ def client(node, name="nova", role="--role admin", address=None):
     return Client(address or "unix:" + config["system"]["socket"], *files)
 
 
+def certificates(node):
+    """As Aurae makes them, in `pki`."""
+    node.sh("""mkdir pki; cd pki
+        openssl req -x509 -newkey rsa:2048 -nodes -keyout ca.key -out ca.crt -subj /O=Aurae/CN=unsafe.aurae.io
+        sign() {
+          openssl req -newkey rsa:2048 -nodes -keyout $1.key -subj /O=Aurae/CN=$2.unsafe.aurae.io |
+            openssl x509 -req -CA ca.crt -CAkey ca.key -out _signed.$1.crt -extfile <(echo "$3")
+        }
+        sign server server subjectAltName=DNS:server.unsafe.aurae.io
+        sign client.nova nova keyUsage=digitalSignature,nonRepudiation,keyEncipherment,dataEncipherment""")
+    return [f"{node.folder}/pki/{file}" for file in ["ca.crt", "client.nova.key", "_signed.client.nova.crt"]]
+
+
 @contextlib.contextmanager
 def fails(code, text=""):
     try:

@@ -1,0 +1,81 @@
+@preconcurrency import Dispatch
+import Client
+import Glibc
+import Model
+import Net
+import System
+
+/// Runs a script on Deno, which gets no permissions: ``ScriptCalls`` makes its calls.
+enum Deno {
+  private static let passedSignals = [SIGINT, SIGTERM, SIGHUP]
+
+  /// - Returns: the exit status as a shell gives it.
+  static func run(_ script: String, arguments: [String]) async throws -> Int32 {
+    let modules = try ScriptModules(script: script)
+    let folder = try temporaryFolder()
+    defer {
+      do { try Files.removeTree(folder) } catch { Output.error("cannot remove the script's modules: \(error)") }
+    }
+    let importMap = try modules.write(to: folder)
+    let words =
+      ["deno", "run", "--quiet", "--no-prompt", "--no-config", "--no-lock", "--no-remote", "--no-npm"]
+      + ["--no-code-cache", "--import-map", importMap, modules.main] + arguments
+
+    var ends: [Int32] = [-1, -1]
+    let kind = Int32(SOCK_STREAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue)
+    guard socketpair(AF_UNIX, kind, 0, &ends) == 0 else { throw SystemError("socketpair", errno: errno) }
+    let loops = try EventLoopGroup(count: 1)
+    defer { loops.shutdown() }
+    let channel = try await ByteStream(adopting: ends[0], on: loops.next())
+
+    // Before Deno starts, so that no signal ends this program and leaves Deno behind.
+    let (signals, received) = AsyncStream.makeStream(of: Int32.self)
+    let sources = passedSignals.map { number in
+      signal(number, SIG_IGN)
+      let source = DispatchSource.makeSignalSource(signal: number)
+      source.setEventHandler { received.yield(number) }
+      source.resume()
+      return source
+    }
+    defer { for source in sources { source.cancel() } }
+    let pid = try start(words, channel: FileDescriptor(owning: ends[1]), cache: folder + "/cache")
+    let passing = Task { for await number in signals { kill(pid, number) } }
+    defer { passing.cancel() }
+    async let status = Thread.attempt(name: "deno") { try exitStatus(of: pid) }
+    await ScriptCalls(on: channel.loop).serve(channel)
+    return try await status
+  }
+
+  private static func start(_ words: [String], channel: consuming FileDescriptor, cache: String) throws -> pid_t {
+    // Only these are passed on, since others configure Deno, or grant it permissions.
+    let inherited = ["NO_COLOR", "FORCE_COLOR", "TERM", "TZ", "LANG", "LC_ALL", "PATH", "HOME", "LD_LIBRARY_PATH"]
+      .compactMap { name in getenv(name).map { name + "=" + String(cString: $0) } }
+    let own = ["NODE_CHANNEL_FD=3", "DENO_DIR=" + cache, "DENO_NO_UPDATE_CHECK=1", "DENO_NO_PACKAGE_JSON=1"]
+    let streams = [STDIN_FILENO, STDOUT_FILENO, STDERR_FILENO, channel.raw]
+    // Closed only after Deno has its copy.
+    defer { withExtendedLifetime(channel) {} }
+    do { return try spawn(words, environment: inherited + own, streams: streams) } catch {
+      guard error.errno == ENOENT else { throw error }
+      throw APIError(
+        .notFound,
+        "scripts need Deno 2.3 or newer, and no deno is in PATH; install it with `pipx install deno`, "
+          + "or as https://docs.deno.com/runtime/getting_started/installation/ describes")
+    }
+  }
+
+  private static func exitStatus(of pid: pid_t) throws -> Int32 {
+    var status: Int32 = 0
+    while waitpid(pid, &status, 0) < 0 {
+      if errno != EINTR { throw SystemError("wait for", "deno", errno: errno) }
+    }
+    let signal = status & 0x7f
+    return signal == 0 ? status >> 8 : 128 + signal
+  }
+
+  private static func temporaryFolder() throws -> String {
+    let parent = getenv("TMPDIR").map { String(cString: $0) }?.nonEmpty ?? "/tmp"
+    var template = Array((Files.resolved(parent) + "/aether-XXXXXX").utf8CString)
+    guard mkdtemp(&template) != nil else { throw SystemError("create", "a directory in \(parent)", errno: errno) }
+    return String(decoding: template.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
+  }
+}

@@ -1,0 +1,116 @@
+"""The modules that AuraeScript programs import, from proto/. They have the names that Aurae's modules export."""
+
+import subprocess
+import sys
+import tempfile
+from collections.abc import Iterator
+from pathlib import Path
+
+from contract import ROOT
+from google.protobuf.descriptor_pb2 import (
+    DescriptorProto,
+    EnumDescriptorProto,
+    FieldDescriptorProto,
+    FileDescriptorProto,
+    FileDescriptorSet,
+    ServiceDescriptorProto,
+)
+
+FOLDER = "Sources/Compatibility/Aurae/AuraeCommands/Embedded"
+MODULES = {
+    "aurae/cells/v0/cells.proto": "cells",
+    "aurae/discovery/v0/discovery.proto": "discovery",
+    "aurae/observe/v0/observe.proto": "observe",
+    "aurae/vms/v0/vms.proto": "vms",
+    "grpc/health/v1/health.proto": "grpc_health",
+    "runtime/v1/api.proto": "cri",
+}
+# Those that messages.ts can encode.
+SCALARS = ["bool", "bytes", "int32", "int64", "string", "uint32", "uint64"]
+
+
+def lower_first(name: str) -> str:
+    return name[0].lower() + name[1:]
+
+
+class Module:
+    def __init__(self, file: FileDescriptorProto) -> None:
+        self.file = file
+
+    def name(self, full_name: str) -> str:
+        """A nested type is `Outer_Inner`."""
+        return full_name.removeprefix(f".{self.file.package}.").replace(".", "_")
+
+    def kind(self, field: FieldDescriptorProto) -> str:
+        if field.type_name:
+            return self.name(field.type_name)
+        scalar = str(FieldDescriptorProto.Type.Name(field.type)).removeprefix("TYPE_").lower()
+        if scalar not in SCALARS:
+            sys.exit(f"{self.file.name}: {field.name} is a {scalar}; accepted: {', '.join(SCALARS)}")
+        return f'"{scalar}"'
+
+    def field(self, field: FieldDescriptorProto, message: DescriptorProto) -> str:
+        entries = [entry for entry in message.nested_type if entry.options.map_entry]
+        entry = next((entry for entry in entries if field.type_name.endswith(f".{entry.name}")), None)
+        if entry and self.kind(entry.field[0]) != '"string"':
+            sys.exit(f"{self.file.name}: the keys of {field.name} are not strings, which messages.ts needs")
+        parts = [str(field.number), self.kind(entry.field[1] if entry else field)]
+        if entry:
+            parts.append('"map"')
+        elif field.label == FieldDescriptorProto.LABEL_REPEATED:
+            parts.append('"repeated"')
+        elif field.HasField("oneof_index"):
+            parts.append('"optional"')
+        return f"  {field.json_name}: [{', '.join(parts)}],\n"
+
+    def message(self, message: DescriptorProto, scope: str = "") -> Iterator[str]:
+        name = scope + message.name
+        fields = "".join(self.field(field, message) for field in message.field)
+        yield f"export const {name}: MessageType = new MessageType(() => ({{{fields and chr(10) + fields}}}));\n"
+        for values in message.enum_type:
+            yield self.enum(values, name + "_")
+        for inner in message.nested_type:
+            if not inner.options.map_entry:
+                yield from self.message(inner, name + "_")
+
+    def enum(self, values: EnumDescriptorProto, scope: str = "") -> str:
+        name = scope + values.name
+        members = "".join(f"  {value.name} = {value.number},\n" for value in values.value)
+        return (
+            f"export enum {name} {{\n{members}  UNRECOGNIZED = -1,\n}}\n"
+            f"export const {lower_first(name)}FromJSON = (value: unknown): {name} => enumFromJSON({name}, value);\n"
+            f"export const {lower_first(name)}ToJSON = (value: {name}): string => enumToJSON({name}, value);\n"
+        )
+
+    def client(self, service: ServiceDescriptorProto) -> str:
+        text = f"export class {service.name}Client extends ServiceClient {{\n"
+        text += f'  protected readonly service = "{self.file.package}.{service.name}";\n'
+        for method in service.method:
+            if method.client_streaming:
+                sys.exit(f"{self.file.name}: {method.name} takes a stream, which calls.ts cannot send")
+            call, result = ("stream", "AsyncIterable<Message>") if method.server_streaming else ("unary", "Message")
+            types = f"{self.name(method.input_type)}, {self.name(method.output_type)}"
+            text += f"  {lower_first(method.name)}(request: Message = {{}}): Promise<{result}> {{\n"
+            text += f'    return this.{call}("{method.name}", {types}, request);\n  }}\n'
+        return text + "}\n"
+
+    def text(self) -> str:
+        parts = [f'export const protobufPackage = "{self.file.package}";\n']
+        parts += map(self.enum, self.file.enum_type)
+        parts += [part for message in self.file.message_type for part in self.message(message)]
+        parts += map(self.client, self.file.service)
+        body = "\n".join(parts)
+        for_enums = "enumFromJSON, enumToJSON, " if "export enum " in body else ""
+        return (
+            f"// deno-fmt-ignore-file\n// Written by scripts/generate from proto/{self.file.name}; do not edit.\n\n"
+            'import { ServiceClient } from "./calls.ts";\n'
+            f'import {{ {for_enums}type Message, MessageType }} from "./messages.ts";\n\n{body}'
+        )
+
+
+def files() -> dict[str, str]:
+    with tempfile.TemporaryDirectory() as folder:
+        output = Path(folder) / "descriptors"
+        subprocess.run(["protoc", f"--proto_path={ROOT / 'proto'}", f"--descriptor_set_out={output}", *MODULES], check=True)
+        schemas = FileDescriptorSet.FromString(output.read_bytes())
+    return {f"{FOLDER}/{MODULES[file.name]}.ts": Module(file).text() for file in schemas.file}
