@@ -156,7 +156,7 @@ export class SwarmHandle {
     return await this.cast(id, { role: "validator", choice, reason, feasibility, impact }, options);
   }
 
-  /** Withdraws your own initiative before the first vote. */
+  /** Withdraws your own initiative before it is decided. */
   withdraw(id: number, { signal }: Cancellable = {}): Promise<Initiative> {
     return this.client.call("DELETE /v1/swarms/{name}/initiatives/{id}", { params: { name: this.name, id }, signal });
   }

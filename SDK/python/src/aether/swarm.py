@@ -145,7 +145,7 @@ class SwarmHandle:
         return self._cast(id, "validator", choice, details_of(reason, feasibility, impact), key, digest)
 
     def withdraw(self, id: int) -> Initiative:
-        """Withdraws your own initiative before the first vote."""
+        """Withdraws your own initiative before it is decided."""
         return self.client.call("DELETE /v1/swarms/{name}/initiatives/{id}", name=self.name, id=id)
 
     def wait(

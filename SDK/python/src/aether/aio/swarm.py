@@ -142,7 +142,7 @@ class AsyncSwarmHandle:
         return await self._cast(id, "validator", choice, details_of(reason, feasibility, impact), key, digest)
 
     async def withdraw(self, id: int) -> Initiative:
-        """Withdraws your own initiative before the first vote."""
+        """Withdraws your own initiative before it is decided."""
         return await self.client.call("DELETE /v1/swarms/{name}/initiatives/{id}", name=self.name, id=id)
 
     async def wait(

@@ -143,8 +143,6 @@ def vote(swarm: Any, digest: str) -> None:
     same(sign_ballot(json.loads(first["text"]), ada), first)
     with refused("CONFLICT"):
         client.call("POST /v1/swarms/{name}/initiatives/{id}/ballots", name=name, id=1, json=first)
-    with refused("FAILED_PRECONDITION"):
-        swarm.withdraw(1)
 
 
 def withdraw(swarm: Any) -> None:
@@ -164,6 +162,8 @@ def withdraw(swarm: Any) -> None:
     same(swarm.attest(2, "approve", key=val)["phase"], "voting")
     same(swarm.withdraw(2)["phase"], "withdrawn")
     same(swarm.wait(2)["phase"], "withdrawn")
+    with refused("FAILED_PRECONDITION"):
+        swarm.withdraw(2)
     with refused("FAILED_PRECONDITION"):
         swarm.vote(2, "approve", key=ada)
     same([is_open(each) for each in swarm.initiatives()], [True, False, True])

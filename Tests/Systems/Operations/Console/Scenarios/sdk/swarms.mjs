@@ -77,7 +77,6 @@ async function vote(client, swarm, { ada, eve }, digest) {
   same(replayed.signature, first.votes[0].signature);
   const params = { name: swarm.name, id: 1 };
   await refused(client.call("POST /v1/swarms/{name}/initiatives/{id}/ballots", { params, json: replayed }), "CONFLICT");
-  await refused(swarm.withdraw(1), "FAILED_PRECONDITION");
 }
 
 async function withdraw(swarm, { ada, val }) {
@@ -88,6 +87,7 @@ async function withdraw(swarm, { ada, val }) {
   same((await swarm.attest(2, "approve", { key: val })).phase, "voting");
   same((await swarm.withdraw(2)).phase, "withdrawn");
   same((await swarm.wait(2)).phase, "withdrawn");
+  await refused(swarm.withdraw(2), "FAILED_PRECONDITION");
   await refused(swarm.vote(2, "approve", { key: ada }), "FAILED_PRECONDITION");
   same((await swarm.initiatives()).map(isOpen), [true, false, true]);
   same(isOpen({ phase: "superseded" }), false);
