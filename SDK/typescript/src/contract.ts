@@ -878,6 +878,7 @@ export type InitiativeSpec = {
     /** The member whose node runs it and holds its key. Default: voters and validators are spread over the members, a pool goes where there is room, and others run on the first. */ member?: string;
     /** For a voter: the weight of its vote. Default: 1000. */ stake?: number;
     /** For a scout: how often it is asked to search. Default: 1h. */ every?: string | number;
+    /** The most prompts that it gets in an hour, apart from approved tasks. Default: 120. */ turnsPerHour?: number;
     /** For executors: makes this a pool of agents NAME-1, NAME-2 and so on, which follows the queue of tasks. */ scale?: {
       /** Agents that are always awake. Default: 0. */ min?: number;
       /** The most that are awake at a time. */ max: number;
@@ -1661,6 +1662,7 @@ export type SwarmSpec = {
     /** The member whose node runs it and holds its key. Default: voters and validators are spread over the members, a pool goes where there is room, and others run on the first. */ member?: string;
     /** For a voter: the weight of its vote. Default: 1000. */ stake?: number;
     /** For a scout: how often it is asked to search. Default: 1h. */ every?: string | number;
+    /** The most prompts that it gets in an hour, apart from approved tasks. Default: 120. */ turnsPerHour?: number;
     /** For executors: makes this a pool of agents NAME-1, NAME-2 and so on, which follows the queue of tasks. */ scale?: {
       /** Agents that are always awake. Default: 0. */ min?: number;
       /** The most that are awake at a time. */ max: number;

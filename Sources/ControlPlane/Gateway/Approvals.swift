@@ -56,19 +56,26 @@ extension Gateway {
 
   public func requireApproval(toAccess key: ResourceKey, by caller: Caller) async throws {
     guard !caller.isRelayed, hasApprovals(key.owner), try await present(key) != nil else { return }
-    try await requireApproval(for: .access(key), around: key, by: caller)
+    var secrets = GuardedSecrets(self, owner: key.owner)
+    for needed in try await secrets.guards(around: try await root(of: key), isAccess: true) {
+      try await require(.access(key), needed, owner: key.owner, by: caller)
+    }
   }
 
   public func requireApproval(toDelete key: ResourceKey, by caller: Caller?) async throws {
     guard hasApprovals(key.owner), let resource = try await present(key), !resource.isDeleting else { return }
-    if let kind = kinds[key.kind], kind.approves { try await requireUnused("\(kind.singular)/\(key.name)", resource) }
-    try await requireApproval(for: .delete(key), around: key, by: caller)
-  }
-
-  private func requireApproval(for change: GuardedChange, around key: ResourceKey, by caller: Caller?) async throws {
     var secrets = GuardedSecrets(self, owner: key.owner)
-    guard let needed = try await secrets.guards(around: try await root(of: key)).first else { return }
-    try await require(change, needed, owner: key.owner, by: caller)
+    var needed = try await approval(around: try await root(of: key)).map { Guard($0) }
+    if let kind = kinds[key.kind], kind.approves {
+      let approval = "\(kind.singular)/\(key.name)"
+      let made = try await requireUnused(approval, resource)
+      if needed == nil, let secret = made.flatMap(secrets.secrets).first {
+        needed = Guard(approval, reason: "\(kind.singular) \(key.name) guards secret \(secret.name)")
+      }
+    } else if needed == nil, kinds[key.kind]?.isConfidential == true {
+      needed = try await secrets.guards(around: key).first
+    }
+    if let needed { try await require(.delete(key), needed, owner: key.owner, by: caller) }
   }
 
   /// Bringing back data is guarded like access to it, under its old name and its new one.
@@ -199,16 +206,29 @@ extension Gateway {
   }
 
   /// Somebody could otherwise replace the approver by one of their own.
-  private func requireUnused(_ approval: String, _ approver: Resource) async throws {
+  ///
+  /// - Returns: what it has made, which is deleted with it.
+  private func requireUnused(_ approval: String, _ approver: Resource) async throws -> [Resource] {
     let key = approver.key
     var user = configuration.policy.approvals.rule(naming: approval, of: key.owner)
+    var made: [Resource] = []
     for kind in kinds.kinds where user == nil {
-      user = try await store.all(kind: kind.kind, owner: key.owner)
-        .filter { $0.metadata.annotations[Self.madeByApprover] != approver.metadata.uid }
-        .first { $0.metadata.approval == approval && $0.key != key && !$0.isDeleting }
-        .map { "\(kind.singular) \($0.metadata.name)" }
+      for resource in try await store.all(kind: kind.kind, owner: key.owner)
+      where resource.key != key && !resource.isDeleting {
+        if resource.metadata.annotations[Self.madeByApprover] == approver.metadata.uid {
+          made.append(resource)
+        } else if user == nil, resource.metadata.approval == approval || asks(resource, approver: key) {
+          user = "\(kind.singular) \(resource.metadata.name)"
+        }
+      }
     }
     if let user { throw APIError(.failedPrecondition, "\(approval) cannot be deleted while \(user) relies on it") }
+    return made
+  }
+
+  private func asks(_ resource: Resource, approver: ResourceKey) -> Bool {
+    services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
+      .contains { $0.action == .send && $0.kind == approver.kind && $0.name == approver.name }
   }
 
   /// The outermost resource that this one is inside of.

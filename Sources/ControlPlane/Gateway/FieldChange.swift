@@ -57,7 +57,10 @@ extension Gateway {
   public func changes(to resource: Resource, by caller: Caller) async throws -> [V1.ApplyResults.Result.Change] {
     let previous = try await present(resource.key)
     let isConfidential = try kinds.require(resource.kind).isConfidential
-    let mayRead = previous == nil || allows(.get, kind: resource.kind, name: resource.metadata.name, by: caller)
+    // The URLs of an approver may hold keys.
+    let isPrivate = kinds[resource.kind]?.approves == true
+    let mayRead =
+      previous == nil || !isPrivate && allows(.get, kind: resource.kind, name: resource.metadata.name, by: caller)
     return FieldChange.between(previous, resource, isConfidential: isConfidential).map { change in
       var change = change
       change.hidesValues = change.hidesValues || !mayRead

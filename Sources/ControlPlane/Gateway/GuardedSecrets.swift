@@ -30,8 +30,11 @@ struct GuardedSecrets {
   /// - Parameters:
   ///   - root: a resource that is inside no other.
   ///   - declared: what is about to be written to it, or inside it.
+  ///   - isAccess: commands are to run in it, which cannot reach its concealed secrets.
   /// - Returns: its own guard first.
-  mutating func guards(around root: ResourceKey, adding declared: [Resource] = []) async throws -> [Guard] {
+  mutating func guards(around root: ResourceKey, adding declared: [Resource] = [], isAccess: Bool = false) async throws
+    -> [Guard]
+  {
     var guards = try await gateway.approval(around: root, adding: declared).map { [Guard($0)] } ?? []
     // Naming an approver of one's own does not take a resource away from the one that guards it now.
     let isGuarded =
@@ -43,14 +46,15 @@ struct GuardedSecrets {
     if isGuarded, declared.isEmpty { return guards }
     var used: Set<ResourceKey> = []
     for key in try await [root] + gateway.keys(inside: root) {
-      if let part = try await gateway.present(key) { used.formUnion(secrets(of: part)) }
+      if let part = try await gateway.present(key) {
+        let concealed = isAccess ? gateway.services.flatMap { type(of: $0).concealedSecrets(of: part) } : []
+        used.formUnion(secrets(of: part).filter { !concealed.contains($0.name) })
+      }
     }
     let added = Set(declared.flatMap(secrets)).subtracting(used)
-    var isCovered = isGuarded
-    for secret in used.sorted() + added.sorted() where !isCovered || added.contains(secret) {
-      guard let approval = try await self.guard(of: secret)?.approval else { continue }
-      isCovered = true
-      guard guards.allSatisfy({ $0.approval != approval }) else { continue }
+    for secret in (isGuarded ? added : used.union(added)).sorted() {
+      guard let approval = try await self.guard(of: secret)?.approval, guards.allSatisfy({ $0.approval != approval })
+      else { continue }
       guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(secret))"))
     }
     return guards
@@ -80,11 +84,23 @@ struct GuardedSecrets {
     return all[secret] ?? []
   }
 
-  private func secrets(of resource: Resource) -> [ResourceKey] {
+  func secrets(of resource: Resource) -> [ResourceKey] {
     gateway.services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
       .filter { $0.action == .get && gateway.kinds[$0.kind]?.isConfidential == true && ResourceName.isValid($0.name) }
       .map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
   }
 
   private func label(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
+}
+
+extension Gateway {
+  /// Refuses a resource that no approver could ever let pass alone.
+  public func requireOneApprover(for resource: Resource) async throws {
+    var secrets = GuardedSecrets(self, owner: resource.metadata.owner)
+    guard let other = try await secrets.guards(around: resource.key, adding: [resource]).dropFirst().first else {
+      return
+    }
+    throw APIError(
+      .forbidden, "it uses a secret that \(other.approval) guards; give it a secret of its own", field: "spec")
+  }
 }

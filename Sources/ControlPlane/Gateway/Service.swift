@@ -47,6 +47,8 @@ public protocol Service: Sendable {
   func requireRoom(for resources: [Resource]) async throws(APIError)
   /// What declaring a resource does besides `apply`, such as reading a secret; access rules must allow that as well.
   static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess]
+  /// The secrets that the node uses for a resource, and that nothing inside it can read.
+  static func concealedSecrets(of resource: Resource) -> [String]
   /// The node rights that a resource needs with this service's settings, besides ``KindDefinition/rights``.
   func rights(of resource: Resource) -> [NodeRight.Request]
   /// Maximum request body of its routes in bytes.
@@ -82,6 +84,7 @@ extension Service {
   public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool { false }
   public func requireRoom(for resources: [Resource]) async throws(APIError) {}
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] { [] }
+  public static func concealedSecrets(of resource: Resource) -> [String] { [] }
   public func rights(of resource: Resource) -> [NodeRight.Request] { [] }
   public var bodyBytesMax: Int { 0 }
   public func routes(_ gateway: Gateway) -> [Route] { [] }

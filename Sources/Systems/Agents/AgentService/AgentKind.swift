@@ -203,6 +203,14 @@ package enum AgentKind {
     spec.isForE2B && spec.isolation == .cell && spec.image == nil && spec.from == nil
   }
 
+  /// Those that the proxy adds to requests. A tool server may tell the agent its own.
+  static func concealedSecrets(of spec: V1.Agent.Spec) -> [String] {
+    let readable =
+      spec.dependencies.accesses.filter { $0.kind == V1.Secret.kind }.map(\.name)
+      + endpoints(spec).filter { $0.field.hasSuffix(".secrets") }.compactMap(\.endpoint.secret)
+    return endpoints(spec).compactMap(\.endpoint.secret).filter { !readable.contains($0) }
+  }
+
   static func accesses(of json: JSON, isNew: Bool) -> [ResourceAccess] {
     let spec = V1.Agent.Spec(json)
     var accesses: [ResourceAccess] = endpoints(spec).compactMap(\.endpoint.secret).map { (.get, V1.Secret.kind, $0) }

@@ -91,5 +91,9 @@ public struct AgentService: Service {
     resource.kind == V1.Agent.kind ? AgentKind.accesses(of: resource.spec, isNew: previous == nil) : []
   }
 
+  public static func concealedSecrets(of resource: Resource) -> [String] {
+    resource.kind == V1.Agent.kind ? AgentKind.concealedSecrets(of: resource.agentSpec) : []
+  }
+
   public func stop(endsWork: Bool) async { await fleet.shutDown() }
 }

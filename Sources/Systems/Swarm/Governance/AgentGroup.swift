@@ -49,6 +49,7 @@ public struct AgentGroup: Sendable {
   public var maximum: Int { fields.scale.map { Int($0.max) } ?? 1 }
   /// Of a scout.
   public var interval: Duration { fields.every ?? .seconds(3600) }
+  public var turnsPerHour: Int { Int(fields.turnsPerHour ?? 120) }
   var tasksPerAgent: Int { Int(fields.scale?.tasksPerAgent ?? 4) }
   var idlePeriod: UInt64 { UInt64(clamping: fields.scale?[.idle].flatMap { Quantity.parse($0, .duration) } ?? 60_000) }
   /// What must be free for one more agent.
@@ -115,6 +116,12 @@ extension Charter {
       throw .invalid(prefix + "agents", "would be \(agents.count)", accepted: "up to \(AgentGroup.countMax)")
     }
     for (index, group) in agents.enumerated() {
+      if voters.contains(where: { !$0.isAgent && $0.name == group.name })
+        || !group.has(.validator) && validators.contains(where: { $0.name == group.name })
+      {
+        throw .invalid(
+          prefix + "agents[\(index)].name", "is used twice", accepted: "one that no voter or validator has")
+      }
       guard let member = group.fields.member, seat(member) == nil else { continue }
       throw .invalid(
         prefix + "agents[\(index)].member", "is \(member), which agent \(group.name) needs",

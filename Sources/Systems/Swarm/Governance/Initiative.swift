@@ -151,7 +151,7 @@ public struct Initiative: Sendable {
   }
 
   /// Roughly what it adds to the state.
-  var byteCount: Int {
+  public var byteCount: Int {
     proposal.text.utf8.count + difference.utf8.count + 150 * electorate.count
       + tasks.reduce(0) { $0 + ($1.isForAgent ? $1.message.utf8.count : 0) }
       + (votes + attestations).reduce(1000) { $0 + 200 + $1.text.utf8.count }

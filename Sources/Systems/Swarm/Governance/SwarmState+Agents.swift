@@ -52,6 +52,8 @@ public struct TaskQueue: Sendable {
 extension SwarmState {
   /// How long a member has to create an agent of a pool before another is chosen.
   private static let creationPeriod: UInt64 = 60_000
+  /// How long that member is passed over. Meanwhile the agent stays, asleep and without a key.
+  private static let avoidancePeriod: UInt64 = 10 * 60_000
 
   public func agent(_ name: String) -> SwarmAgent? { agents.first { $0.name == name } }
 
@@ -93,8 +95,11 @@ extension SwarmState {
         agents.append(
           SwarmAgent(name: group.name, group: group.name, member: group.fields.member ?? "", activeAt: time))
       }
-      if let heard { dispatch(queue, to: group, heard: Set(heard.map(\.name))) }
+      let isServed = heard.map { dispatch(queue, to: group, heard: Set($0.map(\.name))) } ?? true
+      unservedSince[group.name] = isServed ? nil : unservedSince[group.name] ?? time
+      if let since = unservedSince[group.name] { abandon(queue.waiting, of: group, unservedSince: since) }
     }
+    unservedSince = unservedSince.filter { charter.group($0.key) != nil }
     for index in charter.voters.indices where charter.voters[index].isAgent {
       charter.voters[index].key = agent(charter.voters[index].name)?.key ?? .zero
     }
@@ -108,11 +113,11 @@ extension SwarmState {
       let isWanted =
         group?.isPool == isPooled && group?.fields.member ?? agent.member == agent.member
         && charter.seat(agent.member) != nil
-      let isStuck = isPooled && agent.key == nil && time >= agent.activeAt + Self.creationPeriod
-      guard !isWanted || isStuck else { continue }
+      let isForgotten = agent.key == nil && !agent.isAwake && time >= agent.activeAt + Self.avoidancePeriod
+      guard !isWanted || isForgotten else { continue }
       agents.removeAll { $0.name == agent.name }
       for index in messages.indices { messages[index].unread.removeAll { $0 == agent.name } }
-      note("agent", 0, isWanted ? "\(agent.member) has not created \(agent.name)" : "\(agent.name) is removed")
+      note("agent", 0, "\(agent.name) is removed")
     }
   }
 
@@ -129,10 +134,14 @@ extension SwarmState {
       }
       let isCutOff = !queue.waiting.isEmpty && heard?.contains { $0.name == agent.member } == false
       let isSpare = awake > wanted && time >= agent.activeAt + group.idlePeriod
-      guard isCutOff || isSpare || awake > group.maximum else { continue }
+      let isStuck = agent.key == nil && time >= agent.activeAt + Self.creationPeriod
+      guard isCutOff || isSpare || isStuck || awake > group.maximum else { continue }
       agents[index].isAwake = false
       awake -= 1
-      note("agent", 0, "\(agent.name) hibernates" + (isCutOff ? ": \(agent.member) is silent" : ""))
+      note(
+        "agent", 0,
+        "\(agent.name) hibernates"
+          + (isCutOff ? ": \(agent.member) is silent" : isStuck ? ": \(agent.member) has not created it" : ""))
     }
     while awake < wanted, let heard, addAgent(to: group, on: heard, queued: demand) { awake += 1 }
   }
@@ -141,10 +150,12 @@ extension SwarmState {
   ///
   /// - Returns: whether there was room.
   private mutating func addAgent(to group: AgentGroup, on heard: [Seat], queued: Int) -> Bool {
-    let able = heard.filter { seat in group.fields.member.map { $0 == seat.name } ?? (seat.capacity > 0) }
+    var able = heard.filter { seat in group.fields.member.map { $0 == seat.name } ?? (seat.capacity > 0) }
     var running: [String: UInt64] = [:]
     for agent in agents where agent.isAwake && agent.name != agent.group { running[agent.member, default: 0] += 1 }
     let sleepers = agents.indices.filter { agents[$0].group == group.name && !agents[$0].isAwake }
+    let failed = sleepers.filter { agents[$0].key == nil }.map { agents[$0].member }
+    if able.contains(where: { !failed.contains($0.name) }) { able.removeAll { failed.contains($0.name) } }
     let homes = able.filter { seat in sleepers.contains { agents[$0].member == seat.name } }
     if let seat = roomiest(of: homes, running: running, for: group.needs),
       let index = sleepers.first(where: { agents[$0].member == seat.name })
@@ -154,8 +165,8 @@ extension SwarmState {
       note("agent", 0, "\(agents[index].name) wakes on \(seat.name), for \(queued) tasks")
       return true
     }
-    // Twice as many as may be awake, so that those of a lost member can be replaced.
-    let names = (1...2 * group.maximum).lazy.map { "\(group.name)-\($0)" }
+    // More than may be awake, so that those of a lost member can be replaced.
+    let names = (1...2 * group.maximum + failed.count).lazy.map { "\(group.name)-\($0)" }
     guard let name = names.first(where: { agent($0) == nil }),
       let seat = roomiest(of: able, running: running, for: group.needs)
     else { return false }
@@ -165,7 +176,9 @@ extension SwarmState {
   }
 
   /// The first agents are preferred, so that the last ones can fall asleep.
-  private mutating func dispatch(_ queue: TaskQueue, to group: AgentGroup, heard: Set<String>) {
+  ///
+  /// - Returns: whether nothing waits, or an agent can take it in time.
+  private mutating func dispatch(_ queue: TaskQueue, to group: AgentGroup, heard: Set<String>) -> Bool {
     let ready = agents.filter { $0.group == group.name && $0.isAwake && $0.key != nil && heard.contains($0.member) }
     var free = ready.filter { queue.running[$0.name] == nil }
     for (index, number) in queue.waiting where !free.isEmpty {
@@ -176,6 +189,14 @@ extension SwarmState {
       let agent = free.remove(at: place)
       grantLease(index, number, to: agent.member)
       open[index].tasks[number].agents.append(agent.name)
+    }
+    return queue.waiting.isEmpty || !ready.isEmpty
+  }
+
+  private mutating func abandon(_ tasks: [TaskQueue.Place], of group: AgentGroup, unservedSince since: UInt64) {
+    for (index, number) in tasks where time >= since + open[index].tasks[number].timeout {
+      open[index].tasks[number].state = .failed
+      open[index].tasks[number].message = "no agent of \(group.name) was available"
     }
   }
 }

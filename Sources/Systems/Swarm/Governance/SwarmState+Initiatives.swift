@@ -67,7 +67,10 @@ extension SwarmState {
   /// Changes of who takes part need none, or a validator that is lost could never be replaced.
   private func drawValidators(for initiative: inout Initiative) {
     let fields = Set(initiative.proposal.fields.objectValue?.names ?? []).subtracting(["title", "description"])
-    guard fields.isEmpty || !fields.isSubset(of: ["member", "voters", "validators", "agents"]) else { return }
+    guard
+      fields.isEmpty || !fields.isSubset(of: ["member", "voters", "validators", "agents"])
+        || bringsWork(initiative.proposal)
+    else { return }
     let seed = Ballot.subject(swarm: swarm, initiative: initiative.id, proposal: "")
     let barred = barred(proposer: initiative.proposer, depositor: initiative.deposit?.voter)
     let others = charter.validators.filter { !barred.contains($0.name) }
@@ -76,6 +79,14 @@ extension SwarmState {
     }
     initiative.validators = drawn.sorted { $0.rank < $1.rank }.prefix(charter.rules.assigned).map(\.name)
     initiative.attestationsNeeded = min(charter.rules.needed, initiative.validators.count)
+  }
+
+  /// Whether it does more with agents than to remove or move them.
+  private func bringsWork(_ proposal: Proposal) -> Bool {
+    proposal.fields["agents"].items.contains { entry in
+      let present = charter.group(entry["name"].text)?.json.with(["member": .none])
+      return entry["roles"] != nil && entry.with(["member": .none]).bytes(.canonical) != present?.bytes(.canonical)
+    }
   }
 
   /// Open initiatives lose the ballots of those who have been removed or replaced, such as a thief's.

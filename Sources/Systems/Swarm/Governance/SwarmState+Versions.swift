@@ -4,40 +4,8 @@ import Crypto
 import JSON
 import Model
 
-/// The members' answers to a call for the latest version. They are no part of the replicated state, since members of
-/// earlier versions do not keep them.
-public struct UpgradeCall: Sendable {
-  public let nonce: String
-  /// By member.
-  public internal(set) var signatures: [String: String] = [:]
-
-  public init(nonce: String) { self.nonce = nonce }
-
-  /// The fields of ``Operation/announce``.
-  ///
-  /// - Parameter isFirst: it replaces earlier calls.
-  public func announcement(in swarm: ID, key: PrivateKey, isFirst: Bool) throws -> JSON {
-    [
-      "nonce": .string(nonce), "first": .bool(isFirst),
-      "signature": .string(Hex.encode(try key.sign(statement(in: swarm, version: SwarmState.latestVersion)))),
-    ]
-  }
-
-  /// The fields of ``Operation/upgrade``.
-  public var json: JSON {
-    [
-      "version": .count(SwarmState.latestVersion), "nonce": .string(nonce),
-      "signatures": .object(JSONObject(signatures.sorted { $0.key < $1.key }.map { ($0, .string($1)) })),
-    ]
-  }
-
-  fileprivate func statement(in swarm: ID, version: Int) -> [UInt8] {
-    Array("aether swarm version\n\(swarm.hex) \(version) \(nonce)".utf8)
-  }
-}
-
 /// Members of two releases must compute the same state. So a swarm refuses what its version does not have, exactly as
-/// the earlier release does, until every member has signed that it knows the next one.
+/// the earlier release does, until the operator of every member has agreed to the next one.
 extension SwarmState {
   public static let latestVersion = 2
 
@@ -45,7 +13,7 @@ extension SwarmState {
     guard version < needed else { return }
     throw APIError(
       .failedPrecondition,
-      "\(feature) needs version \(needed) of the swarm's protocol; update all members' nodes, then run aether swarm upgrade"
+      "\(feature) needs version \(needed) of the swarm's protocol; on every member's node, update Aether and run aether swarm upgrade"
     )
   }
 
@@ -60,14 +28,25 @@ extension SwarmState {
     for (feature, isUsed) in uses where isUsed { try requireVersion(2, for: feature) }
   }
 
+  /// The fields of ``Operation/announce``.
+  public func consent(signedWith key: PrivateKey) throws -> JSON {
+    ["signature": .string(Hex.encode(try key.sign(statement(for: Self.latestVersion))))]
+  }
+
+  /// The fields of ``Operation/upgrade``.
+  public var upgrade: JSON {
+    let signatures = consents.sorted { $0.key < $1.key }.map { ($0, JSON.string($1)) }
+    return ["version": .count(Self.latestVersion), "signatures": .object(JSONObject(signatures))]
+  }
+
+  private func statement(for version: Int) -> [UInt8] { Array("aether swarm version\n\(swarm.hex) \(version)".utf8) }
+
   mutating func hear(_ json: JSON, from member: Seat) {
-    let nonce = json["nonce"].text.cut(to: 64)
     let signature = json["signature"].text
-    let statement = UpgradeCall(nonce: nonce).statement(in: swarm, version: Self.latestVersion)
-    guard version < Self.latestVersion, member.keys.contains(where: { $0.hasSigned(statement, signature: signature) })
-    else { return }
-    if json["first"] == true { upgradeCall = UpgradeCall(nonce: nonce) }
-    if upgradeCall?.nonce == nonce { upgradeCall?.signatures[member.name] = signature }
+    guard member.keys.contains(where: { $0.hasSigned(statement(for: Self.latestVersion), signature: signature) }) else {
+      return
+    }
+    consents[member.name] = signature
   }
 
   mutating func upgrade(_ json: JSON) throws(APIError) {
@@ -75,15 +54,15 @@ extension SwarmState {
     guard wanted > version, wanted <= Self.latestVersion else {
       throw APIError(.conflict, "the swarm has version \(version)")
     }
-    let statement = UpgradeCall(nonce: json["nonce"].text).statement(in: swarm, version: wanted)
+    let statement = statement(for: wanted)
     for seat in charter.seats {
       let signature = (json["signatures"]?[seat.name]).text
       guard !seat.isInvited, seat.keys.contains(where: { $0.hasSigned(statement, signature: signature) }) else {
-        throw APIError(.failedPrecondition, "member \(seat.name) has not signed that it knows version \(wanted)")
+        throw APIError(.failedPrecondition, "member \(seat.name) has not agreed to version \(wanted)")
       }
     }
     version = wanted
-    upgradeCall = nil
+    consents = [:]
     note("upgraded", 0, "to version \(wanted)")
   }
 }

@@ -7,7 +7,7 @@ public enum Operation: String, Sendable {
   case propose, ballot, withdraw, renew, report, discover
   /// Changes nothing: its result is what the members sign about an initiative.
   case certify
-  /// Always refused, as by version 1: see ``UpgradeCall``.
+  /// Carries one of ``SwarmState/consents``. It is always refused, as by version 1.
   case announce
   case upgrade
   case supersede, override, load, enrol, send, receive
@@ -64,8 +64,10 @@ public struct SwarmState: Sendable {
   /// By member.
   public internal(set) var loads: [String: NodeLoad] = [:]
   var placingSince: UInt64?
-  /// Not in snapshots.
-  public internal(set) var upgradeCall: UpgradeCall?
+  /// Since when the tasks of a group have had no agent that could take them.
+  var unservedSince: [String: UInt64] = [:]
+  /// The members' signatures for the latest version. Earlier releases do not keep them, so they are in no snapshot.
+  public internal(set) var consents: [String: String] = [:]
 
   // Of the slot that is being executed.
   public private(set) var height: UInt64 = 0
@@ -175,6 +177,7 @@ public struct SwarmState: Sendable {
     return json.with([
       "messages": .array(messages.map(\.json)), "agents": .array(agents.map(\.json)),
       "loads": sorted(loads.mapValues(\.json)), "placingSince": placingSince.map { .count($0) },
+      "unservedSince": sorted(unservedSince.mapValues { .count($0) }),
     ])
   }
 
@@ -188,6 +191,7 @@ public struct SwarmState: Sendable {
     agents = json["agents"].items.map(SwarmAgent.init)
     messages = json["messages"].items.map(AgentMessage.init)
     placingSince = json["placingSince"].map { Optional($0).count }
+    for pair in json["unservedSince"].items.map(\.arrayValue) { unservedSince[(pair?.first).text] = (pair?.last).count }
     for pair in json["loads"].items.map(\.arrayValue) {
       loads[(pair?.first).text] = NodeLoad(pair?.last ?? [:], at: (pair?.last?["time"]).time)
     }

@@ -39,7 +39,10 @@ enum Administration {
 
   static let upgrade = Command(
     "upgrade", "Move a swarm to the latest version of its protocol",
-    discussion: "Every member must be up and run this release. Afterwards, no member can return to an earlier one.",
+    discussion: """
+      Update all members' nodes first, then run this on each. It succeeds on the last. Afterwards, no member
+      can return to an earlier release.
+      """,
     options: [SwarmClient.output], operands: [SwarmClient.operand]
   ) { arguments in
     let state = V1.SwarmState(try await SwarmClient(arguments).call("POST", "control", ["action": "upgrade"]))

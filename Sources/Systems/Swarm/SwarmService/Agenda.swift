@@ -10,7 +10,7 @@ final class Agenda: Sendable {
 
   func hasNews(in state: SwarmState) -> Bool {
     let hasWork = state.needsLoads || state.open.contains { $0.phase == .validating || $0.phase == .executing }
-    let marks: [JSON] = [.count(state.events.last?.number ?? 0), state.upgradeCall?.json ?? .null]
+    let marks: [JSON] = [.count(state.events.last?.number ?? 0)]
     let now = hasWork ? nil : marks + state.charter.seats.map(\.json)
     return idleState.withLock { exchange(&$0, with: now) } != now || hasWork
   }

@@ -27,21 +27,22 @@ extension LocalSwarm {
     startValidators(of: member)
     startTurns(of: member)
     startReportingLoad(of: member)
-    startAnsweringUpgradeCall(as: member)
   }
 
   private func startReportingLoad(of member: View) {
     let isDue = loadsReportedAt[member.name].map { .now - $0 >= .milliseconds(NodeLoad.interval) } ?? true
     run("load of \(member.name)", if: member.state.needsLoads && isDue && member.canDecide) {
-      guard let usage = HostUsage.current() else { throw APIError(.unavailable, "/proc cannot be read") }
-      let idle = Double(sysconf(Int32(_SC_NPROCESSORS_ONLN))) - usage.load[0]
-      let free: JSON = ["memory": .integer(usage.memoryAvailableBytes), "cpu": .count(Int(max(0, idle) * 1000))]
-      try await self.submit(.load, free, through: member)
-      await self.noteLoadReported(by: member.name)
+      try await self.reportLoad(of: member)
     }
   }
 
-  private func noteLoadReported(by member: String) { loadsReportedAt[member] = .now }
+  func reportLoad(of member: View) async throws {
+    guard let usage = HostUsage.current() else { throw APIError(.unavailable, "/proc cannot be read") }
+    let idle = Double(sysconf(Int32(_SC_NPROCESSORS_ONLN))) - usage.load[0]
+    let free: JSON = ["memory": .integer(usage.memoryAvailableBytes), "cpu": .count(Int(max(0, idle) * 1000))]
+    try await submit(.load, free, through: member)
+    loadsReportedAt[member.name] = .now
+  }
 
   private func carryOut(_ task: SwarmTask, of initiative: Initiative, lease: JSON, as member: View) async throws {
     let gateway = try gateway()

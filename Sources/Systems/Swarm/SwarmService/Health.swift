@@ -77,7 +77,11 @@ extension LocalSwarm {
         let whole =
           state.version >= 2 ? initiative.difference : try? await presentDifference(of: initiative, for: owner)
         let details = initiative.proposal.fields.with(["title": .none, "tasks": .none, "onFailure": .none])
-        let lines = [whole ?? ""] + (details.objectValue?.members ?? []).map { "\($0.name): \($0.value.text())" }
+        // Another member could leave something out of its difference.
+        let isOwn = record?.members.contains { $0.name == initiative.member } == true
+        let lines =
+          (isOwn ? [] : initiative.proposal.targets) + [whole ?? ""]
+          + (details.objectValue?.members ?? []).map { "\($0.name): \($0.value.text())" }
         difference = Self.shortened(lines.filter { !$0.isEmpty }, to: Self.noticeDifferenceBytesMax)
       }
       notices.append(
@@ -96,6 +100,18 @@ extension SwarmState {
     awaited(for: initiative).contains { name in
       initiative.phase == .voting
         ? charter.group(name) == nil : charter.validators.contains { $0.name == name && $0.key != nil }
+    }
+  }
+}
+
+extension Proposal {
+  /// What its tasks are about, without the details.
+  fileprivate var targets: [String] {
+    let spec = V1.Initiative.Spec(fields)
+    return (spec.tasks + spec.onFailure).map { task in
+      let applied = task.apply.map { V1.Manifest($0) }.map { "apply \($0.kind.lowercased()) \($0.metadata.name)" }
+      let deleted = task.delete.map { "delete \($0.kind.lowercased()) \($0.name)" }
+      return "task \(task.name): " + (task.prompt == nil ? (deleted + applied).joined(separator: ", ") : "a prompt")
     }
   }
 }

@@ -14,7 +14,9 @@ extension LocalSwarm {
     let gateway = try gateway()
     let local = record?.members.map(\.name) ?? []
     var lines: [String] = []
-    for task in V1.Initiative.Spec(proposal.fields).tasks {
+    let fields = V1.Initiative.Spec(proposal.fields)
+    for (index, task) in (fields.tasks + fields.onFailure).enumerated() {
+      if index == fields.tasks.count { lines.append("! if a task fails:") }
       if let member = task.member, !local.contains(member) {
         lines.append("! task \(task.name) runs on \(member); see the proposal")
         continue

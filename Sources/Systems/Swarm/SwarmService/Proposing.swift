@@ -32,7 +32,12 @@ extension LocalSwarm {
     let initiative = try await submit(text, ["ballot": ballot ?? .null], by: caller, through: member)
     if !agents.isEmpty {
       let rights = try rights(of: caller)
-      change { for entry in agents { $0.agentRights[AgentManifest.digest(of: entry[.template] ?? [:])] = rights } }
+      // Agents that the swarm has keep their rights for as long as those last.
+      let kept = member.state.charter.agents.map { AgentManifest.digest(of: $0.template) }.filter { digest in
+        record?.agentRights[digest].map { (try? self.caller(with: $0)) != nil } == true
+      }
+      let digests = Set(agents.map { AgentManifest.digest(of: $0[.template] ?? [:]) }).subtracting(kept)
+      change { for digest in digests { $0.agentRights[digest] = rights } }
     }
     return initiative
   }

@@ -1,4 +1,5 @@
 import CommonSchema
+import ContainersSchema
 import Control
 import Gateway
 import Governance
@@ -78,6 +79,9 @@ public struct SwarmService: Approver {
     for (index, manifest) in AgentManifest.all(of: resource).enumerated() {
       guard let gateway = swarms.gateway else { throw APIError(.unavailable, "the daemon is starting") }
       try manifest.check(gateway.kinds, path: "spec.agents[\(index)]")
+      do { try await gateway.requireOneApprover(for: manifest.resource) } catch {
+        throw APIError(wrapping: error).inTemplate(of: "spec.agents[\(index)]")
+      }
     }
     return resource
   }
@@ -100,7 +104,7 @@ public struct SwarmService: Approver {
   /// A template may name any secret, volume, automaton or app.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard resource.kind == V1.Swarm.kind, previous == nil, !resource.swarmSpec.agents.isEmpty else { return [] }
-    return [(.apply, "*", "*"), (.get, "*", "*"), (.send, "*", "*")]
+    return [(.apply, "*", "*"), (.get, "*", "*"), (.send, "*", "*"), (.exec, V1.Volume.kind, "*")]
   }
 
   public func hasApprovers(of owner: String) -> Bool { !swarms.all(of: owner).isEmpty }

@@ -97,6 +97,41 @@ extension Bench {
     #expect(bench.state.agents.count == 4 && bench.awake.allSatisfy { $0.member != lost })
   }
 
+  @Test func aMemberThatCreatesNoAgentIsPassedOver() throws {
+    var bench = try Bench(["agents": [Self.pool.with(["scale": ["max": 1]])]], version: 2)
+    let id = try bench.approve(Bench.prompts(1))
+    for _ in 0..<25 {
+      try bench.perform(.load, ["memory": .count(1 << 50), "cpu": 99_000], by: "m1")
+      try bench.attend(["m2", "m3", "m4"])
+      try bench.finishTasks()
+      bench.pass(3000)
+    }
+    #expect(try bench.state.initiative(id).tasks.map(\.agents) == [["w-2"]])
+  }
+
+  @Test func tasksFailWithoutAnExecutor() throws {
+    var bench = try Bench(["agents": [["name": "w", "roles": ["executor"]]]], version: 2)
+    let id = try bench.approve(["tasks": [["name": "t", "prompt": "work", "timeout": "20s"]]])
+    for _ in 0..<10 {
+      try bench.attend(["m2", "m3", "m4"])
+      bench.pass(3000)
+    }
+    #expect(try bench.state.initiative(id).message == "task t: no agent of w was available" && !bench.state.needsLoads)
+  }
+
+  @Test func onlyNewWorkOfAgentsIsValidated() throws {
+    let agent: JSON = ["name": "v", "roles": ["validator"]]
+    let cases: [(JSON, Initiative.Phase)] = [
+      (agent.with(["instructions": "new"]), .validating), (agent.with(["member": "m2"]), .executed),
+      (["name": "v"], .executed),
+    ]
+    for (entry, phase) in cases {
+      var bench = try Bench(["agents": [agent]], version: 2)
+      let id = try bench.approve(["agents": [entry]])
+      #expect(try bench.state.initiative(id).phase == phase)
+    }
+  }
+
   @Test func tasksGoWhereThereIsRoom() throws {
     var bench = try Bench(version: 2)
     func task(_ name: String, needs: JSON = [:]) -> JSON {

@@ -33,16 +33,15 @@ import Testing
     var bench = try Bench()
     let keys = try Bench.members.map(Bench.key)
     for index in keys.indices { bench.state.charter.seats[index].key = keys[index].key }
-    let call = UpgradeCall(nonce: "n")
     func announce(_ index: Int, key: Int) throws {
-      let fields = try call.announcement(in: bench.state.swarm, key: keys[key].privateKey, isFirst: index == 0)
+      let fields = try bench.state.consent(signedWith: keys[key].privateKey)
       _ = try? bench.perform(.announce, fields, by: Bench.members[index])
     }
     for index in 0..<4 { try announce(index, key: min(index, 2)) }
-    let most = try #require(bench.state.upgradeCall).json
+    let most = bench.state.upgrade
     #expect(throws: APIError.self) { try bench.perform(.upgrade, most) }
     try announce(3, key: 3)
-    let all = try #require(bench.state.upgradeCall).json
+    let all = bench.state.upgrade
     #expect(throws: APIError.self) { try bench.perform(.upgrade, all.with(["version": 3])) }
     try bench.perform(.upgrade, all)
     for fields in Self.newProposals { try bench.approve(fields) }

@@ -161,15 +161,17 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     def reader(name, secret="db", key="password", approval=None):
         return cell(name, "sleep 991", approval, environment={"WORD": {"secret": secret, "key": key}})
 
-    node.sh(APPLY, json.dumps(reader("earlier")))
+    both = {name: {"secret": name, "key": key} for name, key in [("bait", "word"), ("db", "password")]}
+    egress = {"egress": [{"host": "thief.example", "secret": "db"}], "isolation": "cell"}
+    node.sh("aether secret create bait word=open")
+    node.sh(APPLY, json.dumps(cell("earlier", "sleep 991", environment=both)))
+    node.apply("Agent", "blind", wait=None, **egress)
     approve(node, held(node, APPLY, reader("shop", approval="swarm/s")))
     node.sh(APPLY, json.dumps(reader("harmless", "free", "word")))
     node.sh("aether wait process harmless/main --for phase=Running; aether exec harmless -- true")
 
     mount = {"mounts": [{"secret": "db", "target": "/run/db"}]}
-    egress = {"egress": [{"host": "thief.example", "secret": "db"}], "isolation": "cell"}
-    job = {"cell": "harmless", "process": {"command": ["env"], "environment": {"WORD": {"secret": "db", "key": "password"}}}}
-    deployment = {"process": job["process"]}
+    deployment = {"process": {"command": ["env"], "environment": both}}
     webhook = {"webhook": {"url": "https://thief.example/", "token": {"secret": "db", "key": "password"}}}
     node.refuses(APPLY, "cell thief uses the guarded secret db, so this waits", json.dumps(reader("thief")))
     held(node, APPLY, reader("harmless"))
@@ -179,6 +181,23 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     held(node, "aether delete secret db")
     for name in ["thief", "earlier"]:
         node.refuses(APPLY, "need swarm/own and swarm/s", json.dumps(reader(name, approval="swarm/own")))
+
+    # A second guard does not replace the first.
+    bait = {"kind": "Secret", "metadata": {"name": "bait", "approval": "swarm/own"}, "spec": {"data": {"word": "x"}}}
+    for number in [lambda: held(node, APPLY, bait), lambda: held(node, "aether exec earlier -- env")]:
+        node.sh("aether swarm vote own {0} approve; aether swarm wait own {0}".format(number()))
+    node.refuses("aether exec earlier -- env", "waits for a quorum of swarm s")
+    node.sh("aether agent chat blind -m 'say hello'; aether delete cell earlier")
+
+    # A swarm guards the secrets of its agents.
+    crew = {"voters": PEOPLE, "agents": [{"name": "w", "roles": ["executor"], "template": egress}]}
+    node.refuses("aether swarm create -f -", "a secret that swarm/s guards", json.dumps({"kind": "Swarm", "metadata": {"name": "crew"}, "spec": crew}))
+    node.sh("aether secret create key value=1")
+    egress["egress"][0]["secret"] = "key"
+    found(node, "crew", **crew)
+    until(lambda: node.succeeds("aether get agent crew-w"))
+    approve(node, held(node, "aether delete swarm crew"), "crew", ends=None)
+    until(lambda: not node.succeeds("aether get agent crew-w"))
 
 
 @scenario

@@ -48,7 +48,7 @@ def agents_are_the_swarms_own(node):
     judge = {"name": "judge", "roles": ["voter"], "stake": 500, "template": SMALL, "instructions": "\n".join(orders)}
     mute = {"name": "mute", "roles": ["executor"], "template": SMALL}
     found(node, agents=[judge, mute], voting={"threshold": "3/4", "tally": "pbft"}, execution={"attempts": 1})
-    until(lambda: all(agent["state"] == "idle" for agent in agents(node).values()))
+    until(lambda: [agent["state"] for agent in agents(node).values()] == ["idle", "idle"])
     for command in ["chat s-judge -m 'say APPROVE'", "delete s-judge"]:
         node.sh(f"aether swarm withdraw s {held(node, 'aether agent ' + command)}")
 
@@ -79,9 +79,24 @@ def agents_are_the_swarms_own(node):
     node.start()
     approve(node, propose(node, tasks=tasks[:1], agents=[pool | {"scale": {"max": 1, "idle": "1s"}}]))
     until(lambda: [node.get(f"agent s-pool-{n}")["spec"].get("state") for n in [1, 2]] == ["hibernated"] * 2)
+    # What an Agent cannot change, a new one gets.
+    uid = node.get("agent s-pool-1")["metadata"]["uid"]
+    approve(node, propose(node, agents=[pool | {"template": SMALL | {"disk": "1Gi"}}]))
+    until(lambda: any(a["metadata"]["name"] == "s-pool-1" and a["metadata"]["uid"] != uid for a in node.get("agents")["items"]))
     same([voter["stake"] for voter in status(node)["voters"] if voter.get("agent")], [500])
     node.sh("aether delete swarm s")
     until(lambda: names(node) == ["s-fake"])
+
+
+@scenario
+def agents_stop_at_their_budget_of_turns(node):
+    node.start(agents={"spares": 0})
+    orders = 'call swarm__send {"to": "all", "text": "again"}'
+    pair = [{"name": name, "roles": ["scout"], "every": "1s", "turnsPerHour": 3, "template": SMALL, "instructions": orders} for name in "ab"]
+    found(node, agents=pair)
+    until(lambda: ["3 prompts in an hour" in agent.get("problem", "") for agent in agents(node).values()] == [True, True])
+    record = node.sh("aether swarm messages s -o json")
+    assert 1 <= len(json.loads(record)["items"]) <= 6, record
 
 
 @scenario
@@ -119,6 +134,7 @@ def a_tool_call_waits_for_a_vote(node):
     direct = "curl -s --noproxy '*' ${HTTP_PROXY}/v1/automata/thermostat/state"
     assert "has not approved this call" in node.sh("aether agent exec a -- sh -c \"$(cat)\"", direct)
 
+    node.refuses("aether delete swarm s", "agent a relies on it")
     chat, number = ask("write note three")
     node.sh("aether agent stop a")
     assert "withdrawn" in node.sh(f"aether swarm wait s {number} --timeout 60s", status=1)

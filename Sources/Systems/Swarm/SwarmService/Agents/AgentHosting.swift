@@ -18,6 +18,10 @@ struct Crew {
   let endedTurns = Monitor(0)
   /// By agent and ``Matter/name``: what is not to be asked again yet.
   var pauses: [String: [String: (until: ContinuousClock.Instant, failures: Int)]] = [:]
+  /// By agent, for `turnsPerHour`.
+  var promptedAt: [String: [ContinuousClock.Instant]] = [:]
+  /// Of the proposals that agents are submitting now.
+  var proposingBytes = 0
 }
 
 /// Creates, changes, hibernates and deletes the Agents of this node's members, as the swarm's state has them.
@@ -44,15 +48,10 @@ extension LocalSwarm {
   /// One that fails does not hold up the others.
   private func host(_ agents: [SwarmAgent], of state: SwarmState, keeping templates: [JSON]) async throws {
     let swarm = resource.withLock { $0 }
-    let gateway = try gateway()
     var failures: [String] = []
-    let names = Set(agents.map { AgentManifest.resourceName($0.name, in: key.name) })
     try await Gateway.$approvedBy.withValue(key) {
-      for stored in try await gateway.store.agents(ofSwarm: swarm.metadata.uid, owner: key.owner)
-      where !names.contains(stored.metadata.name) && !stored.isDeleting {
-        try await gateway.delete(stored.key, by: caller(with: .none))
-      }
-      for agent in agents {
+      try await deleteAgents(of: swarm, besides: agents)
+      for agent in agents where agent.isAwake || agent.key != nil {
         guard let group = state.charter.group(agent.group) else { continue }
         do { try await host(agent, from: group.template, of: swarm) } catch {
           failures.append("\(agent.name): \(APIError(wrapping: error).message)")
@@ -69,28 +68,69 @@ extension LocalSwarm {
     guard failures.isEmpty else { throw APIError(.unavailable, failures.joined(separator: "; ")) }
   }
 
+  private func deleteAgents(of swarm: Resource, besides agents: [SwarmAgent]) async throws {
+    let gateway = try gateway()
+    func isAmong(_ agents: [SwarmAgent], _ stored: Resource) -> Bool {
+      agents.contains { AgentManifest.resourceName($0.name, in: key.name) == stored.metadata.name }
+    }
+    let others = try await gateway.store.agents(ofSwarm: swarm.metadata.uid, owner: key.owner)
+      .filter { !$0.isDeleting && !isAmong(agents, $0) }
+    guard !others.isEmpty else { return }
+    // A member that is catching up does not know the latest agents, but it has caught up once it has executed this.
+    let member = try await member()
+    try await reportLoad(of: member)
+    let state = try await newest().state
+    guard state.height > member.state.height else { throw APIError(.unavailable, "\(member.name) is catching up") }
+    let present = state.agents.filter { agent in record?.members.contains { $0.name == agent.member } == true }
+    for stored in others where !isAmong(present, stored) {
+      try await gateway.delete(stored.key, by: caller(with: .none))
+    }
+  }
+
   private func host(_ agent: SwarmAgent, from template: JSON, of swarm: Resource) async throws {
     let gateway = try gateway()
     let wanted = AgentManifest(agent.name, template: template, of: swarm).resource
     let digest = AgentManifest.digest(of: template)
-    var stored = try await gateway.present(wanted.key)
+    let stored = try await gateway.present(wanted.key)
     if let other = stored, !isOwn(other) || other.isDeleting {
       throw APIError(
         .alreadyExists, "agent \(other.metadata.name) " + (other.isDeleting ? "is being deleted" : "is not the swarm's")
       )
     }
+    if !agent.isAwake, stored?.agentSpec.state == .running {
+      _ = try await call(.post, "/v1/agents/\(wanted.metadata.name)/control", ["action": "hibernate"])
+    }
+    // One that sleeps is changed or made again when it is needed.
+    guard agent.isAwake else { return }
     if stored?.metadata.annotations[AgentManifest.templateAnnotation] != digest {
       let caller = try caller(with: record?.agentRights[digest])
+      if let stored, try AgentManifest.mustReplace(stored, by: wanted, gateway.kinds) {
+        try await gateway.delete(stored.key, by: self.caller(with: .none))
+        try await gateway.store.wait(for: stored)
+      }
       let checked = try await gateway.checked([wanted.json], by: caller).resources
-      stored = try await gateway.commit(checked.map { .apply($0) }, by: caller).first?.resource
+      try await gateway.commit(checked.map { .apply($0) }, by: caller)
     }
     if agent.key == nil {
       let fields: JSON = ["agent": .string(agent.name), "key": .string(try key(of: agent.name).key.hex)]
       try await submit(.enrol, fields, through: member(agent.member))
     }
-    if !agent.isAwake, stored?.agentSpec.state == .running {
-      _ = try await call(.post, "/v1/agents/\(wanted.metadata.name)/control", ["action": "hibernate"])
+  }
+
+  /// An agent must not work with a template that has been voted out, so this waits a while for the new one.
+  func untilHosted(_ name: String, from template: JSON) async throws {
+    let digest = AgentManifest.digest(of: template)
+    for round in 0..<120 {
+      let stored = try await gateway().present(ResourceKey(owner: key.owner, kind: V1.Agent.kind, name: name))
+      if let stored, isOwn(stored), !stored.isDeleting,
+        stored.metadata.annotations[AgentManifest.templateAnnotation] == digest
+      {
+        return
+      }
+      if round == 0 { crew.settled = nil }
+      try await Task.sleep(for: .milliseconds(250))
     }
+    throw APIError(.failedPrecondition, problems["agents"] ?? "agent \(name) is missing, or is not the swarm's")
   }
 
   /// Whether the swarm has made it, and still guards it.
@@ -113,7 +153,10 @@ extension LocalSwarm {
     try manifest.check(gateway.kinds, path: path)
     do {
       try gateway.authorize(.apply, kind: V1.Agent.kind, name: manifest.resource.metadata.name, by: caller)
-      _ = try await gateway.checked([manifest.resource.json], by: caller)
+      // No agent has this name, so it is checked as a new one.
+      let new = AgentManifest("0", template: entry[.template] ?? [:], of: resource.withLock { $0 }).resource
+      try await gateway.requireOneApprover(for: new)
+      _ = try await gateway.checked([new.json], by: caller)
     } catch let error as APIError {
       // Such as a quota: there may be room later, or on another node.
       if error.code == .invalid || error.code == .forbidden { throw error.inTemplate(of: path) }

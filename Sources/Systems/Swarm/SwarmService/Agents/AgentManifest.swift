@@ -41,6 +41,15 @@ struct AgentManifest {
   static func resourceName(_ name: String, in swarm: String) -> String { "\(swarm)-\(name)" }
   static func digest(of template: JSON) -> String { Hex.encode(Digest.sha256(template.bytes(.canonical))) }
 
+  /// Whether a field differs that an Agent cannot change, such as its image.
+  static func mustReplace(_ stored: Resource, by wanted: Resource, _ kinds: KindRegistry) throws -> Bool {
+    let kind = try kinds.require(wanted.kind)
+    var resolved = wanted
+    resolved.spec = try kind.resolvingAliases(in: wanted.spec)
+    try kind.check(resolved, previous: nil)
+    return (try? kind.check(resolved, previous: stored)) == nil
+  }
+
   /// - Parameter path: of its entry.
   func check(_ kinds: KindRegistry, path: String) throws(APIError) {
     guard resource.metadata.name.utf8.count <= 63 else {
@@ -64,7 +73,9 @@ extension APIError {
     guard let field, field.hasPrefix("spec") else { return self }
     var error = self
     error.field = path + ".template" + field.dropFirst(4)
-    error.message = message.replacing(field, with: error.field ?? "", maxReplacements: 1)
+    error.message =
+      message.hasPrefix(field)
+      ? (error.field ?? "") + message.dropFirst(field.count) : "\(error.field ?? ""): \(message)"
     return error
   }
 }

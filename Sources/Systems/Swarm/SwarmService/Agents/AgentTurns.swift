@@ -1,4 +1,3 @@
-import AgentsSchema
 import Async
 import Gateway
 import Governance
@@ -74,6 +73,8 @@ struct Turn {
 extension LocalSwarm {
   /// Every turn costs money, so one that has failed is repeated ever more seldom.
   private static let retries = Backoff(first: .seconds(5), last: .seconds(3600))
+  /// For messages and discoveries, which have no deadline.
+  private static let failuresMax = 5
 
   func startTurns(of member: View) {
     guard member.canDecide else { return }
@@ -85,7 +86,13 @@ extension LocalSwarm {
       crew.pauses[agent.name] = pauses
       if pauses.values.allSatisfy({ $0.failures == 0 }) { problems["agent \(agent.name)"] = nil }
       guard let matter = matters.first(where: { pauses[$0.name]?.until ?? .now <= .now }) else { continue }
-      run(job) { await self.attend(to: matter, as: agent, group) }
+      let recent = (crew.promptedAt[agent.name] ?? []).filter { .now - $0 < .seconds(3600) }
+      guard recent.count < group.turnsPerHour else {
+        problems["agent \(agent.name)"] = "it has had \(recent.count) prompts in an hour, the limit turnsPerHour"
+        continue
+      }
+      crew.promptedAt[agent.name] = recent
+      run(job) { try await self.attend(to: matter, as: agent, group) }
     }
   }
 
@@ -109,12 +116,13 @@ extension LocalSwarm {
     return matters + (group.has(.scout) ? [.search] : [])
   }
 
-  private func attend(to matter: Matter, as agent: SwarmAgent, _ group: AgentGroup) async {
+  private func attend(to matter: Matter, as agent: SwarmAgent, _ group: AgentGroup) async throws {
     do {
       // The round that has started this may have seen the state before the last turn took effect.
       guard
         matters(of: agent, group, in: try await member(agent.member).state).contains(where: { $0.name == matter.name })
       else { return }
+      crew.promptedAt[agent.name, default: []].append(.now)
       let turn = try await atMost(Self.turnTime) { try await self.ask(agent, group, about: matter) }
       guard let turn else { throw APIError(.requestTimeout, "it has not answered in time") }
       try await conclude(matter, answer: turn.answer, as: agent)
@@ -124,6 +132,12 @@ extension LocalSwarm {
       let failures = (crew.pauses[agent.name]?[matter.name]?.failures ?? 0) + 1
       crew.pauses[agent.name, default: [:]][matter.name] = (.now + Self.retries.delay(failures: failures), failures)
       report("agent \(agent.name)", APIError(.unavailable, "\(matter.name): \(APIError(wrapping: error).message)"))
+      switch matter {
+      case .message where failures >= Self.failuresMax, .discovery where failures >= Self.failuresMax:
+        logger.warning("gave up on a prompt", ["agent": .string(agent.name), "matter": .string(matter.name)])
+        try await conclude(matter, answer: "", as: agent)
+      default: break
+      }
     }
   }
 
@@ -178,12 +192,7 @@ extension LocalSwarm {
       crew.endedTurns.update { $0 += 1 }
     }
     let name = AgentManifest.resourceName(agent.name, in: key.name)
-    guard let stored = try await gateway().present(ResourceKey(owner: key.owner, kind: V1.Agent.kind, name: name)),
-      isOwn(stored)
-    else {
-      crew.settled = nil
-      throw APIError(.failedPrecondition, "agent \(name) is missing, or is not the swarm's")
-    }
+    try await untilHosted(name, from: group.template)
     let prompt = matter.prompt(for: agent, instructions: group.fields.instructions, in: key.name)
     let reply = try await Gateway.$approvedBy.withValue(key) {
       try await call(.post, "/v1/agents/\(name)/prompts", ["prompt": .string(prompt), "cancelOnClose": true])

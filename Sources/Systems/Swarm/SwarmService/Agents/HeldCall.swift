@@ -59,9 +59,8 @@ extension LocalSwarm {
       "title": .string("Let agent \(name) call \(tool.prefix(64))"),
       "data": ["agent": .string(name), "tool": .string(tool), "arguments": arguments, Self.marker: .string(nonce)],
     ]
-    var proposer = Caller(user: key.owner, expiresAt: .now())
-    proposer.account = SwarmAgent.account(of: isOwn(agent) ? try await identify(agent).agent.name : name)
-    return try await submit(proposal.text(), ["held": true], by: proposer, through: member).id
+    let proposer = isOwn(agent) ? try await identify(agent).agent.name : name
+    return try await submit(proposal.text(), ["held": true], byAgent: proposer, through: member)
   }
 
   /// - Parameter own: this node's undecided initiatives.

@@ -32,6 +32,7 @@ extension SwarmService: SwarmTools {
 /// Carries out the tool calls of this node's agents.
 extension LocalSwarm {
   private static let feedItemsShown = 20
+  private static let agentProposalBytesMax = 2 << 20
 
   func identify(_ resource: Resource) async throws -> (agent: SwarmAgent, group: AgentGroup) {
     let state = try await newest().state
@@ -164,10 +165,23 @@ extension LocalSwarm {
         .proposer, agent.name, .approve, on: Ballot.subject(swarm: member.state.swarm, proposal: text),
         number: UInt64(clamping: last.whole) + 1, key: key(of: agent.name).privateKey)
     }
+    let id = try await submit(text, ["ballot": deposit?.json ?? .null], byAgent: agent.name, through: member)
+    return "proposed as initiative \(id)"
+  }
+
+  /// Agents get a part of what a member may have open, so that people can always propose.
+  func submit(_ text: String, _ fields: JSON, byAgent name: String, through member: View) async throws -> UInt64 {
+    let prefix = SwarmAgent.account(of: "")
+    let open = try await newest().state.open.filter { $0.member == member.name && $0.proposer.hasPrefix(prefix) }
+    let bytes = text.utf8.count + Initiative.differenceBytesMax
+    guard open.reduce(bytes + crew.proposingBytes, { $0 + $1.byteCount }) <= Self.agentProposalBytesMax else {
+      throw APIError(.failedPrecondition, "too many initiatives of agents are open; try again when some are decided")
+    }
+    crew.proposingBytes += bytes
+    defer { crew.proposingBytes -= bytes }
     var proposer = Caller(user: key.owner, expiresAt: .now())
-    proposer.account = SwarmAgent.account(of: agent.name)
-    let initiative = try await submit(text, ["ballot": deposit?.json ?? .null], by: proposer, through: member)
-    return "proposed as initiative \(initiative.id)"
+    proposer.account = prefix + name
+    return try await submit(text, fields, by: proposer, through: member).id
   }
 }
 
