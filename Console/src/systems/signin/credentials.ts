@@ -80,7 +80,10 @@ function takeCredential(): Credential | undefined {
   const query = new URLSearchParams(location.search);
   if (location.hash.startsWith(ticketStart)) {
     const ticket = location.hash.slice(ticketStart.length);
+    const place = sessionStorage.getItem(placeKey);
+    sessionStorage.removeItem(placeKey);
     history.replaceState(null, "", location.pathname);
+    if (place) location.replace(location.pathname + place);
     return { ticket };
   }
   if (!query.has("code") && !query.has("error")) return undefined;
@@ -110,7 +113,13 @@ async function hasSession(): Promise<boolean> {
 /** Once for each load of the page. */
 export async function arrive(): Promise<Arrival> {
   // An address that differs only in its fragment does not load the page again.
-  addEventListener("hashchange", () => location.hash.startsWith(ticketStart) && location.reload());
+  addEventListener("hashchange", ({ oldURL }) => {
+    if (!location.hash.startsWith(ticketStart)) return;
+    // Such as the link of an alert, which has led to the sign-in page.
+    const place = new URL(oldURL).hash;
+    if (user === null && place.startsWith("#/")) sessionStorage.setItem(placeKey, place);
+    location.reload();
+  });
   // All tabs have the same cookie, so they follow one that signs in or out.
   addEventListener("storage", ({ key, newValue }) => {
     if (key !== proofKey) return;
