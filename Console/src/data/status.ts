@@ -47,7 +47,7 @@ const phases = {
     "Updating Connecting",
   warn: "Degraded RolledBack Disconnected Unready Retrying Incomplete Offline Withdrawing Withdrawn Unknown " +
     "Cordoned Draining",
-  bad: "Failed BackOff Error Crashed Lost Firing Refused Unreachable",
+  bad: "Failed BackOff Error Crashed Lost Firing Refused Unreachable NoQuorum",
 };
 const tones = new Map(
   Object.entries(phases).flatMap(([tone, words]) => words.split(" ").map((word) => [word, tone as Tone] as const)),

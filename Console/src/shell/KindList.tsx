@@ -67,6 +67,7 @@ export function KindList({ kind }: { kind: Kind }) {
   );
   return (
     <PageFrame title={view.title} actions={actions} fills>
+      <Suspense>{view.warnings && <view.warnings resources={all} />}</Suspense>
       <BulkActions selection={selection} targetOf={targetOf} />
       {view.takesFiles && mayCreate
         ? <DropZone className="fill" onFiles={(files) => setCreating({ files })}>{table}</DropZone>

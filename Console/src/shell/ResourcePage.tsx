@@ -80,6 +80,7 @@ function Found({ kind, resource, rest }: { kind: Kind; resource: Resource; rest:
   }, [buttons.map(({ key }) => key).join()]);
   return (
     <PageFrame title={title} beside={<Phase resource={resource} />} actions={buttons} fills>
+      <Suspense>{view.warnings && <view.warnings resources={[resource]} />}</Suspense>
       <nav className="tabs" aria-label="Views">
         {tabs.map((each) => (
           <a key={each.path} href={hrefOf(resource, each.path)} aria-current={each === tab ? "page" : undefined}>

@@ -46,6 +46,8 @@ export interface KindView {
   deletion?: { trashed?: string; erased?: string; note?: string };
   /** The command that an empty list suggests. */
   example?: string[];
+  /** What nobody should miss about these resources: above the list, and above every tab of one's page. */
+  warnings?: ComponentType<{ resources: readonly Resource[] }>;
   /** Sections at the top of the tab "Status". */
   summary?: ComponentType<ResourceProps>;
   /** Members of the status that the summary shows, and "Details" therefore leaves out. */

@@ -49,7 +49,7 @@ export default function Analytics({ resource }: ResourceProps) {
             label="Outcomes"
             rows={outcomes(initiatives)}
             rowKey={(row) => row.phase}
-            rowsMax={9}
+            rowsMax={10}
             columns={[
               { title: "Phase", width: 120, cell: (row) => <Word is={row.phase} /> },
               { title: "Initiatives", width: 90, align: "right", cell: (row) => row.count },

@@ -19,7 +19,7 @@ interface CastProps {
 export function Cast({ role, path, state, initiative, onClose }: CastProps) {
   const isVote = role === "voter";
   const names = isVote ? initiative.electorate.map(({ name }) => name) : initiative.validators;
-  const everyone: { name: string; key?: string }[] = isVote ? state.voters : state.validators;
+  const everyone: { name: string; key?: string; agent?: boolean | string }[] = isVote ? state.voters : state.validators;
   const people = signers(everyone.filter(({ name }) => names.includes(name)), useKeys());
   const latest = latestBallots(isVote ? initiative.votes : initiative.attestations);
   const [form, setForm] = useState({ name: "", choice: "approve", reason: "", feasibility: "", impact: "" });

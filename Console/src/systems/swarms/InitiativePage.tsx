@@ -7,9 +7,10 @@ import { Age, Button, type Column, Facts, FormDialog, number, Problem, Section, 
 import { latestBallots } from "./ballots";
 import { Cast } from "./Cast";
 import { Changes, type TaskSpec } from "./Changes";
-import { Cut, Pending, ruleText, taskColumns, Votes, Word } from "./pieces";
+import { Difference } from "./Difference";
+import { Cut, Pending, ruleText, taskColumns, VoterName, Votes, Word } from "./pieces";
 import { ReceiptDialog } from "./Receipts";
-import type { Ballot, Count, Initiative } from "./types";
+import { type Ballot, type Count, type Initiative, isLocal, versionOf } from "./types";
 import { type Swarm, usePart } from "./useSwarm";
 
 export function InitiativePage({ resource, swarm, id }: { resource: Resource; swarm: Swarm; id: string }) {
@@ -26,6 +27,10 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
   const { title: _, ...proposal } = JSON.parse(initiative.proposal) as { title: string; tasks?: TaskSpec[] };
   const isUndecided = phase === "validating" || phase === "voting";
   const needsPerson = state.validators.some((one) => one.key && initiative.validators.includes(one.name));
+  const isOwn = initiative.proposer === session.name && isLocal(state, initiative.member);
+  const canWithdraw = isOwn && isUndecided && (versionOf(state) >= 2 || initiative.votes.length === 0);
+  const agents = new Set([...initiative.electorate, ...state.voters].filter((one) => one.agent).map((one) => one.name));
+  const electorate = initiative.electorate.map((one) => ({ ...one, agent: agents.has(one.name) }));
   const close = () => {
     setDialog(undefined);
     reload();
@@ -38,8 +43,13 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
           <h2 className="swarm-title">#{initiative.id} {initiative.title}</h2>
           <Word is={phase} />
           <div className="row actions">
-            {can("send") && phase === "voting" && (
-              <Button look="primary" onClick={() => setDialog("voter")}>Vote</Button>
+            {can("send") && phase === "voting" && electorate.some((one) => !one.agent) && (
+              <Button
+                look="primary"
+                onClick={() => setDialog("voter")}
+              >
+                Vote
+              </Button>
             )}
             {can("send") && phase === "validating" && needsPerson && (
               <Button
@@ -49,9 +59,7 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
                 Attest
               </Button>
             )}
-            {can("send") && isUndecided && initiative.votes.length === 0 && initiative.proposer === session.name && (
-              <Button onClick={() => setDialog("withdraw")}>Withdraw</Button>
-            )}
+            {can("send") && canWithdraw && <Button onClick={() => setDialog("withdraw")}>Withdraw</Button>}
             <Button onClick={() => setDialog("receipt")}>Receipt</Button>
           </div>
         </div>
@@ -73,7 +81,7 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
               <Tally label={voting?.quadratic ? "Root of stake" : "Stake"} count={tally.stake} />
             )}
           </div>
-          <Ballots label="Votes" people={initiative.electorate} ballots={initiative.votes} />
+          <Ballots label="Votes" people={electorate} ballots={initiative.votes} />
         </Section>
       )}
       {initiative.validators.length > 0 && (
@@ -87,10 +95,19 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
       )}
       {initiative.tasks.length > 0 && (
         <Section title="Tasks">
-          <Table label="Tasks" columns={taskColumns} rows={initiative.tasks} rowKey={(_, at) => at} rowsMax={12} />
+          <Table
+            label="Tasks"
+            columns={taskColumns(initiative.tasks)}
+            rows={initiative.tasks}
+            rowKey={(_, at) => at}
+            rowsMax={12}
+          />
         </Section>
       )}
-      {(isUndecided || phase === "approved") && <Changes tasks={proposal.tasks ?? []} />}
+      <Difference initiative={initiative} state={state} />
+      {(isUndecided || phase === "approved") && (
+        <Changes tasks={proposal.tasks ?? []} initiative={initiative} state={state} />
+      )}
       {Object.keys(proposal).length > 0 && (
         <Section title="Proposal">
           <pre className="swarm-text">{stringify(proposal)}</pre>
@@ -133,6 +150,7 @@ function Tally({ label, count }: { label: string; count: Count }) {
 interface Person {
   name: string;
   stake?: number;
+  agent?: boolean;
 }
 
 function Ballots({ label, people, ballots }: { label: string; people: Person[]; ballots: Ballot[] }) {
@@ -141,7 +159,7 @@ function Ballots({ label, people, ballots }: { label: string; people: Person[]; 
   type Row = typeof rows[number];
   const figures = people[0]?.stake ? ["stake"] as const : ["feasibility", "impact"] as const;
   const columns: Column<Row>[] = [
-    { title: "Name", width: 110, cell: (row) => <Cut text={row.name} /> },
+    { title: "Name", width: 130, cell: (row) => <VoterName name={row.name} agent={row.agent} /> },
     { title: "Choice", width: 90, cell: (row) => <Word is={row.choice ?? "none"} /> },
     ...figures.map((key): Column<Row> => ({
       title: key[0].toUpperCase() + key.slice(1),

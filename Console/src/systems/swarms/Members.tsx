@@ -3,10 +3,23 @@ import { client } from "@/data/client";
 import { hrefOf } from "@/data/route";
 import { useCan } from "@/data/session";
 import type { ResourceProps } from "@/shell/registry";
-import { Button, type Column, Facts, Figure, Notice, number, perform, Problem, Section, Table } from "@/ui";
+import {
+  Button,
+  bytes,
+  type Column,
+  Facts,
+  Figure,
+  Notice,
+  number,
+  perform,
+  Problem,
+  Section,
+  Table,
+  time,
+} from "@/ui";
 import { MemberChange } from "./MemberChange";
 import { Bar, Cut, Pending, ruleText, Word } from "./pieces";
-import type { Member } from "./types";
+import { type Member, versionOf } from "./types";
 import { useSwarm } from "./useSwarm";
 
 const isPresent = ({ mode }: Member) => ["normal", "changing view", "syncing", "reachable"].includes(mode);
@@ -14,6 +27,22 @@ const isPresent = ({ mode }: Member) => ["normal", "changing view", "syncing", "
 function noteOn({ problem, offences, local }: Member): string {
   return problem ?? (offences > 0 ? `${offences} invalid messages` : local ? "on this node" : "");
 }
+
+/** Members report only while tasks wait, so the values may be old. */
+function freeColumn(title: string, format: (free: NonNullable<Member["free"]>) => string): Column<Member> {
+  return {
+    title,
+    width: 104,
+    align: "right",
+    from: 900,
+    cell: ({ free }) => free && <span title={`Reported at ${time(free.time)}`}>{format(free)}</span>,
+  };
+}
+
+const freeColumns = [
+  freeColumn("Free memory", (free) => bytes(free.memory)),
+  freeColumn("Free CPU", (free) => `${(free.cpu / 1000).toFixed(1)} cores`),
+];
 
 /** What `aether swarm status` prints about the members. */
 export default function Members({ resource }: ResourceProps) {
@@ -48,6 +77,7 @@ export default function Members({ resource }: ResourceProps) {
     },
     { title: "Stake", width: 80, align: "right", cell: (one) => number(one.stake), sortBy: (one) => one.stake },
     { title: "Capacity", width: 80, align: "right", from: 900, cell: (one) => one.capacity },
+    ...state.members.some((one) => one.free) ? freeColumns : [],
     { title: "Height", width: 80, align: "right", from: 700, cell: (one) => one.height },
     {
       title: "Lag",
@@ -77,13 +107,19 @@ export default function Members({ resource }: ResourceProps) {
     <>
       <div className="section swarm-notices">
         <Problem error={error} />
-        {!state.quorum && (
+        {!state.quorum && resource.status?.phase !== "NoQuorum" && (
           <Notice tone="bad">Nothing can be decided: members with more than two thirds of the stake must vote.</Notice>
         )}
         {away.length > 0 && (
           <Notice tone="warn">Away: {away.map((one) => `${one.name} (${one.mode})`).join(", ")}</Notice>
         )}
         {state.problems.map((problem) => <Notice key={problem} tone="warn">{problem}</Notice>)}
+        {versionOf(state) < 2 && (
+          <Notice>
+            This swarm has version 1 of the protocol, without agents or recorded differences. When all members are up
+            and run this release, upgrade it with <code>aether swarm upgrade {name}</code>.
+          </Notice>
+        )}
         {state.evidence.length + state.accused.length > 0 && (
           <Notice tone="bad">
             There is evidence against{" "}

@@ -13,12 +13,12 @@ export default function Tasks({ resource }: ResourceProps) {
   if (!data) return <Pending error={error} />;
   const columns: Column<Row>[] = [
     { title: "Initiative", width: 90, cell: (task) => <InitiativeLink swarm={swarm.name} id={task.initiative} /> },
-    ...taskColumns,
+    ...taskColumns(data.items),
   ];
   const empty = (
     <Empty title="No tasks yet">
       <p>
-        When an initiative with <code>tasks</code> is approved, the members carry them out.
+        When an initiative with <code>tasks</code> is approved, the members or agents carry them out.
       </p>
     </Empty>
   );

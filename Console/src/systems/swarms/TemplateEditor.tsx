@@ -28,7 +28,16 @@ import {
 import { fromConfiguration, presets, type SwarmDocument, tallies } from "./configuration";
 import { Join } from "./Join";
 import { keepKey, keyFile, type NewKey, useKeys } from "./keyring";
-import { founders, plain, readTemplate, type Template, textOf, withField, withKeys } from "./template";
+import {
+  defaultThreshold,
+  founders,
+  plain,
+  readTemplate,
+  type Template,
+  textOf,
+  withField,
+  withKeys,
+} from "./template";
 import { TemplatePreview } from "./TemplatePreview";
 
 const templates = [
@@ -194,7 +203,7 @@ function Controls({ swarm, onSet }: { swarm: SwarmDocument; onSet: (path: string
         </select>
       </Field>
       <Field label="Threshold">
-        <input size={5} {...bind("spec.voting.threshold", "0.7")} />
+        <input size={5} {...bind("spec.voting.threshold", defaultThreshold)} />
       </Field>
       <Field label="Voting period">
         <input size={7} {...bind("spec.voting.period", "24h")} />

@@ -17,7 +17,7 @@ import {
   useCommand,
 } from "@/ui";
 import { forgetKey, type HeldKey, keepKey, keyFile, makeKey, useKeys } from "./keyring";
-import { Cut, Pending } from "./pieces";
+import { Cut, Pending, VoterName } from "./pieces";
 import { ImportKey } from "./proposing";
 import type { Validator } from "./types";
 import { useSwarm } from "./useSwarm";
@@ -32,7 +32,8 @@ const publicKey: Column<{ key?: string }> = {
   title: "Public key",
   width: 190,
   cell: ({ key }) =>
-    key && (
+    // An agent's key is all zeros until its member has created it.
+    key && /[^0]/.test(key) && (
       <div className="row">
         <code title={key}>{key.slice(0, 16)}</code>
         <Copy text={key} title="Copy the public key" />
@@ -50,11 +51,14 @@ export default function Voters({ resource }: ResourceProps) {
   useCommand(["swarm", "status", resource.metadata.name]);
   if (!state) return <Pending error={error} />;
 
-  const here: Column<{ key?: string }> = {
+  const here: Column<{ key?: string; agent?: boolean | string }> = {
     title: "Private key",
     width: 150,
     from: 560,
-    cell: ({ key }) => keys.some((held) => held.key === key) && <Badge tone="good">in this browser</Badge>,
+    cell: ({ key, agent }) =>
+      agent === true
+        ? <span className="muted">in its daemon</span>
+        : keys.some((held) => held.key === key) && <Badge tone="good">in this browser</Badge>,
   };
   const create = async () => {
     const key = await makeKey(newName ?? "");
@@ -69,7 +73,7 @@ export default function Voters({ resource }: ResourceProps) {
           <Table
             label="Voters"
             columns={[
-              name,
+              { title: "Name", cell: (one) => <VoterName name={one.name} agent={one.agent} /> },
               {
                 title: "Stake",
                 width: 90,

@@ -9,7 +9,13 @@ export interface Person {
 export interface SwarmDocument {
   kind: "Swarm";
   metadata: { name: string };
-  spec: { members?: Person[]; voters?: Person[]; validators?: Person[]; voting?: Record<string, unknown> };
+  spec: {
+    members?: Person[];
+    voters?: Person[];
+    validators?: Person[];
+    agents?: (Person & { roles?: unknown })[];
+    voting?: Record<string, unknown>;
+  };
 }
 
 export const tallies = ["hybrid", "pbft", "stake_weighted"];

@@ -7,7 +7,7 @@ export function outcomes(initiatives: Summary[]): { phase: string; count: number
   return [...counts].map(([phase, count]) => ({ phase, count })).sort((a, b) => b.count - a.count);
 }
 
-/** Milliseconds from proposal to approval or rejection, ascending. What expired or was withdrawn was not decided. */
+/** Milliseconds from proposal to approval or rejection, ascending. Other endings are not decisions. */
 export function decisionTimes(events: SwarmEvent[]): number[] {
   const proposed = new Map<number | undefined, number>();
   const times: number[] = [];

@@ -29,10 +29,12 @@ export const swarms: System = {
       deletion: { trashed: "its members’ keys and logs" },
       example: ["swarm", "create", "release", "--voter", "ada", "--voter", "bob", "--voter", "cy"],
       create: OpenTemplateEditor,
+      warnings: lazy(() => import("./Overrides")),
       summary: lazy(() => import("./Members")),
       tabs: [
         { path: "initiatives", title: "Initiatives", component: lazy(() => import("./Initiatives")) },
         { path: "voters", title: "Voters", component: lazy(() => import("./Voters")) },
+        { path: "agents", title: "Agents", component: lazy(() => import("./Agents")) },
         { path: "tasks", title: "Tasks", component: lazy(() => import("./Tasks")) },
         { path: "discoveries", title: "Discoveries", component: lazy(() => import("./Discoveries")) },
         { path: "audit", title: "Audit", needs: "logs", component: lazy(() => import("./Trail")) },

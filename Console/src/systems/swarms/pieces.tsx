@@ -6,14 +6,26 @@ import { Badge, type Column, Loading, Problem } from "@/ui";
 import type { Choice, Count, Task, Voting } from "./types";
 
 const words: Record<Tone, string[]> = {
-  good: ["normal", "reachable", "approve", "approved", "executed", "done", "task done"],
-  busy: ["validating", "voting", "executing", "running", "waiting", "syncing", "changing view", "learner", "invited"],
-  warn: ["recovering", "not voting", "expired", "task failed"],
+  good: ["normal", "reachable", "approve", "approved", "executed", "done", "task done", "idle"],
+  busy: [
+    "validating",
+    "voting",
+    "executing",
+    "running",
+    "waiting",
+    "syncing",
+    "changing view",
+    "learner",
+    "invited",
+    "starting",
+    "working",
+  ],
+  warn: ["recovering", "not voting", "expired", "superseded", "task failed", "override"],
   bad: ["unreachable", "halted", "reject", "rejected", "failed", "convicted"],
   idle: [],
 };
 
-/** Of a member's mode, a phase, a choice, a task's state or an event's kind. */
+/** Of a member's mode, a phase, a choice, the state of a task or an agent, or an event's kind. */
 export function toneOfWord(word: string): Tone {
   return (Object.keys(words) as Tone[]).find((tone) => words[tone].includes(word.split(":")[0])) ?? "idle";
 }
@@ -22,6 +34,15 @@ export const Word = ({ is }: { is: string }) => <Badge tone={toneOfWord(is)}>{is
 
 /** For table cells, which cut long text. */
 export const Cut = ({ text }: { text?: string }) => <span title={text}>{text}</span>;
+
+export function VoterName({ name, agent }: { name: string; agent?: boolean }) {
+  if (!agent) return <Cut text={name} />;
+  return (
+    <span title={name}>
+      {name} <span className="muted">agent</span>
+    </span>
+  );
+}
 
 export function InitiativeLink({ swarm, id, children }: { swarm: string; id?: number; children?: ReactNode }) {
   return id ? <a href={href("swarms", swarm, "initiatives", String(id))}>{children ?? `#${id}`}</a> : null;
@@ -45,14 +66,25 @@ export function Votes({ count }: { count: Record<Choice | "total", number> & Par
   return <Bar parts={[["good", approve], ["idle", abstain], ["bad", reject]]} total={total} mark={needed} />;
 }
 
-export function ruleText({ tally, threshold, quadratic, mode }: Voting): string {
+export const noSelfApproval = "nobody can approve their own proposal";
+
+export function ruleText({ tally, threshold, quadratic, mode, selfApproval }: Voting): string {
   const counted = { pbft: "voters", stake_weighted: "stake", hybrid: "voters and of the stake" }[tally];
-  return `${threshold} of the ${counted}${quadratic ? ", quadratic" : ""}${mode === "legacy" ? ", legacy" : ""}`;
+  const rule = `${threshold} of the ${counted}${quadratic ? ", quadratic" : ""}${mode === "legacy" ? ", legacy" : ""}`;
+  return selfApproval === false ? `${rule}; ${noSelfApproval}` : rule;
 }
 
-export const taskColumns: Column<Task>[] = [
+const agentColumn: Column<Task> = {
+  title: "Agent",
+  width: 110,
+  from: 480,
+  cell: (task) => <Cut text={task.agents?.at(-1)} />,
+};
+
+export const taskColumns = (tasks: Task[]): Column<Task>[] => [
   { title: "Task", cell: (task) => <Cut text={task.name + (task.compensation ? " (on failure)" : "")} /> },
   { title: "State", width: 90, cell: (task) => <Word is={task.state} /> },
+  ...tasks.some((task) => task.agents?.length) ? [agentColumn] : [],
   { title: "Member", width: 110, from: 600, cell: (task) => task.members.at(-1) },
   { title: "Attempts", width: 80, align: "right", from: 700, cell: (task) => task.members.length },
   { title: "Result", cell: (task) => <Cut text={task.message} /> },

@@ -4,6 +4,8 @@ import type { Manifest } from "aether";
 import { fromConfiguration, isConfiguration, type Person, type SwarmDocument } from "./configuration";
 import { type HeldKey, makeKey, type NewKey } from "./keyring";
 
+export const defaultThreshold = "2/3";
+
 export const plain = `kind: Swarm
 metadata:
   name: release
@@ -46,7 +48,7 @@ export function readTemplate(text: string): Template {
   const isConverted = isConfiguration(swarms[0]);
   const given: SwarmDocument = isConverted ? fromConfiguration(swarms[0]) : swarms[0];
   const spec = { members: founders(4), ...given.spec };
-  for (const list of ["members", "voters", "validators"] as const) {
+  for (const list of ["members", "voters", "validators", "agents"] as const) {
     const people = spec[list] ?? [];
     if (!Array.isArray(people) || people.length > 256 || !people.every((person) => typeof person?.name === "string")) {
       throw new Error(`spec.${list} is not a list of up to 256 entries with a name`);

@@ -13,9 +13,9 @@ export function useSwarm(resource: Resource) {
 
 export type Swarm = ReturnType<typeof useSwarm>;
 
-/** Something below the swarm's path, fetched again whenever its log has grown. */
-export function usePart<Value>({ path, state }: Swarm, part: string) {
-  return useFetch<Value>(state && `${path}/${part}`, { version: state?.height });
+/** Something below the swarm's path, fetched again whenever its log has grown, and `every` so many milliseconds. */
+export function usePart<Value>({ path, state }: Swarm, part: string, every?: number) {
+  return useFetch<Value>(state && `${path}/${part}`, { version: state?.height, every });
 }
 
 const eventsMax = 4096;

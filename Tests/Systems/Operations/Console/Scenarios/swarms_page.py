@@ -59,6 +59,12 @@ def found(user):
     node, page = user.node, user.go("swarms")
     user.press("New")
     preview = page.get_by_role("region", name="Preview")
+    swarm = {"voters": [{"name": "ada"}, {"name": "bob"}], "agents": [{"name": "judge", "roles": ["voter"]}]}
+    text = f"kind: Swarm\nmetadata: {{name: plain}}\nspec: {json.dumps(swarm)}\n"
+    choose_files(user, "Open file", write(node.folder + "/plain.yaml", text))
+    expect(preview).to_contain_text("judge agent")
+    expect(preview).to_contain_text("2 of 3 voters, and 2000 of 3000")
+    expect(page.get_by_label("Threshold")).to_have_value("2/3")
     page.get_by_label("Threshold").fill("0.67")
     expect(preview).to_contain_text("3 of 3 voters, and 2010 of 3000")
     page.get_by_label("Threshold").fill("7")
@@ -104,9 +110,7 @@ def decide(user):
     node.sh("aether apply -f -", cell, status=8)
     user.press("Initiatives", "link")
     user.press("Apply cell shop", "link")
-    expect(page.get_by_role("region", name="Changes if it is approved")).to_contain_text(
-        re.compile(r'spec.limits.memory− "64Mi"\+ "128Mi"')
-    )
+    expect(page.get_by_role("region", name="Difference")).to_contain_text('~ spec.limits.memory: "64Mi" -> "128Mi"')
     vote(user, "ada")
     expect(page.get_by_role("group", name="Stake")).to_contain_text("4,000 of 6,667 needed")
     expect(rows(page, "Votes").first).to_contain_text("<b>ada</b> thinks so")
@@ -266,6 +270,7 @@ def attest_with_a_deposit(user):
     expect(rows(page, "Members").last).to_contain_text("m5 reachable")
     node.sh("aether delete swarm club-too")
     expect(page.get_by_text("Away: m5 (unreachable)")).to_be_visible()
+    expect(page.locator(".page-head").get_by_text("Degraded")).to_have_class("badge warn")
 
 
 def only_view(user):
