@@ -72,7 +72,7 @@ extension Gateway {
       if needed == nil, let secret = made.flatMap(secrets.secrets).first {
         needed = Guard(approval, reason: "\(kind.singular) \(key.name) guards secret \(secret.name)")
       }
-    } else if needed == nil, kinds[key.kind]?.isConfidential == true {
+    } else if needed == nil, isValue(key.kind) {
       needed = try await secrets.guards(around: key).first
     }
     if let needed { try await require(.delete(key), needed, owner: key.owner, by: caller) }
@@ -88,6 +88,20 @@ extension Gateway {
     where approval != own {
       try await require(.access(original), Guard(approval), owner: original.owner, by: caller)
     }
+    var secrets = GuardedSecrets(self, owner: original.owner)
+    for secret in hasApprovals(original.owner) ? secrets.secrets(of: resource) : [] {
+      guard let needed = try await secrets.guard(of: secret) else { continue }
+      try await require(.access(original), needed, owner: original.owner, by: caller)
+    }
+  }
+
+  /// Erasing the data of a deleted resource cannot be undone, unlike its deletion.
+  public func requireApproval(toErase deleted: Resource, by caller: Caller) async throws {
+    let key = deleted.key
+    guard let approval = configuration.policy.approvals.approval(of: key) ?? deleted.metadata.approval,
+      try await present(kinds.approver(approval, owner: key.owner, field: "metadata.approval")) != nil
+    else { return }
+    try await require(.access(key), Guard(approval), owner: key.owner, by: caller)
   }
 
   /// The route, with the check for commands inside a resource.
@@ -177,7 +191,7 @@ extension Gateway {
     try await require(.apply(resources), first, owner: owner, by: caller)
   }
 
-  private func require(_ change: GuardedChange, _ needed: Guard, owner: String, by caller: Caller?) async throws {
+  func require(_ change: GuardedChange, _ needed: Guard, owner: String, by caller: Caller?) async throws {
     let approval = needed.approval
     let resource = try await approver(approval, owner: owner)
     guard resource.key != Self.approvedBy else { return }

@@ -34,7 +34,7 @@ struct FieldChange: Equatable {
     return between(old.map(declared) ?? [:], declared(new), at: "metadata") + spec
   }
 
-  private static func between(_ old: JSON?, _ new: JSON?, at path: String) -> [FieldChange] {
+  fileprivate static func between(_ old: JSON?, _ new: JSON?, at path: String) -> [FieldChange] {
     // By their bytes, as the store compares them.
     if old == new, old?.bytes(.canonical) == new?.bytes(.canonical) { return [] }
     if let before = (old ?? [:]).objectValue, let after = (new ?? [:]).objectValue, !before.isEmpty || !after.isEmpty {
@@ -53,6 +53,11 @@ struct FieldChange: Equatable {
 }
 
 extension Gateway {
+  /// Between two specifications.
+  public static func changes(from old: JSON, to new: JSON) -> [V1.ApplyResults.Result.Change] {
+    FieldChange.between(old, new, at: "spec").map { .init($0.json) }
+  }
+
   /// What writing a resource would change. A caller who may not read the stored one learns only which fields.
   public func changes(to resource: Resource, by caller: Caller) async throws -> [V1.ApplyResults.Result.Change] {
     let previous = try await present(resource.key)

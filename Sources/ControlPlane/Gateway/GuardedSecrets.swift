@@ -13,7 +13,8 @@ struct Guard {
   }
 }
 
-/// A secret that guarded work uses is guarded with it, and so is all other work that uses a guarded secret.
+/// A secret that guarded work uses is guarded with it, and so is all other work that uses a guarded secret. Whoever
+/// changes a secret or config controls the work that uses it, so that needs the same approval.
 ///
 /// One value serves one request, for which it reads the owner's resources at most once.
 struct GuardedSecrets {
@@ -39,8 +40,13 @@ struct GuardedSecrets {
     // Naming an approver of one's own does not take a resource away from the one that guards it now.
     let isGuarded =
       declared.isEmpty || guards.isEmpty ? !guards.isEmpty : try await gateway.approval(around: root) != nil
-    if gateway.kinds[root.kind]?.isConfidential == true {
-      if !isGuarded, let inherited = try await self.guard(of: root) { guards.append(inherited) }
+    if gateway.isValue(root.kind) {
+      for user in isGuarded ? [] : try await users(of: root) {
+        for other in try await self.guards(around: gateway.root(of: user))
+        where guards.allSatisfy({ $0.approval != other.approval }) {
+          guards.append(Guard(other.approval, reason: "the guarded \(label(user)) uses \(label(root))"))
+        }
+      }
       return guards
     }
     if isGuarded, declared.isEmpty { return guards }
@@ -60,7 +66,8 @@ struct GuardedSecrets {
     return guards
   }
 
-  private mutating func `guard`(of secret: ResourceKey) async throws -> Guard? {
+  /// For reading it.
+  mutating func `guard`(of secret: ResourceKey) async throws -> Guard? {
     if let found = known[secret] { return found }
     var found = try await gateway.approval(around: secret).map { Guard($0) }
     for user in found == nil ? try await users(of: secret) : [] where found == nil {
@@ -77,7 +84,7 @@ struct GuardedSecrets {
     var all: [ResourceKey: [ResourceKey]] = [:]
     for kind in gateway.kinds.kinds where !kind.isOnlyStored {
       for resource in try await gateway.store.all(kind: kind.kind, owner: owner) where !resource.isDeleting {
-        for used in secrets(of: resource) { all[used, default: []].append(resource.key) }
+        for used in values(of: resource) { all[used, default: []].append(resource.key) }
       }
     }
     users = all
@@ -85,8 +92,12 @@ struct GuardedSecrets {
   }
 
   func secrets(of resource: Resource) -> [ResourceKey] {
+    values(of: resource).filter { gateway.kinds[$0.kind]?.isConfidential == true }
+  }
+
+  private func values(of resource: Resource) -> [ResourceKey] {
     gateway.services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
-      .filter { $0.action == .get && gateway.kinds[$0.kind]?.isConfidential == true && ResourceName.isValid($0.name) }
+      .filter { $0.action == .get && gateway.isValue($0.kind) && ResourceName.isValid($0.name) }
       .map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
   }
 
@@ -94,6 +105,33 @@ struct GuardedSecrets {
 }
 
 extension Gateway {
+  /// Such as a secret or a config.
+  func isValue(_ kind: String) -> Bool { kinds[kind].map { $0.isOnlyStored && !$0.approves } == true }
+
+  /// For a command that is not stored, and gets secrets as its variables.
+  public func requireApproval(toSupply command: Resource, by caller: Caller) async throws {
+    let owner = command.metadata.owner
+    var secrets = GuardedSecrets(self, owner: owner)
+    guard !caller.isRelayed, hasApprovals(owner), case let used = secrets.secrets(of: command), !used.isEmpty else {
+      return
+    }
+    for secret in used {
+      guard let needed = try await secrets.guard(of: secret) else { continue }
+      try await require(.access(secret), needed, owner: owner, by: caller)
+    }
+  }
+
+  /// For what exists only while its client is connected, and so cannot wait for a vote.
+  public func refuseGuardedSecrets(in resource: Resource) async throws {
+    var secrets = GuardedSecrets(self, owner: resource.metadata.owner)
+    for secret in hasApprovals(resource.metadata.owner) ? secrets.secrets(of: resource) : [] {
+      guard let needed = try await secrets.guard(of: secret) else { continue }
+      throw APIError(
+        .forbidden,
+        "\(needed.approval) guards secret \(secret.name); pass it as a variable, or declare the work with aether apply")
+    }
+  }
+
   /// Refuses a resource that no approver could ever let pass alone.
   public func requireOneApprover(for resource: Resource) async throws {
     var secrets = GuardedSecrets(self, owner: resource.metadata.owner)

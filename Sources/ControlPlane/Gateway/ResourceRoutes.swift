@@ -381,7 +381,9 @@ extension Gateway {
       return resource
     }
     var resource = resource
-    resource.status = ["phase": "Ready", "observedGeneration": .integer(resource.metadata.generation)]
+    resource.status =
+      kind.approves
+      ? ["phase": "Pending"] : ["phase": "Ready", "observedGeneration": .integer(resource.metadata.generation)]
     return resource
   }
 

@@ -101,7 +101,7 @@ extension SwarmState {
     departed = (departed + seats.map(\.id)).suffix(4 * WireLimits.members)
   }
 
-  private func amended(by proposal: Proposal) throws(APIError) -> Charter {
+  public func amended(by proposal: Proposal) throws(APIError) -> Charter {
     var next = charter
     let fields = proposal.fields
     guard ["member", "voters", "validators", "rules", "agents"].contains(where: { fields[$0] != nil }) else {

@@ -144,7 +144,10 @@ package enum Deciding {
       ? state.voters.filter { $0.agent != true }.map { ($0.name, $0.key) }
       : state.validators.compactMap { validator in validator.key.map { (validator.name, $0) } }
     let people = everybody.filter { names.contains($0.name) }
-    let (name, key) = try Keyring.choose(among: people, spoken: ballots.map(\.name), role: role.rawValue, arguments)
+    let isBarred = state.voting.selfApproval == false && choice == .approve
+    let proposers = isBarred ? state.voters.filter { $0.account ?? $0.name == initiative.proposer }.map(\.name) : []
+    let (name, key) = try Keyring.choose(
+      among: people, spoken: ballots.map(\.name) + proposers, role: role.rawValue, arguments)
     let number = UInt64(clamping: (ballots.last { $0.name == name }?.fields["number"]).whole) + 1
     let ballot = try Ballot(role, name, choice, on: subject, number: number, details: details, key: key)
     json = try await swarm.call("POST", path + "/ballots", ballot.json)

@@ -187,7 +187,12 @@ package enum Reports {
     return head + section(["MEMBER", "MODE", "STAKE", "CAPACITY", "HEIGHT", "LAG", "ADDRESS", "NOTE"], members)
       + section(
         ["VOTER", "STAKE", "KEY"],
-        state.voters.map { [$0.name, "\($0.stake)", $0.key.prefix(16) + ($0.agent == true ? " (agent)" : "")] })
+        state.voters.map {
+          [
+            $0.name, "\($0.stake)",
+            $0.key.prefix(16) + ($0.agent == true ? " (agent)" : $0.account.map { " (account \($0))" } ?? ""),
+          ]
+        })
       + section(["VALIDATOR", "IS"], validators)
       + section(
         ["CONVICTED", "TIME", "EPOCH", "SLOT", "BURNED", "OFFENCE"],

@@ -9,7 +9,7 @@ import SwarmSchema
 /// The status of the Swarm resource, from which lists and alerts learn that it cannot decide, or that a vote waits.
 extension LocalSwarm {
   /// Members need a moment to find each other.
-  private static let connectingTime = Duration.seconds(5)
+  static let connectingTime = Duration.seconds(5)
   private static let noticesMax = 50
   private static let noticeDifferenceBytesMax = 2000
   /// How long an initiative that has failed or expired is listed, in milliseconds.
@@ -58,7 +58,10 @@ extension LocalSwarm {
     let members = "\(seated.count - missing.count)/\(seated.count)"
     let names = missing.map { "\($0.name) is \($0.mode)" }.joined(separator: ", ")
     guard state.quorum else {
-      return ("NoQuorum", members, "guarded changes are blocked" + (names.isEmpty ? "" : ": \(names)"))
+      let hint =
+        state.height == 0 && resource.withLock(\.swarmSpec.joined) != nil
+        ? "; if the others are up, its token was used before" : ""
+      return ("NoQuorum", members, "guarded changes are blocked" + (names.isEmpty ? "" : ": \(names)") + hint)
     }
     return (missing.isEmpty ? "Ready" : "Degraded", members, names)
   }

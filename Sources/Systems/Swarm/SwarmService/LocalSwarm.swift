@@ -254,7 +254,9 @@ package actor LocalSwarm {
   /// - Returns: when the next one is due even if nothing happens.
   private func round() async -> Duration? {
     needsFollowUp = false
-    let deadlines = await maintain() + (isSuspended ? [] : [.now + Self.healthInterval])
+    let isConnecting = .now - startedAt < Self.connectingTime && resource.withLock(\.phase) != "Ready"
+    let deadlines =
+      await maintain() + (isSuspended ? [] : [.now + (isConnecting ? .milliseconds(100) : Self.healthInterval)])
     if !isStopped { await publishStatus() }
     // Missing files may be put back.
     let isIncomplete = record == nil ? !isSuspended : !wasFounded

@@ -29,8 +29,10 @@ extension LocalSwarm {
   fileprivate func endOverride() async throws -> V1.SwarmOverride {
     guard var ended = activeOverride else { throw APIError(.notFound, "swarm \(key.name) is not overridden") }
     ended.until = .now()
+    ended.recorded = nil
     override = ended
     await publishStatus()
+    wakeups.wake()
     return ended
   }
 
@@ -48,7 +50,7 @@ extension LocalSwarm {
   }
 
   private func noteRecorded(_ recorded: V1.SwarmOverride) {
-    if override?.since == recorded.since { override?.recorded = true }
+    if override == recorded { override?.recorded = true }
   }
 }
 

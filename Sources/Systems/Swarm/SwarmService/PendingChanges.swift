@@ -15,6 +15,7 @@ extension LocalSwarm {
     let local = record?.members.map(\.name) ?? []
     var lines: [String] = []
     let fields = V1.Initiative.Spec(proposal.fields)
+    lines += try await newest().state.charterChanges(of: proposal)
     for (index, task) in (fields.tasks + fields.onFailure).enumerated() {
       if index == fields.tasks.count { lines.append("! if a task fails:") }
       if let member = task.member, !local.contains(member) {
@@ -93,6 +94,26 @@ extension LocalSwarm {
         throw error
       }
     }
+  }
+}
+
+extension SwarmState {
+  /// Of rules, voters, validators and agents.
+  fileprivate func charterChanges(of proposal: Proposal) -> [String] {
+    guard ["rules", "voters", "validators", "agents"].contains(where: { proposal.fields[$0] != nil }),
+      let next = try? amended(by: proposal)
+    else { return [] }
+    func byName(_ charter: Charter) -> JSON {
+      func entries(_ list: [JSON]) -> JSON {
+        .object(JSONObject(list.map { ($0["name"].text, $0.with(["name": .none])) }))
+      }
+      return charter.rules.json.with([
+        "voters": entries(charter.voters.filter { !$0.isAgent }.map(\.json)),
+        "validators": entries(charter.validators.map(\.json)), "agents": entries(charter.agents.map(\.json)),
+      ])
+    }
+    let changes = Gateway.changes(from: byName(charter), to: byName(next))
+    return changes.isEmpty ? [] : ["~ the swarm"] + changes.flatMap(\.lines).map { "    " + $0 }
   }
 }
 

@@ -5,6 +5,7 @@ import Gateway
 import Governance
 import JSON
 import Model
+import OperationsSchema
 import SwarmSchema
 
 /// How initiatives begin: proposed by a user, or held back by the gateway.
@@ -190,8 +191,12 @@ extension GuardedChange {
     case .delete(let key):
       return proposal("Delete " + key.label, ["delete": [["kind": .string(key.kind), "name": .string(key.name)]]])
     case .access(let key):
+      let deed =
+        versions["\(key.kind)/\(key.name)"] == "none"
+        ? "restore or erase the deleted"
+        : key.kind == V1.Secret.kind ? "run commands with" : "run commands in, and control,"
       return [
-        "title": .string(String("Let \(account.prefix(20)) run commands in, and control, \(key.label)".prefix(120))),
+        "title": .string(String("Let \(account.prefix(20)) \(deed) \(key.label)".prefix(120))),
         "access": [
           "account": .string(account), "kind": .string(key.kind), "name": .string(key.name), "member": .string(member),
           "uid": versions["\(key.kind)/\(key.name)"] ?? "",

@@ -151,7 +151,9 @@ extension LocalSwarm {
     let answer = try await node.router.call(
       method, path, content: body?.bytes() ?? [], for: key.owner, from: "swarm/" + key.name, on: node.loop)
     let json = try JSON.parse(answer.content)
-    guard answer.status.isSuccess else { throw APIError(envelope: json) ?? APIError(.unavailable, json.text()) }
+    guard answer.status.isSuccess else {
+      throw APIError(envelope: json) ?? APIError(.unavailable, json["error"]?["message"]?.stringValue ?? json.text())
+    }
     return json
   }
 }

@@ -21,6 +21,7 @@ import requests
 from chats import FAST, User, ask, events, nothing_is_left, pids, prompt
 from guests import image
 from node import free_port, main, read, same, scenario, until, write
+from voting import approve, found
 
 HERE = os.path.dirname(os.path.abspath(__file__))
 TOKEN = "token-" + os.urandom(8).hex()
@@ -304,6 +305,23 @@ def servers_are_remote_faulty_and_guarded(node):
     remote_servers(node, ada, port)
     commands(node)
     guards(node, ada)
+
+
+@scenario
+def rules_for_votes_know_both_names_of_a_tool(node):
+    node.start(agents={"spares": 0})
+    ada = User(node, "ada")
+    node.environment["AETHER_TOKEN"] = ada.token
+    found(node)
+    for name, rule in [("careful", "odd__a.b"), ("misspelt", "odd__a-b")]:
+        ada.create(name, isolation="cell", tools={"servers": [odd("odd")], "approval": {"swarm": "s", "tools": [rule]}})
+    assert "odd__a-b in spec.tools.approval matches no tool" in call(ada, "misspelt", "odd__bare")
+    assert call(ada, "careful", "odd__a_b").startswith("a_b")
+    dotted = re.findall(r"odd__a_b_\w+", node.sh("aether agent tools careful"))[0]
+    chat = node.spawn(f"aether agent chat careful -m 'call {dotted} {{}}'", stdout=subprocess.PIPE)
+    until(lambda: node.succeeds("aether swarm show s 1"))
+    approve(node, 1)
+    assert "a.b" in chat.communicate(timeout=60)[0]
 
 
 if __name__ == "__main__":

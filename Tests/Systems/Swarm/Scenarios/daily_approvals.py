@@ -94,6 +94,7 @@ def proposers_do_not_approve_and_one_key_may_be_lost(node):
     change = {"title": "lost", "voters": [{"name": "cy", "key": node.sh("aether swarm key cy-2")}]}
     approve(node, number_in(node.sh(cy + "swarm propose s -f -", json.dumps(change))))
     same(status(node)["voters"][2]["key"], change["voters"][0]["key"])
+    assert "~ spec.voters.cy.key: " in show(node, number + 1)["difference"]
 
     pair = swarm | {"metadata": {"name": "pair"}, "spec": swarm["spec"] | {"voters": voters[:2]}}
     assert "if the key of ada or bob is lost" in node.result("aether swarm create -f -", json.dumps(pair)).stderr
@@ -182,12 +183,32 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     for name in ["thief", "earlier"]:
         node.refuses(APPLY, "need swarm/own and swarm/s", json.dumps(reader(name, approval="swarm/own")))
 
+    # Commands that are not stored.
+    command = "run --rm --secret WORD=db:password -- env"
+    number = held(node, "aether " + command)
+    node.refuses("aether run --rm --secret db -- ls", "declare the work with aether apply")
+    approve(node, number)
+    assert "WORD=hunter2" in node.sh("aether " + command)
+
     # A second guard does not replace the first.
-    bait = {"kind": "Secret", "metadata": {"name": "bait", "approval": "swarm/own"}, "spec": {"data": {"word": "x"}}}
-    for number in [lambda: held(node, APPLY, bait), lambda: held(node, "aether exec earlier -- env")]:
-        node.sh("aether swarm vote own {0} approve; aether swarm wait own {0}".format(number()))
+    for request in [(APPLY, reader("lure", "bait", "word", "swarm/own")), ("aether exec earlier -- env",)]:
+        number = held(node, *request)
+        node.sh(f"aether swarm vote own {number} approve; aether swarm wait own {number}")
     node.refuses("aether exec earlier -- env", "waits for a quorum of swarm s")
     node.sh("aether agent chat blind -m 'say hello'; aether delete cell earlier")
+
+    # A config may hold the program.
+    node.sh(APPLY, json.dumps(config("sleep 991", None)))
+    approve(node, held(node, APPLY, cell("script", "true", "swarm/s", environment={"RUN": {"config": "prod", "key": "file"}})))
+    node.refuses(APPLY, "the guarded process script/main uses config prod", json.dumps(config("env", None)))
+
+    # Data in the trash.
+    approve(node, held(node, APPLY, {"kind": "Volume", "metadata": {"name": "data", "approval": "swarm/s"}}))
+    node.sh("aether wait volume data")
+    approve(node, held(node, "aether delete volume data"))
+    until(lambda: "data" in node.sh("aether trash list"))
+    approve(node, held(node, "aether trash purge volume/data"))
+    node.sh("aether trash purge volume/data")
 
     # A swarm guards the secrets of its agents.
     crew = {"voters": PEOPLE, "agents": [{"name": "w", "roles": ["executor"], "template": egress}]}
@@ -210,7 +231,7 @@ def four_nodes_found_a_swarm_in_one_step_each(node):
         create = f"aether swarm create s --voter ada --voter bob --voter cy {members}"
         node.refuses(create.rpartition(" --member")[0], "4 to 64")
         assert "aether swarm join s s-d.token" in node.sh(create)
-        assert "unchanged" in node.sh(create)
+        assert "unchanged" in node.sh(create) and phase(node) != "Ready"
         invited = {member["key"] for member in status(node)["members"][1:]}
         for name, other in zip("bcd", others, strict=True):
             other.sh(f"aether swarm join s {node.folder}/s-{name}.token")

@@ -52,7 +52,10 @@ extension Tool {
   @discardableResult
   static func askNode(about name: String, _ call: Call) throws -> JSON {
     while true {
-      let result = try ask(["name": .string(name), "arguments": call.arguments], for: call.agent)
+      let result: JSON
+      do {
+        result = try ask(["name": .string(name), "arguments": call.arguments], for: call.agent)
+      } catch  where !(error is Failure) { throw Failure("the node has stopped answering during this call") }
       if result["isError"] == true { throw Failure(result["text"].text) }
       if result["pending"] != true { return result }
     }

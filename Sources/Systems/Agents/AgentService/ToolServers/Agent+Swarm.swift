@@ -24,11 +24,12 @@ extension Agent {
   }
 
   /// - Returns: `nil` if the call is for an MCP server, and may go on.
-  func answerForSwarm(_ name: String, _ arguments: JSON) async throws -> JSON? {
+  func answerForSwarm(_ name: String, _ arguments: JSON, of server: ToolServer?) async throws -> JSON? {
     let tools = spec.fields.tools ?? .empty
     let prefix = Self.swarmServer + ToolServerSpec.separator
     do {
-      if let swarm = tools.approver(of: name) {
+      let names = try await names(ofTool: name, of: server)
+      if let swarm = names.lazy.compactMap(tools.approver).first {
         guard try await swarms().isApproved(name, arguments, of: resource, by: swarm) else { return ["pending": true] }
         note("swarm \(swarm) has approved a call of \(name.printable(80))", isRefused: false)
         if ToolApproval.ofNode.contains(name) { passes = (passes + [(name, arguments)]).suffix(Self.passesMax) }
@@ -40,6 +41,24 @@ extension Agent {
     } catch  where !Task.isCancelled {
       return ["text": .string(error.reason), "isError": true]
     }
+  }
+
+  /// Those by which a rule can mean it.
+  ///
+  /// - Throws: if a rule for its server matches no tool, since it may be meant for this one.
+  private func names(ofTool name: String, of server: ToolServer?) async throws -> [String] {
+    guard let tools = spec.fields.tools, tools.approval != nil else { return [name] }
+    let all: [ServedTool]
+    if let server {
+      all = try await server.list().list.tools
+    } else if let swarm = tools.swarm, name.hasPrefix(Self.swarmServer + ToolServerSpec.separator) {
+      all = try await swarmTools(of: swarm)
+    } else {
+      return [name]
+    }
+    let serverName = server?.spec.name ?? Self.swarmServer
+    if let problem = tools.unmatchedRule(of: serverName, all) { throw APIError(.failedPrecondition, problem) }
+    return all.first { $0.name == name }?.names(in: serverName) ?? [name]
   }
 
   /// Programs in the sandbox can send the requests of `automaton.call` and `app.call` too, so the node checks that
@@ -87,7 +106,22 @@ enum ToolApproval {
   }
 }
 
+extension ServedTool {
+  fileprivate func names(in server: String) -> [String] { [name, server + ToolServerSpec.separator + ownName] }
+}
+
 extension V1.Agent.Spec.Tools {
+  /// What is wrong if a rule for that server matches none of its tools.
+  func unmatchedRule(of server: String, _ tools: [ServedTool]) -> String? {
+    let names = tools.flatMap { $0.names(in: server) }
+    let rule = approval?.tools.first {
+      $0.hasPrefix(server + ToolServerSpec.separator) && !names.contains(where: $0.covers)
+    }
+    return rule.map {
+      "\($0.printable(80)) in spec.tools.approval matches no tool of \(server), so none of them can be called"
+    }
+  }
+
   /// The swarm that must approve a call of that tool.
   fileprivate func approver(of tool: String) -> String? {
     approval.flatMap { $0.tools.contains { $0.covers(tool: tool) } ? $0.swarm : nil }

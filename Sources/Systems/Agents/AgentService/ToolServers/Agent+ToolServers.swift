@@ -44,12 +44,7 @@ extension Agent {
       do {
         var list = try await leavable { try await attempt.value }
         for tool in list.tools { if let reason = all.add(tool) { list.note(reason) } }
-        for pattern in spec.fields.tools?.approval?.tools ?? []
-        where pattern.hasPrefix(name + ToolServerSpec.separator)
-          && !list.tools.contains(where: { pattern.covers(tool: $0.name) })
-        {
-          list.note("\(pattern.printable(80)) is in tools.approval, but not among its tools")
-        }
+        if let problem = spec.fields.tools?.unmatchedRule(of: name, list.tools) { list.note(problem) }
         servers.append([
           "name": .string(name), "protocolVersion": .string(list.version),
           "warnings": .array(list.notes.map(JSON.string)),
@@ -74,10 +69,9 @@ extension Agent {
     guard let arguments = call["arguments"], arguments.objectValue != nil else {
       throw APIError.invalid("arguments", "is not an object")
     }
-    if let answer = try await answerForSwarm(name, arguments) { return answer }
-    guard
-      let server = try currentToolServers().first(where: { name.hasPrefix($0.spec.name + ToolServerSpec.separator) })
-    else { throw APIError(.forbidden, "that is not a call for a server of spec.tools.servers") }
+    let server = try currentToolServers().first { name.hasPrefix($0.spec.name + ToolServerSpec.separator) }
+    if let answer = try await answerForSwarm(name, arguments, of: server) { return answer }
+    guard let server else { throw APIError(.forbidden, "that is not a call for a server of spec.tools.servers") }
     do {
       return try await server.call(name, arguments)
     } catch {

@@ -63,7 +63,12 @@ package enum RunCommand {
     // Until the process has started the cell must stay, so that a failure can be read.
     let spec = cellSpec.without(.autoRemove)
     let path = "/v1/cells/" + APIClient.segment(cell)
-    _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
+    do {
+      _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
+    } catch var error as APIError where error.code == .approvalPending {
+      error.message += "; that is only the empty cell, so withdraw it, and declare both with aether apply"
+      throw error
+    }
     do {
       var notice: String?
       try await wait(path, client) { cell in
@@ -78,6 +83,9 @@ package enum RunCommand {
       if spec != cellSpec {
         _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, cellSpec.json))
       }
+    } catch let error as APIError where error.code == .approvalPending {
+      // The cell stays for the process that is voted on.
+      throw error
     } catch {
       // The first error is the one to tell.
       _ = try? await client.call("DELETE", path)

@@ -103,6 +103,8 @@ extension CellRoutes {
     try gateway.authorize(.exec, kind: V1.Cell.kind, name: name, by: caller)
     try ProcessKind.validate(process, nil)
     try gateway.authorize(process, ProcessKind.definition, previous: nil, by: caller)
+    try await gateway.refuseGuardedSecrets(in: cell)
+    try await gateway.requireApproval(toSupply: process, by: caller)
     let spec = try ProcessSpec(process.spec)
     var command = try driver.configuration("run", process.key, spec)
     do { command.secrets = try await driver.supplies.values.variables(spec.secrets, owner: caller.user) } catch {

@@ -149,7 +149,9 @@ actor ProxyKeeper {
       let channel = try running().channel
       link.allow(peers.own.union(routes.values.flatMap(\.targets)))
       // If it fails, the proxy may still have the last one, and the next round tries again.
-      if !peers.nodes.isEmpty { try? provideDialer(to: channel) }
+      do { if !peers.nodes.isEmpty { try provideDialer(to: channel) } } catch {
+        Logger("routes").warning("requests for other nodes may fail, without a dialer", ["error": .init(error)])
+      }
       let news: [ProxyMessage] = exchange(&sentPeers, with: peers) == peers ? [] : [.peers(peers)]
       let messages =
         news + changes(to: routes) + sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }

@@ -70,7 +70,15 @@ public final class TrashService: Service, DataTrash {
       },
       Route(.delete, "/v1/trash/{id}") { [self] request, context in
         try request.checkQuery([])
-        return try await withItem(context, gateway, .delete) { item, _ in
+        return try await withItem(context, gateway, .delete) { item, caller in
+          if gateway.hasApprovals(caller.user) {
+            do {
+              let entry = try TrashEntry(await claiming(item.only(.id).json, on: item.node, gateway))
+              try await gateway.requireApproval(toErase: entry.resource, by: caller)
+            } catch let error as APIError where error.code == .notFound {
+              // It has no data to lose.
+            }
+          }
           try await erasing(item.only(.id).json, on: item.node, gateway)
           return HTTPResponse(status: .noContent)
         }

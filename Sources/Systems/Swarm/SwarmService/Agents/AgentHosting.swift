@@ -18,6 +18,8 @@ struct Crew {
   let endedTurns = Monitor(0)
   /// By agent and ``Matter/name``: what is not to be asked again yet.
   var pauses: [String: [String: (until: ContinuousClock.Instant, failures: Int)]] = [:]
+  /// By agent: why it cannot be created or changed.
+  var failures: [String: String] = [:]
   /// By agent, for `turnsPerHour`.
   var promptedAt: [String: [ContinuousClock.Instant]] = [:]
   /// Of the proposals that agents are submitting now.
@@ -48,13 +50,14 @@ extension LocalSwarm {
   /// One that fails does not hold up the others.
   private func host(_ agents: [SwarmAgent], of state: SwarmState, keeping templates: [JSON]) async throws {
     let swarm = resource.withLock { $0 }
-    var failures: [String] = []
+    var failures: [String: String] = [:]
+    defer { crew.failures = failures }
     try await Gateway.$approvedBy.withValue(key) {
       try await deleteAgents(of: swarm, besides: agents)
       for agent in agents where agent.isAwake || agent.key != nil {
         guard let group = state.charter.group(agent.group) else { continue }
         do { try await host(agent, from: group.template, of: swarm) } catch {
-          failures.append("\(agent.name): \(APIError(wrapping: error).message)")
+          failures[agent.name] = APIError(wrapping: error).message
         }
       }
     }
@@ -65,7 +68,9 @@ extension LocalSwarm {
     {
       change { for digest in lent where !digests.contains(digest) { $0.agentRights[digest] = .none } }
     }
-    guard failures.isEmpty else { throw APIError(.unavailable, failures.joined(separator: "; ")) }
+    guard failures.isEmpty else {
+      throw APIError(.unavailable, failures.map { "\($0): \($1)" }.sorted().joined(separator: "; "))
+    }
   }
 
   private func deleteAgents(of swarm: Resource, besides agents: [SwarmAgent]) async throws {
@@ -100,8 +105,8 @@ extension LocalSwarm {
     if !agent.isAwake, stored?.agentSpec.state == .running {
       _ = try await call(.post, "/v1/agents/\(wanted.metadata.name)/control", ["action": "hibernate"])
     }
-    // One that sleeps is changed or made again when it is needed.
-    guard agent.isAwake else { return }
+    // One that sleeps or works is changed before its next turn.
+    guard agent.isAwake, crew.turns[agent.name]?.hasBegun != true else { return }
     if stored?.metadata.annotations[AgentManifest.templateAnnotation] != digest {
       let caller = try caller(with: record?.agentRights[digest])
       if let stored, try AgentManifest.mustReplace(stored, by: wanted, gateway.kinds) {

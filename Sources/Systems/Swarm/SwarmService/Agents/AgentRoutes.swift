@@ -1,3 +1,5 @@
+import AgentsSchema
+import CommonSchema
 import Gateway
 import Governance
 import HTTP
@@ -29,7 +31,13 @@ extension LocalSwarm {
   fileprivate func agentReport() async throws -> V1.SwarmAgents {
     let state = try await newest().state
     let queues = state.queues
+    var troubles: [String: String] = [:]
+    for stored in try await gateway().store.agents(ofSwarm: resource.withLock(\.metadata.uid), owner: key.owner)
+    where stored.commonStatus.conditions[type: "Ready"]?.isTrue == false && stored.agentSpec.state == .running {
+      troubles[stored.metadata.name] = stored.commonStatus.message
+    }
     let agents = state.agents.map { agent in
+      let trouble = crew.failures[agent.name] ?? troubles[AgentManifest.resourceName(agent.name, in: key.name)]
       let task = queues[agent.group]?.running[agent.name].map { index, number in
         Matter.task(state.open[index].tasks[number], initiative: state.open[index].id)
       }
@@ -41,7 +49,7 @@ extension LocalSwarm {
         name: agent.name, group: agent.group, member: agent.member,
         roles: state.charter.group(agent.group)?.fields.roles.map(\.rawValue) ?? [],
         state: !agent.isAwake ? "hibernated" : agent.key == nil ? "starting" : activity == nil ? "idle" : "working",
-        activity: activity ?? "", key: agent.key?.hex, problem: problems["agent \(agent.name)"])
+        activity: activity ?? "", key: agent.key?.hex, problem: trouble ?? problems["agent \(agent.name)"])
     }
     let groups = state.charter.agents.map { group in
       V1.SwarmAgentGroup(

@@ -67,6 +67,8 @@ struct Turn {
   let matter: Matter
   /// Of a task: `succeeded` and `message`.
   var report: JSON?
+  /// The agent has its prompt.
+  var hasBegun = false
 }
 
 /// Prompts this node's agents, each with one matter at a time.
@@ -170,9 +172,10 @@ extension LocalSwarm {
     }
     let turn = try await ask(agent, group, about: .task(task, initiative: initiative.id))
     if let report = turn.report { return report }
-    for line in turn.answer.split(whereSeparator: \.isNewline).reversed() {
+    for (index, line) in turn.answer.split(whereSeparator: \.isNewline).reversed().enumerated() {
       let rest = line.drop { !$0.isLetter }
-      let word = rest.prefix(while: \.isLetter)
+      // In earlier lines, "Failed" may begin an ordinary sentence.
+      let word = index == 0 ? rest.prefix(while: \.isLetter).uppercased() : String(rest.prefix(while: \.isLetter))
       guard word == "DONE" || word == "FAILED" else { continue }
       let result = rest.dropFirst(word.count).drop { !$0.isLetter && !$0.isNumber }
       return ["succeeded": .bool(word == "DONE"), "message": .string(String(result))]
@@ -193,6 +196,7 @@ extension LocalSwarm {
     }
     let name = AgentManifest.resourceName(agent.name, in: key.name)
     try await untilHosted(name, from: group.template)
+    crew.turns[agent.name]?.hasBegun = true
     let prompt = matter.prompt(for: agent, instructions: group.fields.instructions, in: key.name)
     let reply = try await Gateway.$approvedBy.withValue(key) {
       try await call(.post, "/v1/agents/\(name)/prompts", ["prompt": .string(prompt), "cancelOnClose": true])

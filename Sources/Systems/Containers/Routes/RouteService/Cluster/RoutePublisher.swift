@@ -6,6 +6,7 @@ import Crypto
 import Dialer
 import Gateway
 import JSON
+import Logging
 import Model
 import Net
 import Node
@@ -131,7 +132,12 @@ actor RoutePublisher {
     let known = nodes.filter { $0.nodeStatus.overlay?.publicKey != nil }.compactMap { node in
       node.nodeStatus.overlay?.range.flatMap { IPNetwork($0) }.map { (node, $0) }
     }
-    guard known.count > 1, let key = try? relayKey() else { return [:] }
+    guard known.count > 1 else { return [:] }
+    let key: Crypto.Secret
+    do { key = try relayKey() } catch {
+      Logger("routes").warning("without the relay key, requests go through the leader", ["error": .init(error)])
+      return [:]
+    }
     let digest = Digest.sha256(logins)
     return known.reduce(into: [:]) { all, each in
       let token = Hex.encode(hmacSHA256(digest + each.0.metadata.uid.utf8, key: key))
