@@ -40,6 +40,17 @@ import Testing
     }
   }
 
+  @Test func positionCountsWhenTheNextSyncHasCoveredIt() {
+    var progress = LogProgress()
+    #expect(progress.didSync([records[0], records[1]], upTo: 2) == 2 && !progress.needsSync)
+    #expect(progress.didSync([records[2]], upTo: 3) == nil && progress.needsSync)
+    #expect(progress.didSync([records[3]], upTo: 4) == 3 && progress.needsSync)
+    #expect(progress.didSync([], upTo: nil) == 4 && !progress.needsSync)
+    #expect(progress.didSync([], upTo: 5) == 5 && !progress.needsSync)
+    #expect(progress.didSync([records[4]], upTo: 6) == nil)
+    #expect(progress.didSync(records, upTo: 11) == 11 && !progress.needsSync)
+  }
+
   @Test func remainsOfAnotherLog() {
     let ((bytes, ends), old) = (file(), file(salt: ID(5, 6)).bytes)
     for end in ends { check(Array(bytes[..<end] + old[end...]), brokenAt: end, ends: ends) }

@@ -9,6 +9,15 @@ struct Position {
   }
 }
 
+/// A sync that has ended, and that the replica has not been told of.
+struct FinishedSync {
+  var position: UInt64
+  var records: [Record]
+  /// How many records the file had afterwards.
+  var recordCount: Int
+  var kept: Position
+}
+
 /// A machine that runs a replica.
 final class Node {
   let id: ID
@@ -26,15 +35,19 @@ final class Node {
   var drift: Milliseconds = 0
   var isSyncing = false
   var wantedPosition: UInt64?
+  var progress = LogProgress()
+  var unreported: [FinishedSync] = []
   var staysDown = false
 
   // What the oracle notes.
   var nonce = ID.zero
   var durable: Set<Statement> = []
+  /// How many records of the current file the replica was told are durable.
+  var reportedCount = 1
   var leftFor: Signed?
   var lastDecision = Hash.zero
   var highestPrepare: UInt64 = 0
-  /// Where it was when it last asked for a sync that then ended: no restart may take it back behind that.
+  /// Where it was when it last asked for a sync that was then reported: no restart may take it back behind that.
   var kept = Position()
   var position = Position()
   var inspected = Hash.zero
@@ -57,8 +70,10 @@ extension World {
     guard node.replica == nil, !node.staysDown else { return }
     var log = node.disk.read()
     let isHonest = node.adversary == nil
-    oracle.require((log?.count ?? .max) >= node.disk.durable.count, "S9: a damaged log passed for a whole one")
-    oracle.require(log != nil || scenario.fragile.contains(node.id), "S9: a torn tail passed for damage")
+    // Damage may go unnoticed only in records on which no message can have relied.
+    let expected = node.disk.isDamaged ? node.reportedCount : node.disk.durable.count
+    oracle.require((log?.count ?? .max) >= expected, "S9: a damaged log passed for a whole one")
+    oracle.require(log != nil || node.disk.isDamaged, "S9: a torn tail passed for damage")
     if log == nil { (tally["logs lost"], node.kept) = (tally["logs lost", default: 0] + 1, Position()) }
     if node.adversary?.has(.forgetsAtRestart) == true { log = [.start(nonce: .zero)] }
     let records = log ?? [.start(nonce: chance.hash().first)]
@@ -81,8 +96,12 @@ extension World {
   func crash(_ node: Node) {
     guard node.replica != nil else { return }
     (node.replica, node.isSyncing, node.wantedPosition) = (nil, false, nil)
+    node.progress = LogProgress()
+    node.unreported = []
     node.life += 1
-    node.disk.crash(isDamaged: scenario.fragile.contains(node.id) && chance.percent(scenario.amnesia))
+    let damages = scenario.fragile.contains(node.id) && chance.percent(scenario.amnesia)
+    node.disk.crash(damages: damages)
+    if damages { tally["logs damaged", default: 0] += 1 }
     tally["crashes", default: 0] += 1
     after(chance.delay(mean: chance.pick([10, 500, 3000]))) { $0.start(node) }
   }
@@ -117,20 +136,36 @@ extension World {
   }
 
   private func sync(_ node: Node) {
-    guard !node.isSyncing, let position = node.wantedPosition.take() else { return }
+    guard !node.isSyncing, node.wantedPosition != nil || node.progress.needsSync else { return }
     node.isSyncing = true
-    let (life, count) = (node.life, node.disk.unsynced.count)
+    let position = node.wantedPosition.take()
+    let life = node.life
+    let records = position == nil ? [] : node.disk.unsynced
     // Only a voter logs that it has left a view.
     var kept = node.position
     if [.learner, .recovering].contains(node.replica?.mode) { kept.target = kept.view }
     after(chance.delay(mean: isStormy ? scenario.diskMean : 1)) { world in
       guard node.life == life else { return }
-      for record in node.disk.unsynced.prefix(count) where node.adversary == nil {
-        world.oracle.synced(record, by: node)
+      node.disk.sync(records.count)
+      node.isSyncing = false
+      if let position {
+        node.unreported.append(
+          FinishedSync(position: position, records: records, recordCount: node.disk.durable.count, kept: kept))
       }
-      node.disk.sync(count)
-      (node.isSyncing, node.kept) = (false, kept)
-      world.step(node, .durable(position))
+      guard let durable = node.progress.didSync(records, upTo: position) else { return world.sync(node) }
+      world.report(durable, to: node)
     }
+  }
+
+  private func report(_ position: UInt64, to node: Node) {
+    while let sync = node.unreported.first, sync.position <= position {
+      node.unreported.removeFirst()
+      for record in sync.records where node.adversary == nil { oracle.synced(record, by: node) }
+      node.reportedCount = sync.recordCount
+      node.kept = sync.kept
+    }
+    step(node, .durable(position))
+    // The worst moment for damage: votes have just left.
+    if isStormy, scenario.amnesia > 0, scenario.fragile.contains(node.id), chance.below(100) == 0 { crash(node) }
   }
 }

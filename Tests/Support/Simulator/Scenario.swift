@@ -53,7 +53,7 @@ struct Scenario {
     diskMean = chance.percent(3) ? 1000 : chance.pick([1, 1, 5, 30, 100])
     (loss, duplication) = (chance.maybe(30), chance.maybe(50))
     (partitions, clogs, crashes) = (chance.maybe(10), chance.maybe(20), chance.maybe(10))
-    (pauses, clockJumps, amnesia) = (chance.maybe(3), chance.maybe(2), chance.percent(25) ? 50 : 0)
+    (pauses, clockJumps, amnesia) = (chance.maybe(3), chance.maybe(2), chance.percent(50) ? 50 : 0)
     staysSlow = chance.percent(2)
     found(chance)
     for _ in 0..<(load == .tolerable ? chance.maybe(5) : 0) { planChange(chance) }

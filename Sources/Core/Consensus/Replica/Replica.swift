@@ -17,7 +17,7 @@ public struct Replica {
     /// `nil`: to all other replicas, including learners.
     case send(Message, to: ID?)
     case append(Record)
-    /// Make all records so far durable, then report this position.
+    /// Make all records so far durable, then report this position when ``LogProgress`` allows it.
     case sync(UInt64)
     case executed(Batch)
     /// The peer sent what no honest one sends.

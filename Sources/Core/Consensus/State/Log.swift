@@ -11,6 +11,8 @@ public indirect enum Record: Canonical, Sendable {
   case enteredView(ViewProof)
   case halted(Replica.HaltReason)
 
+  public var isStart: Bool { if case .start = self { true } else { false } }
+
   public init(from decoder: inout WireDecoder) {
     let code = decoder.u8()
     decoder.require(code < 9)
@@ -52,7 +54,8 @@ public indirect enum Record: Canonical, Sendable {
 /// The format of a log file: a header, then records, each with a checksum that covers all before it.
 ///
 /// The header is written again after every sync and says how much is durable. That tells a torn tail, which promised
-/// nothing, from damage, after which the member no longer knows what it has promised.
+/// nothing, from damage, after which the member no longer knows what it has promised. That holds only if no
+/// message relies on a record before a durable header covers it (``LogProgress``).
 public struct LogFormat: Sendable {
   public static let headerBytes = 48
   /// "SWLOG001"

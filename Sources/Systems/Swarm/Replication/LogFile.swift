@@ -4,21 +4,25 @@ import Glibc
 import Synchronization
 import System
 
-/// A replica's log on disk. What arrives during one `fdatasync` shares the next.
+/// A replica's log on disk. What arrives during one `fdatasync` shares the next, as does the header that covers
+/// the records of the first.
 ///
 /// Every checkpoint starts a new log. Two files take turns, since overwriting blocks syncs faster than allocating them.
 public final class LogFile: @unchecked Sendable {
-  // Sendable: the descriptors, `format` and `hasFailed` are used on `queue` only.
+  // Sendable: the descriptors, `format`, `progress` and `hasFailed` are used on `queue` only.
 
   private struct Backlog {
     var records: [Record] = []
     var position: UInt64?
+    /// Whether `queue` will look here again without being asked.
+    var isWatched = false
   }
 
   private static let initialBytes = 512 << 10
 
   private let folder: String
   private let cluster: Cluster
+  private let syncData: @Sendable (Int32) -> Int32
   private let queue = DispatchQueue(label: "swarm-log")
   private let backlog = Mutex(Backlog())
   /// All stay open, so that a process that has run out of descriptors can still write its log.
@@ -26,11 +30,14 @@ public final class LogFile: @unchecked Sendable {
   private var file: FileDescriptor?
   private var spare: FileDescriptor?
   private var format: LogFormat
+  private var progress = LogProgress()
   private var hasFailed = false
   /// Number, nanoseconds and bytes of all syncs.
   let totals = Mutex((syncs: Int64(0), nanoseconds: Int64(0), bytes: Int64(0)))
 
-  init(in folder: String, _ cluster: Cluster) {
+  /// - Parameter syncData: lets a test see what is on the disk after each sync.
+  init(in folder: String, _ cluster: Cluster, syncData: @escaping @Sendable (Int32) -> Int32 = { fdatasync($0) }) {
+    self.syncData = syncData
     (self.folder, self.cluster, format) = (folder, cluster, LogFormat(salt: .zero, in: cluster))
   }
 
@@ -53,7 +60,8 @@ public final class LogFile: @unchecked Sendable {
 
   /// - Parameters:
   ///   - position: makes all records so far durable; without it they wait for the next call that has one.
-  ///   - done: called on another thread. After a failure nothing is written any more.
+  ///   - done: called on another thread, also for later calls that arrive meanwhile. After a failure nothing is written
+  ///     any more.
   func append(
     _ records: [Record], syncing position: UInt64?, done: @escaping @Sendable (Result<UInt64, SystemError>) -> Void
   ) {
@@ -62,19 +70,29 @@ public final class LogFile: @unchecked Sendable {
       // A new log makes all before it obsolete, which also bounds the backlog while the disk hangs.
       let start = records.lastIndex(where: \.isStart)
       if let start { backlog.records = Array(records[start...]) } else { backlog.records += records }
-      return position != nil && backlog.position == nil
+      return position != nil && !exchange(&backlog.isWatched, with: true)
     }
     guard isFirst else { return }
     queue.async { [self] in
-      let work = backlog.withLock { exchange(&$0, with: Backlog()) }
-      guard !hasFailed, let position = work.position else { return }
-      do throws(SystemError) {
-        try persist(work.records)
-        done(.success(position))
-      } catch {
-        hasFailed = true
-        done(.failure(error))
+      while !hasFailed, let work = takeWork() {
+        do throws(SystemError) {
+          // A vote may wait for records that are durable already.
+          if !work.records.isEmpty || progress.needsSync { try persist(work.records) }
+          if let position = progress.didSync(work.records, upTo: work.position) { done(.success(position)) }
+        } catch {
+          hasFailed = true
+          done(.failure(error))
+        }
       }
+    }
+  }
+
+  /// What goes into the next sync, which is empty if only the header waits. `nil` if none is needed.
+  private func takeWork() -> Backlog? {
+    backlog.withLock { backlog in
+      if backlog.position != nil { return exchange(&backlog, with: Backlog(isWatched: true)) }
+      backlog.isWatched = progress.needsSync
+      return progress.needsSync ? Backlog() : nil
     }
   }
 
@@ -91,17 +109,16 @@ public final class LogFile: @unchecked Sendable {
   }
 
   private func persist(_ records: [Record]) throws(SystemError) {
-    // A vote may wait for records that are durable already.
-    guard !records.isEmpty else { return }
-    let (begin, isNew) = (SystemClock.monotonic, records[0].isStart)
+    let begin = SystemClock.monotonic
+    let isNew = records.first?.isStart == true
     if isNew { try turnToSpare() }
     var encoder = WireEncoder()
     let offset = format.length
     for record in records { format.append(record, to: &encoder) }
     try write(encoder.bytes, at: offset)
     if isNew { try write(format.header, at: 0) }
-    guard fdatasync(file?.raw ?? -1) == 0 else { throw SystemError("fdatasync", folder, errno: errno) }
-    if isNew { try exchangeNames() } else { try write(format.header, at: 0) }
+    guard syncData(file?.raw ?? -1) == 0 else { throw SystemError("fdatasync", folder, errno: errno) }
+    if isNew { try exchangeNames() } else if !records.isEmpty { try write(format.header, at: 0) }
     totals.withLock {
       $0 = ($0.syncs + 1, $0.nanoseconds + SystemClock.monotonic - begin, $0.bytes + Int64(encoder.bytes.count))
     }
@@ -146,8 +163,4 @@ public final class LogFile: @unchecked Sendable {
       done += count
     }
   }
-}
-
-extension Record {
-  fileprivate var isStart: Bool { if case .start = self { true } else { false } }
 }
