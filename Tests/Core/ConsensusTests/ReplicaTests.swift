@@ -41,6 +41,50 @@ import Testing
     #expect(swarm.replicas[1].view == 1)
   }
 
+  /// The primary ignores one request and ends the epoch, while no suspicion gets through.
+  @Test func censorGetsNoVotesInTheNextEpochUntilTheRequestIsExecuted() {
+    let swarm = Swarm()
+    let ignored = Party.all[5].request(.register)
+    swarm.call()
+    swarm.isLost = { from, to, message in message.code == 5 || message.code == 10 && to == 0 && from != Swarm.customer }
+    for backup in 1...3 { swarm.deliver(.request(ignored), from: 5, to: backup) }
+    swarm.run { swarm.now.monotonic > Parameters().requestTimeout }
+    swarm.call(Counter.reweigh)
+    #expect(swarm.run { swarm.replicas.allSatisfy { $0.configuration.epoch == 1 } })
+
+    let handover = swarm.replicas[1].executed
+    swarm.run { swarm.now.monotonic > 5 * Parameters().heartbeat }
+    #expect(swarm.replicas[0].accepted > handover)
+    #expect(swarm.replicas.allSatisfy { $0.executed == handover && $0.view == 0 })
+
+    swarm.isolate(nil)
+    #expect(swarm.run { swarm.agrees && swarm.replicas.allSatisfy { $0.pendingRequests == 0 } })
+    #expect(swarm.replicas.allSatisfy { $0.view == 1 && !$0.watch.censors.bars(Party.all[0].id) })
+  }
+
+  @Test func requestThatIsNotOverdueBarsNobody() {
+    let swarm = Swarm()
+    swarm.call()
+    for backup in 1...3 { swarm.deliver(.request(Party.all[5].request(.register)), from: 5, to: backup) }
+    swarm.call(Counter.reweigh)
+    #expect(swarm.replicas[1].configuration.epoch == 1 && swarm.replicas[1].pendingRequests == 1)
+    #expect(swarm.run { swarm.replicas.allSatisfy { $0.pendingRequests == 0 } })
+    #expect(!swarm.sent.contains { $0.code == 5 })
+  }
+
+  /// One member is down, so every vote is needed.
+  @Test func membersThatBarEachOtherStillFindAPrimary() {
+    let swarm = Swarm()
+    swarm.isolate(3)
+    for member in 0...2 {
+      swarm.deliver(.request(Party.all[5].request(.register)), from: 5, to: member)
+      swarm.replicas[member].watch.censors.noteProposal(by: Party.all[(member + 1) % 3].id, at: 1, timeout: 0)
+      swarm.replicas[member].watch.censors.beginEpoch()
+    }
+    #expect(swarm.run { swarm.replicas.allSatisfy { $0.pendingRequests == 0 } })
+    #expect(swarm.replicas[0].view == 2)
+  }
+
   @Test func batchLargerThanAnyHonestOneIsRefused() {
     let swarm = Swarm()
     let requests = Array(repeating: Party.all[5].request(.register), count: Replica.requestsPerProposal + 1)

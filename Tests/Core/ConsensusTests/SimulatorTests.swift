@@ -14,6 +14,15 @@ import Testing
     } while .now < end
   }
 
+  @Test func primariesThatTakeTurnsCannotIgnoreAClient() {
+    let seeds = (1...1000).filter { World(seed: $0, operations: 500).hasCensors }.prefix(6)
+    #expect(seeds.count == 6)
+    for seed in seeds {
+      let violation = World(seed: seed, operations: 500).run()
+      #expect(violation == nil, "make simulate SEED=\(seed) SEEDS=1 OPERATIONS=500 VERBOSE=1")
+    }
+  }
+
   /// Each process orders sets and dictionaries in its own way.
   @Test func anotherProcessGivesTheSameTrace() throws {
     let (process, output) = (Process(), Pipe())

@@ -10,6 +10,7 @@ final class Adversary {
     case liesInStatus, liesAboutResults, tampersWithRequests, colludesWithClient, hasTwin
     /// Reads the honest replicas' state, and backs each in what it believes.
     case adapts
+    case censorsInTurns
   }
 
   unowned let world: World
@@ -102,6 +103,7 @@ final class Adversary {
 
   /// What it does unprompted.
   func tick() {
+    takeTurn()
     guard let replica = node.replica, world.isStormy || chance.percent(20) else { return }
     func statement(_ kind: Statement.Kind, view: UInt64, seq: UInt64 = 0, digest: Hash = .zero) -> Statement {
       Statement(
@@ -178,7 +180,7 @@ final class Adversary {
     }
   }
 
-  private func request(_ kind: Request.Kind, _ payload: [UInt8], session: UInt64 = 0, number: UInt64 = 0) -> Request {
+  func request(_ kind: Request.Kind, _ payload: [UInt8], session: UInt64 = 0, number: UInt64 = 0) -> Request {
     let key = Scenario.key(of: node.id)
     return Request(
       client: world.cluster.client(with: key), session: session, number: number, kind: kind, payload: payload,

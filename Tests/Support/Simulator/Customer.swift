@@ -8,6 +8,7 @@ final class Customer {
   private let window: Int
   private var client: Client
   private var open: [UInt64: (payload: [UInt8], floor: UInt64)] = [:]
+  private var waitingSinceEpoch: UInt64?
 
   init(endpoint: Int, in world: World) {
     let key = Scenario.key(of: Scenario.id(100 + endpoint))
@@ -19,6 +20,14 @@ final class Customer {
   }
 
   var isIdle: Bool { open.isEmpty }
+
+  /// How many epochs have ended without an answer, since the first call that found it waiting.
+  func epochsWaited(until epoch: UInt64) -> UInt64 {
+    guard !isIdle else { return 0 }
+    let since = min(waitingSinceEpoch ?? epoch, epoch)
+    waitingSinceEpoch = since
+    return epoch - since
+  }
 
   func tick() {
     perform(client.tick(at: world.time))
@@ -49,6 +58,7 @@ final class Customer {
         guard let (payload, floor) = open.removeValue(forKey: tag) else {
           return world.oracle.require(false, "S6: two answers")
         }
+        waitingSinceEpoch = nil
         let count = (payload.count - 9) / 3
         guard answer.outcome.code == .ok else {
           world.issued -= count

@@ -53,8 +53,10 @@ extension World {
     guard node.pausedUntil <= time else { return after(node.pausedUntil - time) { $0.deliver(message, from, to) } }
     log?("\(time) ms  \(from) → \(to) (\(mode))  \(Coverage.describe(message))")
     coverage.note(message, in: mode)
+    guard node.adversary?.ignores(message) != true else { return }
     node.adversary?.observe(message)
     step(node, .received(message, from: id(of: from)))
+    node.adversary?.takeTurn()
   }
 
   /// Every 100 ms.

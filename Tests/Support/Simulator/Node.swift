@@ -53,6 +53,15 @@ final class Node {
   var inspected = Hash.zero
 
   init(id: ID, index: Int, _ chance: Chance) { (self.id, self.index, disk) = (id, index, Disk(chance)) }
+
+  func stop() {
+    replica = nil
+    isSyncing = false
+    wantedPosition = nil
+    progress = LogProgress()
+    unreported = []
+    life += 1
+  }
 }
 
 extension Replica {
@@ -69,14 +78,17 @@ extension World {
   func start(_ node: Node) {
     guard node.replica == nil, !node.staysDown else { return }
     var log = node.disk.read()
-    let isHonest = node.adversary == nil
     // Damage may go unnoticed only in records on which no message can have relied.
     let expected = node.disk.isDamaged ? node.reportedCount : node.disk.durable.count
     oracle.require((log?.count ?? .max) >= expected, "S9: a damaged log passed for a whole one")
     oracle.require(log != nil || node.disk.isDamaged, "S9: a torn tail passed for damage")
     if log == nil { (tally["logs lost"], node.kept) = (tally["logs lost", default: 0] + 1, Position()) }
     if node.adversary?.has(.forgetsAtRestart) == true { log = [.start(nonce: .zero)] }
-    let records = log ?? [.start(nonce: chance.hash().first)]
+    boot(node, from: log ?? [.start(nonce: chance.hash().first)])
+  }
+
+  func boot(_ node: Node, from records: [Record]) {
+    let isHonest = node.adversary == nil
     if case .start(let nonce) = records[0] { node.nonce = nonce }
     let bank = Bank(memberships: scenario.memberships, oracle: isHonest ? oracle : nil)
     (node.bank, node.highestPrepare, node.position) = (bank, 0, node.kept)
@@ -95,10 +107,7 @@ extension World {
 
   func crash(_ node: Node) {
     guard node.replica != nil else { return }
-    (node.replica, node.isSyncing, node.wantedPosition) = (nil, false, nil)
-    node.progress = LogProgress()
-    node.unreported = []
-    node.life += 1
+    node.stop()
     let damages = scenario.fragile.contains(node.id) && chance.percent(scenario.amnesia)
     node.disk.crash(damages: damages)
     if damages { tally["logs damaged", default: 0] += 1 }

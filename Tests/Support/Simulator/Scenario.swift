@@ -38,6 +38,8 @@ struct Scenario {
   var amnesia: Int
   /// After the storm messages take longer than the timeouts.
   var staysSlow: Bool
+  /// The primaries of the first views of every epoch are Byzantine, and take turns to ignore a client.
+  var hasCensors: Bool
 
   static func id(_ number: Int) -> ID { ID(UInt64(number + 1), 0) }
   /// A key shows whose it is.
@@ -55,7 +57,8 @@ struct Scenario {
     (partitions, clogs, crashes) = (chance.maybe(10), chance.maybe(20), chance.maybe(10))
     (pauses, clockJumps, amnesia) = (chance.maybe(3), chance.maybe(2), chance.percent(50) ? 50 : 0)
     staysSlow = chance.percent(2)
-    found(chance)
+    hasCensors = chance.percent(3)
+    if hasCensors { foundWithCensors(chance) } else { found(chance) }
     for _ in 0..<(load == .tolerable ? chance.maybe(5) : 0) { planChange(chance) }
   }
 
@@ -82,6 +85,14 @@ struct Scenario {
     where tolerates(memberships[0], and: id) {
       if chance.percent(share) { byzantine.append(id) } else { fragile.append(id) }
     }
+  }
+
+  private mutating func foundWithCensors(_ chance: Chance) {
+    // Short enough for one primary to end an epoch within the timeout.
+    parameters.checkpointInterval = chance.pick([4, 4, 8])
+    let founders = (0..<chance.pick([7, 7, 7, 8, 10])).map(Self.id)
+    memberships = [founders.map { Member(id: $0, key: Self.key(of: $0), weight: 1) }]
+    for id in founders where tolerates(memberships[0], and: id) { byzantine.append(id) }
   }
 
   private mutating func planChange(_ chance: Chance) {

@@ -6,6 +6,8 @@ public final class World {
   private static let tickInterval: Milliseconds = 50
   /// Several faulty primaries in a row, with timeouts that the storm has doubled six times.
   private static let patience: Milliseconds = 900_000
+  /// Each of up to three faulty primaries may end an epoch, and so may what is older than the client's request.
+  private static let epochsPatience: UInt64 = 20
 
   let cluster = QuickCrypto.cluster
   let chance: Chance
@@ -52,6 +54,7 @@ public final class World {
   private func addNode(_ id: ID) {
     var behaviours = (0..<chance.pick([1, 1, 2, 4])).map { _ in chance.pick(Adversary.Behaviour.allCases) }
     if scenario.load != .tolerable { behaviours.append(chance.pick([.equivocatesProposals, .hasTwin])) }
+    if scenario.hasCensors { behaviours = [.censorsInTurns] + (chance.percent(25) ? behaviours : []) }
     let isByzantine = scenario.byzantine.contains(id)
     for copy in 0..<(isByzantine && behaviours.contains(.hasTwin) ? 2 : 1) {
       let node = Node(id: id, index: nodes.count, chance)
@@ -63,6 +66,9 @@ public final class World {
       nodes.append(node)
     }
   }
+
+  /// Whether two or more primaries take turns to ignore a client.
+  public var hasCensors: Bool { scenario.hasCensors }
 
   /// The work is spread over the storm, and a fifth is left for the calm.
   var wantsMore: Bool {
@@ -81,6 +87,7 @@ public final class World {
     if oracle.violation == nil { calmDown() }
     tally["epochs"] = Int(core.map(\.configuration.epoch).max() ?? 0)
     tally["views"] = Int(core.map(\.view).max() ?? 0)
+    tally["runs with censors"] = hasCensors ? 1 : 0
     tally["runs with a conviction"] = min(1, oracle.convictions)
     tally["runs with all operations"] = answered >= operationsWanted ? 1 : 0
     return oracle.violation
@@ -101,6 +108,11 @@ public final class World {
       guard scenario.load == .tolerable else { if time - answeredAt > 4000 { return } else { continue } }
       oracle.require(
         time - answeredAt < Self.patience, answered < operationsWanted ? "L1: no progress" : "L2: no convergence")
+      for customer in customers {
+        let epochs = customer.epochsWaited(until: reign.configuration.epoch)
+        oracle.require(
+          epochs <= Self.epochsPatience || scenario.staysSlow, "L4: a client waits through epoch after epoch")
+      }
       guard let latest = core.max(by: { ($0.configuration.epoch, $0.target) < ($1.configuration.epoch, $1.target) })
       else { return }
       let isReliable = !(scenario.byzantine + scenario.fragile).contains(reign.primary)

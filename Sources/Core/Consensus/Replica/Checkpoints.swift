@@ -86,7 +86,12 @@ extension Replica {
     if let index = next.index(of: id), next.members[Int(index)].nonce == nonce {
       seat = keyring(next.members[Int(index)].key).map { (index, $0) }
     }
-    if seat == nil { pool = RequestPool() } else { pool.rewind() }
+    if seat == nil {
+      pool = RequestPool()
+      watch.noteNewOldest(at: now.monotonic)
+    }
+    pool.rewind()
+    watch.censors.beginEpoch()
     watch.restart(at: now.monotonic)
     // Any member can end an epoch by rejoining; that must not buy a primary more time.
     if primary == former.primary { watch.waitingSince = former.waitingSince }

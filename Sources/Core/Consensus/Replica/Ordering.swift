@@ -17,7 +17,7 @@ extension Replica {
       return reply(Answer(request, seq: 0, Outcome(.busy)), to: request)
     }
     guard expect(request.isAuthentic(in: cluster), of: sender) else { return }
-    if pool.oldest == nil { watch.waitingSince = now.monotonic }
+    if pool.oldest == nil { watch.noteNewOldest(at: now.monotonic) }
     pool.add(request, from: sender)
   }
 
@@ -151,11 +151,17 @@ extension Replica {
       return true
     }
     guard let proposal = slots[seq].proposal, let batch = slots[seq].body(proposal.digest) else { return false }
+    let isInherited = seq <= viewProof?.newView.end ?? 0
+    if !isPrimary, !isInherited, pool.oldest != nil {
+      // With its vote, a barred primary could end this epoch, too, before it is replaced.
+      guard !watch.censors.bars(primary) else { return false }
+      watch.censors.noteProposal(by: primary, at: now.monotonic, timeout: requestTimeout)
+    }
     logBody(batch)
     outbox.append(.accepted(proposal))
     (accepted, slots[seq].isAccepted, slots[seq].changedAt) = (seq, true, now.monotonic)
     if isPrimary {
-      if seq > viewProof?.newView.end ?? 0 { outbox.send(.prePrepare(proposal, batch)) }
+      if !isInherited { outbox.send(.prePrepare(proposal, batch)) }
     } else if let prepare = sign(proposal.echo(.prepare)) {
       slots[seq].prepares.insert(prepare)
       outbox.send(.vote(prepare))
@@ -198,7 +204,7 @@ extension Replica {
       pool.remove(request)
       if let answer { reply(answer, to: request) }
     }
-    if pool.oldest?.digest != oldest { watch.waitingSince = now.monotonic }
+    if pool.oldest?.digest != oldest { watch.noteNewOldest(at: now.monotonic) }
     watch.noteExecution(of: batch, at: now.monotonic, parameters)
     if seq.isMultiple(of: parameters.checkpointInterval) { takeCheckpoint() }
     return true

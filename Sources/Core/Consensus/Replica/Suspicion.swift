@@ -12,6 +12,7 @@ struct PrimaryWatch {
   var waitingSince: Milliseconds = 0
   /// Since when a quorum has wanted the target view.
   var changingSince: Milliseconds?
+  var censors = Censors()
   private var tickedAt: Milliseconds = 0
   private var batches: UInt64 = 0
   private var leftAt: Milliseconds?
@@ -21,6 +22,12 @@ struct PrimaryWatch {
 
   mutating func restart(at now: Milliseconds) {
     (heardAt, executedAt, waitingSince, tickedAt, sample) = (now, now, now, now, (now, 0, 0, 0))
+  }
+
+  /// Another request is now the oldest, or none is left.
+  mutating func noteNewOldest(at now: Milliseconds) {
+    waitingSince = now
+    censors = Censors(since: now)
   }
 
   /// While the replica is behind or was paused, the timers run slowly. If they started anew, a primary could hide that
@@ -66,12 +73,15 @@ struct PrimaryWatch {
 
 /// A replica that suspects the primary keeps voting; it leaves the view only together with a quorum.
 extension Replica {
+  var requestTimeout: Milliseconds { parameters.requestTimeout << watch.doublings }
+
   mutating func watchPrimary() {
     let time = now.monotonic
     while let oldest = pool.oldest, case .settled = state.sessions.standing(of: oldest) {
       pool.remove(oldest)
-      watch.waitingSince = time
+      watch.noteNewOldest(at: time)
     }
+    if watch.censors.bars(primary) { suspect(target) }
     guard view == target else {
       if let since = watch.changingSince, time - since > parameters.viewChangeTimeout << watch.doublings {
         suspect(target)
@@ -81,7 +91,7 @@ extension Replica {
     guard transfer?.isActive != true else { return watch.restart(at: time) }
     let isBehind = transfer != nil || executed >= lastSlot || slots[executed + 1].committed != nil
     watch.tick(at: time, isBehind: isBehind, parameters)
-    let timeout = parameters.requestTimeout << watch.doublings
+    let timeout = requestTimeout
     let waited = pool.oldest == nil ? 0 : time - watch.waitingSince
     if !isPrimary, waited > parameters.requestTimeout / 4, time - watch.forwardedAt >= parameters.statusInterval {
       watch.forwardedAt = time

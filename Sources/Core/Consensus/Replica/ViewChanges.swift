@@ -5,6 +5,7 @@ extension Replica {
     (target, viewChanges) = (next, [])
     for index in peers.indices { peers[index].offeredView = nil }
     watch.leaveView(remembering: configuration.members.count, at: now.monotonic, parameters)
+    watch.censors.leave(for: next, in: configuration, schedule)
     guard seat != nil else { return }
     let change = ViewChange(
       statement(.viewChange, view: next), checkpoint: stable, entries: slots.open.compactMap { slots[$0].prepared },
