@@ -7,7 +7,18 @@ import shutil
 from chats import User
 from mailbox_server import Mailbox
 from node import Node, free_port, main, read, same, scenario, until
-from voting import PEOPLE, all_vote, approve, cell, found, held, number_in, propose, show, status
+from voting import (
+    PEOPLE,
+    all_vote,
+    approve,
+    cell,
+    found,
+    held,
+    number_in,
+    propose,
+    show,
+    status,
+)
 from webhook import Hook
 
 APPLY = "aether apply -f -"
