@@ -29,7 +29,8 @@ extension LocalSwarm {
       )
       status.observedGeneration = stored.metadata.generation
     }
-    if let view = try? await newest(), view.status.mode == .normal {
+    // After a restart, a member has caught up once it has executed a new batch. Until then it would undo notices.
+    if let view = try? await newest(), view.status.mode == .normal, view.state.time >= wallTimeAtStart {
       let waiting = view.state.open.filter(view.state.waitsForPeople)
       status.waiting = Int64(waiting.count)
       status.initiatives = await notices(waiting, in: view.state)

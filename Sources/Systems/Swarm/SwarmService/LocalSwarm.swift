@@ -68,6 +68,9 @@ package actor LocalSwarm {
   var loadsReportedAt: [String: ContinuousClock.Instant] = [:]
   package private(set) var startedAt = ContinuousClock.now
 
+  /// In milliseconds since 1970.
+  let wallTimeAtStart = UInt64(clamping: Timestamp.now().milliseconds)
+
   /// As it is stored now.
   nonisolated let resource: Mutex<Resource>
   private nonisolated let changes: Monitor<Int>

@@ -24,6 +24,7 @@ WebSocket: TypeAlias = ClientConnection
 Result = TypeVar("Result")
 
 HANDSHAKES_MAX = 32
+CLOSING_TURNS_MAX = 20
 # An entry exists for as long as a task holds it or waits for it.
 handshake_limits: weakref.WeakValueDictionary[object, asyncio.Semaphore] = weakref.WeakValueDictionary()
 
@@ -99,9 +100,15 @@ async def send_request(
     seconds: float | None = None,
 ) -> Exchange:
     """seconds: how long the daemon may be silent."""
+    sockets: list[socket.socket] = []
+
+    def noted_socket(address: aiohttp.AddrInfoType) -> socket.socket:
+        sockets.append(tcp_socket(address))
+        return sockets[-1]
+
     connector: aiohttp.BaseConnector
     if endpoint.tls:
-        connector = TLSConnector(ssl=endpoint.tls, socket_factory=tcp_socket)
+        connector = TLSConnector(ssl=endpoint.tls, socket_factory=noted_socket)
     else:
         connector = aiohttp.UnixConnector(endpoint.socket_path)
     session = aiohttp.ClientSession(
@@ -117,7 +124,20 @@ async def send_request(
         return Exchange(session, response)
     except BaseException:
         await session.close()
+        await drop(sockets)
         raise
+
+
+async def drop(sockets: list[socket.socket]) -> None:
+    """A cancelled request closes its connection with a TLS exchange, which could outlast the event loop."""
+    for opened in sockets:
+        with contextlib.suppress(OSError):
+            opened.shutdown(socket.SHUT_RDWR)
+    # The loop closes them when it has seen their ends.
+    for _ in range(CLOSING_TURNS_MAX):
+        if all(opened.fileno() < 0 for opened in sockets):
+            return
+        await asyncio.sleep(0)
 
 
 async def only_once(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> Response:
