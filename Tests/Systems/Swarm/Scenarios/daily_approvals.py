@@ -85,6 +85,12 @@ def overtaken_changes_close_and_proposers_withdraw(node):
     assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {older}", status=1)
     same(node.get("config prod")["metadata"]["labels"], {"tier": "new"})
 
+    # A task that names no member is not closed early, so its execution must notice.
+    stale = json.loads(show(node, older)["proposal"])["tasks"][0]
+    del stale["member"]
+    approve(node, propose(node, tasks=[stale]), ends="failed: task change: config prod has changed since")
+    same(node.get("config prod")["metadata"]["labels"], {"tier": "new"})
+
     node.sh(f"aether swarm vote s {unrelated} approve --as ada")
     other = User(node, "other", role="admin")
     node.refuses(f"AETHER_TOKEN={other.token} aether --owner root swarm withdraw s {unrelated}", "only root")
