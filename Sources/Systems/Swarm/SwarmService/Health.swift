@@ -78,13 +78,15 @@ extension LocalSwarm {
       var difference = earlier.first { $0.id == initiative.id }?.difference
       if difference == nil {
         let owner = Caller(user: key.owner, expiresAt: .now())
-        let whole =
-          state.version >= 2 ? initiative.difference : try? await presentDifference(of: initiative, for: owner)
+        let whole: String
+        do {
+          whole = state.version >= 2 ? initiative.difference : try await presentDifference(of: initiative, for: owner)
+        } catch { whole = "! no difference: \(APIError(wrapping: error).message); read the whole proposal" }
         let details = initiative.proposal.fields.with(["title": .none, "tasks": .none, "onFailure": .none])
         // Another member could leave something out of its difference.
         let isOwn = record?.members.contains { $0.name == initiative.member } == true
         let lines =
-          (isOwn ? [] : initiative.proposal.targets) + [whole ?? ""]
+          (isOwn ? [] : initiative.proposal.targets) + [whole]
           + (details.objectValue?.members ?? []).map { "\($0.name): \($0.value.text())" }
         difference = Self.shortened(lines.filter { !$0.isEmpty }, to: Self.noticeDifferenceBytesMax)
       }
