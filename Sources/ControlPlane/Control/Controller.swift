@@ -4,30 +4,29 @@ import JSON
 import Logging
 import Model
 import Store
+import Synchronization
 
 /// The shell around ``ControlCore``: feeds it events from the store and the node, and carries out its effects.
 public actor Controller {
-  /// Time between two readings of CPU and memory.
-  public static let usageInterval = Duration.seconds(2)
-  /// Maximum number of events per resource, and of resources with events.
-  public static let eventsPerResourceMax = 50
-  public static let eventResourcesMax = 10_000
+  /// Resources that are taken in one go at the start, before others get their turn.
+  private static let intakeMax = 500
 
   private let store: ResourceStore
-  private let membership: Membership
+  let membership: Membership
   private let trash: (any DataTrash)?
   /// Those that take part: drivers of the control plane only once this daemon leads.
   private var drivers: [any Driver]
   private var waitingDrivers: [any Driver]
   /// Follows ``Membership/isLeader`` in the step in which the leader's resources are listed.
-  private var isLeading: Bool
+  private let isLeading: Atomic<Bool>
   private let sites: [String: Site]
   private var following: Task<Void, Never>?
   /// The driver of each kind.
-  private let byKind: [String: any Driver]
+  let byKind: [String: any Driver]
   private let logger = Logger("control")
 
-  private var core: ControlCore
+  private(set) var core: ControlCore
+  private let firstListing = Monitor(FirstListing.pending)
   private var starts = StartQueue()
   private var timers: [ControlCore.TimerKey: Task<Void, Never>] = [:]
   private var work: [Task<Void, Never>] = []
@@ -35,16 +34,12 @@ public actor Controller {
   /// Commands in progress.
   private let commandCount = Monitor(0)
   private let stepCount = Monitor(0)
-  private var records: [ResourceKey: [EventRecord]] = [:]
-  /// Usage of running workloads by owner, so that reading one owner's usage does not depend on the work of others.
-  private var usage: [ExactString: [WorkloadID: UsageSample]] = [:]
-  private var usageFollowers: [AsyncStream<UsageRound>.Continuation] = []
+  private var records = EventLog()
+  let usage = UsageSamples()
 
-  private struct UsageSample {
-    var key: ResourceKey
-    var usage: WorkloadUsage
-    var at: ContinuousClock.Instant
-    var cpuMillicores: Int64?
+  private enum FirstListing: Equatable {
+    case pending, taken
+    case failed(StoreError)
   }
 
   public init(
@@ -58,7 +53,9 @@ public actor Controller {
       let kinds = type(of: driver).kinds
       return !isLeader && !kinds.isEmpty && !kinds.contains { $0.definition.site.isNode }
     }
-    (self.drivers, waitingDrivers, isLeading) = (drivers.filter { !waits($0) }, drivers.filter(waits), isLeader)
+    self.drivers = drivers.filter { !waits($0) }
+    waitingDrivers = drivers.filter(waits)
+    isLeading = Atomic(isLeader)
     sites = drivers.flatMap { type(of: $0).kinds }.reduce(into: [:]) { $0[$1.definition.kind] = $1.definition.site }
     var byKind: [String: any Driver] = [:]
     for driver in drivers { for kind in type(of: driver).kinds { byKind[kind.definition.kind] = driver } }
@@ -69,14 +66,53 @@ public actor Controller {
   // MARK: Lifecycle
 
   /// Reads the declared and observed state, and reconciles from then on.
-  public func start() async throws(StoreError) {
+  ///
+  /// - Parameter patience: after this time it returns and reads on, so that a large store does not keep clients waiting.
+  public func start(patience: Duration = .seconds(1)) async throws(StoreError) {
     hold(membership.initialHolds.withLock { $0 })
     // Subscribed before the first listing, so that nothing in between is missed.
     let reports = drivers.map { $0.reports() }
-    follow(reports, and: try await listResources())
-    work.append(Task { [weak self] in await self?.sampleUsage() })
-    guard !isLeading else { return }
-    work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
+    let beginning = Task { await begin(following: reports) }
+    work.append(beginning)
+    await firstListing.wait(atMost: patience) { $0 != .pending }
+    guard case .failed(let error) = firstListing.value else { return }
+    beginning.cancel()
+    throw error
+  }
+
+  private func begin(following reports: [AsyncStream<NodeReport>]) async {
+    repeat {
+      do throws(StoreError) {
+        let (all, revision) = try await stored()
+        await prepare(all)
+        take(listed: all)
+        firstListing.update { $0 = .taken }
+        guard !isStopping else { return }
+        follow(reports, and: revision)
+        work.append(Task { [weak self] in await self?.sampleUsage() })
+        guard !isLeading.load(ordering: .relaxed) else { return }
+        work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
+        return
+      } catch {
+        logger.error("cannot read the resources", ["error": .init(error)])
+        firstListing.update { $0 = .failed(error) }
+      }
+    } while (try? await Task.sleep(for: .seconds(5))) != nil
+  }
+
+  /// Parses the specifications of a long list in parts. Nothing is planned before the whole list has been taken.
+  private func prepare(_ all: [Resource]) async {
+    for start in stride(from: Self.intakeMax, to: all.count, by: Self.intakeMax) where !isStopping {
+      for resource in all[start - Self.intakeMax..<start] where isResponsible(for: resource) {
+        step(.resource(resource))
+      }
+      await Task.yield()
+    }
+  }
+
+  /// - Returns: `false` if the task is cancelled.
+  private func untilListed() async -> Bool {
+    firstListing.value == .taken ? true : (try? await firstListing.wait { $0 == .taken }) != nil
   }
 
   private func follow(_ reports: [AsyncStream<NodeReport>], and revision: Int64) {
@@ -96,14 +132,16 @@ public actor Controller {
     let reports = waitingDrivers.map { $0.reports() }
     repeat {
       guard let (all, revision) = try? await stored() else { continue }
-      (drivers, waitingDrivers, isLeading) = (drivers + waitingDrivers, [], true)
+      drivers += exchange(&waitingDrivers, with: [])
+      isLeading.store(true, ordering: .relaxed)
       step(.driversAdded)
       take(listed: all)
       return follow(reports, and: revision)
     } while (try? await Task.sleep(for: .milliseconds(200))) != nil
   }
 
-  private func isResponsible(for resource: Resource) -> Bool {
+  nonisolated func isResponsible(for resource: Resource) -> Bool {
+    let isLeading = isLeading.load(ordering: .relaxed)
     guard case .node(let needs) = sites[resource.kind] else { return isLeading }
     // Work on devices passes to a new leader at once. Until its label has followed, it would be taken for undeclared work.
     if membership.node != nil, resource.spec["device"] != nil, needs(resource).needsLeader { return isLeading }
@@ -128,6 +166,7 @@ public actor Controller {
     guard !isStopping else { return }
     for effect in core.step(event, at: .now()) { perform(effect) }
     stepCount.update { $0 &+= 1 }
+    usage.rounds.wake()
   }
 
   /// - Returns: the revision from which to watch for changes.
@@ -165,7 +204,7 @@ public actor Controller {
     if change.type != .deleted, isResponsible(for: resource) { return step(.resource(resource)) }
     // It has not left this node: a daemon that catches up passes through the time before it was placed.
     if change.type != .deleted, resource.metadata.node == nil, sites[resource.kind]?.isNode == true { return }
-    if change.type == .deleted { records[resource.key] = nil }
+    if change.type == .deleted { records.forget(resource.key) }
     step(.resourceRemoved(resource.key, uid: resource.metadata.uid))
   }
 
@@ -179,7 +218,7 @@ public actor Controller {
   }
 
   /// Restarts a workload, if its kind can do that.
-  public func restart(_ workload: WorkloadID) { step(.restartRequested(workload)) }
+  public func restart(_ workload: WorkloadID) async { if await untilListed() { step(.restartRequested(workload)) } }
 
   /// Keeps resources from running, also those that arrive later, until ``release(_:)``.
   public func hold(_ holds: [WorkloadID: Hold]) { step(.held(holds)) }
@@ -345,114 +384,7 @@ public actor Controller {
     logger.log(
       record.isWarning ? .warning : .info, "\(record.reason): \(record.message)",
       ["resource": record.key.map { .init($0) } ?? "none", "workload": .string(record.workload)])
-    guard let key = record.key else { return }
-    if records[key] == nil, records.count >= Controller.eventResourcesMax, let any = records.keys.first {
-      records[any] = nil
-    }
-    records[key, default: []].append(record)
-    if records[key, default: []].count > Controller.eventsPerResourceMax { records[key]?.removeFirst() }
-  }
-
-  // MARK: Usage
-
-  private func sampleUsage() async {
-    while (try? await Task.sleep(for: Controller.usageInterval)) != nil {
-      var samples: [ExactString: [WorkloadID: UsageSample]] = [:]
-      for (workload, host, key) in core.runningWorkloads {
-        let owner = ExactString(key.owner)
-        guard let now = await byKind[key.kind]?.usage(of: workload, in: host) else { continue }
-        let earlier = usage[owner]?[workload]
-        let at = ContinuousClock.now
-        var millicores: Int64?
-        if let earlier, now.cpuNanoseconds >= earlier.usage.cpuNanoseconds {
-          let elapsed = (at - earlier.at).components
-          let nanoseconds = Double(elapsed.seconds) * 1e9 + Double(elapsed.attoseconds) / 1e9
-          if nanoseconds > 0 {
-            millicores = Int64(Double(now.cpuNanoseconds - earlier.usage.cpuNanoseconds) * 1000 / nanoseconds)
-          }
-        }
-        samples[owner, default: [:]][workload] = UsageSample(key: key, usage: now, at: at, cpuMillicores: millicores)
-      }
-      usage = samples
-      announceUsage()
-    }
-  }
-
-  /// The usage of all workloads on this node, each time it has been read. A slow reader gets only the newest.
-  public func usageRounds() -> AsyncStream<UsageRound> {
-    let (stream, follower) = AsyncStream.makeStream(of: UsageRound.self, bufferingPolicy: .bufferingNewest(1))
-    usageFollowers.append(follower)
-    return stream
-  }
-
-  private func announceUsage() {
-    guard !usageFollowers.isEmpty else { return }
-    var round = UsageRound(at: .now())
-    for (uid, sample) in usage.values.joined() {
-      guard let entry = core.entries[uid], let resource = entry.resource else { continue }
-      round.readings[uid] = UsageRound.Reading(
-        key: sample.key, annotations: resource.metadata.annotations, host: entry.observation?.host,
-        usage: sample.usage, at: sample.at)
-    }
-    for follower in usageFollowers { follower.yield(round) }
-  }
-
-  public typealias Usage = (key: ResourceKey, usage: WorkloadUsage, cpuMillicores: Int64?)
-
-  /// Current use of every running workload of an owner, on all nodes.
-  public func usage(owner: String) async -> [Usage] {
-    localUsage(owner: owner) + (await membership.others?.usage(owner: owner) ?? [])
-  }
-
-  public func localUsage(owner: String) -> [Usage] {
-    // An ended workload may still have pages in the kernel's cache; they do not count as usage.
-    (usage[ExactString(owner)] ?? [:]).compactMap { uid, sample in present(uid, sample) }
-      .filter { $0.usage.taskCount > 0 }
-  }
-
-  /// All resources of these kinds as they are stored, with the use of those that run.
-  public func figures(of kinds: Set<String>) -> [(resource: Resource, usage: WorkloadUsage?)] {
-    core.entries.compactMap { uid, entry in
-      guard let resource = entry.resource, kinds.contains(resource.kind) else { return nil }
-      return (resource, usage[ExactString(resource.metadata.owner)]?[uid].flatMap { present(uid, $0) }?.usage)
-    }
-  }
-
-  /// Adds to resources what changes too often to be stored: `status.usage` and continuously changing fields.
-  public func withLiveStatus(_ resources: [Resource]) async -> [Resource] {
-    let local = await withLocalStatus(resources)
-    return await membership.others?.withLiveStatus(local) ?? local
-  }
-
-  public func withLocalStatus(_ resources: [Resource]) async -> [Resource] {
-    var live: [WorkloadID: JSONObject] = [:]
-    for (kind, group) in Dictionary(grouping: resources.filter(isResponsible), by: \.kind) {
-      guard let driver = byKind[kind] else { continue }
-      live.merge(await driver.liveStatus(of: group.map(\.metadata.uid))) { $1 }
-    }
-    var result = resources
-    for (index, resource) in resources.enumerated() {
-      let uid = resource.metadata.uid
-      guard resource.status.objectValue != nil else { continue }
-      var status = resource.commonStatus
-      if let use = usage[ExactString(resource.metadata.owner)]?[uid].flatMap({ present(uid, $0) }),
-        use.usage.taskCount > 0
-      {
-        status.usage = .init(
-          memory: Int64(clamping: use.usage.memoryBytes), cpu: use.cpuMillicores,
-          pressure: use.usage.pressure.isEmpty ? nil : Members(object: use.usage.pressure))
-      }
-      for member in live[uid]?.members ?? [] { status.object[member.name] = member.value }
-      result[index].commonStatus = status
-    }
-    return result
-  }
-
-  private func present(_ uid: WorkloadID, _ sample: UsageSample) -> Usage? {
-    guard core.uids[sample.key] == uid else { return nil }
-    var present = sample.usage
-    present.memoryLimitBytes = core.entries[uid]?.summary?.memoryLimit.map { UInt64(clamping: $0) }
-    return (sample.key, present, sample.cpuMillicores)
+    records.add(record)
   }
 
   /// Recent events of a resource, oldest first.
@@ -467,13 +399,13 @@ public actor Controller {
   }
 
   public func localEvents(owner: String, of key: ResourceKey?) -> [EventRecord] {
-    if let key { return records[key] ?? [] }
-    return records.filter { $0.key.owner.isExactly(owner) }.flatMap(\.value)
+    key.map { records[$0] } ?? records.all(of: owner)
   }
 
   /// The workload that contains another one, or would contain it.
-  public func host(of workload: WorkloadID) -> WorkloadID? {
-    core.entries[workload]?.observation?.host ?? core.entries[workload]?.parentKey.flatMap { core.uids[$0] }
+  public func host(of workload: WorkloadID) async -> WorkloadID? {
+    guard await untilListed() else { return nil }
+    return core.entries[workload]?.observation?.host ?? core.entries[workload]?.parentKey.flatMap { core.uids[$0] }
   }
 }
 
@@ -483,18 +415,6 @@ extension StoreError {
     switch self {
     case .notFound, .replaced: true
     default: false
-    }
-  }
-}
-
-extension ControlCore {
-  /// Resources that run on the node, with the workload that contains them.
-  var runningWorkloads: [(workload: WorkloadID, host: WorkloadID?, key: ResourceKey)] {
-    entries.compactMap { uid, entry in
-      guard let key = entry.resource?.key, let observation = entry.observation, observation.isRunning else {
-        return nil
-      }
-      return (uid, observation.host, key)
     }
   }
 }

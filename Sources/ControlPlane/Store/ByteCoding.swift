@@ -122,6 +122,12 @@ struct ByteReader {
     return text
   }
 
+  mutating func stringBytes() throws(DecodingFault) -> ArraySlice<UInt8> {
+    let count = try count()
+    position += count
+    return bytes[position - count..<position]
+  }
+
   mutating func map() throws(DecodingFault) -> [String: String] {
     let count = try count()
     var map: [String: String] = [:]
@@ -158,6 +164,33 @@ struct ByteReader {
         members.append(JSONObject.Member(name, try json(depth: depth + 1)))
       }
       return .object(JSONObject(uniqueMembers: members))
+    default: throw fault("unknown value type")
+    }
+  }
+
+  /// Whether the next value is an object with that member. Stops reading as soon as it knows.
+  mutating func isObject(with name: String) throws(DecodingFault) -> Bool {
+    guard try byte() == 7 else { return false }
+    for _ in 0..<(try count()) {
+      if try stringBytes().elementsEqual(name.utf8) { return true }
+      try skipJSON(depth: 1)
+    }
+    return false
+  }
+
+  private mutating func skipJSON(depth: Int) throws(DecodingFault) {
+    guard depth <= StoreLimits.jsonDepthMax else { throw fault("value is nested too deeply") }
+    switch try byte() {
+    case 0, 1, 2: break
+    case 3: _ = try signed()
+    case 4: for _ in 0..<8 { _ = try byte() }
+    case 5: _ = try stringBytes()
+    case 6: for _ in 0..<(try count()) { try skipJSON(depth: depth + 1) }
+    case 7:
+      for _ in 0..<(try count()) {
+        _ = try stringBytes()
+        try skipJSON(depth: depth + 1)
+      }
     default: throw fault("unknown value type")
     }
   }

@@ -48,6 +48,14 @@ extension ResourceStore {
     }
   }
 
+  /// The few resources of a kind, of all owners, that pass a sieve.
+  public func all(kind: String, passing sieve: Sieve) async throws(StoreError) -> [Resource] {
+    let query = ListQuery(kind: kind, sieve: sieve)
+    let engine = engine
+    return try await pool.run(for: nil) { () throws(StoreError) in try query.page(engine, limit: nil, after: nil).items
+    }
+  }
+
   /// The keys of the resources of a kind inside another resource (`NAME/…`), at every depth, except those being
   /// deleted.
   public func keys(of kind: String, inside outer: ResourceKey) async throws(StoreError) -> [ResourceKey] {
@@ -84,6 +92,7 @@ struct ListQuery: Sendable {
   var kind: String
   var owner: String?
   var selector: LabelSelector?
+  var sieve: Sieve?
 
   /// Identifies the parameters, so that a token cannot be used with another list.
   var checksum: UInt32 {
@@ -137,6 +146,8 @@ struct ListQuery: Sendable {
       } else {
         bytes = cursor.value
       }
+      // What the sieve cannot read is decoded, which reports the damage.
+      if let sieve, (try? sieve.passes(bytes)) == false { continue }
       let resource = try Engine.decode(bytes, "a resource of kind \(kind)")
       readBytes += bytes.count
       if selector?.matches(resource.metadata.labels) ?? true {

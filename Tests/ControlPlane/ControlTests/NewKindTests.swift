@@ -185,6 +185,31 @@ private final class PlacedNoteDriver: Driver {
     await controller.stop()
   }
 
+  @Test func aLongListIsTakenInTheBackground() async throws {
+    let folder = FileManager.default.temporaryDirectory.appendingPathComponent("aether-notes-\(UUID().uuidString)")
+    try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
+    defer { try? FileManager.default.removeItem(at: folder) }
+    let store = try ResourceStore(path: folder.appendingPathComponent("store").path)
+    defer { store.close() }
+    let memos = (0..<2400).map {
+      Resource(kind: "Memo", metadata: Metadata(name: "m\($0)", owner: "o"), spec: ["text": "new"])
+    }
+    for start in stride(from: 0, to: memos.count, by: 400) {
+      _ = try await store.transaction(memos[start..<start + 400].map { .create($0) })
+    }
+    let driver = PlacedNoteDriver()
+    driver.texts.withLock { $0["undeclared"] = "old" }
+    let controller = Controller(store: store, drivers: [driver])
+    try await controller.start(patience: .zero)
+    // Changes while it reads must not be missed.
+    try await store.delete(memos[0].key)
+    try await store.create(Resource(kind: "Memo", metadata: Metadata(name: "late", owner: "o"), spec: ["text": "new"]))
+    let expected = try await store.all(kind: "Memo").reduce(into: [:]) { $0[$1.metadata.uid] = "new" }
+    for _ in 0..<3000 where driver.texts.withLock({ $0 != expected }) { try await Task.sleep(for: .milliseconds(20)) }
+    #expect(driver.texts.withLock { $0 == expected })
+    await controller.stop()
+  }
+
   @Test func aChangeDuringACommandIsListedAfterIt() {
     var core = ControlCore(kinds: NoteDriver.kinds)
     let note = Resource(kind: "Note", metadata: Metadata(name: "n", owner: "o", uid: "u"), spec: ["text": "one"])

@@ -7,6 +7,24 @@ import Testing
 @Suite struct ReadingTests {
   let scratch = Scratch()
 
+  @Test(arguments: Backend.allCases) func aSieveFindsWhatDecodingWould(on backend: Backend) async throws {
+    let store = try await backend.open("\(scratch.path)/db")
+    let other: JSON = ["a": [.null, true, -70000, 1.5, "device", ["device": 1]], "devices": [:]]
+    let specs: [JSON] = [[:], other, ["device": .null], other.with(["device": ["name": "é"]])]
+    for (index, spec) in (specs + specs).enumerated() {
+      var made = resource("r\(index)", labels: ["device": "x"])
+      made.spec = spec
+      made.metadata.annotations = ["device": "y", "z": ""]
+      made.metadata.finalizers = ["aether/node"]
+      try await store.create(made)
+      if index >= specs.count { try await store.delete(made.key) }
+    }
+    #expect(try await store.all(kind: "Cell", passing: .deleting).map(\.metadata.name) == ["r4", "r5", "r6", "r7"])
+    let placed = try await store.all(kind: "Cell", passing: .specHas("device"))
+    #expect(placed.map(\.metadata.name) == ["r2", "r3", "r6", "r7"])
+    store.close()
+  }
+
   @Test(arguments: Backend.allCases) func listsByKindOwnerAndLabel(on backend: Backend) async throws {
     let store = try await backend.open("\(scratch.path)/db")
     for (index, owner) in ["ada", "bob", "b\u{0}", "b"].enumerated() {

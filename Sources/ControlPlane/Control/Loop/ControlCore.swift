@@ -13,6 +13,9 @@ public struct ControlCore: Sendable {
   public static let transientDelay = Duration.milliseconds(250)
   /// Maximum delay of counters in a stored status.
   public static let counterDelay = Duration.seconds(1)
+  /// Plans in one step. The rest follows in further steps, so that commands and clients need not wait for all.
+  static let plansPerStepMax = 1000
+
   public enum Event: Sendable {
     /// A resource as it is stored now.
     case resource(Resource)
@@ -54,6 +57,8 @@ public struct ControlCore: Sendable {
   public enum TimerKey: Sendable, Hashable {
     case workload(WorkloadID)
     case node
+    /// Resources are left to plan.
+    case plans
   }
 
   public enum Effect: Sendable {
@@ -83,6 +88,7 @@ public struct ControlCore: Sendable {
   /// Released resources whose data may have changed, with the listing that will tell.
   private var unlisted: [WorkloadID: Int] = [:]
   private var queue = DirtyQueue()
+  private var isPlanningLater = false
   private var areResourcesKnown = false
   private var isNodeKnown = false
   private var firstCompleteListing = 0
@@ -104,8 +110,13 @@ public struct ControlCore: Sendable {
     var effects: [Effect] = []
     take(event, now, &effects)
     guard areResourcesKnown, isNodeKnown else { return effects }
-    while let uid = queue.pop() { plan(uid, now, &effects) }
-    return effects
+    guard !isPlanningLater else { return effects }
+    for _ in 0..<Self.plansPerStepMax {
+      guard let uid = queue.pop() else { return effects }
+      plan(uid, now, &effects)
+    }
+    isPlanningLater = true
+    return effects + [.setTimer(.plans, Timestamp(milliseconds: 0))]
   }
 
   // MARK: Events
@@ -171,6 +182,7 @@ public struct ControlCore: Sendable {
     case .timer(.workload(let uid)):
       entries[uid]?.timerAt = nil
       queue.push(uid)
+    case .timer(.plans): isPlanningLater = false
     case .timer(.node):
       listing.retryAt = nil
       requestListing(&effects)

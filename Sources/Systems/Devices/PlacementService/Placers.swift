@@ -63,7 +63,7 @@ final class Placers: Driver {
     let revision = try await listDevices()
     state.withLock { $0.revision = revision }
     for kind in [V1.Automaton.kind, V1.App.kind] {
-      for work in try await store.all(kind: kind) where work.isPlaced {
+      for work in try await store.all(kind: kind, passing: .specHas("device")) where work.isPlaced {
         guard let target = try? DeviceTarget(work.spec) else { continue }
         owners.withLock { $0[work.metadata.uid] = work.metadata.owner }
         _ = await self[work.metadata.owner].place(work, on: target, content: nil)

@@ -68,9 +68,9 @@ final class CellMetrics: Sendable {
 
   /// Until the task is cancelled.
   func follow(_ controller: Controller) async {
-    repeat {
+    for await _ in controller.usageRounds() {
       let present = await controller.figures(of: [V1.Cell.kind, V1.Process.kind, V1.Deployment.kind, V1.Pod.kind])
       figures.withLock { $0 = present }
-    } while (try? await Task.sleep(for: Controller.usageInterval)) != nil
+    }
   }
 }

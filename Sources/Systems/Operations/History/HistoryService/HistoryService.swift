@@ -29,7 +29,10 @@ public struct HistoryService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    let task = Task { await recorder?.run(gateway.controller.usageRounds(), kinds: gateway.kinds) }
+    let interval = Duration.milliseconds(settings.intervalMilliseconds) * 2 / 3
+    let task = Task {
+      await recorder?.run(gateway.controller.usageRounds(atLeastEvery: interval), kinds: gateway.kinds)
+    }
     return {
       task.cancel()
       await task.value

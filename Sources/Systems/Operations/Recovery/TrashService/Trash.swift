@@ -118,7 +118,7 @@ public actor Trash {
     for kind in kinds.map(\.definition.kind) {
       guard let owner = owners[kind] else { continue }
       await attempt("finish a deletion") {
-        for resource in try await store.all(kind: kind) where resource.isDeleting {
+        for resource in try await store.all(kind: kind, passing: .deleting) {
           let uid = resource.metadata.uid
           if try await take(resource) { membership.initialHolds.withLock { $0[uid] = .trash } }
           try await owner.release(uid, hasLeft: true)

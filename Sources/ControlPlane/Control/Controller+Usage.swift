@@ -1,0 +1,131 @@
+import Async
+import CommonSchema
+import JSON
+import Model
+
+/// What workloads use, and other parts of their status that change too often to be stored.
+extension Controller {
+  public typealias Usage = (key: ResourceKey, usage: WorkloadUsage, cpuMillicores: Int64?)
+
+  /// Time between two readings of CPU and memory, unless the node is at rest.
+  public static let usageInterval = Duration.seconds(2)
+
+  func sampleUsage() async {
+    usage.rounds.wake()
+    await usage.rounds.run(pause: Self.usageInterval) { _ in
+      let round = await read(after: usage.latest.value)
+      usage.latest.update { $0 = round }
+      announce(round)
+      let isAtRest = round.byOwner.values.joined().allSatisfy(\.value.isAtRest)
+      return isAtRest ? usage.restingInterval.withLock { $0 } : .zero
+    }
+  }
+
+  private func read(after previous: UsageSamples.Round) async -> UsageSamples.Round {
+    var round = UsageSamples.Round()
+    for (workload, host, key) in core.runningWorkloads {
+      guard let now = await byKind[key.kind]?.usage(of: workload, in: host) else { continue }
+      var sample = UsageSamples.Sample(key: key, usage: now, at: .now)
+      if let earlier = previous[key.owner, workload], now.cpuNanoseconds >= earlier.usage.cpuNanoseconds,
+        case let nanoseconds = (sample.at - earlier.at) / .nanoseconds(1), nanoseconds > 0
+      {
+        sample.cpuMillicores = Int64(Double(now.cpuNanoseconds - earlier.usage.cpuNanoseconds) * 1000 / nanoseconds)
+      }
+      round.byOwner[ExactString(key.owner), default: [:]][workload] = sample
+    }
+    round.at = .now
+    return round
+  }
+
+  /// The usage of all workloads on this node, each time it has been read. A slow reader gets only the newest.
+  ///
+  /// - Parameter interval: the longest time between two rounds that the reader accepts.
+  public nonisolated func usageRounds(atLeastEvery interval: Duration? = nil) -> AsyncStream<UsageRound> {
+    let (stream, follower) = AsyncStream.makeStream(of: UsageRound.self, bufferingPolicy: .bufferingNewest(1))
+    usage.followers.withLock { $0.append(follower) }
+    if let interval { usage.restingInterval.withLock { $0 = min($0, interval) } }
+    usage.rounds.wake()
+    return stream
+  }
+
+  private func announce(_ samples: UsageSamples.Round) {
+    var round = UsageRound(at: .now())
+    for (uid, sample) in samples.byOwner.values.joined() {
+      guard let entry = core.entries[uid], let resource = entry.resource else { continue }
+      round.readings[uid] = UsageRound.Reading(
+        key: sample.key, annotations: resource.metadata.annotations, host: entry.observation?.host,
+        usage: sample.usage, at: sample.at)
+    }
+    for follower in usage.followers.withLock({ $0 }) { follower.yield(round) }
+  }
+
+  /// Current use of every running workload of an owner, on all nodes.
+  public func usage(owner: String) async -> [Usage] {
+    await localUsage(owner: owner) + (membership.others?.usage(owner: owner) ?? [])
+  }
+
+  public func localUsage(owner: String) async -> [Usage] {
+    // An ended workload may still have pages in the kernel's cache; they do not count as usage.
+    (await usage.current().byOwner[ExactString(owner)] ?? [:]).compactMap { uid, sample in present(uid, sample) }
+      .filter { $0.usage.taskCount > 0 }
+  }
+
+  /// All resources of these kinds as they are stored, with the use of those that run.
+  public func figures(of kinds: Set<String>) -> [(resource: Resource, usage: WorkloadUsage?)] {
+    let round = usage.latest.value
+    return core.uids.compactMap { key, uid in
+      guard kinds.contains(key.kind), let resource = core.entries[uid]?.resource else { return nil }
+      return (resource, round[key.owner, uid].flatMap { present(uid, $0) }?.usage)
+    }
+  }
+
+  /// Adds to resources what changes too often to be stored: `status.usage` and continuously changing fields.
+  public nonisolated func withLiveStatus(_ resources: [Resource]) async -> [Resource] {
+    let local = await withLocalStatus(resources)
+    return await membership.others?.withLiveStatus(local) ?? local
+  }
+
+  /// Does not wait for the control loop, which may be busy with many resources.
+  public nonisolated func withLocalStatus(_ resources: [Resource]) async -> [Resource] {
+    var live: [WorkloadID: JSONObject] = [:]
+    for (kind, group) in Dictionary(grouping: resources.filter(isResponsible), by: \.kind) {
+      guard let driver = byKind[kind] else { continue }
+      live.merge(await driver.liveStatus(of: group.map(\.metadata.uid))) { $1 }
+    }
+    var round = usage.latest.value
+    if resources.contains(where: { round[$0.metadata.owner, $0.metadata.uid] != nil }) { round = await usage.current() }
+    var result = resources
+    for (index, resource) in resources.enumerated() {
+      let uid = resource.metadata.uid
+      guard resource.status.objectValue != nil else { continue }
+      var status = resource.commonStatus
+      if let use = round[resource.metadata.owner, uid], use.usage.taskCount > 0 {
+        status.usage = .init(
+          memory: Int64(clamping: use.usage.memoryBytes), cpu: use.cpuMillicores,
+          pressure: use.usage.pressure.isEmpty ? nil : Members(object: use.usage.pressure))
+      }
+      for member in live[uid]?.members ?? [] { status.object[member.name] = member.value }
+      result[index].commonStatus = status
+    }
+    return result
+  }
+
+  private func present(_ uid: WorkloadID, _ sample: UsageSamples.Sample) -> Usage? {
+    guard core.uids[sample.key] == uid else { return nil }
+    var present = sample.usage
+    present.memoryLimitBytes = core.entries[uid]?.summary?.memoryLimit.map { UInt64(clamping: $0) }
+    return (sample.key, present, sample.cpuMillicores)
+  }
+}
+
+extension ControlCore {
+  /// Resources that run on the node, with the workload that contains them.
+  var runningWorkloads: [(workload: WorkloadID, host: WorkloadID?, key: ResourceKey)] {
+    entries.compactMap { uid, entry in
+      guard let key = entry.resource?.key, let observation = entry.observation, observation.isRunning else {
+        return nil
+      }
+      return (uid, observation.host, key)
+    }
+  }
+}
