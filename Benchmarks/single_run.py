@@ -11,7 +11,7 @@ def report(metric: str, unit: str, value: float) -> None:
         {"metric": metric, "unit": unit, "ours": value, "peer": None, "peerName": None, "ratio": None}
         | {"aim": "", "runs": 1, "spread": 0}
     )
-    print(f"{metric:78} {value:11,.1f} {unit}", flush=True)
+    print(f"{metric:78} {value:11,.{2 if value < 10 else 1}f} {unit}", flush=True)
 
 
 def save(path: str | None, machine: str) -> None:

@@ -56,6 +56,8 @@ final class AppHost {
   /// Set by `exit`, which ends the guest.
   var exitCode: Int32?
   let watch: ExecutionWatch
+  /// Set after the start function, whose deadline is counted in ticks even while it waits.
+  var ticker: Ticker?
   /// From the launch, for WASI programs; the app's name precedes them.
   var arguments: [String] = []
   /// From the launch: the environment of WASI programs, and defaults for `settings_get`.

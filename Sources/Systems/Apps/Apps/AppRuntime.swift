@@ -55,7 +55,7 @@ public final class AppRuntime: Sendable {
   private let metered: Engine
   private let cache: CodeCache
   private let linker: Linker<AppHost>
-  private let ticker: Ticker
+  let ticker: Ticker
   private let logs = Mutex<[String: AppLog]>([:])
   private let running = Mutex<[String: AppThread]>([:])
   /// Modules that Cranelift has compiled or is compiling, by SHA-256.
@@ -226,47 +226,5 @@ public struct CodeFigures: Codable, Sendable, Equatable {
     compiles.merge(other.compiles) { $0 &+ $1 }
     fileHits &+= other.fileHits
     memoryHits &+= other.memoryHits
-  }
-}
-
-/// Advances the engines' epochs while any app is running.
-final class Ticker: Sendable {
-  private struct State {
-    var running = 0
-    /// Identifies the current ticker thread: a previous one may not have ended yet.
-    var generation: UInt64 = 0
-  }
-
-  private let engines: [Engine]
-  private let state = Mutex(State())
-
-  init(engines: [Engine]) { self.engines = engines }
-
-  /// - Throws: if its thread cannot be created; without it no deadline would be enforced.
-  func begin() throws(SystemError) {
-    let generation: UInt64? = state.withLock { state in
-      state.running += 1
-      guard state.running == 1 else { return nil }
-      state.generation += 1
-      return state.generation
-    }
-    guard let generation else { return }
-    do throws(SystemError) {
-      try Thread.start(name: "app-clock", stackBytes: 64 << 10) { [self] in
-        while isNeeded(generation) {
-          usleep(UInt32(AppRuntime.tickMilliseconds) * 1000)
-          for engine in engines { engine.advance() }
-        }
-      }
-    } catch {
-      end()
-      throw error
-    }
-  }
-
-  func end() { state.withLock { $0.running -= 1 } }
-
-  private func isNeeded(_ generation: UInt64) -> Bool {
-    state.withLock { $0.running > 0 && $0.generation == generation }
   }
 }

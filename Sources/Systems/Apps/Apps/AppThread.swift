@@ -200,6 +200,7 @@ final class AppThread: RunningApp, @unchecked Sendable {
     if isWASI { names = ["_start"] + names.dropLast() }
     let entry = names.lazy.compactMap { try? instance.function($0) }.first
     instance.setDeadline(nil)
+    host.ticker = runtime.ticker
     host.watch.restart()
     do throws(WasmtimeError) {
       if !isWASI || entry?.name != "_start", let setUp = try? instance.function("_initialize"),

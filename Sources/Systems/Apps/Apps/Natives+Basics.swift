@@ -178,7 +178,8 @@ extension HostCall where Host == AppHost {
       if try isDone() { return }
       if let nanoseconds, SystemClock.monotonic >= nanoseconds { return }
       host.publish()
-      host.waker.wait(until: again.map { min($0, nanoseconds ?? $0) } ?? nanoseconds)
+      let wait = { host.waker.wait(until: again.map { min($0, nanoseconds ?? $0) } ?? nanoseconds) }
+      if let ticker = host.ticker { ticker.pause(during: wait) } else { wait() }
     }
   }
 

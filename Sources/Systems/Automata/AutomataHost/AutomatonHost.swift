@@ -39,8 +39,10 @@ public actor AutomatonHost {
     public init(directory: String?) { self.directory = directory }
   }
 
-  /// Interval between rounds of snapshots and reports.
+  /// Shortest time between rounds of snapshots and reports.
   static let roundInterval = Duration.milliseconds(250)
+  /// Longest time between them, after which metrics and the wall clock are read again.
+  static let restingInterval = Duration.seconds(5)
   /// Maximum number of snapshots per thread and round, which bounds the disk load of a busy node.
   static let recordsPerRound = 64
   static let reportsPerRound = 64
@@ -62,6 +64,8 @@ public actor AutomatonHost {
   private var unsaved: [String: [UInt8]] = [:]
   private let isInRound = Monitor(false)
   private var rounds: Task<Void, Never>?
+  private let chores = WorkQueue<Never>()
+  private var measuredAt: Int64 = 0
   private var halting: Task<Void, Never>?
   private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
   private var listeners: [Int: AsyncStream<HostReport>.Continuation] = [:]
@@ -94,17 +98,29 @@ public actor AutomatonHost {
     let (sent, queue) = AsyncStream.makeStream(of: [HostedAutomaton.Delivery].self)
     for shard in shards { await shard.setForward { queue.yield($0) } }
     forwarding = (queue, Task { [weak self] in for await deliveries in sent { await self?.forward(deliveries) } })
-    rounds = Task { [weak self] in
-      var number = 0
-      while (try? await Task.sleep(for: AutomatonHost.roundInterval)) != nil {
-        guard let self else { return }
-        await self.round(age: self.options.snapshotAge)
-        number += 1
-        guard number % 4 == 0 else { continue }
-        await self.updateFigures()
-        await self.followWallClock()
-      }
+    let ages = HostCore.Ages(record: options.snapshotAge, trace: min(options.snapshotAge, options.traceAge))
+    for shard in shards { await shard.announceChores(after: ages, to: chores.wake) }
+    chores.wake()
+    rounds = Task { [weak self, chores] in
+      await chores.run(pause: AutomatonHost.roundInterval) { _ in await self?.doChores() }
     }
+  }
+
+  /// - Returns: when the next are due.
+  private func doChores() async -> Duration {
+    await round(age: options.snapshotAge)
+    var pause = AutomatonHost.restingInterval
+    if clock.now - measuredAt >= 1000 {
+      measuredAt = clock.now
+      await updateFigures()
+      await followWallClock()
+    } else {
+      pause = .seconds(1)
+    }
+    for shard in shards {
+      if let due = await shard.nextChore() { pause = min(pause, .milliseconds(max(0, due - clock.now))) }
+    }
+    return pause
   }
 
   /// Stops all ticks, writes the last snapshots, and puts outputs to their safe values, of which connections and readers
@@ -157,9 +173,7 @@ public actor AutomatonHost {
     let isNew = specs[spec.id] == nil
     guard !isNew || specs.count < options.automataMax else { throw .tooMany(options.automataMax) }
     let own = Qualified(owner: spec.owner, name: spec.name)
-    var links = linksOfOwner(spec.owner)
-    links[spec.name] = spec.links
-    if let cycle = LinkGraph.cycle(links) { throw .cycle(cycle) }
+    if let cycle = LinkGraph.cycle(links(leadingTo: spec)) { throw .cycle(cycle) }
     let previous = specs[spec.id]
     let before = previous?.spec
     specs[spec.id] = SharedSpec(spec)
@@ -382,10 +396,15 @@ public actor AutomatonHost {
     for (shard, part) in byShard.values { await shard.deliver(part) }
   }
 
-  private func linksOfOwner(_ owner: String) -> [String: [Link]] {
-    var links: [String: [Link]] = [:]
-    for (source, targets) in readers where source.owner == owner {
-      for id in targets { if let spec = specs[id]?.spec { links[spec.name] = spec.links } }
+  /// The connections of an automaton and, transitively, of its sources. A new cycle lies among them.
+  private func links(leadingTo spec: HostedSpec) -> [String: [Link]] {
+    var links = [spec.name: spec.links]
+    var pending = spec.links
+    while let source = pending.popLast()?.source {
+      guard links[source] == nil, let id = names[Qualified(owner: spec.owner, name: source)] else { continue }
+      let found = specs[id]?.spec.links ?? []
+      links[source] = found
+      pending += found
     }
     return links
   }
@@ -476,33 +495,5 @@ public actor AutomatonHost {
       }
     }
     return written
-  }
-}
-
-/// A cache of the compiled models that are in use.
-final class CompiledCache: Sendable {
-  private struct Key: Hashable {
-    var hash: [UInt8]
-    var semantics: Semantics
-  }
-
-  private struct Entry {
-    weak var automaton: CompiledAutomaton?
-  }
-
-  private let entries = Mutex<[Key: Entry]>([:])
-
-  func compiled(
-    _ automaton: Automaton, semantics: Semantics?
-  ) throws(CompiledAutomaton.Failure) -> CompiledAutomaton {
-    let key = Key(
-      hash: ModelCodec.hash(automaton), semantics: semantics ?? automaton.semantics ?? .strict)
-    if let present = entries.withLock({ $0[key]?.automaton }) { return present }
-    let compiled = try CompiledAutomaton(automaton, semantics: semantics)
-    entries.withLock { entries in
-      if entries.count > 64 { entries = entries.filter { $0.value.automaton != nil } }
-      entries[key] = Entry(automaton: compiled)
-    }
-    return compiled
   }
 }

@@ -364,6 +364,20 @@ final class HostCore {
 
   // MARK: Snapshots and reports
 
+  /// How long records and trace lines wait before they are written, in milliseconds.
+  struct Ages {
+    var record: Int64
+    var trace: Int64
+  }
+
+  /// When the next report, record or trace line is due.
+  func nextChore(after ages: Ages) -> Int64? {
+    guard changed.isEmpty else { return 0 }
+    let due = min(
+      dirty.first.map { $0.since + ages.record } ?? .max, unwritten.first.map { $0.since + ages.trace } ?? .max)
+    return due < .max ? due : nil
+  }
+
   /// Records of automata that changed at least `age` milliseconds ago, oldest first.
   func takeRecords(max count: Int, age: Int64, at now: Int64) -> [(id: String, bytes: [UInt8])] {
     var records: [(id: String, bytes: [UInt8])] = []

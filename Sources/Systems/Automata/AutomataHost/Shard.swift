@@ -30,6 +30,10 @@ actor Shard {
   /// Delivers values to automata of other shards.
   private var forward: (@Sendable ([HostedAutomaton.Delivery]) -> Void)?
 
+  private var chores: (ages: HostCore.Ages, wake: @Sendable () -> Void)?
+  /// The time of the next chore as the host knows it.
+  private var announcedChore: Int64 = .max
+
   private let traces: TraceFiles?
 
   /// Time slices in nanoseconds: between other work on this thread, and before a call is served.
@@ -50,11 +54,24 @@ actor Shard {
 
   // MARK: Waking
 
+  /// - Parameter wake: called when something is due earlier than ``nextChore()`` has said.
+  func announceChores(after ages: HostCore.Ages, to wake: @escaping @Sendable () -> Void) { chores = (ages, wake) }
+
+  func nextChore() -> Int64? {
+    let due = chores.flatMap { core.nextChore(after: $0.ages) }
+    announcedChore = due ?? .max
+    return due
+  }
+
   /// Runs after every call: sends values to other shards and sets the timer.
   private func finishTurn() {
     let sent = core.takeOutbox()
     if !sent.isEmpty { forward?(sent) }
     traces?.write(core.takeTraceWrites())
+    if let chores, let due = core.nextChore(after: chores.ages), due < announcedChore {
+      announcedChore = due
+      chores.wake()
+    }
     let next = core.nextDeadline ?? .max
     guard !isStopped, next != timerAt else { return }
     if let timer { loop.cancel(timer) }

@@ -32,6 +32,18 @@ import Wasmtime
     #expect(bench.runtime.audit.isIntact)
   }
 
+  /// The clock of the deadlines stops while all apps wait.
+  @Test func aLoopAfterAWaitIsEnded() async throws {
+    let bench = try Bench()
+    let loop = """
+      (module (import "env" "delay" (func $delay (param i32) (result i32))) (memory (export "memory") 1)
+        (func (export "main") (drop (call $delay (i32.const 200000))) (loop $again (br $again))))
+      """
+    let exit = try await bench.run(
+      try bench.launch("loop", loop, quotas: AppQuotas(executionTimeout: .milliseconds(100))))
+    guard case .killed(.executionTimeout) = exit else { throw Failure(text: "\(exit)") }
+  }
+
   /// The fuel is used up at the same instruction in every run.
   @Test func fuelIsCounted() async throws {
     let bench = try Bench()
