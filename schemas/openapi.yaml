@@ -412,6 +412,7 @@ paths:
       operationId: listKinds
       tags: [resources]
       summary: "Kinds of resource with their schemas and table columns"
+      description: "With the header `Prefer: return=minimal`, the schemas are empty."
       responses:
         "200":
           description: "Kinds"

@@ -14,6 +14,7 @@ public struct APIClient: Sendable {
   /// The owner for whom an administrator acts, percent-encoded; `*` for all owners.
   public private(set) var owner: String?
   private let transport = Transport()
+  private static let responseBytesMax = 256 << 20
 
   private final class Transport: Sendable { let client = Mutex<HTTPClient?>(nil) }
 
@@ -54,7 +55,7 @@ public struct APIClient: Sendable {
     self.context = context
   }
 
-  /// Created by the first request: commands that only open a WebSocket start faster without it.
+  /// Created by the first request that needs it: commands start faster without it.
   private func http() throws -> HTTPClient {
     let authority = context.authority.map { context.authorityIsText ? HTTPClient.PEM.text($0) : .file($0) }
     return try transport.client.withLock { client in
@@ -85,7 +86,16 @@ public struct APIClient: Sendable {
   public func call(_ method: String, _ path: String, body: JSON? = nil, headers: HTTPClient.Headers = [:]) async throws
     -> JSON
   {
-    try await APIClient.json(of: open(method, path, body: body, headers: headers))
+    guard let socket = context.socketPath,
+      let message = LocalConnection.message(
+        method, path, try await completed(headers, isJSON: body != nil), body?.bytes())
+    else { return try await APIClient.json(of: open(method, path, body: body, headers: headers)) }
+    let response: (status: Int, body: [UInt8])
+    do {
+      response = try await LocalConnection.fetch(message, at: socket, bodyMax: APIClient.responseBytesMax)
+    } catch let error as HTTPClientError { throw unreachable(error) }
+    guard (200..<300).contains(response.status) else { throw refusal(response.status, response.body, method, path) }
+    return try APIClient.json(of: response.body)
   }
 
   /// Sends a request with a body of raw bytes and reads the whole response.
@@ -122,8 +132,25 @@ public struct APIClient: Sendable {
   }
 
   private static func json(of response: HTTPClient.Response) async throws -> JSON {
-    let bytes = try await response.body.collect(sizeMax: 256 << 20)
-    return bytes.isEmpty ? .null : try JSON.parse(bytes, limits: JSONLimits(depthMax: 128, sizeMax: 256 << 20))
+    try json(of: await response.body.collect(sizeMax: responseBytesMax))
+  }
+
+  private static func json(of bytes: [UInt8]) throws -> JSON {
+    bytes.isEmpty ? .null : try JSON.parse(bytes, limits: JSONLimits(depthMax: 128, sizeMax: responseBytesMax))
+  }
+
+  private func completed(_ headers: HTTPClient.Headers, isJSON: Bool) async throws -> HTTPClient.Headers {
+    var headers = headers
+    if headers["accept"] == nil { headers.add("accept", "application/json") }
+    if let token = try await validToken() { headers.add("authorization", "Bearer \(token)") }
+    if let owner { headers.add("aether-owner", owner) }
+    if isJSON { headers.add("content-type", "application/json") }
+    return headers
+  }
+
+  private func refusal(_ status: Int, _ body: [UInt8], _ method: String, _ path: String) -> APIError {
+    if let envelope = try? JSON.parse(body), let error = APIError(envelope: envelope) { return error }
+    return APIError(.internal, "\(context.server) responded to \(method) \(path) with status \(status)")
   }
 
   /// Sends a request; the caller reads the body of the response as a stream.
@@ -131,11 +158,7 @@ public struct APIClient: Sendable {
     _ method: String, _ path: String, body: JSON? = nil, headers: HTTPClient.Headers = [:], bytes: [UInt8]? = nil,
     content: HTTPClient.RequestBody = .none
   ) async throws -> HTTPClient.Response {
-    var headers = headers
-    if headers["accept"] == nil { headers.add("accept", "application/json") }
-    if let token = try await validToken() { headers.add("authorization", "Bearer \(token)") }
-    if let owner { headers.add("aether-owner", owner) }
-    if body != nil { headers.add("content-type", "application/json") }
+    let headers = try await completed(headers, isJSON: body != nil)
     let request = HTTPClient.Request(
       method, context.baseURL + path, headers: headers,
       body: (body?.bytes() ?? bytes).map { .bytes($0) } ?? content)
@@ -143,9 +166,7 @@ public struct APIClient: Sendable {
     let response: HTTPClient.Response
     do { response = try await http.send(request) } catch { throw unreachable(error) }
     guard !response.isSuccess else { return response }
-    let bytes = (try? await response.body.collect(sizeMax: 1 << 20)) ?? []
-    if let envelope = try? JSON.parse(bytes), let error = APIError(envelope: envelope) { throw error }
-    throw APIError(.internal, "\(context.server) responded to \(method) \(path) with status \(response.status)")
+    throw refusal(response.status, (try? await response.body.collect(sizeMax: 1 << 20)) ?? [], method, path)
   }
 
   /// Converts a connection error to one that says what is wrong and what helps. `unavailable` if a retry may succeed.

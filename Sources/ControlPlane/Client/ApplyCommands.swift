@@ -114,7 +114,7 @@ enum ApplyCommands {
       return (V1.ApplyResults(results: []), client)
     }
     if manifests.contains(where: \.hasVariables) {
-      let kinds = try await client.kinds()
+      let kinds = try await client.kinds(withSchemas: true)
       for index in manifests.indices { manifests[index].convertVariables(among: kinds) }
     }
     for index in manifests.indices { try await manifests[index].origin?.upload(&manifests[index], client) }

@@ -52,8 +52,10 @@ public struct KindDescription: Sendable {
 }
 
 extension APIClient {
-  public func kinds() async throws -> [KindDescription] {
-    try V1.KindList(try await call("GET", "/v1/kinds")).items.map { try KindDescription($0) }
+  /// - Parameter withSchemas: otherwise they may be empty; they take longer to parse than most commands to run.
+  public func kinds(withSchemas: Bool = false) async throws -> [KindDescription] {
+    let list = try await call("GET", "/v1/kinds", headers: withSchemas ? [:] : ["prefer": "return=minimal"])
+    return try V1.KindList(list).items.map { try KindDescription($0) }
   }
 
   public func kind(_ name: String) async throws -> KindDescription {

@@ -1,5 +1,6 @@
 import Glibc
 import Model
+import System
 
 /// Finds the daemon of this machine: a Unix socket that its administrators may open.
 public enum LocalDaemon {
@@ -34,20 +35,8 @@ public enum LocalDaemon {
 
   /// - Returns: 0, or errno of connect(2).
   private static func connect(_ path: String) -> Int32 {
-    var address = sockaddr_un()
-    address.sun_family = sa_family_t(AF_UNIX)
-    let bytes = Array(path.utf8)
-    guard bytes.count < MemoryLayout.size(ofValue: address.sun_path) else { return ENAMETOOLONG }
-    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: bytes) }
-    let descriptor = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
-    guard descriptor >= 0 else { return errno }
-    defer { close(descriptor) }
-    let status = withUnsafePointer(to: &address) {
-      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
-        Glibc.connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
-      }
-    }
-    return status == 0 ? 0 : errno
+    do throws(SystemError) { _ = try LocalConnection(path) } catch { return error.errno }
+    return 0
   }
 
   /// The context when none is selected.

@@ -223,7 +223,7 @@ public enum ResourceCommands {
   ) { arguments in
     let client = try APIClient(arguments)
     let parts = (arguments.operand("KIND") ?? "").split(separator: ".", maxSplits: 1).map(String.init)
-    let kind = try await client.kind(parts.first ?? "")
+    let kind = try KindDescription.find(parts.first ?? "", among: await client.kinds(withSchemas: true))
     try Output.write(
       Explanation.schema(of: kind, field: parts.count > 1 ? parts[1] : ""), arguments,
       or: parts.count > 1 ? Explanation.text(of: kind, field: parts[1]) : Explanation.text(of: kind))

@@ -32,7 +32,12 @@ extension Gateway {
     try request.checkQuery([])
     try request.requireAccept("application/json")
     let verbs = Dictionary(uniqueKeysWithValues: workloads.map { ($0.kind, $0.verbs.map(\.rawValue)) })
-    return .json(["items": .array(kinds.kinds.map { $0.json.with(["verbs": (verbs[$0.kind] ?? []).json]) })])
+    let isMinimal = request.headers.contains("prefer", token: "return=minimal")
+    let items = kinds.kinds.map { kind in
+      let json = kind.json.with(["verbs": (verbs[kind.kind] ?? []).json])
+      return isMinimal ? json.with(["schema": [:]]) : json
+    }
+    return .json(["items": .array(items)])
   }
 
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

@@ -109,4 +109,22 @@ def input_typed_ahead_reaches_the_command(node):
     os.close(terminal)
 
 
+@scenario
+def short_commands_load_neither_libcurl_nor_schemas(node):
+    node.start(agents={"spares": 0})
+    node.apply("Config", "large", wait=None, data={"text": "x" * 500_000})
+    loaded = node.result("LD_DEBUG=files aether get config large -o json")
+    same(len(json.loads(loaded.stdout)["spec"]["data"]["text"]), 500_000)
+    assert "libc.so" in loaded.stderr and "libcurl" not in loaded.stderr
+    kinds = "curl -s --unix-socket state/run/aetherd.sock localhost/v1/kinds"
+    whole = json.loads(node.sh(kinds))["items"]
+    minimal = json.loads(node.sh(kinds + " -H 'Prefer: return=minimal'"))["items"]
+    assert all(kind["schema"] for kind in whole)
+    same(minimal, [kind | {"schema": {}} for kind in whole])
+    node.refuses("AETHER_TOKEN=$'a\\r\\nb: c' aether get cells", "control characters")
+    # The daemon refuses it before it has read it.
+    huge = [{"kind": "Config", "metadata": {"name": f"c{number}"}, "spec": {"data": {"a": "x" * 900_000}}} for number in range(19)]
+    node.refuses("aether apply -f -", "16", json.dumps(huge))
+
+
 main()

@@ -1,0 +1,99 @@
+import Glibc
+import HTTP
+import HTTPClient
+import System
+
+/// One request to the daemon's Unix socket. It does without libcurl, which takes longer to load than most commands to run.
+final class LocalConnection: Sendable {
+  private let socket: FileDescriptor
+
+  init(_ path: String) throws(SystemError) {
+    var address = sockaddr_un()
+    address.sun_family = sa_family_t(AF_UNIX)
+    guard path.utf8.count < MemoryLayout.size(ofValue: address.sun_path) else {
+      throw SystemError("connect", errno: ENAMETOOLONG)
+    }
+    withUnsafeMutableBytes(of: &address.sun_path) { $0.copyBytes(from: path.utf8) }
+    let raw = Glibc.socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
+    guard raw >= 0 else { throw SystemError("socket", errno: errno) }
+    socket = FileDescriptor(owning: raw)
+    // Bounds the wait for room in the backlog of a daemon that accepts nothing.
+    setSendTimeout(seconds: 10)
+    let status = withUnsafePointer(to: &address) {
+      $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
+        connect(raw, $0, socklen_t(MemoryLayout<sockaddr_un>.size))
+      }
+    }
+    guard status == 0 else { throw SystemError("connect", errno: errno) }
+    setSendTimeout(seconds: 0)
+  }
+
+  private func setSendTimeout(seconds: Int) {
+    var time = timeval(tv_sec: seconds, tv_usec: 0)
+    setsockopt(socket.raw, SOL_SOCKET, SO_SNDTIMEO, &time, socklen_t(MemoryLayout<timeval>.size))
+  }
+
+  /// - Returns: `nil` if the request has bytes that cannot be sent as they are.
+  static func message(_ method: String, _ target: String, _ headers: HTTPClient.Headers, _ body: [UInt8]?) -> [UInt8]? {
+    var lines = ["\(method) \(target) HTTP/1.1", "host: localhost", "user-agent: aether"]
+    lines += headers.map { "\($0.name): \($0.value)" }
+    if body != nil || method != "GET" { lines.append("content-length: \(body?.count ?? 0)") }
+    guard !target.contains(" "), lines.joined().utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F }) else { return nil }
+    return Array((lines.joined(separator: "\r\n") + "\r\n\r\n").utf8) + (body ?? [])
+  }
+
+  /// Sends a ``message(_:_:_:_:)`` on a new connection, and reads the whole response.
+  static func fetch(_ message: [UInt8], at path: String, bodyMax: Int) async throws -> (status: Int, body: [UInt8]) {
+    let connection: LocalConnection
+    do throws(SystemError) { connection = try LocalConnection(path) } catch {
+      throw HTTPClientError(.connectionFailed, "\(error)")
+    }
+    return try await withTaskCancellationHandler {
+      try await Thread.attempt(name: "request") {
+        connection.send(message)
+        return try connection.receive(bodyMax: bodyMax)
+      }
+    } onCancel: {
+      shutdown(connection.socket.raw, Int32(SHUT_RDWR))
+    }
+  }
+
+  /// Ends early if the daemon stops reading; its response says why.
+  private func send(_ message: [UInt8]) {
+    var rest = message[...]
+    while !rest.isEmpty {
+      let count = rest.withUnsafeBytes { Glibc.send(socket.raw, $0.baseAddress, $0.count, Int32(MSG_NOSIGNAL)) }
+      guard count >= 0 || errno == EINTR else { return }
+      rest = rest.dropFirst(max(0, count))
+    }
+  }
+
+  private func receive(bodyMax: Int) throws(HTTPClientError) -> (status: Int, body: [UInt8]) {
+    let message = HTTP1Message(.responses)
+    var body: [UInt8] = []
+    while !message.isComplete {
+      let bytes = try read()
+      do throws(HTTP1Error) { try message.feed(bytes) } catch {
+        guard bytes == nil else { throw HTTPClientError(.protocolViolation, "the response is not HTTP: \(error)") }
+        throw HTTPClientError(.connectionLost, "the connection ended before the response did")
+      }
+      body += message.takeContent() ?? []
+      guard body.count <= bodyMax else {
+        throw HTTPClientError(.responseTooLarge, "the response is longer than \(bodyMax) bytes")
+      }
+    }
+    return (Int(message.response?.status.code ?? 0), body)
+  }
+
+  /// `nil` at the end.
+  private func read() throws(HTTPClientError) -> [UInt8]? {
+    var failure: Int32 = 0
+    let bytes = [UInt8](unsafeUninitializedCapacity: 64 << 10) { buffer, count in
+      repeat { count = recv(socket.raw, buffer.baseAddress, buffer.count, 0) } while count < 0 && errno == EINTR
+      if count < 0 { failure = errno }
+      count = max(0, count)
+    }
+    guard failure == 0 else { throw HTTPClientError(.connectionLost, String(cString: strerror(failure))) }
+    return bytes.isEmpty ? nil : bytes
+  }
+}
