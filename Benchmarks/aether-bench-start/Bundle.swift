@@ -9,6 +9,16 @@ struct Peer: Sendable {
 
   /// Runs it and returns whether it exited with 0.
   func run() -> Bool { (try? Command(arguments).run()) != nil }
+
+  static let crun = "crun run"
+  static let shell = "the shell around crun alone"
+  static let crunWithoutShell = "crun run without its shell"
+
+  /// The times of crun less the median of its shell; nil unless both were measured.
+  static func crunAlone(_ times: [String: Samples]) -> Samples? {
+    guard let whole = times[crun], let shell = times[shell]?.median else { return nil }
+    return Samples(whole.values.map { $0 - shell })
+  }
 }
 
 /// The root file system for all tools: two static programs and the mount points that a container needs.
@@ -48,7 +58,7 @@ struct Bundle: Sendable {
         : ["sh", "-c", "exec " + command]
     }
     return [
-      Peer(name: "crun run", arguments: shell("crun run --bundle \(directory) \(id)")),
+      Peer(name: Peer.crun, arguments: shell("crun run --bundle \(directory) \(id)")),
       Peer(name: "runc run", arguments: ["runc", "run", "--bundle", directory, id]),
       Peer(
         name: "bwrap",
@@ -59,7 +69,7 @@ struct Bundle: Sendable {
       Peer(
         name: "unshare",
         arguments: ["unshare", "--mount", "--pid", "--net", "--ipc", "--uts", "--cgroup", "--fork", "true"]),
-      Peer(name: "the shell around crun alone", arguments: shell(root + "/bin/hello")),
+      Peer(name: Peer.shell, arguments: shell(root + "/bin/hello")),
     ]
   }
 

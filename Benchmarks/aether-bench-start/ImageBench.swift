@@ -3,8 +3,12 @@ import BenchReport
 import Glibc
 import System
 
-/// `aether run` and `aether image import` as whole commands, beside their peers.
+/// `aether run`, `exec`, `get` and `image import` as whole commands, beside their peers.
 struct ImageBench {
+  private static let options = ["--pull=never", "--network=none", "--memory=256m", "--pids-limit=64", "--cpus=1"]
+  /// The default limits of podman need CAP_SYS_RESOURCE.
+  private static let podmanOptions = options + ["--ulimit=nofile=1024:1024", "--ulimit=nproc=1024:1024"]
+
   private let bundle: Bundle
   private let directory: String
   private let daemon: BenchDaemon
@@ -30,49 +34,80 @@ struct ImageBench {
     ]
   }
 
-  func measure(runs: Int, _ report: inout BenchReport) throws {
+  /// - Parameter image: a large one, in an OCI layout.
+  func measure(runs: Int, unpacking image: String?, _ report: inout BenchReport) throws {
     defer { daemon.stop() }
-    try measureFirstOutput(runs: runs, &report)
-    if let image = getenv("AETHER_IMAGE") { try measureUnpacking(String(cString: image), &report) }
-  }
-
-  private func measureFirstOutput(runs: Int, _ report: inout BenchReport) throws {
     let archive = directory + "/hello.tar"
     _ = try Command(["tar", "-C", bundle.root, "-cf", archive, "."]).run()
     _ = try Command(daemon.aether + ["image", "import", archive]).run()
     _ = try Command(podman + ["import", archive, "hello"]).run()
-    let run = ["run", "--rm", "--pull=never", "--network=none", "--memory=256m", "--pids-limit=64", "--cpus=1"]
-    let commands =
-      [
-        Peer(name: "ours", arguments: daemon.aether + run + ["hello", "/bin/hello"]),
-        Peer(name: "client", arguments: [daemon.aether[0], "--version"]),
-        // Its default limits need CAP_SYS_RESOURCE.
-        Peer(
-          name: "podman run",
-          arguments: podman + run + ["--ulimit=nofile=1024:1024", "--ulimit=nproc=1024:1024", "hello", "/bin/hello"]),
-      ] + bundle.peers.filter { $0.name.contains("run") }
-    var times: [String: Samples] = [:]
+    try measureRun(runs: runs, &report)
+    try measureExecAndGet(runs: runs, &report)
+    if let image { try measureUnpacking(image, &report) }
+  }
+
+  /// Runs the commands in turn, each of which must print its text.
+  ///
+  /// - Returns: milliseconds until the first output and until the exit, by name.
+  private func alternate(_ commands: [(peer: Peer, text: String)], runs: Int) throws
+    -> (first: [String: Samples], whole: [String: Samples])
+  {
+    var first: [String: Samples] = [:]
+    var whole: [String: Samples] = [:]
     for _ in 0..<runs {
-      for command in commands {
+      for (peer, text) in commands {
         // The kernel is still removing the namespaces of the last one.
         usleep(50_000)
         let watch = Stopwatch()
-        let output = try Command(command.arguments).run {
-          times[command.name, default: Samples()].append(watch.seconds * 1000)
+        let output = try Command(peer.arguments).run {
+          first[peer.name, default: Samples()].append(watch.seconds * 1000)
         }
-        guard output == "hello\n" || command.name == "client" else {
-          throw BenchFailure(message: "\(command.name): \(output)")
-        }
+        whole[peer.name, default: Samples()].append(watch.seconds * 1000)
+        guard output.contains(text) else { throw BenchFailure(message: "\(peer.name): \(output)") }
       }
     }
-    let shell = times["the shell around crun alone"]?.median ?? 0
-    times["crun run without its shell"] = times["crun run"].map { Samples($0.values.map { $0 - shell }) }
-    for (peer, aim) in [("podman run", "<= 0.2"), ("runc run", ""), ("crun run without its shell", "<= 0.6")] {
+    return (first, whole)
+  }
+
+  private func measureRun(runs: Int, _ report: inout BenchReport) throws {
+    let hello = ["hello", "/bin/hello"]
+    let starts =
+      [
+        Peer(name: "ours", arguments: daemon.aether + ["run", "--rm"] + Self.options + hello),
+        Peer(name: "podman run", arguments: podman + ["run", "--rm"] + Self.podmanOptions + hello),
+      ] + bundle.peers.filter { $0.name.contains("run") }
+    let client = Peer(name: "client", arguments: [daemon.aether[0], "--version"])
+    var (first, whole) = try alternate(starts.map { ($0, "hello\n") } + [(client, "aether")], runs: runs)
+    report.add(
+      "aether run, whole command", unit: "ms", ours: whole["ours"] ?? Samples(), peer: whole["podman run"],
+      peerName: "podman run", aim: "<= 0.1")
+    first[Peer.crunWithoutShell] = Peer.crunAlone(first)
+    for (peer, aim) in [("podman run", "<= 0.2"), ("runc run", ""), (Peer.crunWithoutShell, "<= 0.6")] {
       report.add(
-        "aether run, until its first output", unit: "ms", ours: times["ours"] ?? Samples(), peer: times[peer],
+        "aether run, until its first output", unit: "ms", ours: first["ours"] ?? Samples(), peer: first[peer],
         peerName: peer, aim: aim)
     }
-    report.add("  of which: starting the program aether", unit: "ms", ours: times["client"] ?? Samples())
+    report.add("  of which: starting the program aether", unit: "ms", ours: first["client"] ?? Samples())
+  }
+
+  /// With one container that runs on each side.
+  private func measureExecAndGet(runs: Int, _ report: inout BenchReport) throws {
+    let run = ["run", "--detach", "--name=sleeper"]
+    let sleep = ["hello", "/bin/sleep"]
+    _ = try Command(daemon.aether + run + Self.options + sleep).run()
+    _ = try Command(podman + run + Self.podmanOptions + sleep).run()
+    // As process 1 the program would ignore its stop signal.
+    defer { _ = try? Command(podman + ["rm", "--force", "--time=0", "sleeper"]).run() }
+    let exec = ["exec", "sleeper", "/bin/hello"]
+    let cases = [(exec, exec, "hello\n", "<= 0.07"), (["get", "cells"], ["ps"], "sleeper", "<= 0.25")]
+    for (ourWords, theirWords, text, aim) in cases {
+      let ours = Peer(name: "aether \(ourWords[0])", arguments: daemon.aether + ourWords)
+      let theirs = Peer(name: "podman \(theirWords[0])", arguments: podman + theirWords)
+      let times = try alternate([(ours, text), (theirs, text)], runs: runs).whole
+      report.add(
+        "\(ours.name), whole command", unit: "ms", ours: times[ours.name] ?? Samples(), peer: times[theirs.name],
+        peerName: theirs.name, aim: aim)
+    }
   }
 
   /// Ours is on the disk when the command ends, umoci's is not.

@@ -11,13 +11,15 @@ struct Options {
   var directory = "/tmp"
   var only: String?
 
+  static let parts = ["builds", "commands", "networks", "pods", "process"]
+
   static let usage = """
     usage: aether-bench-start [--output FILE] [--runs N] [--cells N] [--dir DIR] [--only PART]
       --output FILE  write the results as JSON
       --runs N       alternating runs of each tool (40)
       --cells N      concurrent cells, and pods (500)
       --dir DIR      directory for the root file system and the node's state (/tmp)
-      --only PART    nothing but: builds, networks, pods
+      --only PART    nothing but: \(parts.joined(separator: ", "))
     """
 
   init?(_ arguments: [String]) {
@@ -26,7 +28,7 @@ struct Options {
       guard let value = rest.popFirst() else { return nil }
       switch (name, Int(value)) {
       case ("--output", _): output = value
-      case ("--only", _) where ["builds", "networks", "pods"].contains(value): only = value
+      case ("--only", _) where Self.parts.contains(value): only = value
       case ("--dir", _): directory = value
       case ("--runs", .some(let count)) where count > 0: runs = count
       case ("--cells", .some(let count)) where count > 0: cells = count
@@ -34,6 +36,8 @@ struct Options {
       }
     }
   }
+
+  func includes(_ part: String) -> Bool { only == nil || only == part }
 }
 
 guard let options = Options(Array(CommandLine.arguments.dropFirst())) else {
@@ -56,22 +60,27 @@ exit(await run(options))
     // As installed: files that need not survive a reboot lie in memory, like those of crun and runc.
     let runtime = "/run/aether-bench-\(getpid())"
     defer { try? Files.removeTree(runtime) }
-    if options.only == nil || options.only == "builds" {
+    if options.includes("builds") {
       try await BuildBench.measure(runs: min(options.runs, 7), scratch: scratch, runtime: runtime, &report)
     }
-    if options.only == nil || options.only == "networks" {
+    if options.includes("networks") {
       try await NetworkBench.run(options, scratch: scratch, runtime: runtime, &report)
     }
-    if options.only == nil || options.only == "pods" {
+    if options.includes("pods") {
       try await PodBench(bundle, runtime: runtime).measure(count: options.cells, &report)
     }
+    if options.includes("process") {
+      let node = try await NodeRuntime.start(
+        .init(directories: .init(state: scratch + "/state", run: runtime), instance: "bench-\(getpid())"))
+      try await measureStarts(options, node, bundle, &report)
+      if options.only == nil { try await measurePresence(options, node, bundle, &report) }
+      await node.shutdown()
+    }
+    if options.includes("commands") {
+      let large = options.only == nil ? getenv("AETHER_IMAGE").map { String(cString: $0) } : nil
+      try await ImageBench(bundle, runtime: runtime).measure(runs: options.runs, unpacking: large, &report)
+    }
     if options.only != nil { return report.finish(writingTo: options.output) ? 0 : 1 }
-    let node = try await NodeRuntime.start(
-      .init(directories: .init(state: scratch + "/state", run: runtime), instance: "bench-\(getpid())"))
-    try await measureStarts(options, node, bundle, &report)
-    try await measurePresence(options, node, bundle, &report)
-    await node.shutdown()
-    try await ImageBench(bundle, runtime: runtime).measure(runs: options.runs, &report)
     let way = try await ThroughAPI(scratch)
     do {
       report.add(
@@ -118,11 +127,11 @@ func measureStarts(
       peers[index].1.append(watch.seconds * 1000)
     }
   }
-  for (peer, samples) in peers {
-    report.add(
-      "create, start, exit, remove", unit: "ms", ours: ours, peer: samples, peerName: peer.name,
-      aim: peer.name == "crun run" ? "<= 0.3 x crun" : "")
+  let metric = "create, start, exit, remove"
+  if let crun = Peer.crunAlone(Dictionary(uniqueKeysWithValues: peers.map { ($0.name, $1) })) {
+    report.add(metric, unit: "ms", ours: ours, peer: crun, peerName: Peer.crunWithoutShell, aim: "<= 0.5")
   }
+  for (peer, samples) in peers { report.add(metric, unit: "ms", ours: ours, peer: samples, peerName: peer.name) }
   for (name, samples) in zip(["create cell", "start process", "see its exit", "remove cell"], steps) {
     report.add("  of which: \(name)", unit: "ms", ours: samples)
   }
