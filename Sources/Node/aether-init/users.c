@@ -5,7 +5,6 @@
 
 #include <errno.h>
 #include <fcntl.h>
-#include <linux/sched.h>
 #include <sched.h>
 #include <signal.h>
 #include <stdio.h>
@@ -55,37 +54,37 @@ static int keep_maps(const struct ai_setup *setup, struct failure *failure) {
   return fail(failure, AI_STEP_MEMORY, "map");
 }
 
+// Keeps the new namespaces alive until the supervisor has opened them and closed the pipe. It shares the supervisor's
+// memory, which saves copying that, and has exited before the cell has a process.
+static int hold_namespaces(void *argument) {
+  const int *end = argument;
+  char byte;
+  syscall(SYS_close, end[1]);
+  syscall(SYS_read, end[0], &byte, 1);
+  return 0;
+}
+
 int make_user_namespace(const struct ai_setup *setup, struct failure *failure) {
-  struct clone_args arguments;
+  _Alignas(16) char stack[4096];
   int end[2];
   if ((cell.users = take_fd(setup->roles, AI_FD_USERS)) >= 0) return keep_maps(setup, failure);
   // Pids in /proc are those of the pid namespace in which it was mounted; the node's may differ.
   int proc = own_proc();
   if (proc < 0) return fail(failure, AI_STEP_NAMESPACE, "proc");
   if (pipe2(end, O_CLOEXEC)) return fail(failure, AI_STEP_NAMESPACE, "pipe");
-  memset(&arguments, 0, sizeof arguments);
-  arguments.flags = setup->namespaces;
-  arguments.exit_signal = SIGCHLD;
-  long pid = syscall(SYS_clone3, &arguments, sizeof arguments);
+  pid_t pid = clone(hold_namespaces, stack + sizeof stack, (int)setup->namespaces | CLONE_VM | SIGCHLD, end);
   if (pid < 0) return fail(failure, AI_STEP_NAMESPACE, "user");
-  if (pid == 0) {
-    // Keeps the namespaces alive until the supervisor has opened them.
-    char byte;
-    close(end[1]);
-    (void)!read(end[0], &byte, 1);
-    _exit(0);
-  }
   int result = 0;
-  if (!setup->uid_map || !setup->gid_map || write_map(proc, (pid_t)pid, "gid_map", setup->gid_map) ||
-      write_map(proc, (pid_t)pid, "uid_map", setup->uid_map))
+  if (!setup->uid_map || !setup->gid_map || write_map(proc, pid, "gid_map", setup->gid_map) ||
+      write_map(proc, pid, "uid_map", setup->uid_map))
     result = fail(failure, AI_STEP_USER_MAP, setup->uid_map);
-  else if (take_namespaces(proc, (pid_t)pid, setup->namespaces))
+  else if (take_namespaces(proc, pid, setup->namespaces))
     result = fail(failure, AI_STEP_NAMESPACE, "join");
   else
     result = keep_maps(setup, failure);
   close(end[0]);
   close(end[1]);
-  waitpid((pid_t)pid, NULL, 0);
+  waitpid(pid, NULL, 0);
   return result;
 }
 

@@ -90,7 +90,8 @@ int ai_parse_setup(const void *message, size_t count, struct ai_setup *setup) {
   struct cursor cursor;
   struct field field;
   int more;
-  memset(setup, 0, sizeof *setup);
+  // Unused mounts stay untouched, so that their pages take no memory.
+  memset(setup, 0, offsetof(struct ai_setup, mounts));
   if (begin(message, count, &cursor)) return -1;
   while ((more = next(&cursor, &field)) > 0) {
     struct ai_bytes value = field.value;
