@@ -116,7 +116,8 @@ import Testing
   @Test func rotation() async throws {
     try await TestNode.with { node, test in
       _ = try await node.createCell(CellConfiguration(id: "c"))
-      let (_, reason) = try await node.run("i=0; while [ $i -lt 3000 ]; do echo line-$i; i=$((i+1)); done", cell: "c") {
+      // Enough for four files also if the supervisor is late, and writes chunks of 64 KiB.
+      let (_, reason) = try await node.run("i=0; while [ $i -lt 6000 ]; do echo line-$i; i=$((i+1)); done", cell: "c") {
         $0.log = .init(sizeMax: 16_384, filesMax: 4)
       }
       #expect(reason == .code(0))
@@ -127,7 +128,7 @@ import Testing
       for await entry in try node.logs(cell: "c", process: "p") {
         numbers.append(try #require(Int(entry.text.dropFirst(5))))
       }
-      #expect(numbers.last == 2999)
+      #expect(numbers.last == 5999)
       #expect(zip(numbers, numbers.dropFirst()).allSatisfy { $1 == $0 + 1 }, "nothing is missing within what is kept")
       for name in names {
         var status = stat()
