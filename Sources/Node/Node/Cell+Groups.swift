@@ -40,10 +40,16 @@ extension Cell {
     try? group?.update(limits.copies(of: outerLimits).lifted)
   }
 
-  /// Also when a process has ended, since nothing would update them. Its group stays as long as a descendant runs, and
-  /// the kernel keeps even a removed one for a moment.
+  /// Also when a process has ended, since nothing would update them. Its group stays as long as a descendant runs.
   func removeCopiedLimits(of process: Process) {
     try? process.group?.update(process.configuration.limits.copies(of: passedLimits).lifted)
+  }
+
+  /// Before its group is removed, which the kernel keeps for a moment.
+  func removeCopiedCPULimit(of process: Process) {
+    var outer = passedLimits
+    outer.memoryMax = nil
+    try? process.group?.update(process.configuration.limits.copies(of: outer).lifted)
   }
 
   /// After limits have changed. A copy that cannot be written leaves the limit itself in effect.
@@ -54,6 +60,14 @@ extension Cell {
     for (id, process) in processes {
       processes[id]?.group = process.group?.updated(with: process.configuration.limits.copies(of: passedLimits))
     }
+  }
+}
+
+extension CgroupDriver {
+  /// Lets the kernel fill in the lists of a new v1 cpuset. If it does not, ``make`` copies them file by file.
+  func cloneCpusets() {
+    guard let mount = hierarchy.legacy["cpuset"] else { return }
+    try? Files.write("1", to: "\(mount)/\(parent)/cgroup.clone_children")
   }
 }
 

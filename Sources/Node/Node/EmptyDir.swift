@@ -48,7 +48,7 @@ public struct EmptyDir: Sendable, Equatable {
   }
 
   /// Unmounts those of a pod that has ended. If that fails they stay, and take nothing but space.
-  static func release(of cell: String, removes: Bool) async {
+  nonisolated(nonsending) static func release(of cell: String, removes: Bool) async {
     let folder = folder(of: cell)
     guard let names = try? Files.names(in: folder) else { return }
     await Thread.run(name: "empty-dirs") {

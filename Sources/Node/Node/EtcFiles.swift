@@ -13,15 +13,18 @@ struct EtcFiles: Equatable {
 
   /// - Parameter hosts: the node's /etc/hosts, which a cell gets if it shares the node's network.
   /// - Parameter address: what its host name stands for, if not loopback.
-  init(_ cell: CellConfiguration, nodeName: String, hosts: String, address: IPNetwork? = nil) {
-    let name = cell.namespaces.contains(.uts) ? cell.effectiveHostname : nodeName
+  init(
+    _ cell: CellConfiguration, nodeName: @autoclosure () -> String, hosts: @autoclosure () -> String,
+    address: IPNetwork? = nil
+  ) {
+    let name = cell.namespaces.contains(.uts) ? cell.effectiveHostname : nodeName()
     guard cell.namespaces.contains(.mount), cell.namespaces.contains(.uts) || cell.namespaces.contains(.network) else {
       return
     }
     if cell.root == .empty || (cell.root.isShared && cell.network == nil) { return }
     texts["hostname"] = name + "\n"
     var lines =
-      cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts
+      cell.namespaces.contains(.network) ? "127.0.0.1 localhost\n::1 localhost ip6-localhost ip6-loopback\n" : hosts()
     if !lines.isEmpty, !lines.hasSuffix("\n") { lines += "\n" }
     // The first is what `hostname -f` prints. Both are free text, but hosts(5) separates names by white space.
     let names = [cell.domainname.map { "\(name).\($0)" }, name].compactMap { $0 }.filter { name in
@@ -39,8 +42,6 @@ struct EtcFiles: Equatable {
 
   /// Creates the files in `directory` and returns the steps that mount or copy them into the cell.
   func write(to directory: String, for root: RootFileSystem) throws(SystemError) -> [MountStep] {
-    if texts.isEmpty { return [] }
-    try Files.makeDirectory(directory, mode: 0o755)
     for (name, text) in texts { try EtcFiles.write(text, to: "\(directory)/\(name)") }
     return texts.keys.sorted().map { name in
       if case .overlay = root.mode {

@@ -27,6 +27,10 @@ public struct NodeDirectories: Sendable, Equatable {
   var namedLogs: String { state + "/logs" }
   var runCells: String { run + "/cells" }
   func runCell(_ id: String) -> String { "\(run)/cells/\(id)" }
+  /// An empty directory on which supervisors assemble roots, each in its own mount namespace.
+  var sharedStage: String { run + "/stage" }
+  /// The same for a supervisor that leaves a report in it.
+  func stage(_ id: String) -> String { runCell(id) + "/root" }
 }
 
 /// State that all cells of a node share.

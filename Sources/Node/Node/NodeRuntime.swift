@@ -121,6 +121,7 @@ public actor NodeRuntime {
         do throws(SystemError) {
           let driver = CgroupDriver(hierarchy: try .detect(), parent: "aether-\(options.instance)")
           try driver.prepare()
+          driver.cloneCpusets()
           groups = driver
           // One cgroup hierarchy serves all instances of the machine; without it, starting in a cgroup is slower but
           // still correct.

@@ -11,10 +11,18 @@ extension CellConfiguration {
 }
 
 extension Cell {
+  /// Returns the directory on which its root is assembled. Only a cell that may get the notice below needs its own.
+  func makeStage() throws(SystemError) -> String {
+    let hasOwn = configuration.mounts.contains(where: configuration.mayLoseOwners)
+    let stage = hasOwn ? context.directories.stage(id) : context.directories.sharedStage
+    try Files.makeDirectory(stage, mode: 0o700)
+    return stage
+  }
+
   /// What its owner should know about writable mounts that the supervisor had to make without mapped owners.
   nonisolated func mountNotice() -> String? {
     guard configuration.mounts.contains(where: configuration.mayLoseOwners),
-      let list = try? Files.read("\(context.directories.runCell(id))/root/\(AI_UNMAPPED_FILE)")
+      let list = try? Files.read("\(context.directories.stage(id))/\(AI_UNMAPPED_FILE)")
     else { return nil }
     let targets = list.split(separator: 0).prefix(3).map { String(decoding: $0.prefix(200), as: UTF8.self) }
     return

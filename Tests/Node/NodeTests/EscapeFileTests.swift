@@ -211,6 +211,27 @@ import Testing
   }
 
   /// Runs a program on the node and returns its exit code.
+  /// Most cells assemble their roots on one directory, through which nothing of one may reach another.
+  @Test func aReportOfMountsStaysWithItsCell() async throws {
+    try await TestNode.with { node, test in
+      let shared = test.directory + "/shared"
+      try Files.makeDirectory(shared, mode: 0o755)
+      // It has no idmapped mounts.
+      try #require(command("/bin/mount", "-t", "ramfs", "ramfs", shared) == 0)
+      defer { _ = try? command("/bin/umount", shared) }
+      var unmapped = CellConfiguration(id: "unmapped")
+      unmapped.mounts = [.bind(source: shared, target: "/mnt", readOnly: false)]
+      for cell in [CellConfiguration(id: "before"), unmapped, CellConfiguration(id: "after")] {
+        _ = try await node.createCell(cell)
+        #expect(try await node.run("cat /etc/hostname", cell: cell.id).text == cell.id + "\n")
+      }
+      let notices = await node.exposures(of: ["before", "unmapped", "after"])
+      #expect(Array(notices.keys) == ["unmapped"])
+      #expect(await node.mountNotice(cell: "unmapped")?.hasPrefix("/mnt can be written only") == true)
+      #expect(try Files.names(in: test.options.directories.sharedStage) == [])
+    }
+  }
+
   private func command(_ program: String, _ arguments: String...) throws -> Int32 {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: program)

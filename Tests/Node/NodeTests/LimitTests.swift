@@ -35,6 +35,28 @@ import Testing
     }
   }
 
+  /// A command gets copies of its cell's limits, which nothing updates after its end.
+  @Test func copiedLimitsEndWithACommand() async throws {
+    try await TestNode.with { node, _ in
+      var cell = CellConfiguration(id: "c")
+      cell.limits.memoryMax = 32 << 20
+      cell.limits.cpuQuotaMicroseconds = 100_000
+      _ = try await node.createCell(cell)
+      let eat = "/usr/bin/python3 -c 'bytes([1]) * (64 << 20)'"
+      let descendant = "until [ -e /tmp/go ]; do sleep 0.01; done; \(eat); echo $? >/tmp/status"
+      for script in ["(\(descendant)) &", "true"] {
+        let session = try await node.exec(cell: "c", ProcessConfiguration(id: "", arguments: ["sh", "-c", script]))
+        #expect(await session.waitForExit() == .code(0))
+      }
+      cell.limits.memoryMax = 256 << 20
+      cell.limits.cpuQuotaMicroseconds = 90_000
+      _ = try await node.updateCell("c", limits: cell.limits, ports: [], labels: [:])
+      let wait =
+        "touch /tmp/go; until [ -s /tmp/status ] || [ $((i += 1)) = 3000 ]; do sleep 0.01; done; cat /tmp/status"
+      #expect(try await node.run(wait, cell: "c").text == "0\n")
+    }
+  }
+
   @Test func processes() async throws {
     try await TestNode.with { node, _ in
       var cell = CellConfiguration(id: "c")
