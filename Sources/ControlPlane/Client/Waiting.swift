@@ -20,7 +20,7 @@ public enum Waiting {
   public static func poll(
     _ deadline: ContinuousClock.Instant, _ isDone: () async throws -> (done: Bool, present: String)
   ) async throws {
-    var backoff = Backoff(first: .milliseconds(20), last: .seconds(1))
+    var backoff = Backoff(first: .milliseconds(5), last: .seconds(1))
     while true {
       let (done, present) = try await isDone()
       if done { return }

@@ -210,7 +210,6 @@ import Testing
     }
   }
 
-  /// Runs a program on the node and returns its exit code.
   /// Most cells assemble their roots on one directory, through which nothing of one may reach another.
   @Test func aReportOfMountsStaysWithItsCell() async throws {
     try await TestNode.with { node, test in
@@ -232,6 +231,7 @@ import Testing
     }
   }
 
+  /// Runs a program on the node and returns its exit code.
   private func command(_ program: String, _ arguments: String...) throws -> Int32 {
     let process = Process()
     process.executableURL = URL(fileURLWithPath: program)

@@ -95,13 +95,18 @@ enum MeshCommands {
     return 1
   }
 
+  /// Spelled out, since getting the names by reflection would slow down the start of every command.
+  private static let topologies: KeyValuePairs<String, MeshSimulation.Topology> = [
+    "line": .line, "ring": .ring, "grid": .grid, "star": .star, "full": .full,
+  ]
+
   private static let simulate = Command(
     "simulate", "Send messages between random nodes of a simulated mesh",
     discussion: "example:  aether device mesh simulate --topology grid --nodes 9 --loss 10 --seed 1",
     options: [
       .value(
         "topology", nil, "NAME", "Network topology", default: "grid",
-        choices: MeshSimulation.Topology.allCases.map { "\($0)" }),
+        choices: topologies.map(\.key)),
       .value("nodes", nil, "N", "Number of nodes", default: "9"),
       .value("loss", nil, "PERCENT", "Frame loss rate", default: "0"),
       .value("partition", nil, "N", "Cut off the first N nodes during the second half", default: "0"),
@@ -114,7 +119,7 @@ enum MeshCommands {
     let payload = MeshPayload.message([UInt8](repeating: 0, count: try number("size", 0...65536, arguments)))
     let partition = try number("partition", 0...count, arguments)
     var world = MeshSimulation(
-      MeshSimulation.Topology.allCases.first { "\($0)" == arguments.value("topology") } ?? .grid,
+      topologies.first { $0.key == arguments.value("topology") }?.value ?? .grid,
       keys: try (0..<count).map { _ in try OpenSSLMeshCryptography(identity: .generate(.ed25519)) },
       settings: try settings(arguments), seed: UInt64(try number("seed", 0...Int.max, arguments)))
     world.loss = Double(try number("loss", 0...100, arguments)) / 100
