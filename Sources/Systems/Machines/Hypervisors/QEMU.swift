@@ -34,7 +34,9 @@ public struct QEMU: Hypervisor {
     let memory =
       switch hardware.memory {
       case .anonymous: hardware.sharesFolder ? "memfd,share=on" : "ram"
-      case .ownFile: "file,mem-path=\(Jailed.memory),share=on"
+      // Aligned, a huge page of the file is mapped at once. Otherwise the first write to each of its 512 pages makes the
+      // file system go through all of them.
+      case .ownFile: "file,mem-path=\(Jailed.memory),share=on,align=2M"
       case .sharedFile: "file,mem-path=\(Jailed.memory),share=off"
       }
     // An emulated guest has no clock without PIT, PIC and RTC, and Debian's kernel finds virtio devices by ACPI only.
@@ -51,6 +53,8 @@ public struct QEMU: Hypervisor {
       ("smp", "\(hardware.cpuCount)"), ("m", "\(hardware.memoryBytes >> 20)M"),
       ("object", "memory-backend-\(memory),id=memory,size=\(hardware.memoryBytes)"),
       ("global", "virtio-mmio.force-legacy=false"), ("global", "migration.send-configuration=off"),
+      // A restored guest need not announce its hardware address: its only neighbour has that configured.
+      ("global", "migration.announce-rounds=0"),
       ("sandbox", "on,obsolete=deny,elevateprivileges=deny,spawn=deny,resourcecontrol=deny"),
       ("display", "none"), ("qmp", "unix:\(Jailed.sockets)/qmp,server=on,wait=off"),
     ]

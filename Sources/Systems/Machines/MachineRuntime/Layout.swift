@@ -94,7 +94,7 @@ struct Layout {
       hardware.kernel = Jailed.files + "/vmlinux"
       hardware.initrd = Jailed.files + "/initrd"
       hardware.kernelArguments +=
-        ["quiet", "cryptomgr.notests", "audit=0", "apparmor=0", "iomem=relaxed"]
+        ["quiet", "cryptomgr.notests", "audit=0", "apparmor=0", "iomem=relaxed"] + Self.omissions
         + (boot.usesKvm ? [] : ["mitigations=off"])
       // Sandboxes are killed and booted again by their system. See guest-init/init.c.
       if record.isSandbox { hardware.kernelArguments.append("aether_journal=data") }
@@ -109,6 +109,13 @@ struct Layout {
     hardware.disks += boot.volumes.enumerated().map { .init("/disks/\($0)", isReadOnly: $1.isReadOnly) }
     return hardware
   }
+
+  /// Work that the guest's kernel leaves out: the security modules that need a policy, of which it has none; self-tests of
+  /// algorithms; a symbol look-up for each function that ftrace could list; the files of /sys/kernel/slab.
+  private static let omissions = [
+    "lsm=landlock,lockdown,yama,integrity,bpf",
+    "initcall_blacklist=crypto_kdf108_init,blake2s_mod_init,ftrace_check_for_weak_functions,slab_sysfs_init",
+  ]
 
   private var ownDisks: [Hardware.Disk] {
     [

@@ -21,6 +21,8 @@
 #include <unistd.h>
 
 #define PLAIN (MS_NOSUID | MS_NODEV | MS_NOEXEC)
+// Block groups are prepared when they are first used, not all of them during the boot.
+#define DISK_OPTIONS "noinit_itable,no_prefetch_block_bitmaps,discard"
 
 static void fail(const char *step, const char *subject) {
   fprintf(stderr, "init: %s %s: %s\n", step, subject, strerror(errno));
@@ -112,7 +114,7 @@ int main(void) {
   }
   // By default ext4 may commit the new size of a file before the bytes that were appended to its last block, so that a
   // crash leaves zeros in it. With data in the journal both are committed together, but everything is written twice.
-  const char *options = getenv("aether_journal") ? "noinit_itable,discard,data=journal" : "noinit_itable,discard";
+  const char *options = getenv("aether_journal") ? DISK_OPTIONS ",data=journal" : DISK_OPTIONS;
   attach("/dev/vdb", "/root/var", "ext4", MS_NOATIME, options);
   keep_reserve("/root/var/reserve");
   attach("/dev", "/root/dev", NULL, MS_MOVE, NULL);
