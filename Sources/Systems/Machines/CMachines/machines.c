@@ -6,6 +6,7 @@
 #include <glob.h>
 #include <mntent.h>
 #include <signal.h>
+#include <stdlib.h>
 #include <string.h>
 #include <sys/epoll.h>
 #include <sys/ioctl.h>
@@ -67,16 +68,39 @@ int cmachines_mount(const char *source, const char *target, const char *type, in
   return mount(source, target, type, read_only ? MS_RDONLY : 0, NULL) ? -errno : 0;
 }
 
-int cmachines_write_all(const char *pattern, const char *text) {
+// The files cgroup.freeze of the groups that were frozen last. A guest that wakes thaws them without searching again.
+static struct {
+  int *files;
+  size_t count;
+} frozen;
+
+static void forget_frozen(void) {
+  while (frozen.count) close(frozen.files[--frozen.count]);
+  free(frozen.files);
+  frozen.files = NULL;
+}
+
+static int find_groups(void) {
   glob_t found;
-  int status = 0;
-  if (glob(pattern, GLOB_NOSORT, NULL, &found)) return 0;
-  for (size_t i = 0; i < found.gl_pathc; i++) {
+  forget_frozen();
+  if (glob("/sys/fs/cgroup/*/cgroup.freeze", GLOB_NOSORT, NULL, &found)) return 0;
+  frozen.files = calloc(found.gl_pathc, sizeof(int));
+  int status = frozen.files ? 0 : -ENOMEM;
+  for (size_t i = 0; frozen.files && i < found.gl_pathc; i++) {
     int fd = open(found.gl_pathv[i], O_WRONLY | O_CLOEXEC);
-    if (fd < 0 || write(fd, text, strlen(text)) < 0) status = -errno;
-    close(fd);
+    if (fd < 0) status = -errno;
+    else frozen.files[frozen.count++] = fd;
   }
   globfree(&found);
+  return status;
+}
+
+int cmachines_set_frozen(int is_frozen) {
+  int status = is_frozen || !frozen.count ? find_groups() : 0;
+  // ENODEV: the group has been removed.
+  for (size_t i = 0; i < frozen.count; i++)
+    if (write(frozen.files[i], is_frozen ? "1" : "0", 1) < 0 && errno != ENODEV) status = -errno;
+  if (!is_frozen) forget_frozen();
   return status;
 }
 

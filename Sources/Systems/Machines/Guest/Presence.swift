@@ -33,7 +33,7 @@ struct Presence {
     for cpu in min(last.cpuCount, new.cpuCount)..<max(last.cpuCount, new.cpuCount) where last.cpuCount > 0 {
       try Files.write(cpu < new.cpuCount ? "1" : "0", to: "/sys/devices/system/cpu/cpu\(cpu)/online")
     }
-    try Files.makeDirectory(InGuest.identity, mode: 0o700)
+    if !new.identity.isEmpty { try Files.makeDirectory(InGuest.identity, mode: 0o700) }
     for (name, bytes) in new.identity {
       try Files.replace("\(InGuest.identity)/\(name)", with: bytes, mode: 0o600, durable: false)
     }
@@ -55,7 +55,7 @@ struct Presence {
 
   /// All control groups but the daemon's own: the guest's root may have made further ones.
   static func setFrozen(_ isFrozen: Bool) throws {
-    let status = cmachines_write_all("/sys/fs/cgroup/*/cgroup.freeze", isFrozen ? "1" : "0")
+    let status = cmachines_set_frozen(isFrozen ? 1 : 0)
     if status < 0 { throw SystemError("freeze", errno: -status) }
   }
 }

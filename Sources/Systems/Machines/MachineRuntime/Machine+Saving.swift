@@ -13,6 +13,8 @@ extension Machine {
     try await enqueue { machine in
       guard machine.record.isUp else { return }
       let start = SystemClock.monotonic
+      // Otherwise the guest cleans up after them when it wakes, while a request waits.
+      if machine.record.isSandbox { await machine.endCalls() }
       do {
         try await machine.save()
         let bytes = machine.written.reduce(0) { $0 + SparseFile.usedBytes($1) }

@@ -17,7 +17,7 @@ public actor Machine {
   struct Up: Sendable {
     let jail: Jail
     let control: GuestControl
-    let client: GRPCClient
+    var client: GRPCClient
     /// The guest's whole daemon is known to run.
     var hasDaemon = false
     var calls: Wire.GuestClient { Wire.GuestClient(client) }
@@ -137,6 +137,14 @@ public actor Machine {
     let up = Up(jail: jail, control: control, client: control.client(on: fleet.loop))
     self.up = up
     return up
+  }
+
+  /// Ends all calls to the guest. The next one opens a new connection.
+  func endCalls() async {
+    guard let old = up else { return }
+    watching.take()?.cancel()
+    up?.client = old.control.client(on: fleet.loop)
+    await old.client.close()
   }
 
   /// Lets go of the guest, which runs on.

@@ -77,13 +77,17 @@ final class Stream: Sendable {
   /// Serves each connection on a thread of its own; without one it is closed.
   static func accept(from listener: Int32, _ serve: @escaping @Sendable (Stream) -> Void) -> Never {
     while true {
-      let raw = cagent_accept(listener)
-      guard raw >= 0 else {
-        usleep(10_000)
-        continue
-      }
-      let stream = Stream(owning: raw, patience: .seconds(300))
+      let stream = next(from: listener)
       try? Thread.start(name: "connection", stackBytes: 1 << 20) { serve(stream) }
+    }
+  }
+
+  /// Waits for a connection.
+  static func next(from listener: Int32) -> Stream {
+    while true {
+      let raw = cagent_accept(listener)
+      if raw >= 0 { return Stream(owning: raw, patience: .seconds(300)) }
+      usleep(10_000)
     }
   }
 

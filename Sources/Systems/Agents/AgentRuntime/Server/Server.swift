@@ -27,11 +27,12 @@ public struct Server {
     let forwards = Forwards(agent)
     _ = try Worker.start(agent)
     if let configuration { try agent.configure(configuration) }
-    Stream.accept(from: listener) { stream in
+    let acceptor = try Acceptor(listener) { stream in
       guard let request = try? Incoming(.requests, from: stream), let head = request.message.request else { return }
       if head.path.hasPrefix(Envd.prefix + "/") { return envd.serve(request, head) }
       Server(agent: agent, envd: envd, forwards: forwards, request: request, head: head).serve()
     }
+    try acceptor.run()
   }
 
   /// For programs inside of the agent.

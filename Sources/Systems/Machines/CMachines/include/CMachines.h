@@ -16,7 +16,7 @@ int cmachines_prune(int to, const char *folder, const char *name);  // undoes it
 // In guests
 int cmachines_reseed(const void *entropy, size_t count);  // the kernel's generator, at once; up to 64 bytes
 int cmachines_mount(const char *source, const char *target, const char *type, int read_only);
-int cmachines_write_all(const char *pattern, const char *text);  // to the files that match
+int cmachines_set_frozen(int is_frozen);    // all control groups below the root; for one thread
 int cmachines_listen_vsock(uint32_t port);  // non-blocking
 // A descriptor for cmachines_await_change, which returns when `fd` gets input or another state. A serial port without a
 // peer is always ready for poll(2).
