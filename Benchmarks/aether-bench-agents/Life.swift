@@ -20,12 +20,13 @@ extension AgentBench {
       chroot . /bin/busybox --install -s /bin; cp -a --parents /usr/lib/python3.* .
       cp -L --parents /usr/bin/python3 $(ldd /usr/bin/python3 | grep -o '/[^ ]*') .; tar cf ../python.tar .
       """
-    for words in [
-      ["sh", "-ec", script], daemon.aether + ["image", "import", scratch + "/python.tar"],
-      podman + ["import", "-q", scratch + "/python.tar", "python"],
-    ] {
+    for words in [["sh", "-ec", script], daemon.aether + ["image", "import", scratch + "/python.tar"]] {
       _ = try Command(words).run()
     }
+  }
+
+  func importImageIntoPodman() throws {
+    _ = try Command(podman + ["import", "-q", scratch + "/python.tar", "python"]).run()
   }
 
   private func firstTokenUnderPodman() async throws -> Double {
@@ -47,6 +48,12 @@ extension AgentBench {
       try await Task.sleep(for: .milliseconds(1))
     }
     throw Command.Failure(description: "the runtime does not answer under podman")
+  }
+
+  func startPython(in name: String) async throws {
+    try await ask(
+      name,
+      #"run python3 -c "import json, time; open('up', 'w'); time.sleep(9999)" & until [ -e up ]; do sleep 1; done"#)
   }
 
   mutating func life(in isolation: String) async throws {
@@ -88,9 +95,7 @@ extension AgentBench {
       times["awake", default: Samples()].append(try await ask(name))
       try await delete([name])
     }
-    try await ask(
-      "first",
-      #"run python3 -c "import json, time; open('up', 'w'); time.sleep(9999)" & until [ -e up ]; do sleep 1; done"#)
+    try await startPython(in: "first")
     for name in names {
       try await rest(0.5)
       try await time("copy", "PUT", "first/checkpoints/" + name)

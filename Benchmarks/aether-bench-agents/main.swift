@@ -1,11 +1,12 @@
-// Agents in machines and cells, beside podman and direct connections. Usage: aether-bench-agents [--output FILE]
+// Agents in machines and cells, beside podman and direct connections.
+// Usage: aether-bench-agents [--output FILE] [--only wake]
 
 import BenchDaemon
 import BenchReport
 import Glibc
 import Net
 
-func run(output: String?) async throws -> Bool {
+func run(output: String?, isShort: Bool) async throws -> Bool {
   let scratch = String(try Command(["mktemp", "-d", "/var/tmp/aether-bench-XXXXXX"]).run().dropLast())
   defer { _ = try? Command(["rm", "-rf", scratch]).run() }
   let settings = """
@@ -18,7 +19,12 @@ func run(output: String?) async throws -> Bool {
   var bench = AgentBench(
     daemon: daemon, user: try await daemon.user("root", isAdministrator: true), scratch: scratch, loop: try EventLoop())
   try bench.makeImage()
-  for isolation in ["machine", "cell"] { try await bench.life(in: isolation) }
+  if !isShort {
+    try bench.importImageIntoPodman()
+    for isolation in ["machine", "cell"] { try await bench.life(in: isolation) }
+  }
+  try await bench.wakesAndForks()
+  if isShort { return bench.report.finish(writingTo: output) }
   try await bench.sessionProxy()
   try await bench.egressProxy()
   try await bench.commandsByProtocol()
@@ -28,17 +34,24 @@ func run(output: String?) async throws -> Bool {
   return bench.report.finish(writingTo: output)
 }
 
-let words = CommandLine.arguments.dropFirst()
-guard words.isEmpty || (words.count == 2 && words.first == "--output") else {
-  print("usage: aether-bench-agents [--output FILE]")
-  exit(2)
+var words = CommandLine.arguments.dropFirst()
+var output: String?
+var isShort = false
+while let option = words.popFirst() {
+  switch (option, words.popFirst()) {
+  case ("--output", let path?): output = path
+  case ("--only", "wake"): isShort = true
+  default:
+    print("usage: aether-bench-agents [--output FILE] [--only wake]")
+    exit(2)
+  }
 }
 var files = rlimit()
 getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files)
 files.rlim_cur = files.rlim_max
 setrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &files)
 signal(SIGPIPE, SIG_IGN)
-do { exit(try await run(output: words.last) ? 0 : 1) } catch {
+do { exit(try await run(output: output, isShort: isShort) ? 0 : 1) } catch {
   print("aether-bench-agents: \(error)")
   exit(1)
 }

@@ -11,27 +11,35 @@ struct MachineBench {
   let scratch: String
   var report = BenchReport(name: "machines")
 
-  /// Bare QEMU has the processor and kernel arguments of ours, no devices, and an init that prints one line.
+  /// Bare QEMU has the processor and kernel arguments of ours, no devices, and an init that prints one line. It boots both
+  /// the whole kernel and one that omits the same parts as ours.
   mutating func boots() async throws {
     let script = "mkdir $0 && cd $0 && cp /bin/busybox echo && echo echo | busybox cpio -o -H newc >initrd"
     _ = try Command(["sh", "-c", script, scratch + "/bare"]).run()
     let words = try Files.text("/proc/\(await create("dev", ["memory": "256Mi"])["pid"]?.integerValue ?? 0)/cmdline")
       .split(separator: "\0").map(String.init)
     func ours(_ option: String) -> String { words.drop { $0 != option }.dropFirst().first ?? "" }
-    let bare = Command([
-      words[0], "-M", "microvm,pit=on,pic=on,rtc=on,x-option-roms=off", "-accel", ours("-accel"), "-cpu", ours("-cpu"),
-      "-m", "256", "-nodefaults", "-no-reboot",
-      "-display", "none", "-serial", "stdio", "-kernel", daemon.programs + "/guest/vmlinux", "-initrd",
-      scratch + "/bare/initrd",
-      "-append", ours("-append") + " loglevel=0 rdinit=/echo -- ready",
-    ])
-    var (ready, inner, peer) = (Samples(), Samples(), Samples())
-    for _ in 0..<5 {
-      var watch = Stopwatch()
-      guard try bare.run(onFirstOutput: { peer.append(watch.seconds) }).hasPrefix("ready") else {
+    func bare(_ arguments: [Substring]) throws -> Double {
+      let command = Command([
+        words[0], "-M", "microvm,pit=on,pic=on,rtc=on,x-option-roms=off", "-accel", ours("-accel"), "-cpu",
+        ours("-cpu"),
+        "-m", "256", "-nodefaults", "-no-reboot", "-display", "none", "-serial", "stdio",
+        "-kernel", daemon.programs + "/guest/vmlinux", "-initrd", scratch + "/bare/initrd",
+        "-append", arguments.joined(separator: " ") + " loglevel=0 rdinit=/echo -- ready",
+      ])
+      let watch = Stopwatch()
+      var seconds = 0.0
+      guard try command.run(onFirstOutput: { seconds = watch.seconds }).hasPrefix("ready") else {
         throw Command.Failure(description: "bare QEMU did not boot")
       }
-      watch = Stopwatch()
+      return seconds
+    }
+    let arguments = ours("-append").split(separator: " ")
+    var (ready, inner, peer, trimmed) = (Samples(), Samples(), Samples(), Samples())
+    for _ in 0..<5 {
+      peer.append(try bare(arguments.filter { !$0.hasPrefix("lsm=") && !$0.hasPrefix("initcall_blacklist=") }))
+      trimmed.append(try bare(arguments))
+      let watch = Stopwatch()
       try await create("cold", ["memory": "256Mi"])
       ready.append(watch.seconds)
       try aether("machine api cold --", daemon.aether[0], "get", "cells")
@@ -41,6 +49,9 @@ struct MachineBench {
     report.add(
       "cold boot until it takes commands (\(ours("-accel").prefix(3)))", unit: "s", ours: ready, peer: peer,
       peerName: "bare QEMU", aim: "≤ 1.1 ×")
+    report.add(
+      "the same, if the peer's kernel omits what ours does", unit: "s", ours: ready, peer: trimmed,
+      peerName: "bare QEMU")
     report.add(
       "cold boot until the API inside has answered", unit: "s", ours: inner, peer: peer, peerName: "bare QEMU",
       aim: "≤ 1.1 ×")
