@@ -96,9 +96,8 @@ func rocksDBLinker() -> [LinkerSetting] {
   case "aetherd", "aether":
     if isSanitized { return [program] }
     // At each start, the runtime searches all exported symbols, which took a third of a short command's time.
-    let unexported: [LinkerSetting] =
-      module.name == "aether" ? [.unsafeFlags(["-Xlinker", "--no-export-dynamic"])] : []
-    return [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug))] + unexported
+    let unexported = LinkerSetting.unsafeFlags(["-Xlinker", "--no-export-dynamic"])
+    return [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug)), unexported]
   case "aether-fuzz": return [program, .unsafeFlags(["-sanitize=fuzzer"])]
   default: break
   }
