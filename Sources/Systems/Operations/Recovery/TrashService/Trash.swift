@@ -22,6 +22,11 @@ public actor Trash {
   /// Of the folder in ``DataOwner/trash`` for what is on its way from a backup. Nothing is erased to make room for it.
   public static let downloadName = "download" + erasingSuffix
 
+  private struct Scope: Hashable {
+    var kind: String
+    var owner: ExactString
+  }
+
   private let settings: TrashSettings
   private let directory: String
   private let store: ResourceStore
@@ -36,6 +41,8 @@ public actor Trash {
   private var busy: Set<String> = []
   /// Until when entries are kept because they are about to be declared.
   private var claims: [String: ContinuousClock.Instant] = [:]
+  /// What the store declared at a revision. Dropped after each sweep.
+  private var declared: [Scope: (revision: Int64, uids: Set<String>)] = [:]
   private let sweeps = WorkQueue<Never>()
 
   private nonisolated let executor = QueueExecutor("aether.trash")
@@ -159,10 +166,14 @@ public actor Trash {
 
   // MARK: Requests
 
-  /// - Parameter owner: `nil`: of all owners.
-  func list(owner: String?) async -> [JSON] {
-    await measure()
-    return entries.values.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }.map { entry in
+  /// - Parameters:
+  ///   - owner: `nil`: of all owners.
+  ///   - uid: `nil`: all entries.
+  func list(owner: String?, uid: String?) async -> [JSON] {
+    await measure(uid.map { [$0] } ?? Array(entries.keys))
+    let uids = uid.map { [$0] } ?? Array(entries.keys)
+    return uids.compactMap { entries[$0] }.filter { owner?.isExactly($0.resource.metadata.owner) ?? true }.map {
+      entry in
       [
         "id": .string(entry.uid), "kind": .string(entry.resource.kind), "name": .string(entry.resource.metadata.name),
         "owner": .string(entry.resource.metadata.owner), "bytes": .integer(entry.bytes ?? 0),
@@ -194,10 +205,7 @@ public actor Trash {
 
   func erase(_ uid: String, because reason: String) async throws {
     guard let entry = entries[uid] else { return }
-    let stored = try await store.all(kind: entry.resource.kind, owner: entry.resource.metadata.owner)
-    guard !stored.contains(where: { $0.metadata.uid == uid && !$0.isDeleting }), entries[uid] != nil,
-      !busy.contains(uid)
-    else {
+    guard try await !isDeclared(entry), entries[uid] != nil, !busy.contains(uid) else {
       throw APIError(.conflict, "\(entry.resource.metadata.name) is being moved; try again")
     }
     // Renamed first, so that half of the data never comes back.
@@ -206,6 +214,17 @@ public actor Trash {
     try await forget(uid)
     logger.info("erasing data: \(reason)", ["resource": .init(entry.resource.key), "uid": .string(uid)])
     try await Thread.attempt(name: "trash") { try Files.removeTree(folder + Self.erasingSuffix) }
+  }
+
+  /// It may have another name by now. The store is read again only after a write, since entries are erased in thousands.
+  private func isDeclared(_ entry: TrashEntry) async throws -> Bool {
+    let scope = Scope(kind: entry.resource.kind, owner: ExactString(entry.resource.metadata.owner))
+    let revision = store.revision
+    if let known = declared[scope], known.revision == revision { return known.uids.contains(entry.uid) }
+    let stored = try await store.all(kind: scope.kind, owner: scope.owner.text)
+    let uids = Set(stored.filter { !$0.isDeleting }.map(\.metadata.uid))
+    declared[scope] = (revision, uids)
+    return uids.contains(entry.uid)
   }
 
   private func forget(_ uid: String) async throws {
@@ -287,7 +306,8 @@ public actor Trash {
   // MARK: Limits
 
   private func sweep() async {
-    await measure()
+    defer { declared = [:] }
+    await measure(Array(entries.keys))
     var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
     var count = entries.count
     for entry in entries.values.sorted(by: { $0.rank < $1.rank }) where !Task.isCancelled {
@@ -306,19 +326,24 @@ public actor Trash {
     }
   }
 
-  private func measure() async {
-    for entry in entries.values where entry.isImage && claims[entry.uid] == nil {
+  private func measure(_ uids: [String]) async {
+    let deletedImages = uids.compactMap { entries[$0] }.filter(\.isImage)
+    // Finding one image takes about as long as finding all holders.
+    let holders = deletedImages.count > 1 ? images?.store.holders ?? [] : []
+    for entry in deletedImages where claims[entry.uid] == nil {
+      if entry.bytes != nil, holders.contains(TrashedImages.holder(entry)) { continue }
       if let image = images?.image(of: entry) {
         entries[entry.uid]?.bytes = Int64(image.byteCount)
       } else if (try? Files.exists(folder(of: entry.resource))) == true {
         await attempt("forget an image") { try await erase(entry.uid, because: "it is pruned") }
       }
     }
-    let folders = entries.filter { $0.value.bytes == nil && !busy.contains($0.key) }.compactMapValues {
-      try? folder(of: $0.resource)
+    var folders: [String: String] = [:]
+    for entry in uids.compactMap({ entries[$0] }) where entry.bytes == nil && !busy.contains(entry.uid) {
+      folders[entry.uid] = try? folder(of: entry.resource)
     }
     guard !folders.isEmpty else { return }
-    let sizes = await Thread.run(name: "trash") {
+    let sizes = await Thread.run(name: "trash") { [folders] in
       folders.mapValues { folder in
         var bytes: Int64 = 0
         FileTree.visit(folder) { bytes += Int64($0.st_blocks) * 512 / Int64(max(1, $0.st_nlink)) }

@@ -26,7 +26,9 @@ public final class TrashService: Service, DataTrash {
     let trash = try Trash(settings, context)
     self.trash = trash
     await trash.finishDeletions(of: context.services.flatMap { type(of: $0).kinds }.filter { !$0.listsData })
-    listing = NodeCall("trash-list") { request, _ in .array(await trash.list(owner: request["owner"]?.stringValue)) }
+    listing = NodeCall("trash-list") { request, _ in
+      .array(await trash.list(owner: request["owner"]?.stringValue, uid: request["id"]?.stringValue))
+    }
     claiming = NodeCall("trash-claim") { request, _ in try await trash.claim(request["id"].text).json }
     erasing = NodeCall("trash-erase") { request, _ in
       try await trash.erase(request["id"].text, because: "it is purged")
@@ -114,14 +116,17 @@ public final class TrashService: Service, DataTrash {
     return declared
   }
 
+  /// - Parameter id: the only one that is needed. Nodes of earlier versions still answer with all.
   /// - Returns: the oldest first, and the nodes that did not answer.
-  private func list(for caller: Caller, _ gateway: Gateway) async throws -> (items: [JSON], silent: [String]) {
+  private func list(for caller: Caller, id: String? = nil, _ gateway: Gateway) async throws -> (
+    items: [JSON], silent: [String]
+  ) {
+    let request: JSON = ["owner": caller.listedOwner.map(JSON.string) ?? .null, "id": id.map(JSON.string) ?? .null]
     var items: [JSON] = []
     var silent: [String] = []
     for (node, _) in try await gateway.daemons() {
       guard
-        let found = try? await listing(["owner": caller.listedOwner.map(JSON.string) ?? .null], on: node, gateway)
-          .arrayValue
+        let found = try? await listing(request, on: node, gateway).arrayValue
       else {
         silent.append(node ?? "")
         continue
@@ -131,7 +136,8 @@ public final class TrashService: Service, DataTrash {
     let visible = items.filter {
       gateway.allows(.get, kind: V1.Trash.Item($0).kind, name: V1.Trash.Item($0).name, by: caller)
     }
-    return (visible.sorted { V1.Trash.Item($0).deletedAt < V1.Trash.Item($1).deletedAt }, silent)
+    let dated = visible.map { (item: $0, deletedAt: V1.Trash.Item($0).deletedAt) }
+    return (dated.sorted { $0.deletedAt < $1.deletedAt }.map(\.item), silent)
   }
 
   private func withItem(
@@ -140,7 +146,7 @@ public final class TrashService: Service, DataTrash {
   ) async throws -> HTTPResponse {
     let id = context.parameter("id")
     let caller = try context.caller()
-    let items = try await list(for: caller, gateway).items.map { V1.Trash.Item($0) }
+    let items = try await list(for: caller, id: id, gateway).items.map { V1.Trash.Item($0) }
     guard let item = items.first(where: { $0.id == id && $0.owner.isExactly(caller.user) }) else {
       throw APIError(.notFound, "\"\(id.prefix(80))\" is not in the trash")
     }

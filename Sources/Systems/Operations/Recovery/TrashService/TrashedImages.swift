@@ -10,25 +10,25 @@ struct TrashedImages: Sendable {
 
   let store: ImageStore
 
-  private func holder(_ entry: TrashEntry) -> String {
+  static func holder(_ entry: TrashEntry) -> String {
     (entry.isImage ? ImageStore.deletedPrefix : ImageStore.trashPrefix) + entry.uid
   }
 
   /// `nil` if it has none, or that was pruned.
   func image(of entry: TrashEntry) -> StoredImage? {
-    store.heldImage(of: holder(entry)).flatMap { try? store.image($0, owner: entry.resource.metadata.owner) }
+    store.heldImage(of: Self.holder(entry)).flatMap { try? store.image($0, owner: entry.resource.metadata.owner) }
   }
 
   /// Does nothing for an image that is lost: the files written over it are still worth keeping. Blocks.
   func hold(_ digest: String, for entry: TrashEntry) throws {
     guard let image = try? store.image(digest, owner: entry.resource.metadata.owner) else { return }
-    try store.hold(image, by: holder(entry))
-    try store.sync(holder: holder(entry))
+    try store.hold(image, by: Self.holder(entry))
+    try store.sync(holder: Self.holder(entry))
   }
 
   func release(_ entry: TrashEntry) async throws {
     guard let image = image(of: entry) else { return }
-    store.release(holder(entry))
+    store.release(Self.holder(entry))
     if entry.isImage, image.names.isEmpty { try await store.remove(image.digest, owner: image.owner) }
   }
 
@@ -53,6 +53,6 @@ struct TrashedImages: Sendable {
       return reference
     }
     try await store.name(image.digest, as: names, owner: image.owner)
-    store.release(holder(entry))
+    store.release(Self.holder(entry))
   }
 }

@@ -69,6 +69,21 @@ def names_owners_and_expiry(node):
     until(lambda: node.sh("ls state/volumes/trash") == "")
 
 
+@scenario
+def purging_one_leaves_the_others(node):
+    node.start()
+    for name in "abc":
+        node.sh(f"mkdir {name}; echo {name} >{name}/note; aether image import ./{name} --name {name}; aether image delete {name}")
+        node.sh(f"{NOTE.format(name, name)}; aether delete volume {name}")
+    node.sh("aether trash purge image/a volume/a; aether trash restore volume/b --as renamed")
+    until(lambda: trash(node) == ["image/b", "image/c", "volume/c"])
+    # These images have been measured, and must still be missed.
+    node.sh("aether image prune")
+    same(trash(node), ["volume/c"])
+    node.sh("aether trash purge --all")
+    same((trash(node), node.sh(READ.format("renamed"))), ([], "b"))
+
+
 @clustered(workers=1)
 def a_worker_has_its_own_trash(cluster):
     leader = cluster.leader
