@@ -12,12 +12,24 @@ final class MQTTConnections: Sendable {
     let connection: MQTTConnection
     fileprivate let key: Key
     /// `nil` for a wire that publishes.
-    fileprivate let filter: (text: String, pattern: MQTTFilter)?
+    fileprivate let filter: Filter?
 
-    fileprivate init(_ connection: MQTTConnection, _ key: Key, _ filter: (text: String, pattern: MQTTFilter)?) {
+    fileprivate init(_ connection: MQTTConnection, _ key: Key, _ filter: Filter?) {
       self.connection = connection
       self.key = key
       self.filter = filter
+    }
+  }
+
+  fileprivate struct Filter {
+    let text: String
+    let pattern: MQTTFilter
+    let hasWildcards: Bool
+
+    init(_ text: String) {
+      self.text = text
+      pattern = MQTTConnection.pattern(text)
+      hasWildcards = pattern.hasWildcards
     }
   }
 
@@ -46,10 +58,10 @@ final class MQTTConnections: Sendable {
       isSecure: topic.broker.isSecure,
       credentials: ["username", "password", "ca"].map { attempt.secret[$0]?.exposed() },
       quality: topic.quality, isInbound: isInbound, wire: options.will == nil ? nil : attempt.wire.id)
-    let filter = isInbound ? (text: topic.topic, pattern: MQTTConnection.pattern(topic.topic)) : nil
+    let filter = isInbound ? Filter(topic.topic) : nil
     // A broker may send a message once for each filter that matches it, and does not say for which.
     func collides(_ other: Lease) -> Bool {
-      guard let filter, let others = other.filter else { return false }
+      guard let filter, let others = other.filter, filter.hasWildcards || others.hasWildcards else { return false }
       return filter.pattern.overlaps(others.pattern) && !filter.text.isExactly(others.text)
     }
     return try leases.withLock { leases in
