@@ -1,0 +1,177 @@
+"""Each part fills a daemon to a size, and measures whole jobs and single operations."""
+
+import os
+import socket
+from collections.abc import Callable
+from pathlib import Path
+
+from chats import User
+from holders import NGINX, declare_backup, document, import_box
+from meter import Meter
+from node import PROJECT, free_port, read, same, until, write
+
+
+def write_files(folder: str, count: int) -> None:
+    for number in range(count):
+        path = Path(folder, str(number // 100), str(number))
+        path.parent.mkdir(parents=True, exist_ok=True)
+        path.write_bytes(os.urandom(1000))
+
+
+def volume_folders(meter: Meter) -> list[str]:
+    return [str(folder) for folder in Path(meter.node.root).glob("volumes/*/live/files/data")]
+
+
+def volumes(meter: Meter, size: int) -> None:
+    sh = meter.node.sh
+    meter.job("create all", lambda: meter.declare(*(document("Volume", f"v{n}") for n in range(size))))
+    # Meanwhile the measured usage expires, so that the list measures every volume.
+    meter.idle()
+    meter.job("list all", "aether get volumes")
+    meter.single("create one", lambda n: sh(f"aether volume create extra{n}"))
+    meter.single("run a cell with one", lambda n: sh(f"aether run --rm -v extra{n}:/srv -- true"))
+    meter.single("delete one", lambda n: sh(f"aether volume delete extra{n}"))
+    meter.job("delete all", "aether delete volumes --all --timeout 170s")
+    meter.job("list the trash", "aether trash list")
+    meter.single("restore one from the trash", lambda n: sh(f"aether trash restore volume/extra{n}"))
+    meter.job("empty the trash", "aether trash purge --all")
+
+
+def volume_files(meter: Meter, size: int) -> None:
+    meter.node.sh("aether volume create data")
+    write_files(volume_folders(meter)[0], size)
+    meter.single("run a cell with it", lambda _: meter.node.sh("aether run --rm -v data:/srv -- true"))
+    meter.job("write an archive", "aether volume backup data data.tar")
+    meter.job("restore the archive", "aether volume restore data data.tar")
+    meter.job("erase it", "aether delete volume data --purge")
+
+
+def routes(meter: Meter, size: int) -> None:
+    """An owner may have 256."""
+
+    def route(name: str) -> object:
+        return document("Route", name, host=f"{name}.test", paths=[{"pod": "web", "port": 8000}])
+
+    def pod(name: str) -> object:
+        return document("Pod", name, containers=[{"name": "main", "command": NGINX, "user": 65534}])
+
+    sh = meter.node.sh
+    requests = f"curl -fsS -H 'Host: r0.test' '127.0.0.1:{meter.route_port}/[1-1000]'"
+    meter.declare(pod("web"))
+    meter.job("create all", lambda: meter.declare(*(route(f"r{n}") for n in range(size))))
+    meter.job("list all", "aether get routes")
+    meter.idle()
+    meter.job("1,000 requests through one", requests, scales=False)
+    meter.single("create one", lambda n: meter.declare(route(f"extra{n}")))
+    meter.single("delete one", lambda n: sh(f"aether delete route extra{n}"))
+    meter.single("start a pod that has none", lambda n: meter.declare(pod(f"other{n}")), repeats=5)
+    meter.job("delete all", "aether delete routes --all --timeout 170s")
+
+
+def images(meter: Meter, size: int) -> None:
+    def load(name: str) -> object:
+        write(f"{meter.node.folder}/small/name", name)
+        return meter.call("POST", f"/v1/images?name={name}&path={meter.node.folder}/small")
+
+    import_box(meter.node, "1")
+    meter.node.sh("mkdir small")
+    meter.job("import all", lambda: [load(f"i{n}") for n in range(size)])
+    meter.job("list all", "aether image list")
+    meter.idle()
+    meter.single("import one", lambda n: load(f"extra{n}"))
+    meter.single("run a cell from one", lambda _: meter.node.sh("aether run --rm box true"))
+    meter.single("delete one", lambda n: meter.call("DELETE", f"/v1/images/extra{n}"))
+    meter.job("delete all", lambda: [meter.call("DELETE", f"/v1/images/i{n}") for n in range(size)])
+    meter.job("list the trash", "aether trash list")
+    meter.job("empty the trash", "aether trash purge --all")
+
+
+def image_files(meter: Meter, size: int) -> None:
+    write_files(meter.node.folder + "/files/data", size)
+    meter.job("import it", lambda: import_box(meter.node, "1"))
+    meter.single("run a cell from it", lambda _: meter.node.sh("aether run --rm box true"))
+    meter.job("export it", "aether image export box -o box.tar")
+    meter.job("erase it", "aether image delete --purge box")
+
+
+def wires(meter: Meter, size: int) -> None:
+    """Each takes an MQTT topic to an automaton of its own."""
+
+    def wire(name: str, automaton: str) -> object:
+        ends = {"from": {"mqtt": {"broker": f"mqtt://127.0.0.1:{port}", "topic": f"rooms/{name}"}}}
+        return document("Wire", name, allowLocal=True, to={"automaton": f"{automaton}/temp"}, **ends)
+
+    def broker_listens() -> bool:
+        with socket.socket() as probe:
+            return probe.connect_ex(("127.0.0.1", port)) == 0
+
+    def publish() -> None:
+        sh(f"yes 20 | head -n 500 | mosquitto_pub -p {port} -q 1 -t rooms/w0 -l || [ $? = 141 ]")
+        until(lambda: meter.call("GET", "/v1/wires/w0")["status"]["values"] == 500)
+
+    sh = meter.node.sh
+    port = free_port()
+    meter.node.spawn(f"mosquitto -p {port} >>log 2>&1")
+    until(broker_listens)
+    source = read(f"{PROJECT}/Examples/automata/thermostat.yaml")
+    meter.declare(*(document("Automaton", f"a{n}", source=source, tick="1m") for n in range(size)))
+    meter.settle()
+    meter.job("create all", lambda: meter.declare(*(wire(f"w{n}", f"a{n}") for n in range(size))))
+    meter.job("list all", "aether get wires")
+    meter.idle()
+    meter.job("500 values through one", publish, scales=False)
+    meter.single("create one", lambda n: meter.declare(wire(f"extra{n}", f"a{n}")))
+    meter.single("delete one", lambda n: sh(f"aether delete wire extra{n}"))
+    meter.job("delete all", "aether delete wires --all --timeout 170s")
+
+
+def conversation(meter: Meter, size: int) -> None:
+    def talk(turns: int) -> None:
+        for _ in range(turns):
+            same(user.ask(agent, "say " + sentence), sentence)
+
+    sh = meter.node.sh
+    sentence = " ".join(["conversation"] * 20)
+    user = User(meter.node, "ada")
+    agent = user.create("scout")
+    meter.job("all turns", lambda: talk(size))
+    meter.single("one more turn", lambda _: talk(1))
+    meter.job("read the record", "aether --owner ada agent record scout")
+    meter.single("read the end of the log", lambda _: user.call("GET", f"/v1/agents/{agent}/logs?tail=10"))
+    meter.single("hibernate and wake", lambda _: sh("for verb in hibernate wake; do aether --owner ada agent $verb scout; done"), 3)
+    meter.job("fork", "aether --owner ada agent fork scout twin")
+
+
+def back_up(meter: Meter) -> None:
+    declare_backup(meter.node)
+    meter.job("first backup", "aether backup run all")
+    meter.job("second backup", "aether backup run all")
+    meter.job("restore one volume", "aether backup restore all volume/v0 --as copy")
+
+
+def backup_volumes(meter: Meter, size: int) -> None:
+    meter.declare(*(document("Volume", f"v{n}") for n in range(size)))
+    for folder in volume_folders(meter):
+        write_files(folder, 1)
+    back_up(meter)
+    meter.costs["restore one volume"].scales = False
+
+
+def backup_files(meter: Meter, size: int) -> None:
+    meter.declare(document("Volume", "v0"))
+    write_files(volume_folders(meter)[0], size)
+    back_up(meter)
+
+
+# With the usual size, and what it counts.
+PARTS: dict[str, tuple[Callable[[Meter, int], None], int, str]] = {
+    "volumes": (volumes, 50, "volumes"),
+    "volume-files": (volume_files, 1000, "files in a volume"),
+    "routes": (routes, 24, "routes"),
+    "images": (images, 30, "images"),
+    "image-files": (image_files, 1000, "files in an image"),
+    "wires": (wires, 100, "wires"),
+    "conversation": (conversation, 50, "turns of a conversation"),
+    "backup-volumes": (backup_volumes, 50, "volumes in a backup"),
+    "backup-files": (backup_files, 1000, "files in a backup"),
+}
