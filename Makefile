@@ -114,11 +114,13 @@ test-release: ## Test what is shipped, on bare systems and servers; PARTS="serve
 	@scripts/setup test
 	@$(AETHER_PYTHON) scripts/testing/test-release $(PARTS)
 
-soak: ## Run the random tests for about two hours: new seeds, more of them, more operations
+soak: ## Run the random tests with new seeds and more operations, then an hour of mixed use; about three hours
 	@scripts/setup test
 	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build
 	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
 	AETHER_OPERATIONS=1000 scripts/scenario database.py
+	$(MAKE) --no-print-directory build
+	AETHER_PROGRAMS=$(BIN) scripts/scenario soak.py
 
 fuzz: setup ## Run the coverage-guided fuzz targets: [SECONDS=60 TARGETS="json yaml"]
 	@scripts/testing/fuzz $(or $(SECONDS),60) $(TARGETS)
@@ -163,7 +165,7 @@ screenshots: setup-test build ## Take the pictures of the console in docs/images
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to Benchmarks/results/
 	scripts/bench all
 
-bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-machines, bench-net, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-growth, bench-machines, bench-net, bench-start, bench-store
 	scripts/bench $*
 
 generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/; also the blocking Python client and the modules of AuraeScript
