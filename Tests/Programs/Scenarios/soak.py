@@ -26,6 +26,8 @@ TOLERANCES = {
     "KiB in history": 4096,
     "KiB": 64,
     "memory mappings": 16,
+    # Dispatch keeps a varying number of idle workers.
+    "threads, daemon": 8,
     "files in store": 8,
     "": 2,
 }
