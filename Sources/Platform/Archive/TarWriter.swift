@@ -3,8 +3,15 @@ import Glibc
 
 /// Writes a tar archive (POSIX pax where it is needed, otherwise ustar). Not for use by several threads.
 public final class TarWriter {
+  /// An object of its own, since libarchive still calls it while the writer is deinitialised.
+  private final class Output {
+    var take: (UnsafeRawBufferPointer) -> Bool
+
+    init(_ take: @escaping (UnsafeRawBufferPointer) -> Bool) { self.take = take }
+  }
+
   private let archive: OpaquePointer
-  private let output: (UnsafeRawBufferPointer) -> Bool
+  private let output: Output
   /// For the contents of files.
   let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: 256 << 10, alignment: 4096)
 
@@ -12,24 +19,26 @@ public final class TarWriter {
   public init(_ output: @escaping (UnsafeRawBufferPointer) -> Bool) throws(TarError) {
     guard let archive = archive_write_new() else { throw TarError("out of memory") }
     self.archive = archive
-    self.output = output
+    self.output = Output(output)
     archive_write_set_format_pax(archive)
     archive_write_set_bytes_per_block(archive, 256 << 10)
     archive_write_set_bytes_in_last_block(archive, 512)
-    let context = Unmanaged.passUnretained(self).toOpaque()
+    let context = Unmanaged.passUnretained(self.output).toOpaque()
     let status = archive_write_open(
       archive, context, nil,
       { _, context, bytes, count in
         guard let context else { return -1 }
-        let writer = Unmanaged<TarWriter>.fromOpaque(context).takeUnretainedValue()
-        return writer.output(UnsafeRawBufferPointer(start: bytes, count: count)) ? count : -1
+        let output = Unmanaged<Output>.fromOpaque(context).takeUnretainedValue()
+        return output.take(UnsafeRawBufferPointer(start: bytes, count: count)) ? count : -1
       }, nil)
     guard status == ARCHIVE_OK else { throw TarError(of: archive) }
   }
 
   deinit {
-    // Without this, `archive_write_free` would write the end of an archive that was given up.
+    // An archive that was given up must not get an end. It is still closed, since only that frees libarchive's block.
+    output.take = { _ in false }
     archive_write_fail(archive)
+    archive_write_close(archive)
     archive_write_free(archive)
     buffer.deallocate()
   }
