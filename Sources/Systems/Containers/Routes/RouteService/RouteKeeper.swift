@@ -49,6 +49,8 @@ actor RouteKeeper {
   /// In a cluster.
   private var cluster: (node: String, relay: any Relay, group: EventLoopGroup)?
   private let steps = WorkQueue<Never>()
+  /// What was read from the store at a revision. Most steps follow no write, and many routes may share a target.
+  private var stored: (revision: Int64, routes: [Resource], cells: [ResourceKey: [Resource]?])?
 
   init(_ link: ProxyLink, _ settings: RouteSettings, _ networks: DeclaredNetworks, _ context: ServiceContext) {
     self.link = link
@@ -99,7 +101,7 @@ actor RouteKeeper {
   /// - Returns: whether to call it again without a change.
   private func step() async -> Bool {
     do throws(StoreError) {
-      let routes = try await store.all(kind: V1.Route.kind)
+      let routes = try await routes()
       let claims = HostClaims(routes)
       var reports: [RouteReport] = []
       var served: [String: ServedRoute] = [:]
@@ -154,6 +156,14 @@ actor RouteKeeper {
     }
   }
 
+  private func routes() async throws(StoreError) -> [Resource] {
+    let revision = store.revision
+    if let stored, stored.revision == revision { return stored.routes }
+    let routes = try await store.all(kind: V1.Route.kind)
+    stored = (revision, routes, [:])
+    return routes
+  }
+
   private func site(of route: Resource, _ claims: HostClaims, _ report: inout RouteReport) -> ServedRoute? {
     if let holder = claims.losers[route.key] {
       let host = route.routeSpec.host
@@ -193,19 +203,24 @@ actor RouteKeeper {
 
   /// - Returns: those of each of its endpoints.
   private func cells(of site: ServedRoute) async throws(StoreError) -> [[Resource]?] {
-    var found: [RouteSpec.Target: [Resource]?] = [:]
-    let targets = site.spec.endpoints.map(\.target)
-    for target in targets where found[target] == nil {
-      found[target] = .some(try await cells(of: target, owner: site.key.owner))
+    var found: [[Resource]?] = []
+    for target in site.spec.endpoints.map(\.target) {
+      let key = ResourceKey(owner: site.key.owner, kind: target.kind, name: target.name)
+      if let known = stored?.cells[key] {
+        found.append(known)
+      } else {
+        let cells = try await cells(ofTarget: key)
+        stored?.cells[key] = .some(cells)
+        found.append(cells)
+      }
     }
-    return targets.map { found[$0] ?? nil }
+    return found
   }
 
   /// - Returns: `nil` if there is no such target.
-  private func cells(of target: RouteSpec.Target, owner: String) async throws(StoreError) -> [Resource]? {
-    let key = ResourceKey(owner: owner, kind: target.kind, name: target.name)
+  private func cells(ofTarget key: ResourceKey) async throws(StoreError) -> [Resource]? {
     guard let resource = try await store.find(key) else { return nil }
-    guard [V1.Pod.kind, V1.Deployment.kind].contains(target.kind) else { return [resource] }
+    guard [V1.Pod.kind, V1.Deployment.kind].contains(key.kind) else { return [resource] }
     var cells: [Resource] = []
     for name in try await store.keys(of: V1.Cell.kind, inside: key) where ResourceName.parent(name.name) == key.name {
       if let cell = try await store.find(name), cell.cellSpec.replica == true { cells.append(cell) }
