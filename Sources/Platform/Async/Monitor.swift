@@ -4,7 +4,8 @@ import Synchronization
 public final class Monitor<Value: Sendable>: Sendable {
   private struct State {
     var value: Value
-    var waiting: [AsyncStream<Void>.Continuation] = []
+    var waiting: [(number: Int, continuation: AsyncStream<Void>.Continuation)] = []
+    var waitCount = 0
   }
 
   private let state: Mutex<State>
@@ -20,7 +21,7 @@ public final class Monitor<Value: Sendable>: Sendable {
       defer { state.waiting = [] }
       return (result, state.waiting)
     }
-    for continuation in waiting { continuation.finish() }
+    for (_, continuation) in waiting { continuation.finish() }
     return result
   }
 
@@ -29,10 +30,13 @@ public final class Monitor<Value: Sendable>: Sendable {
   public func when<Result: Sendable>(_ attempt: (inout Value) throws -> Result?) async throws -> Result {
     while true {
       var change: AsyncStream<Void>?
+      var number = 0
       let result = try state.withLock { state -> Result? in
         if let result = try attempt(&state.value) { return result }
         let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
-        state.waiting.append(continuation)
+        state.waitCount += 1
+        number = state.waitCount
+        state.waiting.append((number, continuation))
         change = stream
         return nil
       }
@@ -42,8 +46,10 @@ public final class Monitor<Value: Sendable>: Sendable {
       }
       if let change { for await _ in change {} }
       guard Task.isCancelled else { continue }
-      // Empties the list of those who wait, which would grow with every wait that times out.
-      update { _ in }
+      // The list would grow with every wait that times out. The others sleep on, since there may be thousands.
+      state.withLock { state in
+        if let index = state.waiting.lastIndex(where: { $0.number == number }) { state.waiting.remove(at: index) }
+      }
       throw CancellationError()
     }
   }
