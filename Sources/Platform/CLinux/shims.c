@@ -5,6 +5,7 @@
 #include <linux/capability.h>
 #include <linux/mount.h>
 #include <linux/openat2.h>
+#include <malloc.h>
 #include <pthread.h>
 #include <signal.h>
 #include <stdio.h>
@@ -259,6 +260,13 @@ int clinux_close_on_exec_from(int first) {
 }
 
 void clinux_name_thread(const char *name) { pthread_setname_np(pthread_self(), name); }
+
+// By default glibc has eight arenas for each core, and moves large blocks into them after the first was freed. Each
+// arena then keeps its own peak, which doubles the memory of a daemon under mixed use.
+void clinux_limit_heaps(void) {
+  mallopt(M_ARENA_MAX, (int)sysconf(_SC_NPROCESSORS_ONLN));
+  mallopt(M_MMAP_THRESHOLD, 256 << 10);
+}
 
 uid_t clinux_file_user(void) { return (uid_t)syscall(SYS_setfsuid, -1); }
 

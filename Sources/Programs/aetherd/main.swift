@@ -1,6 +1,7 @@
 import Arguments
 import AuraeAPI
 import CDispatchShim
+import CLinux
 import Confinement
 import EtcdStore
 import Gateway
@@ -172,6 +173,7 @@ enum Program {
 }
 
 Role.enter(among: roles)
+clinux_limit_heaps()
 let words = Array(CommandLine.arguments.dropFirst())
 if words.first == "__complete" {
   for word in await Program.root.completions(for: Array(words.dropFirst()), dynamic: { _, _ in [] }) { printOut(word) }

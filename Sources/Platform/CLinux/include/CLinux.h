@@ -108,6 +108,8 @@ int clinux_favor_dynamic_groups(const char *name);
 int clinux_is_in_memory(const char *path);  // 1 on a tmpfs
 uid_t clinux_file_user(void);  // who owns new files; a confined child has another user for all else
 uint64_t clinux_effective_capabilities(void);
+// Makes malloc give freed memory back. Call it before threads are started.
+void clinux_limit_heaps(void);
 int clinux_terminal_size(int fd, unsigned short rows, unsigned short columns);
 
 struct clinux_syscall {
