@@ -1,0 +1,119 @@
+"""Requests through a route against one nginx process as a reverse proxy, with and without TLS. Needs nginx and wrk."""
+
+import argparse
+import os
+import platform
+import re
+import statistics
+import sys
+from dataclasses import dataclass
+from pathlib import Path
+
+ROOT = Path(__file__).resolve().parents[2]
+sys.path += [str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in ROOT.glob(name)]
+
+from node import Node, free_port, until, write
+from single_run import report, save
+
+CONNECTIONS = 64
+# wrk takes the name for SNI from the URL, so it has to resolve.
+HOST = "localhost"
+
+
+@dataclass
+class Proxy:
+    pid: int
+    ports: dict[str, int]
+
+
+@dataclass
+class Run:
+    requests_per_second: float
+    microseconds_per_request: float
+
+
+def nginx(servers: str, scratch: str) -> str:
+    folders = "".join(f"{name}_temp_path {scratch};" for name in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
+    return f"""user root; daemon off; master_process off; pid /dev/null; events {{}}
+        http {{ access_log off; keepalive_requests 100000000; {folders} {servers} }}"""
+
+
+def target(port: int, scratch: str) -> str:
+    return nginx(f"server {{ listen 127.0.0.1:{port}; return 200 {'x' * 100}; }}", scratch)
+
+
+def start_route(node: Node) -> Proxy:
+    ports = {"http": free_port(), "https": free_port()}
+    node.start(routes={scheme: f"127.0.0.1:{port}" for scheme, port in ports.items()})
+    script = 'echo "$0" >/dev/shm/conf; exec /usr/sbin/nginx -e stderr -c /dev/shm/conf'
+    node.apply("Pod", "web", containers=[{"name": "main", "command": ["/bin/sh", "-c", script, target(8000, "/tmp")]}])
+    paths = [{"pod": "web", "port": 8000}]
+    node.apply("Route", "web", wait="Ready", host=HOST, paths=paths, tls={"issuer": "node", "redirect": False})
+    return Proxy(node.confined("routes")[0], ports)
+
+
+def start_nginx(node: Node) -> Proxy:
+    """Does what a route does: keeps connections to its target, sets the same fields, and stores nothing on disk."""
+    ports = {"http": free_port(), "https": free_port()}
+    upstream = free_port()
+    key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem"
+    node.sh(f"openssl req -x509 {key} -subj /CN={HOST} -out certificate.pem")
+    servers = f"""upstream web {{ server 127.0.0.1:{upstream}; keepalive 256; keepalive_requests 100000000; }}
+        server {{ listen 127.0.0.1:{ports["http"]}; listen 127.0.0.1:{ports["https"]} ssl;
+        ssl_protocols TLSv1.3; ssl_certificate certificate.pem; ssl_certificate_key key.pem;
+        location / {{ proxy_pass http://web; proxy_http_version 1.1; proxy_max_temp_file_size 0;
+        proxy_set_header Connection ""; proxy_set_header Host $http_host; proxy_set_header X-Real-IP $remote_addr;
+        proxy_set_header Forwarded 'for=$remote_addr;host="$http_host";proto=$scheme';
+        proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Forwarded-Host $http_host;
+        proxy_set_header X-Forwarded-Proto $scheme; }} }}"""
+    node.spawn(f"nginx -e stderr -c {write(node.folder + '/target.conf', target(upstream, node.folder))}")
+    process = node.spawn(f"nginx -e stderr -c {write(node.folder + '/proxy.conf', nginx(servers, node.folder))}")
+    return Proxy(process.pid, ports)
+
+
+def cpu_seconds(pid: int) -> float:
+    """Of all threads, in the kernel too."""
+    fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
+    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+
+
+def load(node: Node, proxy: Proxy, scheme: str, seconds: int) -> Run:
+    url = f"{scheme}://{HOST}:{proxy.ports[scheme]}/"
+    until(lambda: node.succeeds(f"curl -fsk --noproxy '*' {url}"))
+    before = cpu_seconds(proxy.pid)
+    text = node.sh(f"wrk -t1 -c{CONNECTIONS} -d{seconds} {url}")
+    used = cpu_seconds(proxy.pid) - before
+    assert not re.search("Socket errors|Non-2xx", text), text
+    count = int(text.split(" requests in ")[0].split()[-1])
+    assert count > 0, text
+    return Run(float(text.split("Requests/sec:")[1].split()[0]), used * 1e6 / count)
+
+
+def compare(title: str, unit: str, pairs: list[list[float]], aim: str) -> None:
+    report(f"{title}, a route", unit, statistics.median(ours for ours, _ in pairs))
+    report(f"{title}, nginx", unit, statistics.median(peer for _, peer in pairs))
+    report(f"{title}, a route : nginx (aim: {aim})", "%", statistics.median(100 * ours / peer for ours, peer in pairs))
+
+
+def main() -> None:
+    parser = argparse.ArgumentParser(description=__doc__)
+    parser.add_argument("--runs", type=int, default=5)
+    parser.add_argument("--seconds", type=int, default=3, help="of each run, which includes connecting")
+    parser.add_argument("--output", help="write the results as JSON")
+    options = parser.parse_args()
+    node = Node()
+    try:
+        proxies = [start_route(node), start_nginx(node)]
+        for scheme in ["http", "https"]:
+            runs = [[load(node, proxy, scheme, options.seconds) for proxy in proxies] for _ in range(options.runs)]
+            rates = [[run.requests_per_second for run in pair] for pair in runs]
+            costs = [[run.microseconds_per_request for run in pair] for pair in runs]
+            compare(f"{scheme.upper()}: requests", "1/s", rates, "130")
+            compare(f"{scheme.upper()}: the proxy's CPU per request", "µs", costs, "at most 100")
+    finally:
+        node.remove()
+    save(options.output, f"{os.cpu_count()} CPUs, Linux {platform.release()}")
+
+
+if __name__ == "__main__":
+    main()
