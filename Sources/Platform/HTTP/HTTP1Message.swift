@@ -74,18 +74,20 @@ extension HTTPHeaders {
     var headers = self
     var named: Set<[UInt8]> = []
     forEachBytes { name, value in
-      guard name.elementsEqual("connection".utf8), !HTTPToken.equal(value, "keep-alive".utf8) else { return }
+      guard HTTPToken.isExactly(name, "connection"), !HTTPToken.isExactly(value, "keep-alive") else { return }
       named.formUnion(value.split { $0 == UInt8(ascii: ",") || $0 <= 32 }.map { $0.map(HTTPToken.lowercased) })
     }
-    headers.removeAll { name in
-      Self.hopByHop.contains { $0.count == name.count && $0.elementsEqual(name) }
-        || (!named.isEmpty && named.contains(Array(name)))
-    }
+    // With room for the fields that a proxy adds, so that they are copied once.
+    headers.fields.reserveCapacity(count + 8)
+    headers.removeAll(where: Self.isHopByHop)
+    if !named.isEmpty { headers.removeAll { named.contains(Array($0)) } }
     return headers
   }
 
-  private static let hopByHop = [
-    "connection", "content-length", "expect", "host", "keep-alive", "proxy-authenticate", "proxy-authorization",
-    "proxy-connection", "te", "trailer", "transfer-encoding", "upgrade",
-  ].map { Array($0.utf8) }
+  private static func isHopByHop(_ name: UnsafeRawBufferPointer) -> Bool {
+    @inline(__always) func has(_ text: StaticString) -> Bool { HTTPToken.isExactly(name, text) }
+    return has("connection") || has("content-length") || has("expect") || has("host") || has("keep-alive")
+      || has("proxy-authenticate") || has("proxy-authorization") || has("proxy-connection") || has("te")
+      || has("trailer") || has("transfer-encoding") || has("upgrade")
+  }
 }

@@ -120,7 +120,7 @@ public final class HTTP1Parser {
   public func execute(_ bytes: UnsafeRawBufferPointer) -> Outcome {
     if let error { return .failed(error) }
     guard let start = bytes.baseAddress?.assumingMemoryBound(to: CChar.self), !isStopped else { return .needsMore }
-    let code = llhttp_execute(machine, start, bytes.count)
+    let code = withExtendedLifetime(self) { llhttp_execute(machine, start, bytes.count) }
     func consumed() -> Int { llhttp_get_error_pos(machine).map { max(0, min(bytes.count, $0 - start)) } ?? bytes.count }
     switch code {
     case HPE_OK: return .needsMore
@@ -220,16 +220,20 @@ public final class HTTP1Parser {
 
   /// Handles the fields that matter for framing and routing.
   private func note(_ nameCount: Int) {
-    let name = headers.bytes[fieldStart..<valueStart]
     switch nameCount {
-    case 4 where name.elementsEqual("host".utf8): hostCount += 1
-    case 6 where name.elementsEqual("expect".utf8):
+    case 4 where isNamed("host"): hostCount += 1
+    case 6 where isNamed("expect"):
       expectsContinue = HTTPToken.equal(headers.bytes[valueStart...], "100-continue".utf8)
-    case 17 where name.elementsEqual("transfer-encoding".utf8):
+    case 17 where isNamed("transfer-encoding"):
       transferCodings += 1
       if !HTTPToken.equal(headers.bytes[valueStart...], "chunked".utf8) { chunkedOnly = false }
     default: break
     }
+  }
+
+  @inline(__always)
+  private func isNamed(_ name: StaticString) -> Bool {
+    headers.bytes.withUnsafeBytes { HTTPToken.isExactly(.init(rebasing: $0[fieldStart..<valueStart]), name) }
   }
 
   func headEnded() -> Int32 {
@@ -258,10 +262,10 @@ public final class HTTP1Parser {
     if hostCount > 1 || (hostCount == 0 && version == .http1_1) {
       return fail(.malformed("a request must have exactly one Host header"))
     }
+    let authority = headers["host"] ?? ""
     var head = HTTPRequestHead(
-      method: HTTP1Callbacks.method(machine.pointee.method), path: "", headers: headers, version: version)
-    if hostCount == 1 { head.authority = headers["host"] ?? "" }
-    headers = HTTPHeaders()
+      method: HTTP1Callbacks.method(machine.pointee.method), path: "", authority: authority,
+      headers: exchange(&headers, with: HTTPHeaders()), version: version)
     guard setTarget(&head) else { return fail(.malformed("invalid request target")) }
     let flags = Int32(machine.pointee.flags)
     let body: HTTP1BodyLength =
@@ -273,8 +277,7 @@ public final class HTTP1Parser {
 
   private func deliverResponse(_ version: HTTPVersion) -> Int32 {
     let status = HTTPStatus(Int(machine.pointee.status_code))
-    let head = HTTPResponseHead(status: status, headers: headers, version: version)
-    headers = HTTPHeaders()
+    let head = HTTPResponseHead(status: status, headers: exchange(&headers, with: HTTPHeaders()), version: version)
     let flags = Int32(machine.pointee.flags)
     var body = HTTP1BodyLength.none
     let allowsContent = status.allowsContent && !answersHead
@@ -348,20 +351,29 @@ enum HTTP1Callbacks {
   nonisolated(unsafe) static let settings: UnsafeMutablePointer<llhttp_settings_t> = {
     let settings = UnsafeMutablePointer<llhttp_settings_t>.allocate(capacity: 1)
     llhttp_settings_init(settings)
-    settings.pointee.on_message_begin = { HTTP1Callbacks.parser($0)?.messageBegan() ?? -1 }
-    settings.pointee.on_url = { HTTP1Callbacks.parser($0)?.targetPart(.init(start: $1, count: $2)) ?? -1 }
-    settings.pointee.on_header_field = { HTTP1Callbacks.parser($0)?.namePart(.init(start: $1, count: $2)) ?? -1 }
-    settings.pointee.on_header_value = { HTTP1Callbacks.parser($0)?.valuePart(.init(start: $1, count: $2)) ?? -1 }
-    settings.pointee.on_headers_complete = { HTTP1Callbacks.parser($0)?.headEnded() ?? -1 }
-    settings.pointee.on_body = { HTTP1Callbacks.parser($0)?.content(.init(start: $1, count: $2)) ?? -1 }
-    settings.pointee.on_message_complete = { HTTP1Callbacks.parser($0)?.messageEnded() ?? -1 }
+    settings.pointee.on_message_begin = { HTTP1Callbacks.withParser($0) { $0.messageBegan() } }
+    settings.pointee.on_url = { machine, start, count in
+      HTTP1Callbacks.withParser(machine) { $0.targetPart(.init(start: start, count: count)) }
+    }
+    settings.pointee.on_header_field = { machine, start, count in
+      HTTP1Callbacks.withParser(machine) { $0.namePart(.init(start: start, count: count)) }
+    }
+    settings.pointee.on_header_value = { machine, start, count in
+      HTTP1Callbacks.withParser(machine) { $0.valuePart(.init(start: start, count: count)) }
+    }
+    settings.pointee.on_headers_complete = { HTTP1Callbacks.withParser($0) { $0.headEnded() } }
+    settings.pointee.on_body = { machine, start, count in
+      HTTP1Callbacks.withParser(machine) { $0.content(.init(start: start, count: count)) }
+    }
+    settings.pointee.on_message_complete = { HTTP1Callbacks.withParser($0) { $0.messageEnded() } }
     return settings
   }()
 
+  /// Without reference counting, which would be paid twice for each field.
   @inline(__always)
-  static func parser(_ machine: UnsafeMutablePointer<llhttp_t>?) -> HTTP1Parser? {
-    guard let data = machine?.pointee.data else { return nil }
-    return Unmanaged<HTTP1Parser>.fromOpaque(data).takeUnretainedValue()
+  static func withParser(_ machine: UnsafeMutablePointer<llhttp_t>?, _ body: (HTTP1Parser) -> Int32) -> Int32 {
+    guard let data = machine?.pointee.data else { return -1 }
+    return Unmanaged<HTTP1Parser>.fromOpaque(data)._withUnsafeGuaranteedRef(body)
   }
 
   static func method(_ code: UInt8) -> HTTPMethod {

@@ -52,7 +52,8 @@ public struct HTTP1Writer {
   }
 
   public static func capacity(for head: HTTPRequestHead) -> Int {
-    head.headers.bytes.count + 4 * head.headers.count + head.path.utf8.count + (head.query?.utf8.count ?? 0)
+    let headers = head.headers
+    return headers.bytes.count + 4 * headers.count + head.path.utf8.count + (head.query?.utf8.count ?? 0)
       + head.authority.utf8.count + head.method.name.utf8.count + 64
   }
 
@@ -60,14 +61,19 @@ public struct HTTP1Writer {
   public mutating func request(_ head: HTTPRequestHead) {
     put(head.method.name)
     put(" ")
-    put(head.target)
+    put(head.path)
+    if let query = head.query {
+      put("?")
+      put(query)
+    }
     put(" HTTP/1.1\r\n")
-    if !head.headers.contains("host") {
+    let headers = head.headers
+    if !headers.contains("host") {
       put("host: ")
       put(head.authority)
       put("\r\n")
     }
-    put(head.headers)
+    put(headers)
     put("\r\n")
   }
 
@@ -110,6 +116,8 @@ public struct HTTP1Writer {
     put(UnsafeRawBufferPointer(start: text.utf8Start, count: text.utf8CodeUnitCount))
   }
 
+  /// Literals take the overload above, whose copy has a constant size.
+  @_disfavoredOverload
   public mutating func put(_ text: String) {
     var text = text
     text.withUTF8 { put(UnsafeRawBufferPointer($0)) }
@@ -126,6 +134,7 @@ public struct HTTP1Writer {
   private mutating func put(decimal value: Int) { put(value, base: 10) }
   private mutating func put(hexadecimal value: Int) { put(value, base: 16) }
 
+  @inline(__always)
   private mutating func put(_ value: Int, base: Int) {
     withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 20) { digits in
       var rest = max(0, value)

@@ -41,18 +41,16 @@ public struct HTTPHeaders: Sendable {
   @discardableResult
   public mutating func add(nameBytes: UnsafeRawBufferPointer, valueBytes: UnsafeRawBufferPointer) -> Bool {
     guard !nameBytes.isEmpty, nameBytes.count + valueBytes.count < Int(Int32.max) - bytes.count else { return false }
+    guard nameBytes.allSatisfy(HTTPToken.isTokenByte) else { return false }
     let start = bytes.count
-    for byte in nameBytes {
-      guard HTTPToken.isTokenByte(byte) else {
-        bytes.removeLast(bytes.count - start)
-        return false
-      }
-      bytes.append(HTTPToken.lowercased(byte))
-    }
+    bytes.append(contentsOf: nameBytes)
     bytes.append(contentsOf: valueBytes)
-    for index in (start + nameBytes.count)..<bytes.count
-    where bytes[index] == 13 || bytes[index] == 10 || bytes[index] == 0 {
-      bytes[index] = 32
+    bytes.withUnsafeMutableBufferPointer { all in
+      let middle = start + nameBytes.count
+      for index in start..<middle { all[index] = HTTPToken.lowercased(all[index]) }
+      for index in middle..<all.count where all[index] <= 13 {
+        if all[index] == 13 || all[index] == 10 || all[index] == 0 { all[index] = 32 }
+      }
     }
     fields.append(
       Field(start: UInt32(start), nameCount: UInt32(nameBytes.count), valueCount: UInt32(valueBytes.count)))

@@ -1,3 +1,5 @@
+import Glibc
+
 /// Character classes shared by the parsers (RFC 9110 section 5.6).
 enum HTTPToken {
   @inline(__always)
@@ -19,6 +21,13 @@ enum HTTPToken {
   /// Compares ignoring ASCII case.
   static func equal(_ left: some Collection<UInt8>, _ right: some Collection<UInt8>) -> Bool {
     left.count == right.count && zip(left, right).allSatisfy { lowercased($0) == lowercased($1) }
+  }
+
+  /// Whether the bytes are exactly this text. Inlined, it compares whole words.
+  @inline(__always)
+  static func isExactly(_ bytes: UnsafeRawBufferPointer, _ text: StaticString) -> Bool {
+    guard bytes.count == text.utf8CodeUnitCount, let start = bytes.baseAddress else { return false }
+    return memcmp(start, text.utf8Start, text.utf8CodeUnitCount) == 0
   }
 
   static func trimmed(_ bytes: Substring.UTF8View) -> Substring.UTF8View {

@@ -62,8 +62,9 @@ final class HTTP1Stream: HTTPStream, @unchecked Sendable {
     }
     let head = begin(head)
     var framing = HTTP1Framing.asIs
-    if !dropsContent { remainingBytes = head.headers["content-length"].flatMap { Int($0) } }
-    if head.status.allowsContent, !head.headers.contains("content-length") {
+    let length = head.headers["content-length"]
+    if !dropsContent { remainingBytes = length.flatMap { Int($0) } }
+    if head.status.allowsContent, length == nil {
       if request.version == .http1_0 {
         owner.isLast = true
       } else {

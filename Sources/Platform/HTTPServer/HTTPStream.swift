@@ -37,6 +37,8 @@ public final class HTTPPeer: Sendable {
   public let certificate: PeerCertificate?
   /// The process at the other end of a Unix socket.
   public let credentials: PeerCredentials?
+  /// That of `address`, formatted once for all requests of the connection.
+  public let host: String
 
   public init(
     loop: EventLoop, address: SocketAddress, isSecure: Bool = false, certificate: PeerCertificate? = nil,
@@ -46,6 +48,7 @@ public final class HTTPPeer: Sendable {
     self.credentials = credentials
     self.loop = loop
     self.address = address
+    host = address.host
     self.isSecure = isSecure
   }
 }

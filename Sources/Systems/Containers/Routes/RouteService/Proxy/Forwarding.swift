@@ -4,9 +4,14 @@ import HTTP
 enum Forwarding {
   /// The host of an authority, in lower case and without a final dot; `nil` if it is none.
   static func host(of authority: String) -> (name: String, hasPort: Bool)? {
-    let colon = authority.utf8.firstIndex(of: UInt8(ascii: ":")) ?? authority.endIndex
-    var name = authority.utf8[..<colon]
-    let port = authority.utf8[colon...].dropFirst()
+    var authority = authority
+    return authority.withUTF8(host(in:))
+  }
+
+  private static func host(in authority: UnsafeBufferPointer<UInt8>) -> (name: String, hasPort: Bool)? {
+    let colon = authority.firstIndex(of: UInt8(ascii: ":")) ?? authority.endIndex
+    var name = authority[..<colon]
+    let port = authority[colon...].dropFirst()
     if name.last == UInt8(ascii: ".") { name = name.dropLast() }
     guard (1...253).contains(name.count), port.count <= 5, port.allSatisfy({ (0x30...0x39).contains($0) }) else {
       return nil
@@ -19,7 +24,7 @@ enum Forwarding {
       default: return nil
       }
     }
-    let text = String(Substring(name))
+    let text = String(decoding: UnsafeBufferPointer(rebasing: name), as: UTF8.self)
     return (isLowercase ? text : text.lowercased(), !port.isEmpty)
   }
 
@@ -54,23 +59,15 @@ enum Forwarding {
   ) -> HTTPRequestHead {
     var headers = request.headers.endToEnd
     headers.removeAll(where: isTheProxys)
-    headers.reserve(fields: headers.count + 9, bytes: 1024)
+    // Small enough for the allocator's cache of each thread.
+    headers.reserve(fields: headers.count + 8, bytes: 896)
     // RFC 9113 section 8.2.3.
     if request.version == .http2, case let cookies = headers.values(of: "cookie"), cookies.count > 1 {
       headers.set("cookie", cookies.joined(separator: "; "))
     }
     let client = origin.client
     let scheme = origin.isSecure ? "https" : "http"
-    var forwarded = ""
-    forwarded.reserveCapacity(128)
-    let isIPv6 = client.utf8.contains(UInt8(ascii: ":"))
-    forwarded += isIPv6 ? "for=\"[" : "for="
-    forwarded += client
-    forwarded += isIPv6 ? "]\";host=\"" : ";host=\""
-    forwarded += origin.authority
-    forwarded += "\";proto="
-    forwarded += scheme
-    headers.add("forwarded", forwarded)
+    addForwarded(of: origin, to: &headers)
     headers.add("x-forwarded-for", client)
     headers.add("x-forwarded-host", origin.authority)
     headers.add("x-forwarded-proto", scheme)
@@ -91,6 +88,25 @@ enum Forwarding {
     return HTTPRequestHead(
       method: request.method, path: path, query: request.query,
       authority: request.authority, headers: headers)
+  }
+
+  /// RFC 7239. Put together on the stack, since a string of this length would be allocated.
+  private static func addForwarded(of origin: Origin, to headers: inout HTTPHeaders) {
+    let isIPv6 = origin.client.utf8.contains(UInt8(ascii: ":"))
+    let capacity = origin.client.utf8.count + origin.authority.utf8.count + 64
+    withUnsafeTemporaryAllocation(byteCount: capacity, alignment: 1) { buffer in
+      var writer = HTTP1Writer(buffer)
+      writer.put("forwarded")
+      let nameCount = writer.count
+      writer.put(isIPv6 ? "for=\"[" : "for=")
+      writer.put(origin.client)
+      writer.put(isIPv6 ? "]\";host=\"" : ";host=\"")
+      writer.put(origin.authority)
+      writer.put(origin.isSecure ? "\";proto=https" : "\";proto=http")
+      let name = UnsafeRawBufferPointer(rebasing: buffer[..<nameCount])
+      let value = UnsafeRawBufferPointer(rebasing: buffer[nameCount..<writer.count])
+      headers.add(nameBytes: name, valueBytes: value)
+    }
   }
 
   static func response(_ response: HTTPResponseHead, body: HTTP1BodyLength) -> HTTPResponseHead {

@@ -63,6 +63,7 @@ final class HTTP1Upstream: Upstream, HTTP1ParserDelegate {
     guard exchange != nil else { return close() }
     hasReceived = true
     exchange?.progressed()
+    let parser = parser
     switch parser.execute(bytes) {
     case .needsMore: break
     case .paused(let consumed):

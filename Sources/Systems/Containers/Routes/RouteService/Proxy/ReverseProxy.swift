@@ -57,7 +57,7 @@ final class ReverseProxy: Sendable {
     }
     guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not forwarded")) }
     guard Forwarding.hasValidLine(request) else { return refuse(HTTPFailure(.badRequest, "invalid method or target")) }
-    var origin = Origin(client: stream.peer.address.host, authority: request.authority, isSecure: stream.peer.isSecure)
+    var origin = Origin(client: stream.peer.host, authority: request.authority, isSecure: stream.peer.isSecure)
     if !trustedProxies.isEmpty { origin.believe(request.headers, from: trustedProxies) }
     if stream.peer.isSecure {
       // A client may reuse the connection of another host whose certificate has this name, too.

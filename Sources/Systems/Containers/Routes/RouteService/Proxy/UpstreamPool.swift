@@ -43,9 +43,11 @@ final class UpstreamPool: @unchecked Sendable {
   }
 
   func keep(_ upstream: Upstream) {
-    guard upstream.isReusable, idle[upstream.key]?.count ?? 0 < Self.idleCountMax else { return upstream.close() }
+    let index = idle.index(forKey: upstream.key)
+    let count = index.map { idle.values[$0].count } ?? 0
+    guard upstream.isReusable, count < Self.idleCountMax else { return upstream.close() }
     upstream.idleSince = loop.now
-    idle[upstream.key, default: []].append(upstream)
+    if let index { idle.values[index].append(upstream) } else { idle[upstream.key] = [upstream] }
     if !isSweeping { scheduleSweep() }
   }
 
