@@ -63,7 +63,7 @@ func measureWrites(_ options: Options, in scratch: String, _ report: inout Bench
     }
     report.add(
       "durable writes, \(writers) writer\(writers == 1 ? "" : "s")", unit: "1/s", ours: ours, peer: peer,
-      peerName: "RocksDB put", aim: "≥ 0.5 × peer")
+      peerName: "RocksDB put", aim: writers == 64 ? "≥ 0.8 × peer" : "≥ 0.5 × peer")
     report.add(
       "CPU time per write, \(writers) writer\(writers == 1 ? "" : "s")", unit: "µs", ours: ourProcessor,
       peer: peerProcessor, peerName: "RocksDB put")

@@ -12,14 +12,16 @@ struct Options {
   var writes = 4000
   var watchers = 1000
   var directory = "/tmp"
+  var onlyWrites = false
 
   static let usage = """
-    usage: aether-bench-store [--output FILE] [--runs N] [--writes N] [--watchers N] [--dir DIR]
+    usage: aether-bench-store [--output FILE] [--runs N] [--writes N] [--watchers N] [--dir DIR] [--only writes]
       --output FILE  write the results as JSON
       --runs N       alternating runs of each side (5)
       --writes N     writes per run (4000; a quarter of that with one writer)
       --watchers N   watchers of the fan-out (1000)
       --dir DIR      directory for the databases; must be on a real disk for meaningful results (/tmp)
+      --only writes  measure only durable writes to RocksDB
     """
 
   init?(_ arguments: [String]) {
@@ -29,6 +31,7 @@ struct Options {
       switch (name, Int(value)) {
       case ("--output", _): output = value
       case ("--dir", _): directory = value
+      case ("--only", _) where value == "writes": onlyWrites = true
       case ("--runs", .some(let count)) where count > 0: runs = count
       case ("--writes", .some(let count)) where count > 0: writes = count
       case ("--watchers", .some(let count)) where count > 0: watchers = count
@@ -56,8 +59,10 @@ exit(await run(options))
   var report = BenchReport(name: "store")
   do {
     try await measureWrites(options, in: scratch, &report)
-    try await measureWatching(options, in: scratch, &report)
-    try await measureEtcd(options, in: scratch, &report)
+    if !options.onlyWrites {
+      try await measureWatching(options, in: scratch, &report)
+      try await measureEtcd(options, in: scratch, &report)
+    }
   } catch {
     print("failed: \(error)")
     return 1

@@ -92,6 +92,10 @@ struct StoreKeys {
   }
 
   private static func append(_ part: String, to key: inout [UInt8]) {
+    guard part.utf8.contains(0) else {
+      key.append(contentsOf: part.utf8)
+      return key.append(0)
+    }
     for byte in part.utf8 {
       key.append(byte)
       if byte == 0 { key.append(0xFF) }

@@ -28,6 +28,10 @@ public enum StoreLimits {
   public static let gatheringNanosecondsMax: Int64 = 200_000
   /// Encoded bytes after which a group accepts no further request.
   public static let groupBytesMax = 4 << 20
+  /// A group of at least this many requests is written while the next one is planned.
+  static let overlappingRequestsMin = 16
+  /// Maximum encoded bytes of such a group.
+  static let overlappingBytesMax = 512 << 10
   /// Number of changes kept in memory for watchers; those further behind read the log.
   public static let recentChangesMax = 4096
   /// Maximum encoded bytes of these changes.

@@ -1,3 +1,5 @@
+import Bytes
+import Glibc
 import Model
 
 /// Options of a store. The defaults suit a daemon.
@@ -28,11 +30,11 @@ public struct StoreOptions: Sendable {
 
   /// 128 random bits as 32 hexadecimal digits.
   @Sendable public static func randomUID() -> String {
-    var generator = SystemRandomNumberGenerator()
-    let digits = (0..<2).map { _ in
-      let text = String(generator.next(), radix: 16)
-      return String(repeating: "0", count: 16 - text.count) + text
+    // One system call; the system's generator makes one for each 8 bytes.
+    withUnsafeTemporaryAllocation(of: UInt8.self, capacity: 16) { bytes in
+      let status = getentropy(bytes.baseAddress, bytes.count)
+      precondition(status == 0, "the kernel gives no random bytes")
+      return Hex.encode(bytes)
     }
-    return digits.joined()
   }
 }

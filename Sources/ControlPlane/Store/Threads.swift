@@ -36,6 +36,12 @@ final class BlockingQueue<Element: Sendable>: @unchecked Sendable {
     mutex.deallocate()
   }
 
+  var isEmpty: Bool {
+    pthread_mutex_lock(mutex)
+    defer { pthread_mutex_unlock(mutex) }
+    return elements.count == taken
+  }
+
   func append(_ element: Element) -> Appending {
     pthread_mutex_lock(mutex)
     defer { pthread_mutex_unlock(mutex) }

@@ -2,7 +2,8 @@ import Model
 
 /// The only writer of the database: a thread that takes all waiting requests, applies them one after the other, and
 /// makes them durable with one synced write (group commit). The next group gathers while the disk works, so the more
-/// concurrent writers there are, the fewer syncs each one costs.
+/// concurrent writers there are, the fewer syncs each one costs. With many, a ``Committer`` writes one group while this
+/// thread plans the next.
 final class Writer: Sendable {
   typealias Reply = @Sendable (Result<[WriteOutcome], StoreError>) -> Void
 
@@ -16,13 +17,22 @@ final class Writer: Sendable {
     case beginCount(owner: String, @Sendable (Result<OwnerUse.Start?, StoreError>) -> Void)
     case endCount(owner: String, OwnerUse.Start, found: QuotaAmounts)
     case cache(@Sendable (any StoreCache) throws(StoreError) -> Void, Reply)
+    /// The committer has written its group.
+    case wake
+
+    var needsAllWritten: Bool {
+      switch self {
+      case .transaction, .wake: false
+      case .compact, .use, .beginCount, .endCount, .cache: true
+      }
+    }
 
     func fail(_ error: StoreError) {
       switch self {
       case .transaction(_, _, let reply), .compact(_, let reply), .cache(_, let reply): reply(.failure(error))
       case .use(_, let reply): reply(.failure(error))
       case .beginCount(_, let reply): reply(.failure(error))
-      case .endCount: break
+      case .endCount, .wake: break
       }
     }
   }
@@ -31,6 +41,8 @@ final class Writer: Sendable {
   private let ended = BlockingQueue<Void>(countMax: 1)
 
   init(_ state: WriterState) {
+    // If the queue is full or closed, the thread does not wait for it.
+    state.wake = { [queue] in _ = queue.append(.wake) }
     // Ownership of the state moves to the thread; nothing else refers to it.
     nonisolated(unsafe) let owned = state
     startThread("store-writer") { [queue, ended] in
@@ -41,8 +53,9 @@ final class Writer: Sendable {
         max: StoreLimits.groupRequestsMax, hoped: hoped, patience: StoreLimits.gatheringNanosecondsMax)
       {
         owned.commit(requests)
-        hoped = requests.count
+        hoped = owned.isCommitting ? 1 : requests.count
       }
+      owned.writeAll()
       _ = ended.append(())
     }
   }

@@ -16,13 +16,22 @@ final class WriterState {
   /// Resources as changed by the current group, not yet on disk.
   /// By stored key: unlike `==` of strings, bytes distinguish canonically equivalent names.
   private var pending: [[UInt8]: StoredResource?] = [:]
+  /// The same for the group that the committer is writing.
+  private var committing: [[UInt8]: StoredResource?] = [:]
+  /// Planned on top of `committingGroup`, and extended until that is on disk.
+  private var openGroup: WriteGroup?
+  private var committingGroup: WriteGroup?
+  /// Started by the first group that needs it.
+  private lazy var committer = Committer(engine.database, wake: wake)
+  /// Makes the writer's thread call ``commit(_:)``.
+  var wake: @Sendable () -> Void = {}
   private var use = OwnerUse()
   /// Number of consecutive groups that the database rejected.
   private var refusalCount = 0
   private static let refusalsMax = 3
 
   private typealias Transaction = (writes: [Write], quota: StoreQuota?, reply: Writer.Reply)
-  private typealias Replies = [(Writer.Reply, Result<[WriteOutcome], StoreError>)]
+  private typealias Replies = WriteGroup.Replies
 
   init(
     engine: Engine, hub: ChangeHub, options: StoreOptions, revision: Int64, compacted: Int64,
@@ -38,11 +47,15 @@ final class WriterState {
     nextCompaction = revision + 1
   }
 
+  var isCommitting: Bool { committingGroup != nil }
+
   func commit(_ requests: [Writer.Request]) {
     var transactions: ArraySlice<Transaction> = []
     // The others come first, while no write is pending.
     for request in requests {
+      if request.needsAllWritten { writeAll() }
       switch request {
+      case .wake: break
       case .transaction(let writes, let quota, let reply): transactions.append((writes, quota, reply))
       case .compact(let upTo, let reply):
         reply(Result { () throws(StoreError) in try store([], compactingTo: min(upTo, revision)) }.map { [] })
@@ -54,18 +67,60 @@ final class WriterState {
       }
     }
     while !transactions.isEmpty {
-      if let shared { commitGroup(&transactions, to: shared) } else { commitGroup(&transactions) }
+      if let shared {
+        commitGroup(&transactions, to: shared)
+      } else {
+        extendGroup(&transactions)
+        if !transactions.isEmpty { advance() }
+      }
     }
+    if !isCommitting || committer.isDone { advance() }
   }
 
-  /// Commits transactions from the front until the group is full. Every reply waits for the sync, including rejections:
-  /// the state on which they are based may not be durable yet.
-  private func commitGroup(_ transactions: inout ArraySlice<Transaction>) {
-    let isFull = isNearlyFull()
-    let (writes, replies) = planGroup(&transactions, isFull: isFull)
-    var failure: StoreError?
-    do { try store(writes, isFull: isFull) } catch { failure = error }
-    for (reply, result) in replies { reply(failure.map { .failure($0) } ?? result) }
+  func writeAll() {
+    while openGroup != nil || committingGroup != nil { advance() }
+  }
+
+  /// Plans transactions from the front until the open group is full.
+  private func extendGroup(_ transactions: inout ArraySlice<Transaction>) {
+    let group = openGroup ?? WriteGroup(engine.database, isDiskFull: isNearlyFull())
+    openGroup = group
+    let (writes, replies) = planGroup(
+      &transactions, isFull: group.isDiskFull, countMax: StoreLimits.groupRequestsMax - group.replies.count,
+      bytesMax: StoreLimits.groupBytesMax - group.byteCount)
+    group.add(writes, to: engine)
+    group.replies += replies
+  }
+
+  /// Waits for the committer, then has the open group written. Every reply waits for the sync, including rejections: the
+  /// state on which they are based may not be durable yet.
+  private func advance() {
+    let earlier = committingGroup.take()
+    let next = openGroup.take()
+    committing.removeAll(keepingCapacity: true)
+    defer { pending.removeAll(keepingCapacity: true) }
+    if let earlier {
+      if let failure = committer.wait() {
+        noteRefusal(failure)
+        earlier.reply(failure: failure)
+        // It was planned for a state that does not exist.
+        next?.reply(failure: failure)
+        return
+      }
+      publish(earlier)
+    }
+    if let next, next.mayOverlap {
+      seal(next)
+      swap(&committing, &pending)
+      committingGroup = next
+      committer.begin(next)
+      earlier?.reply(failure: nil)
+      return
+    }
+    earlier?.reply(failure: nil)
+    guard let next else { return }
+    seal(next)
+    next.reply(failure: write(next))
   }
 
   private func commitGroup(_ transactions: inout ArraySlice<Transaction>, to shared: any SharedStore) {
@@ -78,6 +133,7 @@ final class WriterState {
         let before = use
         defer { use = before }
         transactions = all
+        pending.removeAll(keepingCapacity: true)
         let group = planGroup(&transactions, isFull: isFull)
         replies = group.replies
         return group.writes.map(EncodedChange.init)
@@ -89,14 +145,14 @@ final class WriterState {
   }
 
   private func planGroup(
-    _ transactions: inout ArraySlice<Transaction>, isFull: Bool
+    _ transactions: inout ArraySlice<Transaction>, isFull: Bool, countMax: Int = StoreLimits.groupRequestsMax,
+    bytesMax: Int = StoreLimits.groupBytesMax
   ) -> (writes: [PlannedWrite], replies: Replies) {
     var group: [PlannedWrite] = []
     var replies: Replies = []
     var byteCount = 0
-    pending.removeAll(keepingCapacity: true)
     let now = options.clock()
-    while byteCount < StoreLimits.groupBytesMax, let (writes, quota, reply) = transactions.popFirst() {
+    while replies.count < countMax, byteCount < bytesMax, let (writes, quota, reply) = transactions.popFirst() {
       let before = group.count
       do {
         replies.append((reply, .success(try plan(writes, quota, now: now, isFull: isFull, group: &group))))
@@ -106,43 +162,66 @@ final class WriterState {
     return (group, replies)
   }
 
-  /// Writes to the database, and publishes the changes. A cache is not synced: what it loses is read again.
+  /// Writes to the database, and publishes the changes.
   private func store(
     _ writes: [PlannedWrite], compactingTo upTo: Int64 = 0, isFull: Bool = false, position newPosition: [UInt8]? = nil
   ) throws(StoreError) {
-    var batch = WriteBatch(engine.database)
-    var changes: [Change] = []
-    changes.reserveCapacity(writes.count)
-    for write in writes { changes.append(engine.add(write, to: &batch)) }
-    let newRevision = revision + Int64(changes.count)
+    let group = WriteGroup(engine.database, isDiskFull: isFull)
+    group.add(writes, to: engine)
+    seal(group, compactingTo: upTo)
+    if let newPosition { group.batch.put(engine.keys.meta, StoreKeys.position, newPosition) }
+    if let failure = write(group) { throw failure }
+    position = newPosition ?? position
+  }
+
+  /// Adds the new revision to a group that is written next, and the removal of old changes.
+  private func seal(_ group: WriteGroup, compactingTo upTo: Int64 = 0) {
+    let newRevision = revision + Int64(group.changes.count)
     var newCompacted = max(compacted, upTo)
-    if newRevision >= nextCompaction, !isFull {
+    if newRevision >= nextCompaction, !group.isDiskFull {
       newCompacted = max(newCompacted, expired(options.clock()))
       nextCompaction = newRevision + StoreLimits.compactionInterval
     }
     if newCompacted > compacted {
-      batch.delete(engine.keys.changes, from: StoreKeys.change(0), to: StoreKeys.change(newCompacted + 1))
-      batch.put(engine.keys.meta, StoreKeys.compacted, StoreKeys.bigEndian(newCompacted))
+      group.batch.delete(engine.keys.changes, from: StoreKeys.change(0), to: StoreKeys.change(newCompacted + 1))
+      group.batch.put(engine.keys.meta, StoreKeys.compacted, StoreKeys.bigEndian(newCompacted))
+      group.compacted = newCompacted
     }
-    if !changes.isEmpty { batch.put(engine.keys.meta, StoreKeys.revision, StoreKeys.bigEndian(newRevision)) }
-    if let newPosition { batch.put(engine.keys.meta, StoreKeys.position, newPosition) }
-    guard !batch.isEmpty else { return }
+    if !group.changes.isEmpty {
+      group.batch.put(engine.keys.meta, StoreKeys.revision, StoreKeys.bigEndian(newRevision))
+    }
+  }
+
+  /// Writes a group on this thread. A cache is synced too, since a daemon starts from it while the shared store is down.
+  ///
+  /// - Returns: `nil` when it is on disk and published.
+  private func write(_ group: WriteGroup) -> StoreError? {
+    guard !group.batch.isEmpty else { return nil }
     // A resource is written twice: as it is now, and into the log of changes.
-    let giveBack = isFull ? DiskReserve.borrow(writes.reduce(64 << 10) { $0 + 3 * Int64($1.bytes.count) }) : nil
+    let giveBack = group.isDiskFull ? DiskReserve.borrow((64 << 10) + 3 * Int64(group.byteCount)) : nil
     defer { giveBack?() }
-    // A cache too, since a daemon starts from it while the shared store is down.
-    do { try engine.database.write(batch, synced: true) } catch {
-      let reason = StoreError(error)
-      use.forget()
-      refusalCount += 1
-      if refusalCount >= WriterState.refusalsMax, diskTakesWrites() {
-        refusalCount = 0
-        options.onRefusal(reason)
-      }
-      throw reason
+    if let failure = group.write(to: engine.database) {
+      noteRefusal(failure)
+      return failure
     }
-    (revision, compacted, position, refusalCount) = (newRevision, newCompacted, newPosition ?? position, 0)
-    hub.publish(changes)
+    publish(group)
+    return nil
+  }
+
+  private func publish(_ group: WriteGroup) {
+    revision += Int64(group.changes.count)
+    compacted = group.compacted ?? compacted
+    refusalCount = 0
+    hub.publish(group.changes)
+  }
+
+  private func noteRefusal(_ reason: StoreError) {
+    use.forget()
+    refusalCount += 1
+    if refusalCount >= WriterState.refusalsMax, diskTakesWrites() {
+      refusalCount = 0
+      options.onRefusal(reason)
+    }
   }
 
   private func diskTakesWrites() -> Bool {
@@ -156,7 +235,7 @@ final class WriterState {
       unlink(file)
     }
     let bytes = [UInt8](repeating: 0, count: 1 << 20)
-    return write(descriptor, bytes, bytes.count) == bytes.count && fsync(descriptor) == 0
+    return Glibc.write(descriptor, bytes, bytes.count) == bytes.count && fsync(descriptor) == 0
   }
 
   /// Adds one transaction to the group: all of its writes or none.
@@ -170,10 +249,11 @@ final class WriterState {
     var local: [[UInt8]: StoredResource?] = [:]
     var outcomes: [WriteOutcome] = []
     var planned: [PlannedWrite] = []
+    let unwrittenCount = (committingGroup?.changes.count ?? 0) + (openGroup?.changes.count ?? 0) + group.count
     for write in writes {
       let storedKey = StoreKeys.resource(write.key)
       let previous: StoredResource?
-      if let known = local[storedKey] ?? pending[storedKey] {
+      if let known = local[storedKey] ?? pending[storedKey] ?? committing[storedKey] {
         previous = known
       } else {
         previous = try engine.found(write.key)
@@ -188,7 +268,7 @@ final class WriterState {
       case .put(let new): (resource, isRemoval) = (new, false)
       case .remove(let last): (resource, isRemoval) = (last, true)
       }
-      resource.metadata.revision = revision + Int64(group.count + planned.count) + 1
+      resource.metadata.revision = revision + Int64(unwrittenCount + planned.count) + 1
       let bytes = ResourceCodec.encode(resource)
       if isFull, !isRemoval, !resource.isDeleting, !fitsReserve(write, byteCount: bytes.count, after: previous) {
         throw .storageFull(options.fullMessage)
@@ -204,12 +284,12 @@ final class WriterState {
         PlannedWrite(
           resource: resource, previous: previous, isRemoval: isRemoval, storedKey: storedKey, bytes: bytes,
           committedAt: now))
-      local[storedKey] = .some(isRemoval ? nil : StoredResource(resource: resource, byteCount: bytes.count))
+      if writes.count > 1 { local[storedKey] = .some(planned.last?.result) }
       outcomes.append(WriteOutcome(isRemoval ? .removed : current == nil ? .created : .updated, resource))
     }
     try use.take(planned, quota, engine.amounts)
     group += planned
-    pending.merge(local) { _, new in new }
+    for write in planned { pending[write.storedKey] = .some(write.result) }
     return outcomes
   }
 

@@ -115,6 +115,36 @@ private struct MountFailed: Error { var code: Int32 }
     again.close()
   }
 
+  /// The group that was planned on top of a failed one must not be written or acknowledged.
+  @Test func runsDryWithManyWriters() async throws {
+    let disk = try SmallDisk("\(scratch.path)/disk", mebibytes: 64)
+    var options = StoreOptions()
+    options.freeBytesMin = 0
+    let store = try ResourceStore(path: "\(disk.path)/db", options: options)
+    try await store.create(item(0))
+    let fill = disk.fill(leaving: 2 << 20)
+    let written = try await withThrowingTaskGroup(of: Int.self) { group in
+      for start in stride(from: 1000, through: 96_000, by: 1000) {
+        let items = (start..<start + 20).map(item)
+        group.addTask {
+          for (count, item) in items.enumerated() {
+            do { try await store.create(item) } catch StoreError.storageFull { return count }
+          }
+          return items.count
+        }
+      }
+      return try await group.reduce(1, +)
+    }
+    #expect(written < 96 * 20)
+    #expect(store.revision == Int64(written))
+    #expect(try await store.list(kind: "Cell").items.count == written)
+    try FileManager.default.removeItem(atPath: fill)
+    try await eventually(store, create: 1)
+    #expect(store.revision == Int64(written + 1))
+    #expect(try await store.verifyIndexes().faults == [])
+    store.close()
+  }
+
   @Test func survivesARestartWithoutSpace() async throws {
     let disk = try SmallDisk("\(scratch.path)/disk", mebibytes: 64)
     var options = StoreOptions()

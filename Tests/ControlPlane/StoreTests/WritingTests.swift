@@ -183,4 +183,32 @@ import Testing
     #expect(final.spec["count"]?.integerValue == Int64(writers * each))
     #expect(final.metadata.revision == Int64(writers * each + 1))
   }
+
+  /// With so many writers, a group is planned while the one before is not in the database yet.
+  @Test func aGroupSeesTheOneThatIsBeingWritten() async throws {
+    let store = try await open(.rocksDB)
+    let writers = 128
+    let each = 10
+    try await store.create(resource("shared"))
+    let generations = try await withThrowingTaskGroup(of: [Int64].self) { group in
+      for writer in 0..<writers {
+        group.addTask {
+          var seen: [Int64] = []
+          for round in 0..<each {
+            let wanted = resource("shared", labels: ["by": "\(writer)"], spec: ["by": .string("\(writer) \(round)")])
+            let outcomes = try await store.transaction([.apply(wanted)])
+            let stored = try #require(outcomes.first?.resource)
+            #expect(store.revision >= stored.metadata.revision)
+            seen.append(stored.metadata.generation)
+          }
+          return seen
+        }
+      }
+      return try await group.reduce([], +)
+    }
+    let last = Int64(writers * each + 1)
+    #expect(generations.sorted() == Array(2...last))
+    #expect(try await collect(try store.changes(since: 0), upTo: last).map(\.revision) == Array(1...last))
+    #expect(try await store.verifyIndexes().faults == [])
+  }
 }
