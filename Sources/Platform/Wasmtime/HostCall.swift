@@ -27,7 +27,7 @@ public struct HostCall<Host: AnyObject>: ~Copyable {
   @inlinable @inline(__always) public var host: Host {
     // Safe: host functions and instances are connected only by a linker of this `Host`, and the instance keeps its host
     // alive.
-    Unmanaged<Host>.fromOpaque(frame.environment.pointee.context.pointee.host).takeUnretainedValue()
+    Unmanaged<Host>.fromOpaque(frame.environment.pointee.host).takeUnretainedValue()
   }
 
   /// The current ``Permissions`` of the instance: one load, without accessing the host.
@@ -97,10 +97,8 @@ public struct HostCall<Host: AnyObject>: ~Copyable {
   }
 }
 
-/// The data of an instance that every host function call needs, at a fixed address.
+/// What Wasmtime's store and the host functions know of an instance, at a fixed address.
 @usableFromInline struct CallContext {
-  /// The host, without reference counting.
-  @usableFromInline let host: UnsafeMutableRawPointer
   let state: Unmanaged<StoreState>
 }
 
@@ -108,7 +106,11 @@ public struct HostCall<Host: AnyObject>: ~Copyable {
 /// instance from Wasmtime's store instead would take a third of a call's time.
 @usableFromInline struct ImportSlot {
   @usableFromInline let context: UnsafeMutablePointer<CallContext>
+  /// The host, without reference counting.
+  @usableFromInline let host: UnsafeMutableRawPointer
   @usableFromInline let function: Unmanaged<HostFunction>
+  /// That of `function`, one load closer.
+  @usableFromInline let attachment: UnsafeMutableRawPointer?
   @usableFromInline let permissions: UnsafeMutablePointer<Atomic<UInt64>>
   /// Number of calls so far.
   var callCount: UInt64 = 0
@@ -128,8 +130,17 @@ public struct HostFrame {
 
   /// The call. `Host` must be the type of the linker, which is checked in debug builds.
   @inlinable @inline(__always) public func call<Host: AnyObject>(of host: Host.Type) -> HostCall<Host> {
-    assert(Unmanaged<AnyObject>.fromOpaque(environment.pointee.context.pointee.host).takeUnretainedValue() is Host)
+    assert(Unmanaged<AnyObject>.fromOpaque(environment.pointee.host).takeUnretainedValue() is Host)
     return HostCall<Host>(self)
+  }
+
+  /// The object with which the function was defined. It must have one of this type, which is checked in debug builds.
+  @inlinable @inline(__always) public func withAttachment<Attachment: AnyObject>(
+    _ type: Attachment.Type, _ body: (Attachment) -> HostOutcome
+  ) -> HostOutcome {
+    let address = environment.pointee.attachment.unsafelyUnwrapped
+    assert(Unmanaged<AnyObject>.fromOpaque(address).takeUnretainedValue() is Attachment)
+    return Unmanaged<Attachment>.fromOpaque(address)._withUnsafeGuaranteedRef(body)
   }
 
   var state: StoreState { environment.pointee.context.pointee.state.takeUnretainedValue() }
@@ -165,8 +176,13 @@ public struct HostFrame {
   @usableFromInline let parameterCount: Int
   @usableFromInline let result: ValueType?
   let body: Body
+  let attachment: (any AnyObject & Sendable)?
 
-  init(_ module: String, _ name: String, _ signature: Signature, _ body: @escaping Body) {
+  init(
+    _ module: String, _ name: String, _ signature: Signature, attachment: (any AnyObject & Sendable)? = nil,
+    _ body: @escaping Body
+  ) {
+    self.attachment = attachment
     self.module = module
     self.name = name
     self.signature = signature

@@ -26,7 +26,10 @@ public final class LinkedModule<Host: AnyObject>: @unchecked Sendable {
       slots.initializeElement(
         at: index,
         to: ImportSlot(
-          context: state.call, function: Unmanaged.passUnretained(item.function), permissions: state.permissions.bits))
+          context: state.call, host: Unmanaged.passUnretained(state.host).toOpaque(),
+          function: Unmanaged.passUnretained(item.function),
+          attachment: item.function.attachment.map { Unmanaged<AnyObject>.passUnretained($0).toOpaque() },
+          permissions: state.permissions.bits))
       var extern = wasmtime_extern_t()
       extern.kind = externFunction
       let environment = slots.baseAddress.map { $0 + index }

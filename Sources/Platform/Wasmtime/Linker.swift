@@ -67,24 +67,26 @@ public struct Linker<Host: AnyObject>: Sendable {
   /// The fastest form, for functions that are called millions of times per second: the body creates the call from the
   /// frame, reads its arguments from it and returns the result with ``HostCall/answer(_:)``. It does not throw, because
   /// that would require saving registers.
+  ///
+  /// - Parameter attachment: for ``HostFrame/withAttachment(_:_:)``, so that `body` need not capture it.
   @inlinable @inline(__always)
   public mutating func define(
-    _ module: String, _ name: String, _ signature: Signature,
+    _ module: String, _ name: String, _ signature: Signature, attachment: (any AnyObject & Sendable)? = nil,
     answering body: @escaping @Sendable (HostFrame) -> HostOutcome
   ) throws(WasmtimeError) {
     precondition(signature.result != nil, "the signature must have a result")
-    try add(module, name, signature, body)
+    try add(module, name, signature, attachment: attachment, body)
   }
 
   @usableFromInline mutating func add(
-    _ module: String, _ name: String, _ signature: Signature,
+    _ module: String, _ name: String, _ signature: Signature, attachment: (any AnyObject & Sendable)? = nil,
     _ body: @escaping @Sendable (HostFrame) -> HostOutcome
   ) throws(WasmtimeError) {
     let key = FunctionName(module: module, name: name)
     if functions[key]?.contains(where: { $0.signature == signature }) == true {
       throw .duplicateFunction(module: module, name: name)
     }
-    functions[key, default: []].append(HostFunction(module, name, signature, body))
+    functions[key, default: []].append(HostFunction(module, name, signature, attachment: attachment, body))
   }
 
   /// Resolves all imports of the module; its instances have access to nothing else of the host.

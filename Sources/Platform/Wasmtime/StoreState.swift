@@ -112,9 +112,7 @@ final class StoreState {
     tableElementsMax = options.tableElementsMax
     held = options.held
     call = .allocate(capacity: 1)
-    call.initialize(
-      to: CallContext(
-        host: Unmanaged.passUnretained(host).toOpaque(), state: .passUnretained(self)))
+    call.initialize(to: CallContext(state: .passUnretained(self)))
   }
 
   /// Sets Wasmtime's memory limit: the instance's limit minus the memory held by the host. A larger memory is not

@@ -13,7 +13,8 @@ struct NativeLibrary: Sendable {
   /// An enum and not the closures themselves, because a dictionary would wrap each of them for its generic type, which
   /// takes as long as a call.
   enum Implementation: Sendable {
-    case int32(Body)
+    /// `atOnce` is the whole call, if the row needs a capability only.
+    case int32(Body, atOnce: @Sendable (HostFrame) -> HostOutcome)
     case int64(LongBody)
   }
 
@@ -45,16 +46,24 @@ struct NativeLibrary: Sendable {
 
   /// Defines the implementation of a function in the table. Rows with the same name share it;
   /// ``HostCall/argumentCount`` distinguishes them.
+  ///
+  /// Inlined, and `atOnce` captures nothing but `body`: so the compiler merges the check and the body into one function.
+  @inline(__always)
   mutating func define(_ name: String, module: String = "env", _ body: @escaping Body) {
-    add("\(module).\(name)", .int32(body))
+    let atOnce: @Sendable (HostFrame) -> HostOutcome = { frame in
+      frame.withAttachment(Entry.self) { $0.answerAtOnce(frame, body) }
+    }
+    add(module, name, .int32(body, atOnce: atOnce))
   }
 
   /// The same for a function with a 64-bit result.
   mutating func defineLong(_ name: String, module: String = "env", _ body: @escaping LongBody) {
-    add("\(module).\(name)", .int64(body))
+    add(module, name, .int64(body))
   }
 
-  private mutating func add(_ key: String, _ implementation: Implementation) {
+  @inline(never)
+  private mutating func add(_ module: String, _ name: String, _ implementation: Implementation) {
+    let key = "\(module).\(name)"
     precondition(implementations.updateValue(implementation, forKey: key) == nil, "\(key) is defined twice")
   }
 
@@ -73,14 +82,15 @@ struct NativeLibrary: Sendable {
     for row in NativeTable.functions + NativeTable.wasi {
       let types = row.types.map { $0 == .i64 ? ValueType.i64 : .i32 }
       let entry: Entry
-      switch implementations["\(row.module).\(row.name)"] {
+      let implementation = implementations["\(row.module).\(row.name)"]
+      switch implementation {
       case .int64(let body):
         entry = Entry(row)
         try linker.define(row.module, row.name, Signature(types, .i64)) {
           (call) throws(HostTrap) in .i64(try entry.run(call, body) ?? 0)
         }
         continue
-      case .int32(let body): entry = Entry(row, body)
+      case .int32(let body, _): entry = Entry(row, body)
       case nil: entry = Entry(row)
       }
       // AkiraOS's runtime ignores whether a result is declared, and modules of both kinds exist. WASI functions must
@@ -94,8 +104,8 @@ struct NativeLibrary: Sendable {
       }
       if isExact, row.result == .nothing { continue }
       let signature = Signature(types, .i32)
-      if entry.needsCapabilityOnly {
-        try linker.define(row.module, row.name, signature, answering: { frame in entry.answerAtOnce(frame) })
+      if entry.needsCapabilityOnly, case .int32(_, let atOnce) = implementation {
+        try linker.define(row.module, row.name, signature, attachment: entry, answering: atOnce)
       } else {
         try linker.define(row.module, row.name, signature, answering: { frame in entry.answer(frame) })
       }
@@ -129,12 +139,17 @@ final class Entry: Sendable {
     var limit: LengthLimit?
   }
 
-  /// - Parameter body: `nil` if the function has no implementation here.
-  init(_ row: NativeFunction, _ body: NativeLibrary.Body? = nil) {
-    self.row = row
+  /// For a function that has no implementation here.
+  convenience init(_ row: NativeFunction) {
     let errno = row.support.errno
-    let unsupported: NativeLibrary.Body = { (_) throws(NativeError) in throw .errno(errno) }
-    self.body = body ?? unsupported
+    self.init(row) { (_) throws(NativeError) in throw .errno(errno) }
+  }
+
+  /// - Parameter body: not optional, since generic code such as `??` wraps a closure in thunks, which would double the
+  ///   time of a call.
+  init(_ row: NativeFunction, _ body: @escaping NativeLibrary.Body) {
+    self.row = row
+    self.body = body
     needsNothing = row.capabilities.isEmpty
     granted = needsNothing ? .max : 0
     mask = needsNothing ? .max : row.capabilities.mask
@@ -160,7 +175,8 @@ final class Entry: Sendable {
   var needsCapabilityOnly: Bool { checks.isEmpty && row.rate == nil }
 
   /// For functions that need a capability only.
-  func answerAtOnce(_ frame: HostFrame) -> HostOutcome {
+  @inline(__always)
+  func answerAtOnce(_ frame: HostFrame, _ body: NativeLibrary.Body) -> HostOutcome {
     let call = frame.call(of: AppHost.self)
     guard (call.permissions | granted) & mask != 0 else { return deny(call) }
     do throws(NativeError) { return call.answer(try body(call)) } catch { return fail(call, error) }
