@@ -20,6 +20,7 @@ let systemLibraries: [String: (pkgConfig: String?, apt: String)] = [
   "CNghttp2": ("libnghttp2", "libnghttp2-dev"),
   "COpenSSL": ("openssl", "libssl-dev"),
   "CRocksDB": (nil, "librocksdb-dev"),
+  "CSodium": (nil, "libsodium-dev"),
   "CWslay": (nil, "libwslay-dev"),
   "CYAML": ("yaml-0.1", "libyaml-dev"),
   "CZlib": ("zlib", "zlib1g-dev"),
@@ -61,11 +62,12 @@ let isSanitized = Context.environment["AETHER_TEST_FLAGS"]?.contains("--sanitize
 
 // MARK: Linking
 
+func hasArchive(_ name: String) -> Bool {
+  ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/lib\(name).a") }
+}
+
 /// RocksDB is linked statically where the system has its archive, since each release of a distribution has another version.
 func rocksDBLinker() -> [LinkerSetting] {
-  func hasArchive(_ name: String) -> Bool {
-    ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/lib\(name).a") }
-  }
   guard hasArchive("rocksdb") else { return [.linkedLibrary("rocksdb")] }
   let archives = ["rocksdb", "gflags", "snappy", "lz4", "bz2", "uring", "numa"].filter(hasArchive)
   // Hidden, so that libarchive and others keep their own versions of the compressors.
@@ -79,6 +81,8 @@ func rocksDBLinker() -> [LinkerSetting] {
   let program = LinkerSetting.unsafeFlags(["-use-ld=lld", "-Xlinker", "-rpath=$ORIGIN/../lib/aether"])
   switch module.name {
   case "RocksDB": return rocksDBLinker()
+  // Static for the same reason as RocksDB, and so that no command has to load it.
+  case "Ed25519": return [.linkedLibrary(hasArchive("sodium") ? ":libsodium.a" : "sodium")]
   case "Wasmtime":
     // Where `make setup` puts the library, and where programs that are not installed look for it: in this folder when
     // built here, and for debug builds, tests and other build folders at its full path.
