@@ -39,6 +39,9 @@ public struct Client {
     (id, timeout, schedule) = (cluster.client(with: key), parameters.clientTimeout, PrimarySchedule(chain.latest))
   }
 
+  /// Whether it needs no ticks.
+  public var isIdle: Bool { calls.isEmpty && waiting.isEmpty }
+
   public mutating func submit(_ payload: [UInt8], wantsReceipt: Bool, tag: UInt64, at now: Milliseconds) -> [Effect] {
     precondition(payload.count <= WireLimits.payloadBytes)
     waiting.append((tag, wantsReceipt ? .receipted : .operation, payload))

@@ -21,6 +21,8 @@ public struct Parameters: Sendable {
   public var clientTimeout: Milliseconds = 300
   /// An idle primary proposes empty batches, which carry the time.
   public var heartbeat: Milliseconds = 1000
+  /// How long the primary waits for more requests while a proposal is in flight.
+  public var linger: Milliseconds = 100
   public var clockTolerance: Milliseconds = 10_000
 
   public init() {}
@@ -29,6 +31,8 @@ public struct Parameters: Sendable {
     var wan = Parameters()
     (wan.requestTimeout, wan.viewChangeTimeout, wan.statusInterval) = (4000, 6000, 1000)
     (wan.clientTimeout, wan.heartbeat) = (3000, 5000)
+    // Its proposals wait for the network, not for the processor.
+    wan.linger = 25
     return wan
   }
 

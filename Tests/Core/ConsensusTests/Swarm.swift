@@ -108,6 +108,12 @@ final class Swarm {
     replicas[index] = replica(index, nonce: ID(7, 7))
   }
 
+  /// Time passes without ticks, and the wall clock by more, as when a host is suspended.
+  func rest(for time: Milliseconds, losing lost: Int? = nil) {
+    now = Moment(monotonic: now.monotonic + time, wall: now.wall + 2 * time)
+    for index in replicas.indices { replicas[index].resume(at: now) { $0 != lost.map(id) } }
+  }
+
   func isolate(_ index: Int?) { isLost = { from, to, _ in from == index || to == index } }
 
   private func id(_ index: Int) -> ID { index == Self.customer ? client.id : Party.all[index].id }

@@ -46,6 +46,8 @@ struct Scenario {
   static func key(of id: ID, generation: Int = 0) -> Key { Key(Hash(id, ID(UInt64(generation), 7))) }
 
   init(_ chance: Chance) {
+    // Short, so that even a few clients have several proposals in flight.
+    parameters.linger = Parameters.wan.linger
     parameters.checkpointInterval = chance.pick([4, 8, 8, 16, 16, 32, 128])
     clients = chance.percent(10) ? chance.within(9...32) : chance.within(1...8)
     if chance.percent(10) { parameters.sessionsMax = max(2, clients - 1) }

@@ -3,7 +3,6 @@ extension Replica {
   /// Far below what the format allows: a backup must check their signatures well within the request timeout.
   static let requestsPerProposal = 64
   private static let proposalsInFlightMax: UInt64 = 8
-  private static let linger: Milliseconds = 25
   private static let viewsAheadMax: UInt64 = 16
 
   mutating func receive(_ request: Request, from sender: ID) {
@@ -123,13 +122,15 @@ extension Replica {
     let seq = accepted + 1
     guard isPrimary, mayVoteOnNext, seq > viewProof?.newView.end ?? 0, slots[seq].proposal == nil else { return false }
     let (inFlight, pause) = (accepted - min(accepted, executed), now.monotonic - proposedAt)
+    // Two halves keep the members busy while clients answer; smaller proposals would only cost more votes.
+    let enough = inFlight == 1 ? Self.requestsPerProposal / 2 : Self.requestsPerProposal
     let isDue =
       if state.barrier > slots.low {
         true
       } else if pool.backlog == 0 {
         inFlight == 0 && pause >= parameters.heartbeat
       } else {
-        inFlight == 0 || pool.backlog >= Self.requestsPerProposal || pause >= Self.linger
+        inFlight == 0 || pool.backlog >= enough || pause >= parameters.linger
       }
     guard isDue, inFlight < Self.proposalsInFlightMax else { return false }
     let batch = Batch(

@@ -3,7 +3,7 @@ public struct Replica {
   public enum Event {
     /// From a peer or client whom the connection has authenticated.
     case received(Message, from: ID)
-    /// Several times per status interval.
+    /// Several times per status interval, or at ``Replica/nextDeadline``.
     case tick
     /// The answer to ``Effect/sync(_:)``.
     case durable(UInt64)

@@ -2,6 +2,8 @@
 struct PrimaryWatch {
   private static let doublingsMax = 6
   private static let period: Milliseconds = 2000
+  /// The most that one tick says about the time before it, in which the replica may have been idle.
+  private static let stallPerTickMax: Milliseconds = 50
 
   /// How often the timeouts are doubled.
   private(set) var doublings = 0
@@ -16,7 +18,7 @@ struct PrimaryWatch {
   private var tickedAt: Milliseconds = 0
   private var batches: UInt64 = 0
   private var leftAt: Milliseconds?
-  private var sample = (start: Milliseconds(0), requests: 0, ticks: 0, stalls: 0)
+  private var sample = (start: Milliseconds(0), requests: 0, elapsed: Milliseconds(0), stalled: Milliseconds(0))
   /// The most requests in one period, for each of the last views.
   private var records = [0]
 
@@ -62,12 +64,13 @@ struct PrimaryWatch {
   /// Finds a primary that stays just within the timeout: it often proposes nothing while requests wait, and orders less
   /// than 90 % of what recent views did.
   mutating func isSlow(isStalled: Bool, at now: Milliseconds) -> Bool {
-    sample.ticks += 1
-    if isStalled { sample.stalls += 1 }
-    guard now - sample.start >= Self.period else { return false }
+    let elapsed = now - sample.start
+    if isStalled { sample.stalled += min(elapsed - sample.elapsed, Self.stallPerTickMax) }
+    sample.elapsed = elapsed
+    guard elapsed >= Self.period else { return false }
     defer { sample = (now, 0, 0, 0) }
     records[records.count - 1] = max(records[records.count - 1], sample.requests)
-    return 4 * sample.stalls > sample.ticks && 10 * sample.requests < 9 * (records.max() ?? 0)
+    return 4 * sample.stalled > elapsed && 10 * sample.requests < 9 * (records.max() ?? 0)
   }
 }
 
