@@ -14,7 +14,7 @@ func runMember(_ index: Int, folder: String, of swarm: Swarm) async throws {
   func start() throws -> ReplicaHost<Registers> {
     try ReplicaHost(
       setup, application: Registers(swarm, trace: setting("TRACE") == 1 ? folder + ".trace" : nil),
-      contacts: { _ in swarm.contacts })
+      contacts: { _ in swarm.contacts }, idleTime: { _ in .seconds(3600) })
   }
 
   var host = try start()
@@ -49,7 +49,7 @@ private func describe(_ status: ReplicaStatus, convicted: [ID]) -> JSON {
     "executed": number(status.executed), "logHash": .string(status.logHash.hex),
     "requests": number(status.counts.requests), "syncs": number(status.counts.syncs),
     "syncNanoseconds": number(status.counts.syncNanoseconds), "processorNanoseconds": number(SystemClock.process),
-    "clock": number(SystemClock.wall / 1_000_000_000),
+    "isIdle": .bool(status.isIdle), "clock": number(SystemClock.wall / 1_000_000_000),
     "convicted": .array(convicted.map { number($0.first) }), "peers": .array(peers),
   ]
 }

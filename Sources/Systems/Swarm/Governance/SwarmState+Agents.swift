@@ -105,6 +105,14 @@ extension SwarmState {
     }
   }
 
+  /// When time alone may hibernate or remove an agent.
+  var agentDeadlines: [UInt64] {
+    agents.flatMap { agent in
+      let idle = charter.group(agent.group).map { [$0.idlePeriod] } ?? []
+      return (idle + (agent.key == nil ? [Self.creationPeriod, Self.avoidancePeriod] : [])).map { agent.activeAt + $0 }
+    }
+  }
+
   /// Their tasks go to others when the leases end.
   private mutating func retireAgents() {
     for agent in agents {

@@ -7,6 +7,8 @@ import Net
 final class Link: ConnectionHandler, @unchecked Sendable {
   // Sendable: confined to the loop of its mesh.
 
+  /// For ALPN. Both have the same messages, but a peer with only the second takes a ``Rest`` for a failure.
+  static let protocols = ["aether-swarm/2", "aether-swarm/1"]
   /// With more waiting, messages are dropped; the peer asks again for what it lacks.
   private static let outputBytesMax = (replica: 24 << 20, client: 1 << 20)
   private static let clientFrameBytesMax = WireLimits.payloadBytes + 1024
@@ -20,8 +22,10 @@ final class Link: ConnectionHandler, @unchecked Sendable {
   private(set) var key = Key.zero
   /// `nil` until the handshake has shown a known key.
   private(set) var identity: Mesh.Identity?
+  private(set) var allowsRest = false
   let openedAt = MonotonicInstant.now
   private(set) var heardAt: MonotonicInstant?
+  /// The part of a frame that has arrived.
   private var input: [UInt8] = []
   /// Messages whose clients' signatures will be checked next.
   var unverified: (messages: [Message], bytes: Int) = ([], 0) { didSet { regulate() } }
@@ -58,10 +62,12 @@ final class Link: ConnectionHandler, @unchecked Sendable {
       let identity = mesh.identify(key), dialled == nil || dialled == identity.replica
     else { return connection.abort() }
     (self.key, self.identity) = (key, identity)
-    // Clients are silent for good reasons, so the kernel has to find out whether the other end is gone (tcp(7)).
+    allowsRest = connection.negotiatedALPN == Self.protocols[0]
+    // Clients and resting replicas are silent, so the kernel has to find out whether the other end is gone (tcp(7)).
     let (tcp, seconds) = (Int32(IPPROTO_TCP), Int32(clamping: mesh.silenceMax.components.seconds + 1))
+    let (idle, interval) = identity.replica == nil ? (10 * seconds, seconds) : (max(1, seconds / 2), 1)
     let options = [
-      (SOL_SOCKET, SO_KEEPALIVE, 1), (tcp, TCP_KEEPIDLE, 10 * seconds), (tcp, TCP_KEEPINTVL, seconds),
+      (SOL_SOCKET, SO_KEEPALIVE, 1), (tcp, TCP_KEEPIDLE, idle), (tcp, TCP_KEEPINTVL, interval),
       (tcp, TCP_USER_TIMEOUT, 1000 * seconds),
     ]
     for (level, name, value) in options { setsockopt(connection.descriptor, level, name, [value], 4) }
@@ -71,19 +77,24 @@ final class Link: ConnectionHandler, @unchecked Sendable {
   func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
     guard let identity else { return }
     heardAt = connection.loop.now
-    input.append(contentsOf: bytes.assumingMemoryBound(to: UInt8.self))
-    var start = 0
-    defer { if start == input.count { input = [] } else { input.removeFirst(start) } }
-    while input.count - start >= 4, connection.isOpen {
-      let length = Int(
-        input[start..<start + 4].withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(as: UInt32.self)) })
+    var rest = bytes.assumingMemoryBound(to: UInt8.self)[...]
+    // Never beyond the end of the frame, so that it is copied only once.
+    func fill(to count: Int) -> Bool {
+      let part = rest.prefix(max(0, count - input.count))
+      input.reserveCapacity(count)
+      input.append(contentsOf: UnsafeBufferPointer(rebasing: part))
+      rest = rest.dropFirst(part.count)
+      return input.count >= count
+    }
+    while !rest.isEmpty, connection.isOpen, fill(to: 4) {
+      let length = Int(input.withUnsafeBytes { UInt32(littleEndian: $0.loadUnaligned(as: UInt32.self)) })
       guard length <= (identity.replica == nil ? Self.clientFrameBytesMax : WireLimits.frameBytes) else {
         return mesh.penalize(identity.sender)
       }
-      guard input.count - start >= 4 + length else { return input.reserveCapacity(start + 4 + length) }
-      let frame = input.count == 4 + length ? input : Array(input[start..<start + 4 + length])
-      guard let message = Message(bytes: frame, in: mesh.cluster) else { return mesh.penalize(identity.sender) }
-      start += 4 + length
+      guard fill(to: 4 + length) else { return }
+      guard let message = Message(bytes: exchange(&input, with: []), in: mesh.cluster) else {
+        return mesh.penalize(identity.sender)
+      }
       mesh.deliver?(message, self)
     }
   }

@@ -113,6 +113,8 @@ public final class LogFile: @unchecked Sendable {
     let isNew = records.first?.isStart == true
     if isNew { try turnToSpare() }
     var encoder = WireEncoder()
+    // Otherwise the small records after a large batch would have it copied again.
+    encoder.bytes.reserveCapacity(records.reduce(0) { $0 + $1.estimatedBytes })
     let offset = format.length
     for record in records { format.append(record, to: &encoder) }
     try write(encoder.bytes, at: offset)
@@ -162,5 +164,12 @@ public final class LogFile: @unchecked Sendable {
       guard count > 0 else { throw SystemError("write", folder + "/log", errno: errno) }
       done += count
     }
+  }
+}
+
+extension Record {
+  fileprivate var estimatedBytes: Int {
+    guard case .body(let batch) = self else { return 1024 }
+    return batch.payloadBytes + 256 * (batch.requests.count + 1)
   }
 }

@@ -55,6 +55,8 @@ final class Mesh: @unchecked Sendable {
   var admits: (ID) -> Bool = { _ in false }
   /// `nil` once it is closed.
   var deliver: ((Message, Link) -> Void)?
+  /// A link has begun or ended, or an attempt has failed.
+  var onChange: (() -> Void)?
   private(set) var scores: [ID: Score] = [:]
   private(set) var dropped = 0
   var mayDial: @Sendable (ID) -> Bool = { _ in true }
@@ -62,7 +64,7 @@ final class Mesh: @unchecked Sendable {
   private(set) var failures: [ID: String] = [:]
 
   private let own: ID?
-  /// Replicas send their status all the time, so a link that is silent for this long is dead.
+  /// Replicas send their status all the time unless they rest, so a link that is silent for this long is dead.
   let silenceMax: Duration
   private let tls: TLSConfiguration
   private let clientTLS: TLSContext
@@ -77,6 +79,7 @@ final class Mesh: @unchecked Sendable {
   /// When the sender's token bucket will be full again.
   private var refilledAt: [ID: MonotonicInstant] = [:]
   private var maintainedAt = MonotonicInstant.now
+  private var resumedAt = MonotonicInstant.now
 
   /// - Parameter own: `nil` for a client.
   init(_ cluster: Cluster, key: SigningKey, own: ID?, parameters: Parameters, loop: EventLoop) throws {
@@ -107,6 +110,7 @@ final class Mesh: @unchecked Sendable {
   func close() async {
     let listener = await loop.run { [self] in
       (deliver, admits, contacts) = (nil, { _ in false }, [])
+      onChange = nil
       for link in links.values { link.connection.close() }
       return self.listener.take()
     }
@@ -123,7 +127,19 @@ final class Mesh: @unchecked Sendable {
 
   func isLinked(_ id: ID) -> Bool { links[id] != nil }
 
+  /// Whether every other replica is linked, and knows that silence may be a rest.
+  var allowsRest: Bool { contacts.allSatisfy { $0.id == own || links[$0.id]?.allowsRest == true } }
+
+  /// Forgives the silence of a rest.
+  func resume() { resumedAt = loop.now }
+
+  /// When the next attempt to reach a replica is due, if that is still to come.
+  var nextDial: MonotonicInstant? {
+    dials.filter { links[$0.key] == nil && $0.value.at > loop.now }.map(\.value.at).min()
+  }
+
   func add(_ link: Link, _ identity: Identity) {
+    defer { onChange?() }
     endHandshake(of: link)
     if let old = links[identity.sender] {
       // When both ends have dialled, both keep the link that the lower one dialled. Otherwise the old one may be dead.
@@ -141,6 +157,7 @@ final class Mesh: @unchecked Sendable {
   }
 
   func remove(_ link: Link) {
+    defer { onChange?() }
     guard let identity = link.identity else {
       if let id = link.dialled { return failures[id] = "another key than the member's answers there" }
       endHandshake(of: link)
@@ -196,8 +213,8 @@ final class Mesh: @unchecked Sendable {
     let judgesSilence = own != nil && now - maintainedAt < .seconds(2)
     (maintainedAt, handshakes.failed, refilledAt) = (now, [:], refilledAt.filter { $0.value > now })
     for link in links.values {
-      let isSilent =
-        judgesSilence && link.identity?.replica != nil && now - (link.heardAt ?? link.openedAt) > silenceMax
+      let silence = now - max(link.heardAt ?? link.openedAt, resumedAt)
+      let isSilent = judgesSilence && link.identity?.replica != nil && silence > silenceMax
       if isSilent || identify(link.key) != link.identity { link.connection.abort() }
     }
   }
@@ -228,6 +245,7 @@ final class Mesh: @unchecked Sendable {
       loop.execute { [self, failure] in
         dials[id] = (.now + .milliseconds(25 << min(attempts, 5)), attempts)
         if let failure { failures[id] = failure }
+        onChange?()
       }
     }
   }

@@ -32,8 +32,9 @@ public struct ReplicaSetup: Sendable {
 public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked Sendable {
   // Sendable: all that changes is confined to `loop`.
 
+  /// While it has work.
   private static var tickInterval: Duration { .milliseconds(25) }
-  private static var ticksPerSample: Int { 20 }
+  private static var sampleInterval: Duration { .milliseconds(250) }
 
   public let setup: ReplicaSetup
   public let cluster: Cluster
@@ -43,12 +44,20 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   var replica: Replica
   var counts = ReplicaStatus.Counts()
   var failure: String?
+  private(set) var isIdle = false
   private let verifier: Verifier
   private let contacts: (App) -> [Contact]
+  private let idleTime: (App) -> Duration
   private let onExecuted: (App) -> Void
   private let onModeChange: () -> Void
   private let sample = Mutex<ReplicaStatus?>(nil)
-  private var tickCount = 0
+  private var sampledAt: MonotonicInstant?
+  private var timer: (token: TimerToken, at: MonotonicInstant)?
+  private var rest: Rest
+  /// What the contacts of the mesh were derived from.
+  private var contactsBasis: (executed: UInt64, epoch: UInt64, latestEpoch: UInt64, mode: Replica.Mode)?
+  /// Whether each peer that it hears votes.
+  private var heard: [ID: Bool] = [:]
   private let group: EventLoopGroup
   private let session: Session
   /// Nobody else can delay the checks of the primary's proposals.
@@ -62,13 +71,16 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   /// - Parameters:
   ///   - application: in its first state. From now on only the replica's thread uses it, and calls the closures.
   ///   - contacts: the replicas that the application knows.
-  ///   - onModeChange: also called when a new epoch begins.
+  ///   - idleTime: how long after its last slot the application can do without heartbeats.
+  ///   - onModeChange: also called when a new epoch begins, when it hears other peers, and when it stops being idle.
   public init(
     _ setup: ReplicaSetup, verifier: Verifier = Verifier(), application: sending App,
-    contacts: @escaping @Sendable (App) -> [Contact], onExecuted: @escaping @Sendable (App) -> Void = { _ in },
-    onModeChange: @escaping @Sendable () -> Void = {}
+    contacts: @escaping @Sendable (App) -> [Contact], idleTime: @escaping @Sendable (App) -> Duration = { _ in .zero },
+    onExecuted: @escaping @Sendable (App) -> Void = { _ in }, onModeChange: @escaping @Sendable () -> Void = {}
   ) throws {
     self.onModeChange = onModeChange
+    self.idleTime = idleTime
+    rest = Rest(setup.parameters)
     (self.setup, self.verifier, self.application) = (setup, verifier, application)
     (self.contacts, self.onExecuted, cluster) = (contacts, onExecuted, verifier.cluster(setup.cluster))
     log = LogFile(in: setup.folder, cluster)
@@ -91,6 +103,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     loop.execute { [self] in
       (mesh.admits, mesh.deliver, session.send) = (self.application.admits, receive, sendAsClient)
       mesh.mayDial = setup.mayDial
+      mesh.onChange = interruptRest
       for worker in [workers.primary, workers.others] { worker.deliver = { self.step(.received($0, from: $1)) } }
       tick()
     }
@@ -105,6 +118,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     await loop.run { [self] in
       (isStopped, workers.primary.deliver, workers.others.deliver) = (true, nil, nil)
       session.end()
+      if let timer { loop.cancel(timer.token) }
     }
     await mesh.close()
     await log.close()
@@ -125,13 +139,19 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
 
   public func status() async -> ReplicaStatus { await loop.run { [self] in takeSample() } }
 
-  /// For those who cannot wait: at most half a second old.
+  /// Both of the same moment.
+  public func status<Value: Sendable>(and body: @escaping @Sendable (App) -> Value) async -> (ReplicaStatus, Value) {
+    await loop.run { [self] in (takeSample(), body(application)) }
+  }
+
+  /// For those who cannot wait: it lacks at most the changes of the last status interval or half second.
   public var recentStatus: ReplicaStatus? { sample.withLock { $0 } }
 
   @discardableResult
   private func takeSample() -> ReplicaStatus {
     let status = ReplicaStatus(self)
     sample.withLock { $0 = status }
+    sampledAt = loop.now
     return status
   }
 
@@ -144,27 +164,89 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     loop.execute { [self] in step(.offer(key: setup.keys[1].key, as: setup.keys[0].key)) }
   }
 
-  // MARK: Events
+  // MARK: Time
 
   private func tick() {
+    timer = nil
     guard !isStopped else { return }
+    if rest.isResting { resume() }
+    updateContacts()
+    mesh.maintain()
+    step(.tick)
+    session.tick()
+    reportChanges()
+    if sampledAt.map({ loop.now - $0 >= Self.sampleInterval }) ?? true { takeSample() }
+    planTick()
+  }
+
+  /// Sleeps until the next deadline, or rests.
+  private func planTick() {
+    guard session.isIdle, let deadline = replica.nextDeadline else { return tickSoon() }
+    if let end = rest.end, rest.isAllowed(at: loop.now), mesh.allowsRest, replica.mayRest {
+      reportChanges()
+      rest.begin(at: loop.now)
+      isIdle = true
+      takeSample()
+      if let timer = timer.take() { loop.cancel(timer.token) }
+      return tick(by: end)
+    }
+    let due = MonotonicInstant.now + .milliseconds(max(1, deadline - Moment.now.monotonic))
+    tick(by: min(due, mesh.nextDial ?? due))
+  }
+
+  private func tickSoon() { tick(by: loop.now + Self.tickInterval) }
+
+  private func tick(by instant: MonotonicInstant) {
+    guard !isStopped, timer.map({ $0.at > instant }) ?? true else { return }
+    if let timer { loop.cancel(timer.token) }
+    timer = (loop.schedule(at: instant) { [self] in tick() }, instant)
+  }
+
+  private func interruptRest() {
+    if rest.isResting { resume() } else { rest.interrupt() }
+    tickSoon()
+  }
+
+  private func resume() {
+    rest.interrupt()
+    mesh.resume()
+    replica.resume(at: .now, isLinked: mesh.isLinked)
+  }
+
+  private func endIdleness() {
+    if exchange(&isIdle, with: false) { onModeChange() }
+  }
+
+  private func updateContacts() {
+    let basis = (replica.executed, replica.configuration.epoch, replica.chain.latest.epoch, replica.mode)
+    guard contactsBasis.map({ $0 != basis }) ?? true else { return }
+    contactsBasis = basis
     let members = (replica.configuration.members + replica.chain.latest.members).map {
       Contact(id: $0.id, key: $0.key, address: nil)
     }
     // Without a vote it may be far behind, and know none of today's members.
     let hasVote = replica.mode != .learner && replica.mode != .recovering
     mesh.contacts = (hasVote ? [] : setup.hints) + contacts(application) + members
-    mesh.maintain()
-    step(.tick)
-    session.tick()
-    reportChanges()
-    if tickCount == 0 { takeSample() }
-    tickCount = (tickCount + 1) % Self.ticksPerSample
-    loop.schedule(after: Self.tickInterval, tick)
   }
+
+  // MARK: Events
 
   private func step(_ event: Replica.Event) {
     guard !isStopped, failure == nil else { return }
+    switch event {
+    case .tick: perform(event)
+    case .received(.status, _) where !rest.isResting:
+      perform(event)
+      planTick()
+    case .received(.status, _) where rest.ignoresStatus(at: loop.now): break
+    default:
+      if rest.isResting { resume() }
+      perform(event)
+      tickSoon()
+    }
+  }
+
+  private func perform(_ event: Replica.Event) {
     let executed = replica.executed
     let mode = replica.mode
     let epoch = replica.configuration.epoch
@@ -176,12 +258,16 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
       case .send(let message, let receiver): mesh.send(message, to: receiver)
       case .append(let record): records.append(record)
       case .sync(let wanted): position = wanted
-      case .executed(let batch): counts.requests += batch.requests.count
+      case .executed(let batch): noteExecution(of: batch)
       case .misbehaved(let peer): mesh.penalize(peer)
       }
     }
     if replica.executed != executed { onExecuted(application) }
-    if replica.mode != mode || replica.configuration.epoch != epoch { onModeChange() }
+    if replica.mode != mode || replica.configuration.epoch != epoch {
+      isIdle = false
+      interruptRest()
+      onModeChange()
+    }
     guard !records.isEmpty || position != nil else { return }
     log.append(records, syncing: position) { [self] result in
       loop.execute { [self] in
@@ -190,13 +276,23 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
         case .failure(let error):
           failure = "\(error)"
           replica.halt(.storageFailed)
+          isIdle = false
+          interruptRest()
           onModeChange()
         }
       }
     }
   }
 
+  private func noteExecution(of batch: Batch) {
+    guard !batch.requests.isEmpty else { return rest.noteHeartbeat(at: loop.now, idleTime: idleTime(application)) }
+    counts.requests += batch.requests.count
+    rest.interrupt()
+    endIdleness()
+  }
+
   private func sendAsClient(_ message: Message, to receiver: ID?) {
+    interruptRest()
     if receiver != setup.id { mesh.send(message, to: receiver) }
     guard receiver ?? setup.id == setup.id else { return }
     switch message {
@@ -229,6 +325,11 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
   }
 
   private func reportChanges() {
+    let peers = replica.peers.filter(replica.hears).map { ($0.id, $0.status?.signed.sender != Statement.outsider) }
+    if case let now = Dictionary(uniqueKeysWithValues: peers), exchange(&heard, with: now) != now {
+      isIdle = false
+      onModeChange()
+    }
     let state = "\(replica.mode.name) in epoch \(replica.configuration.epoch), view \(replica.target)"
     guard let before = exchange(&reported, with: state), before != state else { return }
     if case .halted = replica.mode { return setup.logger.error("\(state)", ["error": .string(failure ?? "")]) }

@@ -39,6 +39,8 @@ public struct ReplicaStatus: Sendable {
   public var peers: [ID: Peer] = [:]
   /// Against whom it holds evidence that the swarm has not recorded yet.
   public var accused: [ID]
+  /// It has rested, and since then has executed only heartbeats and heard the same peers.
+  public var isIdle: Bool
 
   init(_ host: ReplicaHost<some Application>) {
     let (replica, mesh) = (host.replica, host.mesh)
@@ -47,6 +49,7 @@ public struct ReplicaStatus: Sendable {
     (stableCheckpoint, pendingRequests) = (replica.stableCheckpoint, replica.pendingRequests)
     (sessions, counts, accused) = (replica.sessionCount, host.counts, replica.evidence.map(\.member))
     (counts.syncs, counts.syncNanoseconds, counts.logBytes) = host.log.totals.withLock { $0 }
+    isIdle = host.isIdle
     counts.droppedMessages = mesh.dropped
     for id in mesh.contacts.map(\.id) where id != replica.id {
       let peer = replica.peers.first { $0.id == id }

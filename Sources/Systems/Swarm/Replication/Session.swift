@@ -37,6 +37,7 @@ final class Session: @unchecked Sendable {
   }
 
   var id: ID { client.id }
+  var isIdle: Bool { calls.isEmpty && client.isIdle }
 
   func submit(_ payload: [UInt8], wantsReceipt: Bool, timeout: Duration) async throws(SubmitError) -> Result {
     guard payload.count <= WireLimits.payloadBytes else { throw .tooLarge }

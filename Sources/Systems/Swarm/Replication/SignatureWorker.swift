@@ -28,7 +28,7 @@ final class SignatureWorker: @unchecked Sendable {
     guard !isBusy else { return }
     isBusy = true
     // After all links have been read.
-    mesh.loop.execute { self.round() }
+    mesh.loop.execute { self.round(isFirst: true) }
   }
 
   /// Replicas go first: they forward the requests by which they judge the primary.
@@ -37,7 +37,7 @@ final class SignatureWorker: @unchecked Sendable {
     waiting.insert(link, at: link.identity?.replica == nil ? waiting.count : 0)
   }
 
-  private func round() {
+  private func round(isFirst: Bool = false) {
     var (work, count) = ([(link: Link, messages: [Message])](), 0)
     for link in waiting where count < Self.messagesPerRound {
       work.append((link, exchange(&link.unverified, with: ([], 0)).messages))
@@ -46,19 +46,25 @@ final class SignatureWorker: @unchecked Sendable {
     waiting.removeFirst(work.count)
     isBusy = !work.isEmpty
     guard isBusy else { return }
+    // One signature takes less time than handing it over.
+    if isFirst, work.count == 1, work[0].messages.count == 1, case .request = work[0].messages[0] {
+      return finish(work, forgeries: [isForged(work[0].messages[0])])
+    }
     queue.async { [self, work] in
       let forgeries = work.map { $0.messages.contains(where: isForged) }
-      mesh.loop.execute { [self] in
-        for ((link, messages), isForged) in zip(work, forgeries) {
-          guard let sender = link.identity?.sender else { continue }
-          if isForged { mesh.penalize(sender) }
-          for message in messages where link.connection.isOpen { deliver?(message, sender) }
-          link.isVerifying = false
-          if link.connection.isOpen, !link.unverified.messages.isEmpty { enqueue(link) }
-        }
-        round()
-      }
+      mesh.loop.execute { [self] in finish(work, forgeries: forgeries) }
     }
+  }
+
+  private func finish(_ work: [(link: Link, messages: [Message])], forgeries: [Bool]) {
+    for ((link, messages), isForged) in zip(work, forgeries) {
+      guard let sender = link.identity?.sender else { continue }
+      if isForged { mesh.penalize(sender) }
+      for message in messages where link.connection.isOpen { deliver?(message, sender) }
+      link.isVerifying = false
+      if link.connection.isOpen, !link.unverified.messages.isEmpty { enqueue(link) }
+    }
+    round()
   }
 
   /// The replica judges a proposal itself, since it must also suspect the primary.

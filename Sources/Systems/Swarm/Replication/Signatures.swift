@@ -1,5 +1,6 @@
 import Consensus
 import Crypto
+import Ed25519
 import Net
 import Synchronization
 
@@ -7,17 +8,18 @@ import Synchronization
 public struct SigningKey: Sendable {
   public let key: Key
   public let privateKey: PrivateKey
+  private let signer: Ed25519.Signer
 
   public init() throws(CryptoError) { try self.init(.generate(.ed25519)) }
 
   public init(_ privateKey: PrivateKey) throws(CryptoError) {
     guard let key = Key(privateKey.publicKey) else { throw .invalidKey("is \(privateKey.algorithm), not Ed25519") }
     (self.key, self.privateKey) = (key, privateKey)
+    signer = try Ed25519.Signer(privateKey)
   }
 
-  /// Signing fails only without memory; the result is then a signature that nobody accepts.
   @Sendable public func sign(_ statement: Statement) -> Signature {
-    Signature(padding: (try? privateKey.sign(statement.bytes)) ?? [])
+    Signature(padding: signer.sign(statement.bytes))
   }
 
   /// For either end of a link. The certificate only carries the key.
@@ -28,7 +30,7 @@ public struct SigningKey: Sendable {
     ).selfSigned(by: privateKey)
     var tls = TLSConfiguration()
     tls.identity = .init(chain: .text(Array(certificate.pem.utf8)), key: .text(try privateKey.pem().exposed()))
-    (tls.pinsKeys, tls.clientCertificates, tls.alpn, tls.requiresALPN) = (true, .required, ["aether-swarm/1"], true)
+    (tls.pinsKeys, tls.clientCertificates, tls.alpn, tls.requiresALPN) = (true, .required, Link.protocols, true)
     return tls
   }
 }
@@ -40,7 +42,7 @@ extension Key {
   }
 }
 
-/// OpenSSL's Ed25519, one signature at a time, and a memory of those that were valid.
+/// Ed25519, one signature at a time, and a memory of those that were valid.
 public final class Verifier: Sendable {
   private struct Claim: Hashable {
     var signed: Signed
@@ -64,9 +66,9 @@ public final class Verifier: Sendable {
 
   private func verifies(_ claim: Claim) -> Bool {
     if knows(claim) { return true }
-    guard let key = try? PublicKey(ed25519: claim.key.bytes),
-      key.verifies(claim.signed.signature.bytes, of: claim.signed.statement.bytes)
-    else { return false }
+    guard Ed25519.verifies(claim.signed.signature.bytes, of: claim.signed.statement.bytes, by: claim.key.bytes) else {
+      return false
+    }
     valid.withLock {
       if $0.new.count >= Self.generationMax { $0 = ([], $0.new) }
       $0.new.insert(claim)

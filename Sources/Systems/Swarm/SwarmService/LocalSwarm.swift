@@ -37,8 +37,10 @@ package actor LocalSwarm {
   /// Until the next round, after one that has changed something or has failed to.
   private static let followUpDelay = Duration.milliseconds(500)
   private static let restartDelay = Duration.seconds(5)
-  /// Nothing is executed when a member falls silent.
-  private static let healthInterval = Duration.seconds(2)
+  /// Between rounds that nothing has asked for. Overrides, held calls and the pauses of agents end by the clock.
+  private static let roundInterval = Duration.seconds(2)
+  /// The same while there is none of that. Members report when they stop being idle, so only notices grow old.
+  private static let idleRoundInterval = Duration.seconds(60)
 
   package nonisolated let key: ResourceKey
   nonisolated let founders: Int
@@ -245,7 +247,7 @@ package actor LocalSwarm {
           setup, verifier: verifier,
           application: SwarmApplication(
             SwarmState(genesis.charter, in: verifier.cluster(genesis.id), version: genesis.version)),
-          contacts: { $0.state.charter.seats.flatMap(\.contacts) },
+          contacts: { $0.state.charter.seats.flatMap(\.contacts) }, idleTime: { $0.state.idleTime },
           onExecuted: { [wakeups, changes, agenda = Agenda()] application in
             if agenda.hasNews(in: application.state) { wakeups.wake() }
             changes.update { $0 += 1 }
@@ -258,13 +260,21 @@ package actor LocalSwarm {
   private func round() async -> Duration? {
     needsFollowUp = false
     let isConnecting = .now - startedAt < Self.connectingTime && resource.withLock(\.phase) != "Ready"
-    let deadlines =
-      await maintain() + (isSuspended ? [] : [.now + (isConnecting ? .milliseconds(100) : Self.healthInterval)])
+    var deadlines = await maintain()
     if !isStopped { await publishStatus() }
+    let interval = isConnecting ? .milliseconds(100) : isIdle ? Self.idleRoundInterval : Self.roundInterval
+    if !isSuspended { deadlines.append(.now + interval) }
     // Missing files may be put back.
     let isIncomplete = record == nil ? !isSuspended : !wasFounded
     let delays = deadlines.map { max(.zero, $0 - .now) } + (needsFollowUp || isIncomplete ? [Self.followUpDelay] : [])
     return delays.min()
+  }
+
+  private var isIdle: Bool {
+    let waitsForClock = activeOverride != nil || !heldCalls.isEmpty || crew.pauses.values.contains { !$0.isEmpty }
+    let hasStarted = ContinuousClock.now - startedAt > Self.connectingTime + Self.roundInterval
+    return hasStarted && !waitsForClock && problems.isEmpty
+      && hosts.values.allSatisfy { $0.recentStatus?.isIdle == true }
   }
 
   /// - Returns: when members are to be restarted, and sources to be read.
@@ -377,7 +387,8 @@ package actor LocalSwarm {
     var views: [View] = []
     for member in record?.members ?? [] {
       guard let host = hosts[member.name] else { continue }
-      views.append(View(name: member.name, host: host, status: await host.status(), state: await host.read(\.state)))
+      let (status, state) = await host.status(and: \.state)
+      views.append(View(name: member.name, host: host, status: status, state: state))
     }
     return views
   }

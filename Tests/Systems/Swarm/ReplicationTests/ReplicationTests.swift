@@ -9,7 +9,7 @@ import Testing
   /// The namespaces take all processes, links and mounts with them, however the scenario ends.
   @Test(arguments: [
     "kills", "power_cuts", "pauses", "partitions", "clock_jumps", "slow_disk", "failing_disks", "lost_logs", "twins",
-    "strangers", "restarts",
+    "strangers", "restarts", "rests",
   ])
   func survives(_ scenario: String) throws {
     #expect(try run(["unshare", "--net", "--pid", "--mount-proc", "--kill-child"], "faults.py", scenario) == 0)

@@ -280,6 +280,40 @@ def restarts(swarm):
     assert member.process.wait(60) == 0
 
 
+def rests(swarm):
+    """Idle members fall silent, and still notice a request, a crash and a lost cable."""
+
+    def rest():
+        wait("all are idle", lambda: all(swarm.status(place)["isIdle"] for place in ALL))
+
+    def is_silent():
+        height = swarm.status(0)["executed"]
+        time.sleep(1.3)
+        return swarm.status(0)["executed"] == height
+
+    def is_missed(place):
+        others = (swarm.status(other) for other in ALL if other != place)
+        return not any(peer["isHeard"] for status in others for peer in status["peers"] if peer["member"] == place)
+
+    swarm.start(*ALL)
+    rest()
+    wait("heartbeats stop", is_silent)
+    wait("a request is answered", lambda: swarm.members[swarm.other(swarm.primary())].ask("submit"))
+    rest()
+
+    primary = swarm.primary()
+    swarm.kill(primary)
+    wait("the primary is missed and replaced", lambda: is_missed(primary) and swarm.primary() != primary)
+    swarm.start(primary)
+    rest()
+
+    place = swarm.other(swarm.primary())
+    run(f"ip link set v{place} down")
+    wait("the member is missed", lambda: is_missed(place))
+    run(f"ip link set v{place} up")
+    swarm.start_clients()
+
+
 def main(name):
     assert os.getpid() == 1, "run it with: unshare --net --pid --mount-proc --kill-child"
     started = time.monotonic()
