@@ -1,5 +1,6 @@
 import BenchReport
 import Crypto
+import Ed25519
 import Glibc
 import Net
 import System
@@ -20,9 +21,10 @@ struct Limits {
 
   init(in folder: String, _ contexts: Echo.Contexts) async throws {
     let (key, block) = (try PrivateKey.generate(.ed25519), [UInt8](repeating: 1, count: 128))
-    let (signature, pages) = (try key.sign(block), [UInt8](repeating: 1, count: 1 << 16))
-    sign = try Self.time(500) { _ in _ = try key.sign(block) }.processor
-    verify = Self.time(300) { _ in _ = key.publicKey.verifies(signature, of: block) }.processor
+    let (signer, point) = (try Ed25519.Signer(key), Array(try key.publicKey.der().suffix(32)))
+    let (signature, pages) = (signer.sign(block), [UInt8](repeating: 1, count: 1 << 16))
+    sign = Self.time(500) { _ in _ = signer.sign(block) }.processor
+    verify = Self.time(300) { _ in _ = Ed25519.verifies(signature, of: block, by: point) }.processor
     hash = Self.time(200) { _ in _ = Digest.sha256(pages) }.processor / Double(pages.count)
 
     let file = try FileDescriptor.open(folder + "/sync", O_WRONLY | O_CREAT)
@@ -46,21 +48,24 @@ struct Limits {
   /// The processor time of all members and the client for one request, if proposals are as full as they can be.
   ///
   /// A request is signed once, verified by each of the n members, and hashed by them and the client; it and its n
-  /// replies are a message each. A proposal takes 2n signatures, 2n syncs and 2n(n − 1) messages. With a quorum of q,
+  /// replies are a message each. A proposal takes 2n signatures and 2n(n − 1) messages. Each of these 2n votes waits
+  /// for the sync of its record and that of the log's header, which the next record can share: so a member syncs three
+  /// times for a proposal, or twice if the next one follows at once. With a quorum of q,
   /// every member verifies q − 1 votes in each of the two rounds, counting the proposal as the primary's first vote.
   /// Copying, encrypting by the byte, checksums of the log, checkpoints and the application count as free.
   func processorSeconds(_ load: Load) -> Double {
     let (n, q, message) = (Double(load.members), Double(2 * load.members / 3 + 1), echo / 2)
     let request = sign + n * verify + (n + 1) * (message + hash * Double(load.bytes * load.operations))
-    let proposal = 2 * n * (sign + sync.processor + (n - 1) * message + (q - 1) * verify)
+    let syncs = Double(load.clients) > Self.batchMax ? 2.0 : 3.0
+    let proposal = n * syncs * sync.processor + 2 * n * (sign + (n - 1) * message + (q - 1) * verify)
     return request + proposal / min(Double(load.clients), Self.batchMax)
   }
 
   /// The steps of one request that follow each other if each member has a core: the client, the primary and each
-  /// round sign; the three members' signatures wait for a sync; it travels five times; and the request (twice), the
+  /// round sign; the three members' signatures wait for two syncs each; it travels five times; and the request (twice), the
   /// proposal, q − 2 prepares and q − 1 commits are verified.
   private func pathSeconds(_ load: Load) -> Double {
-    4 * sign + 3 * sync.wall + 5 * echo / 2 + 2 * Double(2 * load.members / 3 + 1) * verify
+    4 * sign + 6 * sync.wall + 5 * echo / 2 + 2 * Double(2 * load.members / 3 + 1) * verify
   }
 
   /// The bound: either the cores are busy, or every client is waiting.
