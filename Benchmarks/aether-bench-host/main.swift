@@ -64,7 +64,7 @@ let cases = [
       automata:
         states: {off: {}, on: {}}
         transitions:
-          go: {from: off, to: on, condition: "level > 10"}
+          go: {from: off, to: on, condition: 'getInput("level") > 10'}
       variables:
         level: {type: int, direction: input}
       """, aim: "10,000 at 10 Hz on one core", isBusy: true),

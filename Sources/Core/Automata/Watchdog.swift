@@ -231,7 +231,7 @@ extension Engine {
     }
   }
 
-  private func silenceDeadline(_ index: Int, _ watchdog: Watchdog, _ extensions: CompiledExtensions) -> Int64 {
+  func silenceDeadline(_ index: Int, _ watchdog: Watchdog, _ extensions: CompiledExtensions) -> Int64 {
     let limit = Int64(extensions.model.silenceLimits[index])
     return limit <= 0 || watchdog.inputs[index].isSilent ? .max : watchdog.inputs[index].heardAt &+ limit
   }

@@ -88,6 +88,8 @@ final class HostedAutomaton {
   private var latenessMax: Int64 = 0
   private var latenessSum: Int64 = 0
   private var lineCount: UInt64 = 0
+  /// Until when its conditions stay false, unless the trace grows: every command adds a line to it.
+  private var settled: (until: Int64, lineCount: UInt64)?
   /// Number of the first line after the header.
   private var firstLine: UInt64
   private var isAtHeader = true
@@ -298,6 +300,7 @@ final class HostedAutomaton {
     // Snapshots contain the hash of the full model, including documentation.
     if spec.automaton.hash != before.automaton.hash {
       run = try AutomatonRun(spec.automaton, continuing: run)
+      settled = nil
       connect(outgoing)
       memoryOrigin = nil
     }
@@ -327,7 +330,8 @@ final class HostedAutomaton {
     guard engine.execution == .running, stepsLeft == 0 else { return nil }
     let next = nextTick
     guard held.isEmpty else { return origin + next }
-    let rest = engine.restsUntil
+    var rest = engine.restsUntil
+    if let settled, settled.lineCount == run.trace.lineCount { rest = max(rest, settled.until) }
     guard rest > next else { return origin + next }
     guard rest < .max / 4 else { return nil }
     return origin + (rest + length - 1) / length * length
@@ -339,7 +343,9 @@ final class HostedAutomaton {
     latenessSum += lateness
     if lateness > latenessMax { latenessMax = lateness }
     skippedTicks += UInt64(lateness / length)
-    run.tick(at: max(nextTick, grid(now)))
+    let errorCount = engine.errorCount
+    let isUneventful = !run.tick(at: max(nextTick, grid(now))) && engine.errorCount == errorCount
+    settled = isUneventful ? (engine.restAfterUneventfulTick(), run.trace.lineCount) : nil
     slowness = max(0, min(HostedAutomaton.slownessMax, slowness + (isHeldBack && lateness >= length ? 1 : -1)))
     if slowness == 0 || slowness == HostedAutomaton.slownessMax { isSlowed = slowness > 0 }
     if !held.isEmpty { deliverHeld() }
