@@ -9,6 +9,8 @@ extension Controller {
 
   /// Time between two readings of CPU and memory, unless the node is at rest.
   public static let usageInterval = Duration.seconds(2)
+  /// The same while all workloads are at rest and nobody asks.
+  public static let restingUsageInterval = Duration.seconds(10)
 
   func sampleUsage() async {
     usage.rounds.wake()

@@ -68,36 +68,35 @@ public actor Controller {
   /// Reads the declared and observed state, and reconciles from then on.
   ///
   /// - Parameter patience: after this time it returns and reads on, so that a large store does not keep clients waiting.
+  ///   ``untilListed()`` then tells how that has ended.
   public func start(patience: Duration = .seconds(1)) async throws(StoreError) {
     hold(membership.initialHolds.withLock { $0 })
     // Subscribed before the first listing, so that nothing in between is missed.
     let reports = drivers.map { $0.reports() }
-    let beginning = Task { await begin(following: reports) }
-    work.append(beginning)
+    work.append(Task { await begin(following: reports) })
     await firstListing.wait(atMost: patience) { $0 != .pending }
-    guard case .failed(let error) = firstListing.value else { return }
-    beginning.cancel()
-    throw error
+    if case .failed(let error) = firstListing.value { throw error }
+  }
+
+  /// Waits until the loop knows all resources.
+  ///
+  /// - Throws: why it never will.
+  public nonisolated func untilListed() async throws {
+    try await firstListing.wait { $0 != .pending }
+    if case .failed(let error) = firstListing.value { throw error }
   }
 
   private func begin(following reports: [AsyncStream<NodeReport>]) async {
-    repeat {
-      do throws(StoreError) {
-        let (all, revision) = try await stored()
-        await prepare(all)
-        take(listed: all)
-        firstListing.update { $0 = .taken }
-        guard !isStopping else { return }
-        follow(reports, and: revision)
-        work.append(Task { [weak self] in await self?.sampleUsage() })
-        guard !isLeading.load(ordering: .relaxed) else { return }
-        work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
-        return
-      } catch {
-        logger.error("cannot read the resources", ["error": .init(error)])
-        firstListing.update { $0 = .failed(error) }
-      }
-    } while (try? await Task.sleep(for: .seconds(5))) != nil
+    let listing: (all: [Resource], revision: Int64)
+    do { listing = try await stored() } catch { return firstListing.update { $0 = .failed(error) } }
+    await prepare(listing.all)
+    take(listed: listing.all)
+    firstListing.update { $0 = .taken }
+    guard !isStopping else { return }
+    follow(reports, and: listing.revision)
+    work.append(Task { [weak self] in await self?.sampleUsage() })
+    guard !isLeading.load(ordering: .relaxed) else { return }
+    work.append(Task { [weak self, membership] in if await membership.leadership() { await self?.lead() } })
   }
 
   /// Parses the specifications of a long list in parts. Nothing is planned before the whole list has been taken.
@@ -108,11 +107,6 @@ public actor Controller {
       }
       await Task.yield()
     }
-  }
-
-  /// - Returns: `false` if the task is cancelled.
-  private func untilListed() async -> Bool {
-    firstListing.value == .taken ? true : (try? await firstListing.wait { $0 == .taken }) != nil
   }
 
   private func follow(_ reports: [AsyncStream<NodeReport>], and revision: Int64) {
@@ -184,7 +178,7 @@ public actor Controller {
     }
   }
 
-  private func stored() async throws(StoreError) -> ([Resource], revision: Int64) {
+  private func stored() async throws(StoreError) -> (all: [Resource], revision: Int64) {
     var all: [Resource] = []
     let revision = store.revision
     for kind in byKind.keys.sorted() { all += try await store.all(kind: kind) }
@@ -218,7 +212,9 @@ public actor Controller {
   }
 
   /// Restarts a workload, if its kind can do that.
-  public func restart(_ workload: WorkloadID) async { if await untilListed() { step(.restartRequested(workload)) } }
+  public func restart(_ workload: WorkloadID) async {
+    if (try? await untilListed()) != nil { step(.restartRequested(workload)) }
+  }
 
   /// Keeps resources from running, also those that arrive later, until ``release(_:)``.
   public func hold(_ holds: [WorkloadID: Hold]) { step(.held(holds)) }
@@ -404,7 +400,7 @@ public actor Controller {
 
   /// The workload that contains another one, or would contain it.
   public func host(of workload: WorkloadID) async -> WorkloadID? {
-    guard await untilListed() else { return nil }
+    guard (try? await untilListed()) != nil else { return nil }
     return core.entries[workload]?.observation?.host ?? core.entries[workload]?.parentKey.flatMap { core.uids[$0] }
   }
 }

@@ -29,8 +29,8 @@ final class UsageSamples: Sendable {
   /// Woken by every reader, and by every event of the control loop.
   let rounds = WorkQueue<Never>()
   let followers = Mutex<[AsyncStream<UsageRound>.Continuation]>([])
-  /// Time between two rounds while all workloads are at rest and nobody asks.
-  let restingInterval = Mutex(Duration.seconds(10))
+  /// Followers may shorten it.
+  let restingInterval = Mutex(Controller.restingUsageInterval)
 
   /// The latest round; a new one if that is from a time of rest.
   func current() async -> Round {

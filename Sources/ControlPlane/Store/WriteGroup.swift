@@ -47,16 +47,19 @@ final class WriteGroup: @unchecked Sendable {
   }
 }
 
-/// A thread that writes one group at a time.
+/// A thread that writes and publishes one group at a time.
 final class Committer {
   private let groups = BlockingQueue<WriteGroup>(countMax: 1)
   private let failures = BlockingQueue<StoreError?>(countMax: 1)
 
   /// - Parameter wake: called on the thread after each group.
-  init(_ database: Database, wake: @escaping @Sendable () -> Void) {
+  init(_ database: Database, _ hub: ChangeHub, wake: @escaping @Sendable () -> Void) {
     startThread("store-commit") { [groups, failures] in
       while let group = groups.take(max: 1)?.first {
-        _ = failures.append(group.write(to: database))
+        let failure = group.write(to: database)
+        // At once: a list already shows its revision, from which the client may go on to watch.
+        if failure == nil { hub.publish(group.changes) }
+        _ = failures.append(failure)
         wake()
       }
     }

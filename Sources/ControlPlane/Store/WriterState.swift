@@ -22,7 +22,7 @@ final class WriterState {
   private var openGroup: WriteGroup?
   private var committingGroup: WriteGroup?
   /// Started by the first group that needs it.
-  private lazy var committer = Committer(engine.database, wake: wake)
+  private lazy var committer = Committer(engine.database, hub, wake: wake)
   /// Makes the writer's thread call ``commit(_:)``.
   var wake: @Sendable () -> Void = {}
   private var use = OwnerUse()
@@ -107,7 +107,7 @@ final class WriterState {
         next?.reply(failure: failure)
         return
       }
-      publish(earlier)
+      noteWritten(earlier)
     }
     if let next, next.mayOverlap {
       seal(next)
@@ -204,15 +204,15 @@ final class WriterState {
       noteRefusal(failure)
       return failure
     }
-    publish(group)
+    noteWritten(group)
+    hub.publish(group.changes)
     return nil
   }
 
-  private func publish(_ group: WriteGroup) {
+  private func noteWritten(_ group: WriteGroup) {
     revision += Int64(group.changes.count)
     compacted = group.compacted ?? compacted
     refusalCount = 0
-    hub.publish(group.changes)
   }
 
   private func noteRefusal(_ reason: StoreError) {

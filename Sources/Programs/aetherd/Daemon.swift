@@ -94,6 +94,14 @@ enum Daemon {
       store: store, drivers: context.services.compactMap(\.driver), membership: context.membership,
       trash: context.service((any DataTrash).self))
     try await controller.start()
+    Task {
+      do { try await controller.untilListed() } catch {
+        // Like a failure at the start: nothing would be reconciled.
+        LogSystem.shared.flush()
+        report((error as? StoreError)?.apiError.message ?? "\(error)")
+        exit(1)
+      }
+    }
 
     let gateway = Gateway(
       context, controller: controller, access: access, configuration: gatewayConfiguration(configuration))

@@ -12,7 +12,7 @@ public enum HostReport: Sendable {
   case removed(String)
 }
 
-/// Metrics of all automata of a node, at most a second old.
+/// Metrics of all automata of a node, at most 5 seconds old.
 public struct HostFigures: Sendable, Equatable {
   public var count = 0
   public var counters = Counters()

@@ -47,7 +47,8 @@ struct HistoryRoutes: Sendable {
     let nodes = try await gateway.daemons().compactMap(\.name).filter { $0 != gateway.membership.node }
     var asked = query
     // Nodes read their usage at different moments, so the newest sum would lack some of them.
-    if !nodes.isEmpty { asked.until = min(query.until, (Timestamp.now() + Controller.usageInterval * -2).milliseconds) }
+    let lag = settings.readingIntervalMax + Controller.usageInterval
+    if !nodes.isEmpty { asked.until = min(query.until, (Timestamp.now() + lag * -1).milliseconds) }
     let own = try await answer(asked)
     let others = await withTaskGroup(of: Answer?.self) { [asked] group in
       for node in nodes { group.addTask { try? await answer(asked, on: node) } }

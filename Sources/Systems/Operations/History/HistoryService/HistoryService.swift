@@ -29,7 +29,7 @@ public struct HistoryService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    let interval = Duration.milliseconds(settings.intervalMilliseconds) * 2 / 3
+    let interval = settings.readingIntervalMax
     let task = Task {
       await recorder?.run(gateway.controller.usageRounds(atLeastEvery: interval), kinds: gateway.kinds)
     }

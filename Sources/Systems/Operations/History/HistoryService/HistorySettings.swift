@@ -1,3 +1,4 @@
+import Control
 import Arguments
 import Gateway
 import JSON
@@ -22,6 +23,11 @@ public struct HistorySettings: ServiceSettings {
   var bytes: Int64 = 4 << 30
 
   public init() {}
+
+  /// The longest time between two readings of usage, so that each interval has one.
+  var readingIntervalMax: Duration {
+    max(Controller.usageInterval, min(Controller.restingUsageInterval, .milliseconds(intervalMilliseconds) * 2 / 3))
+  }
 
   /// Finest first; each step is a multiple of the one before. By default 15 seconds for 3 hours, 2 minutes for a day, and
   /// 14 minutes for a week.
