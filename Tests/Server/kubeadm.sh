@@ -94,7 +94,7 @@ step "a service answers by its name" 'kubectl expose pod web --port 80 --target-
 step "pods outlive restarts of the runtime, the kubelet and systemd" 'before=$(pgrep "^(etcd|kube-apiserver|coredns|busybox)$")
   systemctl daemon-reexec
   systemctl restart aetherd kubelet
-  eventually "kubectl exec web -- busybox wget -qO- http://web/hostname | grep -x web"
+  eventually "kubectl exec web -- busybox wget -qO- http://web.default.svc.cluster.local/hostname | grep -x web"
   [ "$(pgrep "^(etcd|kube-apiserver|coredns|busybox)$")" = "$before" ]'
 step "kubeadm reset leaves no pod" 'kubeadm reset --force --cri-socket unix:///run/aether/cri.sock
   ! pgrep -a "^(etcd|kube-.*|coredns|busybox)$"'
