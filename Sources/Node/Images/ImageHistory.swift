@@ -67,6 +67,6 @@ extension ImageStore {
 
   /// Of the files in a layer.
   public func byteCount(ofLayer name: String) -> Int {
-    store.state.withLock { $0.catalog.layers[name]?.byteCount ?? 0 }
+    store.state.withLock { $0.catalog.layer(name)?.byteCount ?? 0 }
   }
 }

@@ -19,7 +19,7 @@ extension ImageStore {
 
   /// Of the layers of all owners.
   public var size: (bytes: Int, files: Int) {
-    store.state.withLock(\.catalog).layers.values.reduce((0, 0)) { ($0.0 + $1.byteCount, $0.1 + $1.entryCount) }
+    store.state.withLock(\.catalog).layers.reduce((0, 0)) { ($0.0 + $1.byteCount, $0.1 + $1.entryCount) }
   }
 
   /// Where ``snapshot(for:)`` would create it.

@@ -25,8 +25,12 @@ public enum RecordError: Error, Sendable, Equatable, CustomStringConvertible {
 /// JSON after a line with kind, version and SHA-256: `aether-app 1 <64 digits>`.
 package enum CheckedDocument {
   package static func encode(_ kind: String, _ json: JSON) -> [UInt8] {
-    let body = json.bytes(JSONFormat(indent: 2, sortedNames: true)) + [0x0A]
-    return Array("\(kind) 1 \(Hex.encode(Digest.sha256(body)))\n".utf8) + body
+    encode(kind, body: json.bytes(JSONFormat(indent: 2, sortedNames: true)) + [0x0A])
+  }
+
+  /// - Parameter body: JSON.
+  package static func encode(_ kind: String, body: [UInt8]) -> [UInt8] {
+    Array("\(kind) 1 \(Hex.encode(Digest.sha256(body)))\n".utf8) + body
   }
 
   package static func decode(_ kind: String, _ bytes: [UInt8]) throws(RecordError) -> RecordReader {

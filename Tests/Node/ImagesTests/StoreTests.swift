@@ -84,6 +84,28 @@ import Testing
     #expect(await failure { try await store.remove("test:2", owner: "anna") }?.kind == .notFound)
   }
 
+  /// Uses are counted as images come and go. Reading the index anew counts them from nothing.
+  @Test func keepsExactlyWhatImagesNeed() async throws {
+    var store: ImageStore? = try ImageStore.open(scratch("store"))
+    try shell("touch \(scratch("store"))/configurations/stray")
+    for step in 0..<60 {
+      let (name, owner) = ("test:\(step % 4)", step % 5 < 2 ? "anna" : "bert")
+      switch step % 7 {
+      case 3, 5: try? await store?.remove(name, owner: owner)
+      case 6: _ = try await store?.prune()
+      default: try await store?.load(bytes: image(step % 3, name), owner: owner)
+      }
+      let images = try #require(store?.images())
+      let configurations = try FileManager.default.contentsOfDirectory(atPath: scratch("store") + "/configurations")
+      #expect(configurations.count == Set(images.map(\.layers)).count, "step \(step)")
+      #expect(try leftovers(scratch("store")) == "\(Set(images.flatMap(\.layers)).count)\n", "step \(step)")
+      guard step % 20 == 19 else { continue }
+      store = nil
+      store = try ImageStore.open(scratch("store"))
+      #expect(store?.images() == images)
+    }
+  }
+
   @Test func doesManyThingsAtOnce() async throws {
     let store = try ImageStore.open(scratch("store"))
     await withTaskGroup(of: Void.self) { group in

@@ -22,7 +22,7 @@ struct LayerStack: Sendable {
   /// - Parameters:
   ///   - names: of the layers, the lowest first.
   ///   - known: what is known of each.
-  init(_ names: [String], _ known: [String: ImageCatalog.Layer], in store: StoreFolder) throws(ImageError) {
+  init(_ names: [String], _ known: ImageCatalog, in store: StoreFolder) throws(ImageError) {
     let merged = MergedLayers(names[...], known, in: store)
     layers = merged.layers
     let links = try LowerLinks.shown(in: merged, names, known, store)
@@ -39,7 +39,7 @@ struct LayerStack: Sendable {
       description += (link.file?.path.bytes ?? []) + [0]
     }
     let name = "folders-" + Hex.encode(Digest.sha256(description))
-    if known[name] == nil {
+    if known.layer(name) == nil {
       let temporary = try withDisk { () throws(SystemError) in try store.makeTemporary() }
       do throws(SystemError) { added = (name, temporary, try Self.write(folders, links, to: temporary, merged)) } catch
       {

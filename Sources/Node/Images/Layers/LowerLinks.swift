@@ -22,7 +22,7 @@ struct LowerLinks {
   ///   - image: all layers.
   ///   - names: of the same, the lowest first, also those that never show.
   static func shown(
-    in image: MergedLayers, _ names: [String], _ known: [String: ImageCatalog.Layer], _ store: StoreFolder
+    in image: MergedLayers, _ names: [String], _ known: ImageCatalog, _ store: StoreFolder
   ) throws(ImageError) -> [Link] {
     var all = LowerLinks()
     for (index, name) in names.enumerated() {

@@ -12,12 +12,12 @@ final class MergedLayers {
   /// - Parameters:
   ///   - names: of the layers, the lowest first.
   ///   - known: what is known of each.
-  init(_ names: ArraySlice<String>, _ known: [String: ImageCatalog.Layer], in store: StoreFolder) {
+  init(_ names: ArraySlice<String>, _ known: ImageCatalog, in store: StoreFolder) {
     var layers: [String] = []
     for name in names.reversed() {
       // Overlayfs refuses a layer that occurs twice. The lower one never shows.
-      if known[name]?.entryCount != 0, !layers.contains(name) { layers.append(name) }
-      if known[name]?.hidesLower == true { break }
+      if known.layer(name)?.entryCount != 0, !layers.contains(name) { layers.append(name) }
+      if known.layer(name)?.hidesLower == true { break }
     }
     self.layers = layers
     self.store = store

@@ -11,25 +11,19 @@ extension ImageCatalog {
   private static let countMax = sizeMax
 
   func encode() throws(ImageError) -> [UInt8] {
-    var images: [JSON] = []
-    for (owner, all) in self.images {
-      for image in all.values {
-        images.append([
-          "owner": .string(owner.text), "digest": .string(image.digest),
-          "configuration": .string(image.configurationDigest), "createdAt": .integer(image.createdAt.milliseconds),
-          "layers": .array(image.layers.map { .string($0) }),
-          "names": .array(image.names.map { ["name": .string($0.key), "digest": .string($0.value)] }),
-        ])
+    var body: [UInt8] = []
+    func append(_ start: String, _ entries: [[UInt8]]) {
+      body += start.utf8
+      for (index, entry) in entries.enumerated() {
+        if index > 0 { body += ",\n".utf8 }
+        body += entry
       }
     }
-    let layers = self.layers.map { name, layer -> JSON in
-      [
-        "name": .string(name), "byteCount": .integer(Int64(layer.byteCount)),
-        "entryCount": .integer(Int64(layer.entryCount)), "hidesLower": .bool(layer.hidesLower),
-      ]
-    }
-    let bytes = CheckedDocument.encode(
-      Self.recordKind, ["images": .array(images), "layers": .array(layers), "steps": steps.json])
+    append("{\"images\":[\n", imageEntries.values.flatMap { $0.values.map(\.bytes) })
+    append("],\"layers\":[\n", layerEntries.values.map(\.bytes))
+    append("],\"steps\":", [stepEntry.bytes])
+    body += "}\n".utf8
+    let bytes = CheckedDocument.encode(Self.recordKind, body: body)
     guard bytes.count < Self.sizeMax else {
       throw ImageError(.storage, "there are too many images for the index; remove some")
     }
@@ -48,11 +42,12 @@ extension ImageCatalog {
     for layer in try record.readers("layers", countMax: countMax) {
       let name = try layer.text("name")
       guard layersPresent.contains(name) else { continue }
-      catalog.layers[name] = Layer(
-        byteCount: try layer.int("byteCount"), entryCount: try layer.int("entryCount"),
-        hidesLower: try layer.bool("hidesLower"))
+      catalog.add(
+        Layer(
+          byteCount: try layer.int("byteCount"), entryCount: try layer.int("entryCount"),
+          hidesLower: try layer.bool("hidesLower")), as: name)
     }
-    catalog.steps = try StepCache(record, catalog.layers)
+    catalog.steps = try StepCache(record, catalog.layer)
     for image in try record.readers("images", countMax: countMax) {
       var names: [String: String] = [:]
       for name in try image.readers("names", countMax: countMax) {
@@ -60,7 +55,7 @@ extension ImageCatalog {
       }
       let (digest, layers) = (try image.text("digest"), try image.texts("layers", countMax: countMax))
       let configurationDigest = try image.text("configuration")
-      guard let configuration = configuration(configurationDigest), layers.allSatisfy({ catalog.layers[$0] != nil })
+      guard let configuration = configuration(configurationDigest), layers.allSatisfy({ catalog.layer($0) != nil })
       else {
         lost.append(names.keys.min() ?? digest)
         continue
@@ -72,5 +67,24 @@ extension ImageCatalog {
         owner: ExactString(try image.text("owner")))
     }
     return (catalog, lost)
+  }
+}
+
+extension ImageCatalog.Image {
+  func json(owner: ExactString) -> JSON {
+    [
+      "owner": .string(owner.text), "digest": .string(digest), "configuration": .string(configurationDigest),
+      "createdAt": .integer(createdAt.milliseconds), "layers": .array(layers.map { .string($0) }),
+      "names": .array(names.map { ["name": .string($0.key), "digest": .string($0.value)] }),
+    ]
+  }
+}
+
+extension ImageCatalog.Layer {
+  func json(name: String) -> JSON {
+    [
+      "name": .string(name), "byteCount": .integer(Int64(byteCount)), "entryCount": .integer(Int64(entryCount)),
+      "hidesLower": .bool(hidesLower),
+    ]
   }
 }

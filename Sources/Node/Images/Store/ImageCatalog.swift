@@ -1,4 +1,5 @@
 import Archive
+import JSON
 import Model
 
 /// The images of all owners, and the layers on the disk. A value without I/O.
@@ -23,27 +24,79 @@ struct ImageCatalog: Sendable, Equatable {
     var diskBytes: Int { byteCount + entryCount * Limits.entryBytes }
   }
 
+  /// A value with its part of the index, so that a change encodes and copies only itself.
+  final class Entry<Value: Sendable & Equatable>: Sendable, Equatable {
+    let value: Value
+    let bytes: [UInt8]
+
+    init(_ value: Value, _ json: JSON) {
+      self.value = value
+      bytes = json.bytes()
+    }
+
+    static func == (left: Entry, right: Entry) -> Bool { left === right || left.value == right.value }
+  }
+
   /// By owner and digest. Whoever looks for an image sees those of one owner only.
-  private(set) var images: [ExactString: [String: Image]] = [:]
+  private(set) var imageEntries: [ExactString: [String: Entry<Image>]] = [:]
   /// By owner and whole reference.
   private var names: [ExactString: [String: String]] = [:]
   /// By name of their folder.
-  var layers: [String: Layer] = [:]
-  var steps = StepCache()
+  private(set) var layerEntries: [String: Entry<Layer>] = [:]
+  private(set) var stepEntry = Entry(StepCache(), [])
+  /// How many images need each.
+  private var layerUses = Uses()
+  private var configurationUses = Uses()
+
+  private struct Uses: Equatable {
+    private(set) var counts: [String: Int] = [:]
+    var unused: Set<String> = []
+
+    mutating func count(_ name: String, _ change: Int) {
+      let count = counts[name, default: 0] + change
+      counts[name] = count > 0 ? count : nil
+      if count > 0 { unused.remove(name) } else { unused.insert(name) }
+    }
+  }
+
+  var steps: StepCache {
+    get { stepEntry.value }
+    set { stepEntry = Entry(newValue, newValue.json) }
+  }
+
+  var owners: [ExactString] { Array(imageEntries.keys) }
+  var layers: [Layer] { layerEntries.values.map(\.value) }
+  /// The digests of those that images need.
+  var configurations: Set<String> { Set(configurationUses.counts.keys) }
+
+  func images(of owner: ExactString) -> [Image] { imageEntries[owner]?.values.map(\.value) ?? [] }
+
+  private(set) subscript(owner: ExactString, digest: String) -> Image? {
+    get { imageEntries[owner]?[digest]?.value }
+    set {
+      for (image, change) in [(newValue, 1), (self[owner, digest], -1)] {
+        guard let image else { continue }
+        for layer in image.layers { layerUses.count(layer, change) }
+        configurationUses.count(image.configurationDigest, change)
+      }
+      imageEntries[owner, default: [:]][digest] = newValue.map { Entry($0, $0.json(owner: owner)) }
+    }
+  }
+
+  func layer(_ name: String) -> Layer? { layerEntries[name]?.value }
 
   // MARK: Find
 
   /// - Parameter text: a name, a digest, or the start of one that fits no other image.
   func image(_ text: String, owner: ExactString) throws(ImageError) -> Image {
-    let (images, names) = (images[owner] ?? [:], names[owner] ?? [:])
-    if let image = images[text] { return image }
+    if let image = self[owner, text] { return image }
     let reference = try? ImageReference(text)
-    if let digest = reference.flatMap({ names[$0.description] ?? $0.digest }), let image = images[digest] {
+    if let digest = reference.flatMap({ names[owner]?[$0.description] ?? $0.digest }), let image = self[owner, digest] {
       return image
     }
     let start = text.hasPrefix("sha256:") ? text : "sha256:\(text)"
     if start.utf8.count >= "sha256:".utf8.count + Self.prefixMin {
-      let fitting = images.values.filter { $0.digest.hasPrefix(start) }
+      let fitting = images(of: owner).filter { $0.digest.hasPrefix(start) }
       if fitting.count == 1 { return fitting[0] }
       if fitting.count > 1 {
         throw ImageError(
@@ -59,7 +112,8 @@ struct ImageCatalog: Sendable, Equatable {
   /// Whether an owner has an image with this layer. Without that he has to show that he has its contents: digests of
   /// somebody else's layers are no secret.
   func hasLayer(_ layer: String, owner: ExactString) -> Bool {
-    images[owner]?.values.contains { $0.layers.contains(layer) } ?? false
+    guard layerUses.counts[layer] != nil else { return false }
+    return imageEntries[owner]?.values.contains { $0.value.layers.contains(layer) } ?? false
   }
 
   // MARK: Change
@@ -67,19 +121,24 @@ struct ImageCatalog: Sendable, Equatable {
   /// Adds an image, or names to one that is there. The names are taken from other images.
   mutating func add(_ image: Image, owner: ExactString) {
     for name in image.names.keys {
-      if let other = names[owner]?[name] { images[owner]?[other]?.names[name] = nil }
+      if let other = names[owner]?[name] { self[owner, other]?.names[name] = nil }
       names[owner, default: [:]][name] = image.digest
     }
     var image = image
-    if let known = images[owner]?[image.digest] {
+    if let known = self[owner, image.digest] {
       image.names.merge(known.names) { new, _ in new }
       image.createdAt = known.createdAt
     }
-    images[owner, default: [:]][image.digest] = image
+    self[owner, image.digest] = image
+  }
+
+  mutating func add(_ layer: Layer, as name: String) {
+    layerEntries[name] = Entry(layer, layer.json(name: name))
+    layerUses.count(name, 0)
   }
 
   /// Takes away a name, or for a digest all names. The image goes with its last name, unless it is held.
-  mutating func remove(_ text: String, owner: ExactString, held: Set<String>) throws(ImageError) {
+  mutating func remove(_ text: String, owner: ExactString, isHeld: (_ digest: String) -> Bool) throws(ImageError) {
     var image = try image(text, owner: owner)
     let name = (try? ImageReference(text))?.description ?? ""
     let removed = image.names[name] != nil ? [name] : Array(image.names.keys)
@@ -87,24 +146,29 @@ struct ImageCatalog: Sendable, Equatable {
       names[owner]?[name] = nil
       image.names[name] = nil
     }
-    images[owner]?[image.digest] = image.names.isEmpty && !held.contains(image.digest) ? nil : image
+    self[owner, image.digest] = image.names.isEmpty && !isHeld(image.digest) ? nil : image
   }
 
   /// Removes images without names that nobody holds. Returns their number.
   mutating func removeUnnamed(except held: [ExactString: Set<String>]) -> Int {
     var count = 0
-    for (owner, all) in images {
-      let kept = all.filter { !$0.value.names.isEmpty || held[owner]?.contains($0.key) == true }
-      count += all.count - kept.count
-      images[owner] = kept
+    for owner in owners {
+      for image in images(of: owner) where image.names.isEmpty && held[owner]?.contains(image.digest) != true {
+        self[owner, image.digest] = nil
+        count += 1
+      }
     }
     return count
   }
 
-  /// Layers that neither an image nor the cache of builds needs.
-  func unusedLayers() -> Set<String> {
-    var unused = Set(layers.keys).subtracting(steps.layers)
-    for image in images.values.lazy.flatMap(\.values) { unused.subtract(image.layers) }
-    return unused
+  /// Forgets the layers that neither an image nor the cache of builds needs.
+  mutating func removeUnusedLayers(except kept: [String]) -> [(name: String, layer: Layer)] {
+    guard !layerUses.unused.isEmpty else { return [] }
+    let unused = layerUses.unused.subtracting(kept).subtracting(steps.layers)
+    layerUses.unused.subtract(unused)
+    return unused.compactMap { name in layerEntries.removeValue(forKey: name).map { (name, $0.value) } }
   }
+
+  /// The digests of those that have lost their last image since the last call.
+  mutating func takeUnusedConfigurations() -> Set<String> { exchange(&configurationUses.unused, with: []) }
 }

@@ -92,7 +92,7 @@ extension ImageStore {
   /// Adds an image whose layers an import has brought.
   func register(_ image: ImportedImage, _ owner: String, _ id: Int) async throws(ImageError) -> StoredImage {
     let layers = image.document.layers.map(StoreFolder.digits)
-    let known = store.state.withLock(\.catalog.layers)
+    let known = store.state.withLock(\.catalog)
     let folder = store.folder
     // The layers below must be on the disk before the index names them.
     let stack = await Thread.run(name: "image-stack") { () -> Result<LayerStack, ImageError> in

@@ -40,7 +40,7 @@ extension ImageStore {
     let file = "\(store.folder.configurations)/\(StoreFolder.digits(image.configurationDigest))"
     let bytes = try withDisk { () throws(SystemError) in try Files.read(file, limit: Limits.configurationBytesMax) }
     let layers = image.layers.map { name -> JSON in
-      let layer = catalog.layers[name]
+      let layer = catalog.layer(name)
       return [
         "name": .string(name), "bytes": .integer(Int64(layer?.byteCount ?? 0)),
         "entries": .integer(Int64(layer?.entryCount ?? 0)), "hidesLower": .bool(layer?.hidesLower ?? false),
@@ -65,7 +65,7 @@ extension ImageStore {
     defer { store.state.withLock { $0.endImport(id) } }
     guard
       store.state.withLock({
-        $0.catalog.images[owner]?[image.digest]?.layers.contains(layer) == true && $0.keepOwn(layer, id)
+        $0.catalog[owner, image.digest]?.layers.contains(layer) == true && $0.keepOwn(layer, id)
       })
     else { throw ImageError(.notFound, "the image \(image.digest) was removed") }
     try await body("\(store.folder.layers)/\(layer)")

@@ -64,7 +64,7 @@ public final class ImageStore: Sendable {
         try Files.removeTree(path)
       }
       _ = state.forgetUnusedLayers()
-      for name in present where state.catalog.layers[name] == nil { try Files.removeTree("\(folder.layers)/\(name)") }
+      for name in present where state.catalog.layer(name) == nil { try Files.removeTree("\(folder.layers)/\(name)") }
     }
     return ImageStore(StoreReader(folder, state), lock: lock)
   }
@@ -111,9 +111,9 @@ public final class ImageStore: Sendable {
   /// The images of an owner, or of all, by owner and name.
   public func images(owner: String? = nil) -> [StoredImage] {
     let catalog = store.state.withLock(\.catalog)
-    let owners = owner.map { [ExactString($0)] } ?? catalog.images.keys.sorted()
+    let owners = owner.map { [ExactString($0)] } ?? catalog.owners.sorted()
     return owners.flatMap { owner in
-      (catalog.images[owner] ?? [:]).values.map { stored($0, owner, catalog) }
+      catalog.images(of: owner).map { stored($0, owner, catalog) }
         .sorted { ($0.names.first ?? "~", $0.digest) < ($1.names.first ?? "~", $1.digest) }
     }
   }
@@ -122,7 +122,7 @@ public final class ImageStore: Sendable {
     StoredImage(
       owner: owner.text, names: image.names.keys.sorted(), digest: image.digest, configuration: image.configuration,
       layers: image.layers.map(store.folder.files),
-      byteCount: image.layers.reduce(0) { $0 + (catalog.layers[$1]?.byteCount ?? 0) }, createdAt: image.createdAt)
+      byteCount: image.layers.reduce(0) { $0 + (catalog.layer($1)?.byteCount ?? 0) }, createdAt: image.createdAt)
   }
 
   // MARK: Hold
@@ -132,7 +132,7 @@ public final class ImageStore: Sendable {
   public func hold(_ image: StoredImage, by holder: String) throws(ImageError) {
     let hold = Hold(holder: holder, owner: image.owner, digest: image.digest)
     let isThere = store.state.withLock { state in
-      guard state.catalog.images[hold.owner]?[hold.digest] != nil else { return false }
+      guard state.catalog[hold.owner, hold.digest] != nil else { return false }
       state.holds.insert(hold)
       return true
     }
@@ -173,7 +173,10 @@ public final class ImageStore: Sendable {
   public func remove(_ name: String, owner: String) async throws(ImageError) {
     let owner = ExactString(owner)
     try await writer.remove { state throws(ImageError) in
-      try state.catalog.remove(name, owner: owner, held: state.held(by: owner))
+      let holds = state.holds
+      try state.catalog.remove(name, owner: owner) { digest in
+        holds.contains { $0.digest == digest && $0.owner == owner }
+      }
     }
     _ = await sweep()
   }

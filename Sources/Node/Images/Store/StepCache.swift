@@ -35,7 +35,7 @@ struct StepCache: Sendable, Equatable {
   /// Adds or renews entries, then drops those that were not used for the longest time.
   mutating func use(
     _ used: [String: BuiltLayer], owner: ExactString, at now: Timestamp, bytesMax: Int,
-    _ known: [String: ImageCatalog.Layer]
+    _ known: (String) -> ImageCatalog.Layer?
   ) {
     for (key, layer) in used { entries[owner, default: [:]][key] = Entry(layer: layer, usedAt: now) }
     var (kept, counted, bytes) = ([String: Entry](), Set<String>(), 0)
@@ -44,7 +44,7 @@ struct StepCache: Sendable, Equatable {
       ($0.value.usedAt, $1.value.layer.createdAt) > ($1.value.usedAt, $0.value.layer.createdAt)
     }
     for (key, entry) in latestFirst.prefix(Self.ownerCountMax) {
-      if let name = entry.layer.name, counted.insert(name).inserted { bytes += known[name]?.byteCount ?? 0 }
+      if let name = entry.layer.name, counted.insert(name).inserted { bytes += known(name)?.byteCount ?? 0 }
       guard bytes <= bytesMax else { break }
       kept[key] = entry
     }
@@ -69,10 +69,10 @@ struct StepCache: Sendable, Equatable {
 
 extension StepCache {
   /// - Parameter known: entries with other layers are forgotten.
-  init(_ index: RecordReader, _ known: [String: ImageCatalog.Layer]) throws(RecordError) {
+  init(_ index: RecordReader, _ known: (String) -> ImageCatalog.Layer?) throws(RecordError) {
     for entry in index.has("steps") ? try index.readers("steps", countMax: Self.countMax) : [] {
       let name = try entry.text("layer")
-      guard name.isEmpty || known[name] != nil else { continue }
+      guard name.isEmpty || known(name) != nil else { continue }
       entries[ExactString(try entry.text("owner")), default: [:]][try entry.text("key")] = Entry(
         layer: BuiltLayer(
           name: name.isEmpty ? nil : name, createdAt: Timestamp(milliseconds: try entry.integer("createdAt"))),

@@ -88,6 +88,8 @@ struct StoreFolder: Sendable {
     return try JSON.document(bytes, "configuration", sizeMax: bytes.count)
   }
 
+  func removeConfiguration(_ digest: String) { unlink("\(configurations)/\(Self.digits(digest))") }
+
   func removeConfigurations(except digests: Set<String>) {
     let kept = Set(digests.map(Self.digits))
     for name in (try? Files.names(in: configurations)) ?? [] where !kept.contains(name) {

@@ -22,8 +22,6 @@ struct StoreState: Sendable {
     var shown: Set<String> = []
   }
 
-  func held(by owner: ExactString) -> Set<String> { Set(holds.lazy.filter { $0.owner == owner }.map(\.digest)) }
-
   // MARK: Imports
 
   mutating func beginImport(owner: ExactString, workspace: String? = nil) -> Int {
@@ -47,9 +45,9 @@ struct StoreState: Sendable {
 
   func bytes(of owner: ExactString) -> Int {
     let running = imports.values.filter { $0.owner == owner }
-    let layers = Set((catalog.images[owner] ?? [:]).values.flatMap(\.layers))
+    let layers = Set(catalog.images(of: owner).flatMap(\.layers))
       .union(catalog.steps.layers(of: owner)).union(running.flatMap(\.layers))
-    return layers.reduce(0) { $0 + (catalog.layers[$1]?.diskBytes ?? 0) } + running.reduce(0) { $0 + $1.reservedBytes }
+    return layers.reduce(0) { $0 + (catalog.layer($1)?.diskBytes ?? 0) } + running.reduce(0) { $0 + $1.reservedBytes }
   }
 
   /// What a pull has to do for a layer.
@@ -66,7 +64,7 @@ struct StoreState: Sendable {
 
   mutating func claim(_ layer: String, _ id: Int) -> Claim {
     guard let owner = imports[id]?.owner else { return .unpack }
-    if catalog.layers[layer] != nil {
+    if catalog.layer(layer) != nil {
       imports[id]?.layers.insert(layer)
       let isShown = imports.values.contains { $0.owner == owner && $0.shown.contains(layer) }
       return isShown || catalog.hasLayer(layer, owner: owner) ? .none : .verify
@@ -100,7 +98,6 @@ struct StoreState: Sendable {
 
   /// Forgets layers that neither an image nor an import needs. Returns their names.
   mutating func forgetUnusedLayers() -> [(name: String, layer: ImageCatalog.Layer)] {
-    let unused = imports.values.reduce(catalog.unusedLayers()) { $0.subtracting($1.layers) }
-    return unused.compactMap { name in catalog.layers.removeValue(forKey: name).map { (name, $0) } }
+    catalog.removeUnusedLayers(except: imports.values.flatMap(\.layers))
   }
 }

@@ -19,7 +19,7 @@ final class StoreReader: Sendable {
   /// - Returns: its configuration, and the names of its layers, topmost first.
   func keep(_ image: StoredImage, _ id: Int) throws(ImageError) -> (configuration: JSON, layers: [String]) {
     let entry = state.withLock { state in
-      let entry = state.owner(of: id).flatMap { state.catalog.images[ExactString($0)]?[image.digest] }
+      let entry = state.owner(of: id).flatMap { state.catalog[ExactString($0), image.digest] }
       for layer in entry?.layers ?? [] { state.show(layer, id) }
       return entry
     }
@@ -34,6 +34,9 @@ actor StoreWriter {
   private nonisolated let executor = QueueExecutor("aether.images")
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
+  /// Whether the folder may have configurations that the catalog has never known, after a kill or a failed write.
+  private var mayHaveStrays = true
+
   init(_ store: StoreReader) { self.store = store }
 
   /// Puts an unpacked layer in place, or removes it if another import was faster.
@@ -42,7 +45,7 @@ actor StoreWriter {
   ///   - temporary: its folder so far.
   ///   - id: of the import that brought it.
   func adopt(_ temporary: String, as name: String, _ contents: LayerContents, _ id: Int) throws(ImageError) {
-    let isKnown = store.state.withLock { $0.catalog.layers[name] != nil }
+    let isKnown = store.state.withLock { $0.catalog.layer(name) != nil }
     try withDisk { () throws(SystemError) in
       if isKnown { return try Files.removeTree(temporary) }
       try store.folder.move(temporary, to: "\(store.folder.layers)/\(name)")
@@ -50,7 +53,7 @@ actor StoreWriter {
     let layer = ImageCatalog.Layer(
       byteCount: contents.byteCount, entryCount: contents.entryCount, hidesLower: contents.hidesLower)
     store.state.withLock {
-      $0.catalog.layers[name] = layer
+      $0.catalog.add(layer, as: name)
       $0.show(name, id)
       $0.reserve(-layer.diskBytes, id)
     }
@@ -64,10 +67,12 @@ actor StoreWriter {
     // A configuration without an index means that the index is lost.
     if !Files.exists(store.folder.index) { try write(catalog) }
     catalog.add(image, owner: owner)
+    let hadStrays = exchange(&mayHaveStrays, with: true)
     try withDisk { () throws(SystemError) in
       try store.folder.write(configuration: configuration, image.configurationDigest)
     }
     try write(catalog)
+    mayHaveStrays = hadStrays
     store.state.withLock { [catalog] in $0.catalog = catalog }
     return try catalog.image(image.digest, owner: owner)
   }
@@ -77,7 +82,7 @@ actor StoreWriter {
   /// - Parameter writes: false if only times of use change, which can wait for the next change of the index.
   func remember(_ steps: [String: BuiltLayer], owner: ExactString, bytesMax: Int, writes: Bool) throws(ImageError) {
     var catalog = store.state.withLock(\.catalog)
-    catalog.steps.use(steps, owner: owner, at: .now(), bytesMax: bytesMax, catalog.layers)
+    catalog.steps.use(steps, owner: owner, at: .now(), bytesMax: bytesMax, store.state.withLock(\.catalog).layer)
     if writes { try write(catalog) }
     store.state.withLock { [catalog] in $0.catalog = catalog }
   }
@@ -104,10 +109,13 @@ actor StoreWriter {
   ///
   /// - Returns: the layers, and where they are now, to be deleted there.
   func sweep() -> [(folder: String, byteCount: Int)] {
-    let (unused, configurations) = store.state.withLock { state in
-      (state.forgetUnusedLayers(), Set(state.catalog.images.values.flatMap(\.values).map(\.configurationDigest)))
+    let (unused, configurations) = store.state.withLock {
+      ($0.forgetUnusedLayers(), $0.catalog.takeUnusedConfigurations())
     }
-    store.folder.removeConfigurations(except: configurations)
+    for digest in configurations { store.folder.removeConfiguration(digest) }
+    if exchange(&mayHaveStrays, with: false) {
+      store.folder.removeConfigurations(except: store.state.withLock(\.catalog).configurations)
+    }
     return unused.map { name, layer in
       let trash = store.folder.temporaryName()
       // Otherwise the next start deletes it, where no image names it.
