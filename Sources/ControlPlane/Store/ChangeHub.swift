@@ -78,6 +78,13 @@ final class ChangeHub: Sendable {
   /// Counts the full loads of a cache. Revisions from before one may belong to another history.
   var load: Int { state.withLock { $0.load } }
 
+  var position: StorePosition { state.withLock { StorePosition(revision: $0.latest, load: $0.load) } }
+
+  /// All that are in memory, without waiting.
+  func poll(after position: StorePosition) -> Poll {
+    state.withLock { $0.poll(after: position.revision, load: position.load, max: $0.ring.count) }
+  }
+
   /// Starts anew after a full load.
   func reset(latest: Int64) {
     let waiting = state.withLock { state in

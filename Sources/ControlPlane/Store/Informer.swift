@@ -36,3 +36,28 @@ extension ResourceStore {
     } while (try? await Task.sleep(for: backoff.next())) != nil
   }
 }
+
+/// A place in the changes of a store.
+public struct StorePosition: Sendable {
+  var revision: Int64
+  /// See ``ChangeHub/load``.
+  var load: Int
+}
+
+extension ResourceStore {
+  /// Take it just before a list.
+  public var position: StorePosition { hub.position }
+
+  /// For a view that must have every write that has been answered: the changes up to now, without waiting.
+  ///
+  /// - Returns: `nil` if they are no longer in memory. List again then.
+  public func recentChanges(after position: inout StorePosition) -> [Change]? {
+    switch hub.poll(after: position) {
+    case .latest: return []
+    case .changes(let changes):
+      position.revision = changes.last?.revision ?? position.revision
+      return changes
+    case .behind, .reloaded, .closed: return nil
+    }
+  }
+}

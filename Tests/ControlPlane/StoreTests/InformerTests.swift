@@ -28,6 +28,23 @@ import Testing
     return (view, task)
   }
 
+  @Test func recentChangesHaveEveryAnsweredWriteOrAskForAList() async throws {
+    let scratch = Scratch()
+    let store = try ResourceStore(path: scratch.path + "/store")
+    var position = store.position
+    #expect(store.recentChanges(after: &position)?.isEmpty == true)
+    try await store.create(resource("a"))
+    try await store.delete(key("a"))
+    #expect(store.recentChanges(after: &position)?.map(\.type) == [.created, .deleted])
+    #expect(store.recentChanges(after: &position)?.isEmpty == true)
+    for batch in 0...StoreLimits.recentChangesMax / 64 {
+      _ = try await store.transaction((0..<64).map { .create(resource("c\(batch)-\($0)")) })
+    }
+    #expect(store.recentChanges(after: &position) == nil)
+    store.close()
+    withExtendedLifetime(scratch) {}
+  }
+
   @Test func listsOnceThenFollowsUntilTheStoreIsClosed() async throws {
     let scratch = Scratch()
     let store = try ResourceStore(path: scratch.path + "/store")

@@ -7,22 +7,28 @@ struct HostClaims {
   /// An annotation with the time since which a route has its present host.
   static let since = "aether/host-since"
 
+  struct Claim: Equatable {
+    var host: String
+    var since: Timestamp
+
+    /// `nil` for a route that is being deleted.
+    init?(_ route: Resource) {
+      guard !route.isDeleting else { return nil }
+      host = route.routeSpec.host
+      since = route.metadata.annotations[HostClaims.since].flatMap(Timestamp.init) ?? route.metadata.createdAt
+    }
+  }
+
   private var holders: [String: ResourceKey] = [:]
   /// The routes that came too late, each with the one in its way.
   private(set) var losers: [ResourceKey: ResourceKey] = [:]
 
-  init(_ routes: [Resource]) {
-    let claims = routes.filter { !$0.isDeleting }.map { route in
-      (
-        since: route.metadata.annotations[Self.since].flatMap(Timestamp.init) ?? route.metadata.createdAt,
-        key: route.key, host: route.routeSpec.host
-      )
-    }
-    for claim in claims.sorted(by: { ($0.since, $0.key) < ($1.since, $1.key) }) {
-      if let holder = obstacle(to: claim.key, claiming: claim.host) {
-        losers[claim.key] = holder
+  init(_ claims: [ResourceKey: Claim]) {
+    for (route, claim) in claims.sorted(by: { ($0.value.since, $0.key) < ($1.value.since, $1.key) }) {
+      if let holder = obstacle(to: route, claiming: claim.host) {
+        losers[route] = holder
       } else {
-        holders[claim.host] = claim.key
+        holders[claim.host] = route
       }
     }
   }

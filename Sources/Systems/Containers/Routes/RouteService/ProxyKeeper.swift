@@ -8,7 +8,7 @@ import Node
 import System
 
 /// Why an address is not open.
-struct ListenerProblems: Sendable {
+struct ListenerProblems: Sendable, Equatable {
   var http: String?
   var https: String?
 }
@@ -93,8 +93,11 @@ actor ProxyKeeper {
     try child.listen { [link] (question: ProxyQuestion, call) in
       call.run { try await link.answer(question) }
     } ended: { [wake] in
-      // One that fails at once waits for the next regular round.
-      if .now - since > .seconds(1) { wake() }
+      // One that fails at once is not started again without a pause.
+      Task {
+        try await Task.sleep(until: since + .seconds(1))
+        wake()
+      }
     }
   }
 

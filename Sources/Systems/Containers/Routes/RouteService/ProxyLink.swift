@@ -29,6 +29,7 @@ final class ProxyLink: ClientProxy {
     var throughLeader: Set<String> = []
     var cluster: (relay: any Relay, group: EventLoopGroup)?
     var ports: (provider: any PortProvider, group: EventLoopGroup)?
+    var wake: (@Sendable () -> Void)?
   }
 
   /// Longer than this, the proxy hangs.
@@ -80,8 +81,12 @@ final class ProxyLink: ClientProxy {
     state.withLock { state in
       state.inherited.remove(cell)
       tell([cell], &state)
+      if state.cells.contains(cell) { state.wake?() }
     }
   }
+
+  /// - Parameter wake: called when the node has decided whether an allowed target serves.
+  func onServingChange(_ wake: @escaping @Sendable () -> Void) { state.withLock { $0.wake = wake } }
 
   /// The proxy gets connections to these only.
   func allow(_ targets: Set<Target>) {

@@ -17,7 +17,7 @@ public struct RouteService: Service {
   public static var contract: [UInt8] { PackageResources.routes_yaml }
 
   private let settings: RouteSettings
-  private let store: ResourceStore
+  private let table: RouteTable
   private let link: ProxyLink
   private let keeper: RouteKeeper
   /// `nil` on a single host.
@@ -28,12 +28,12 @@ public struct RouteService: Service {
       throw APIError(.failedPrecondition, "routes need the service of cells")
     }
     self.settings = settings
-    store = context.store
+    table = RouteTable(context.store)
     // Read when they are needed.
     context.membership.files.share("routes") {}
     let link = ProxyLink(node)
     self.link = link
-    keeper = RouteKeeper(link, settings, node.networks, context)
+    keeper = RouteKeeper(table, link, settings, node.networks, context)
     node.clients.proxy.withLock { $0 = link }
     mirror = context.membership.node == nil ? nil : RouteMirror(keeper, link, settings, context)
     if mirror == nil { try SavedPlan(context).remove() }
@@ -53,7 +53,9 @@ public struct RouteService: Service {
   public func requireRoom(for resources: [Resource]) async throws(APIError) {
     guard let owner = resources.first?.metadata.owner else { return }
     var count = resources.count
-    do { count += try await store.all(kind: V1.Route.kind, owner: owner).count } catch { throw error.apiError }
+    do { count += try await table.current().routes.keys.count { $0.owner.isExactly(owner) } } catch {
+      throw error.apiError
+    }
     guard count <= RouteKind.countPerOwnerMax else {
       throw APIError(.forbidden, "\(owner) would have \(count) routes, and may have \(RouteKind.countPerOwnerMax)")
     }
@@ -67,10 +69,10 @@ public struct RouteService: Service {
       resource.metadata.annotations[HostClaims.since] = previous.metadata.annotations[HostClaims.since]
       return resource
     }
-    let routes: [Resource]
-    do { routes = try await store.all(kind: V1.Route.kind) } catch { throw error.apiError }
+    let claims: HostClaims
+    do { claims = try await table.current().claims } catch { throw error.apiError }
     let owner = resource.metadata.owner
-    if let holder = HostClaims(routes).obstacle(to: resource.key, claiming: spec.host) {
+    if let holder = claims.obstacle(to: resource.key, claiming: spec.host) {
       throw APIError(
         .conflict, "spec.host: " + HostClaims.refusal(of: spec.host, heldBy: holder, to: owner), field: "spec.host")
     }

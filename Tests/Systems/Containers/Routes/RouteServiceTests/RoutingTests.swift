@@ -75,7 +75,8 @@ import Testing
         kind: "Route", metadata: Metadata(name: "r\(index)", owner: claim.0, annotations: since),
         spec: ["host": .string(claim.1)])
     }
-    #expect(HostClaims(routes.reversed()).losers == [routes[2].key: routes[1].key, routes[4].key: routes[1].key])
+    let declared = Dictionary(uniqueKeysWithValues: routes.map { ($0.key, $0) }).compactMapValues(HostClaims.Claim.init)
+    #expect(HostClaims(declared).losers == [routes[2].key: routes[1].key, routes[4].key: routes[1].key])
   }
 
   @Test func failedOrdersKeepWithinRateLimits() {

@@ -52,6 +52,7 @@ actor Certificates {
     self.acme = acme.map { ACMEIssuer($0, folder: folders.state + "/routes/acme", proxy: proxy) }
   }
 
+  /// - Parameter routes: the uids of those with `tls`.
   func keepOnly(_ routes: Set<String>) {
     for uid in entries.keys where !routes.contains(uid) { forget(uid) }
   }
@@ -66,10 +67,7 @@ actor Certificates {
   /// - Returns: `nil` for a route without `tls`.
   func state(of route: Resource, _ spec: RouteSpec) async -> CertificateState? {
     let uid = route.metadata.uid
-    guard let source = spec.certificate else {
-      forget(uid)
-      return nil
-    }
+    guard let source = spec.certificate else { return nil }
     if entries[uid]?.state.host != spec.host || entries[uid]?.state.source != source {
       forget(uid)
       entries[uid] = await entry(of: route, CertificateState(host: spec.host, source: source))

@@ -72,6 +72,16 @@ struct CertificateState: Sendable {
 
   func isDue(at now: Timestamp) -> Bool { served?.renewAt ?? now <= now && retryAt ?? now <= now }
 
+  /// Whether only a change of the route or its secret can change this state in that time.
+  func lasts(from now: Timestamp, to later: Timestamp) -> Bool {
+    guard failure == nil, isValid(at: now) else { return false }
+    return switch source {
+    case .files: false
+    case .secret: isValid(at: later)
+    case .node, .acme: served?.renewAt ?? later > later
+    }
+  }
+
   func problem(at now: Timestamp) -> String? {
     guard failure == nil, let served, !isValid(at: now) else { return failure }
     return "the certificate is valid from \(served.notBefore) to \(served.notAfter)"
