@@ -107,7 +107,9 @@ def a_tool_call_waits_for_a_vote(node):
     tools = {"automata": ["thermostat"], "approval": {"swarm": "s", "tools": ["fs.write", "automaton.*"]}}
     agent = {"kind": "Agent", "metadata": {"name": "a"}, "spec": SMALL | {"tools": {"approval": {"swarm": "s", "tools": ["cmd_run"]}}}}
     node.refuses("aether apply -f -", "matches no tool", json.dumps(agent))
-    node.apply("Agent", "a", wait=None, **SMALL, tools=tools)
+    agent["spec"]["tools"] = tools
+    node.refuses("aether apply -f -", "guards fs.write, but cmd.run can do the same", json.dumps(agent))
+    node.apply("Agent", "a", wait=None, **SMALL, tools=tools | {"enabled": ["fs.read", "fs.write"]})
 
     def ask(order):
         count = status(node)["totals"].get("proposed", 0)

@@ -103,6 +103,18 @@ enum ToolApproval {
         "spec.tools.approval.tools[\(index)]", "matches no tool",
         accepted: (builtIn + prefixes.map { $0 + "TOOL" }).joined(separator: ", "))
     }
+    try requireGuardedCommands(tools)
+  }
+
+  /// A command can do all that the other tools in the sandbox do.
+  private static func requireGuardedCommands(_ tools: V1.Agent.Spec.Tools) throws(APIError) {
+    let enabled = (tools.has(.enabled) ? tools.enabled : V1.Agent.Spec.Tools.EnabledItem.allCases).map(\.rawValue)
+    guard enabled.contains("cmd.run"), tools.approver(of: "cmd.run") == nil,
+      let guarded = enabled.first(where: { tools.approver(of: $0) != nil })
+    else { return }
+    throw .invalid(
+      "spec.tools.approval.tools", "guards \(guarded), but cmd.run can do the same without a vote",
+      accepted: "cmd.run in this list too, or spec.tools.enabled without it")
   }
 }
 
