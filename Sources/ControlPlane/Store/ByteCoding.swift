@@ -114,8 +114,11 @@ struct ByteReader {
 
   mutating func string() throws(DecodingFault) -> String {
     let count = try count()
-    let text = bytes.withUnsafeBufferPointer { all in
-      String(validating: all[position..<position + count], as: UTF8.self)
+    let text = bytes.withUnsafeBufferPointer { all -> String? in
+      let utf8 = UnsafeBufferPointer(rebasing: all[position..<position + count])
+      // Validation is not specialized for this buffer, and nearly all text is ASCII.
+      return utf8.allSatisfy { $0 < 0x80 }
+        ? String(decoding: utf8, as: UTF8.self) : String(validating: utf8, as: UTF8.self)
     }
     guard let text else { throw fault("string is not UTF-8") }
     position += count

@@ -190,6 +190,9 @@ struct JSONParser {
         if hasEscape {
           unescaped += tail
           text = String(validating: unescaped, as: UTF8.self)
+        } else if tail.allSatisfy({ $0 < 0x80 }) {
+          // Validation is not specialized for this buffer, and nearly all text is ASCII.
+          text = String(decoding: tail, as: UTF8.self)
         } else {
           text = String(validating: tail, as: UTF8.self)
         }
