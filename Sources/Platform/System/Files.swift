@@ -15,8 +15,9 @@ public enum Files {
   /// For records: `nil` only if there is none. One that cannot be read is an error, and must not be taken for absent.
   public static func readIfPresent(_ path: String, limit: Int = 1 << 20) throws(SystemError) -> [UInt8]? {
     do { return try read(path, limit: limit) } catch {
-      guard error.errno == ENOENT, !exists(path) else { throw error }
-      return nil
+      guard error.errno == ENOENT else { throw error }
+      // It has been created meanwhile, or is a link to nothing, which fails again.
+      return exists(path) ? try read(path, limit: limit) : nil
     }
   }
 
