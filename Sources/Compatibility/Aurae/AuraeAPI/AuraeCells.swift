@@ -165,6 +165,8 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     guard let cell, let process = try await resources.find(V1.Process.kind, name) else {
       throw GRPCError(.notFound, "executable '\(request.executableName)' not found")
     }
+    // The signal comes before the deletion, which would ask too late.
+    try await resources.gateway.requireApproval(toDelete: process.key, by: resources.caller)
     // Fails for a process that the node does not have, which is deleted all the same.
     let state = try? await node.host(of: cell.metadata.uid).stopProcess(
       cell: cell.metadata.uid, process: process.metadata.uid, signal: nil,

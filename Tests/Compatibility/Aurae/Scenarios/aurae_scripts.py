@@ -9,6 +9,7 @@ import sys
 
 from aurae_suite import certificates
 from node import PROGRAMS, PROJECT, Node, free_port, main, read, same, scenario, write
+from voting import approve, cell, found, held
 
 IMPORTS = "".join(
     f'import * as {name} from "../auraescript/gen/{name}.ts";\n'
@@ -43,6 +44,18 @@ def run(node: Node, text: str, prefix: str = "") -> list[object]:
 
 def failed(shown: object, code: str, text: str) -> None:
     assert isinstance(shown, list) and shown[0] == code and text in shown[1], shown
+
+
+@scenario
+def stop_waits_for_approval(node: Node) -> None:
+    start(node)
+    found(node)
+    approve(node, held(node, "aether apply -f -", cell("shop", "sleep 991", "swarm/s")))
+    node.sh("aether wait process shop/main")
+    pid = node.get("process shop/main")["status"]["pid"]
+    [shown] = run(node, 'await failure(() => new cells.CellServiceClient().stop({ cellName: "shop", executableName: "main" }));')
+    failed(shown, "FAILED_PRECONDITION", "waits for a quorum")
+    assert os.path.exists(f"/proc/{pid}")
 
 
 @scenario
