@@ -80,7 +80,9 @@ struct CellCore: WorkloadCore {
   }
 
   mutating func plan(_ view: WorkloadView) -> Plan {
-    let cell = view.observation as? CellObservation
+    var cell = view.observation as? CellObservation
+    // The node reports it before its layer has a record. A process started then would not come back from the trash.
+    if case .createCell? = view.inFlight as? CellCommand { cell = nil }
     isInside = cell?.host != nil && cell?.host == view.parent?.workload
     noteLoss(cell, view)
     noteLayer(cell, view)

@@ -104,14 +104,19 @@ public final class TrashService: Service, DataTrash {
     }
     let name = name ?? entry.name ?? resource.metadata.name
     let declared = try await gateway.redeclare(resource, as: name, on: item.node, by: caller)
+    // The entry is gone by now, so one that fails or waits for approval must not cost the others.
+    var failures: [APIError] = []
     for var part in try entry.parts.map({ try Resource(json: $0) })
     where gateway.kinds[part.kind]?.parentKind == resource.kind {
       part.metadata = Metadata(name: "\(name)/\(part.metadata.name)", owner: caller.user, labels: part.metadata.labels)
       do { _ = try await gateway.create(part, by: caller) } catch {
         let cause = APIError(wrapping: error)
-        throw APIError(
-          cause.code, "\(name) was restored with its files, but without \(part.metadata.name): \(cause.message)")
+        failures.append(APIError(cause.code, "without \(part.metadata.name): \(cause.message)"))
       }
+    }
+    if let worst = failures.first(where: { $0.code != .approvalPending }) ?? failures.first {
+      let causes = failures.map(\.message).joined(separator: "; and ")
+      throw APIError(worst.code, "\(name) was restored with its files, but \(causes)")
     }
     return declared
   }

@@ -100,6 +100,17 @@ def a_cell_comes_back_with_its_files_and_its_process(node):
 
 
 @scenario
+def a_process_that_is_declared_with_its_cell_comes_back(node):
+    node.start()
+    import_box(node, "one")
+    for name in ["a", "b", "c"]:
+        both = [document("Cell", name, root={"image": "box"}), document("Process", name + "/main", **SLEEP, stop={"gracePeriod": "100ms"})]
+        node.sh("aether apply --wait -f -", json.dumps(both))
+        put(node, name, "rows")
+        node.sh(f"aether delete cell {name}; aether trash restore cell/{name}; aether get process {name}/main")
+
+
+@scenario
 def a_cell_in_a_machine_keeps_its_files(node):
     node.start()
     import_box(node, "one")
