@@ -31,7 +31,11 @@ struct Application: ProjectAPI {
   func delete(_ resources: [V1.Resource]) async throws {
     func present(_ resource: V1.Resource) async throws -> V1.Resource? { try await get(resource.kind, resource.name) }
     for resource in resources where try await present(resource) != nil {
-      _ = try await client.call("DELETE", Self.path(resource.kind, resource.name))
+      do {
+        _ = try await client.call("DELETE", Self.path(resource.kind, resource.name))
+      } catch let error as APIError where error.code == .notFound {
+        // It was being deleted already, such as by an approved initiative.
+      }
     }
     for resource in resources {
       try await Waiting.poll(Pod(resource: resource, processes: []).deadline) {

@@ -44,6 +44,17 @@ def states(node):
 
 
 @scenario
+def down_beside_another_deletion(node):
+    node.start()
+    node.sh("mkdir -p files/bin; cp /bin/busybox files/bin; aether image import ./files --name box")
+    web = "{image: box, network_mode: none, command: [/bin/busybox, sleep, '991'], stop_signal: SIGKILL}"
+    write(node.folder + "/compose.yaml", f"{{name: p, services: {{web: {web}}}}}")
+    for _ in range(10):
+        node.sh("aether compose up -d")
+        same(node.sh("for pause in 0 0.01 0.02 0.03 0.04; do (sleep $pause; aether compose down >&2 || echo failed) & done; wait"), "")
+
+
+@scenario
 def an_application_from_up_to_down(node):
     start(node)
     port = free_port()
