@@ -14,6 +14,8 @@ public struct PortState: Sendable, Equatable {
   public var notesSilence = false
   /// Its automaton runs on when the daemon ends.
   public var isOnDevice = false
+  /// Changes when its automaton begins anew, which may put an input back to its default.
+  public var beginning: Int64 = 0
 
   public init(type: ValueType, value: JSON, safe: JSON?) {
     self.type = type

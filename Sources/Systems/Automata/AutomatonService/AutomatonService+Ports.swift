@@ -11,10 +11,12 @@ extension AutomatonService: AutomatonPorts {
   public func port(_ address: PortAddress) async throws(APIError) -> PortState {
     if let ports = try await placed(address) { return try await ports.port(address) }
     let (spec, index) = try await find(address)
-    guard let present = try? await host.status(spec.id).variables.first(where: { $0.name == address.name }) else {
-      throw Self.absent(address)
-    }
-    return try PortState(spec.automaton.model.variables[index], value: present.value, json: \.json)
+    guard let status = try? await host.status(spec.id),
+      let present = status.variables.first(where: { $0.name == address.name })
+    else { throw Self.absent(address) }
+    var port = try PortState(spec.automaton.model.variables[index], value: present.value, json: \.json)
+    port.beginning = status.beganAt
+    return port
   }
 
   public func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {

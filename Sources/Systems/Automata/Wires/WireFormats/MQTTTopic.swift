@@ -25,7 +25,8 @@ public struct MQTTTopic: Sendable, Equatable {
     secret = try fields.name(.secret)
     quality = Int(fields.spec.qos ?? 1)
     homeAssistant = fields.spec.homeAssistant
-    isRetained = fields.spec.retain ?? (homeAssistant != nil)
+    // A retained command would come back with each connection, and undo what has been set in another way since.
+    isRetained = fields.spec.retain ?? (homeAssistant != nil && !fields.isInbound)
     let isFilter = fields.isInbound && homeAssistant == nil
     guard Self.isValid(topic, allowsWildcards: isFilter) else {
       throw fields.invalid(
@@ -56,6 +57,21 @@ public struct MQTTTopic: Sendable, Equatable {
         guard level.contains(where: "+#".utf8.contains) else { return true }
         return allowsWildcards && level.count == 1 && (level.first == UInt8(ascii: "+") || index == levels.count - 1)
       }
+  }
+}
+
+extension WireSpec {
+  /// Its messages are commands from Home Assistant that hold only when they are given.
+  public var takesCommands: Bool {
+    guard case .mqtt(let topic) = peer else { return false }
+    return isInbound && topic.homeAssistant != nil && !topic.isRetained
+  }
+
+  /// Home Assistant keeps to `min` and `max`, but others can publish to the topic too.
+  public func checkRange(of value: JSON) throws(Misfit) {
+    guard case .mqtt(let topic) = peer, let entity = topic.homeAssistant, let number = value.doubleValue else { return }
+    if let min = entity.min, number < min { throw Misfit(value, "is less than homeAssistant.min, \(min)") }
+    if let max = entity.max, number > max { throw Misfit(value, "is more than homeAssistant.max, \(max)") }
   }
 }
 

@@ -22,7 +22,7 @@ struct MQTTPeer: Peer {
   init(_ topic: MQTTTopic, _ attempt: Attempt) async throws {
     self.topic = topic
     wire = attempt.wire
-    takesRetained = !attempt.port.notesSilence
+    takesRetained = !attempt.port.notesSilence && !attempt.spec.takesCommands
     var options = try await Self.options(topic.broker, attempt)
     // With the same id the broker ends an earlier connection, so that its will cannot come after the new values.
     let id = "aether" + Fingerprint(.string(wire.id)).text

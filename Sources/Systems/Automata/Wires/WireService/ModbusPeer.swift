@@ -98,6 +98,8 @@ private actor ModbusConnection {
     var pausedUntil = ContinuousClock.now
     /// On a serial line: until then its answer to an abandoned request may come, and would pass for that of the next one.
     var mayAnswerUntil = ContinuousClock.now
+    /// That request.
+    var abandoned: [UInt8] = []
   }
 
   private struct Waiting {
@@ -127,6 +129,12 @@ private actor ModbusConnection {
 
   func ask(_ request: [UInt8], unit number: UInt8, isWrite: Bool = false) async throws -> [UInt8] {
     try await enter(isWrite: isWrite)
+    // A unit may ignore one address and serve the others. If those were refused, their retries would keep step with its.
+    if let unit = units[number], .now < unit.mayAnswerUntil, unit.abandoned != request {
+      leave(afterWrite: isWrite)
+      try await Task.sleep(until: unit.mayAnswerUntil)
+      try await enter(isWrite: isWrite)
+    }
     defer { leave(afterWrite: isWrite) }
     var unit = units[number] ?? Unit()
     let silence = APIError(.unavailable, "\(destination): unit \(number) does not answer")
@@ -142,6 +150,7 @@ private actor ModbusConnection {
       start = .now
       if destination.serial != nil {
         unit.mayAnswerUntil = start + Self.timeout + .seconds(1)
+        unit.abandoned = request
         units[number] = unit
       }
       let transaction: @Sendable () async throws -> [UInt8]? = {

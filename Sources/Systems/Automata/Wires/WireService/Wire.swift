@@ -157,8 +157,24 @@ final class Wire: Sendable {
   // MARK: To an input
 
   private func watch(input: PortState, _ edits: AsyncStream<Void>) async throws {
-    for await _ in edits { _ = try await current(input) }
+    var beginning = input.beginning
+    for await _ in edits {
+      let now = try await current(input)
+      if exchange(&beginning, with: now.beginning) != now.beginning, !input.notesSilence, !spec.takesCommands {
+        try await restoreLevel(over: now.value)
+      }
+    }
     try Task.checkCancellation()
+  }
+
+  /// A reset puts the input back to its default, and a sensor does not repeat itself.
+  private func restoreLevel(over present: JSON) async throws {
+    var written = present
+    // Again if a reading has come meanwhile, which this may have overwritten.
+    while let last = state.withLock({ $0.figures.last?.value }), last != written {
+      try await surroundings.ports.write(last, to: address, isNews: false)
+      written = last
+    }
   }
 
   /// Writes the value in a message to the input; one that does not fit is counted.
@@ -171,6 +187,7 @@ final class Wire: Sendable {
   func take(isNews: Bool = true, _ read: () async throws -> JSON) async throws -> Result<JSON, Misfit> {
     do {
       let value = try spec.conversion.input(try await read(), type: state.withLock { $0.type })
+      try spec.checkRange(of: value)
       do throws(APIError) { try await surroundings.ports.write(value, to: address, isNews: isNews) } catch {
         throw error.code == .invalid ? Misfit(error.message) as any Error : error
       }

@@ -187,7 +187,7 @@ def mqtt(node):
     same(node.sh("aether automaton trace a").count('"temp","value":21.5'), 2)
     assert "aether_wire_refused_total 1\n" in api(node, "/metrics")
     entity = json.loads(retained("homeassistant/number/count/config"))
-    same((entity["min"], entity["max"], entity["step"]), (0, 9, 1))
+    same((entity["min"], entity["max"], entity["step"], entity["retain"]), (0, 9, 1, False))
     node.sh(f"mosquitto_pub {client} -t {entity['command_topic']} -m 3")
     has(node, count=3)
     put(node, count=4)
@@ -251,8 +251,8 @@ class Broker:
         write(node.folder + "/broker.conf", f"listener {self.port} 127.0.0.1\nallow_anonymous true\n")
         listening(node, "mosquitto -c broker.conf", self.port)
 
-    def at(self, topic):
-        return {"mqtt": {"broker": f"mqtt://127.0.0.1:{self.port}", "topic": topic}}
+    def at(self, topic, **fields):
+        return {"mqtt": {"broker": f"mqtt://127.0.0.1:{self.port}", "topic": topic} | fields}
 
     def publish(self, topic, *messages, options=""):
         self.node.sh(f"mosquitto_pub -h 127.0.0.1 -p {self.port} -q 1 {options} -t {topic} -l", "\n".join(messages))
@@ -286,6 +286,33 @@ def every_message_is_one_event(node):
     expect(node, "action", phase="Connected", values=1)
     broker.publish("bell/front", "ON")
     counts(rings=201, presses=50)
+
+
+@scenario
+def a_reset_reads_the_retained_level_again(node):
+    broker = Broker(node)
+    node.start()
+    automaton(node)
+    broker.publish("door", "ON", options="-r")
+    apply(node, local("door", broker.at("door"), "a/door"))
+    has(node, door=True)
+    api(node, "/v1/automata/a/control", {"action": "reset"})
+    has(node, door=True)
+
+
+@scenario
+def a_command_is_neither_old_nor_out_of_range(node):
+    broker = Broker(node)
+    node.start()
+    automaton(node)
+    put(node, count=4)
+    broker.publish("count", "7", options="-r")
+    apply(node, local("count", broker.at("count", homeAssistant={"max": 9}), "a/count"))
+    broker.publish("count", "900")
+    until(lambda: status(node, "count").get("refused"))
+    has(node, count=4)
+    broker.publish("count", "9")
+    has(node, count=9)
 
 
 @scenario
@@ -457,6 +484,32 @@ def modbus_on_a_serial_line(node):
     apply(node, wire("relay", "a/heater", at("coil", 2)), wire("back", at("coil", 2), "a/door", every="100ms"))
     put(node, on=True)
     has(node, door=True)
+
+
+@scenario
+def an_ignored_register_holds_back_no_write(node):
+    line, port = terminal()
+    asked = []
+
+    def answer():
+        while request := os.read(line, 8):
+            asked.append(request[1:5])
+            if request[1] != 3:
+                frame = request[:6] if request[1] == 5 else bytes([1, 1, 1, 0])
+                os.write(line, frame + FramerRTU.compute_CRC(frame).to_bytes(2))
+
+    def at(table, address):
+        return {"modbus": {"serial": port, "table": table, "address": address}}
+
+    threading.Thread(target=answer, daemon=True).start()
+    node.start()
+    automaton(node)
+    apply(node, wire("relay", "a/heater", at("coil", 2)))
+    node.sh("aether apply -f -", json.dumps(wire("typo", at("holdingRegister", 9), "a/temp")))
+    until(lambda: b"\3\0\x09\0" in asked)
+    put(node, on=True)
+    until(lambda: b"\5\0\2\xff" in asked)
+    same(status(node, "relay").get("failures", 0), 0)
 
 
 @scenario
