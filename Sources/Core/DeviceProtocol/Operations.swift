@@ -42,6 +42,8 @@ public struct DeviceOperation: RawRepresentable, Sendable, Hashable {
   public static var saveAutomaton: Self { Self(rawValue: 33) }
   /// `{run, snapshot: bytes}`.
   public static var restoreAutomaton: Self { Self(rawValue: 34) }
+  /// `{run, name, value: bytes}`: sets an input without an event. The value has the encoding of `put(long:)`.
+  public static var keepInput: Self { Self(rawValue: 35) }
 
   // MARK: Apps
 

@@ -86,9 +86,10 @@ public final class AutomataPart: DevicePart {
   // MARK: Operations
 
   public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
-    guard operation == .unloadAutomaton || operation == .saveAutomaton || operation == .restoreAutomaton else {
-      return false
-    }
+    guard
+      operation == .unloadAutomaton || operation == .saveAutomaton || operation == .restoreAutomaton
+        || operation == .keepInput
+    else { return false }
     guard let automaton = automata.first(where: { Int64($0.run) == arguments["run"].integer }) else {
       reply(operation == .unloadAutomaton ? .done([:]) : .refused(.notLoaded, "no automaton has this run"))
       return true
@@ -98,6 +99,13 @@ public final class AutomataPart: DevicePart {
         reply(unload(automaton))
       } else if operation == .saveAutomaton {
         reply(.done(["snapshot": .bytes(try automaton.save())]))
+      } else if operation == .keepInput {
+        var reader = ByteReader(arguments["value"].bytes ?? [])
+        guard let value = try? reader.longValue() else { throw EngineError.typeMismatch }
+        let input = automaton.engine.automaton.variable(named: arguments["name"].text ?? []) ?? -1
+        try automaton.engine.apply(.keep(variable: input, value), at: automaton.time)
+        automaton.reportEvents()
+        reply(.done([:]))
       } else {
         try automaton.restore(arguments["snapshot"].bytes ?? [])
         remember(automaton)

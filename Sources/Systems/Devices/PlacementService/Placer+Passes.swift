@@ -277,7 +277,7 @@ extension Placer {
     let continues = keeps && automaton.keepsState && isActive && image.model.state(named: state) != nil
     // One that continues must not pass through its initial state, whose scripts would switch outputs.
     let starts = !automaton.isSuspended && !continues && instance.startsWithLoad
-    let values = image.model.variables.filter { $0.direction != .input }.compactMap { variable in
+    var values = image.model.variables.filter { $0.direction != .input }.compactMap { variable in
       instance.values[variable.name.string].flatMap { $0.type == variable.type ? NamedValue(variable.name, $0) : nil }
     }
     var warnings: [String] = []
@@ -304,6 +304,10 @@ extension Placer {
     guard keeps else { return }
     for input in automaton.inputs { try? await write(input.value, to: input.name.string, instance) }
     guard continues else { return }
+    // The old version has run on during the transfer, and the device has kept its last values.
+    if !site.isVersion1, (try? await refresh(instance)) != nil {
+      values = values.map { NamedValue($0.name, instance.values[$0.name.string] ?? $0.value) }
+    }
     _ = try? await exchange(.restoreState(run: instance.run, state: state, variables: values), with: site)
     if work.held.contains(site.name) { _ = try? await exchange(.pause(run: instance.run), with: site) }
     instance.isStale = true

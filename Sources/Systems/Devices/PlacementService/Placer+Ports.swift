@@ -13,24 +13,28 @@ struct PortWatchers {
 /// For wires. A port exists while its device is online and has the automaton, so a wire from an output sends the safe value
 /// when the device is lost.
 extension Placer: AutomatonPorts {
-  func port(_ address: PortAddress) throws(APIError) -> PortState {
+  func port(_ address: PortAddress) async throws(APIError) -> PortState {
+    if address.isInput { await outlastLoad(address) }
     let (instance, variable) = try find(address)
     var port = try PortState(variable, value: instance.values[address.name] ?? variable.initial, json: \.shown)
     port.isOnDevice = true
+    port.beginning = instance.resets
     return port
   }
 
   func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {
+    await outlastLoad(address)
     let (instance, variable) = try find(address)
     guard let automaton = instance.work.automaton,
       let value = try automaton.read([address.name: value], true).first?.value
     else { return }
     guard isNews || instance.values[address.name]?.isSame(value) != true else { return }
-    guard isNews || !automaton.eventInputs.contains(variable.name) else {
-      throw APIError(.invalid, "a retained message cannot set \(address.name) on a device without being an event")
+    let isEvent = isNews || !automaton.eventInputs.contains(variable.name)
+    guard isEvent || instance.site.takesSetup else {
+      throw APIError(.invalid, "a retained message would be an event for \(address.name); update the device's firmware")
     }
     try requireLoaded(instance)
-    try await write(value, to: address.name, instance)
+    try await write(value, to: address.name, instance, isEvent: isEvent)
   }
 
   func changes(of address: PortAddress, buffered: Int) throws(APIError) -> AsyncStream<JSON> {
@@ -76,6 +80,17 @@ extension Placer: AutomatonPorts {
     watchers.edits[automaton]?[number] = nil
     if watchers.values[automaton]?.isEmpty == true { watchers.values[automaton] = nil }
     if watchers.edits[automaton]?.isEmpty == true { watchers.edits[automaton] = nil }
+  }
+
+  /// Waits up to a minute for an update to end, since a wire that fails loses the messages that wait for it.
+  private func outlastLoad(_ address: PortAddress) async {
+    for _ in 0..<1200 {
+      guard let instances = automata[address.automaton]?.instances,
+        let instance = address.device.map({ instances[$0] }) ?? (instances.count == 1 ? instances.first?.value : nil),
+        instance.site.connection != nil, instance.isLoading,
+        (try? await Task.sleep(for: .milliseconds(50))) != nil
+      else { return }
+    }
   }
 
   private func find(_ address: PortAddress) throws(APIError) -> (instance: Instance, variable: Variable) {

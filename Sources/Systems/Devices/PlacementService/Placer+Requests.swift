@@ -1,5 +1,6 @@
 import Automata
 import AutomataSchema
+import Bytes
 import DataItems
 import DeviceModel
 import DeviceProtocol
@@ -49,6 +50,7 @@ extension Placer {
     if let automaton = instance.work.automaton {
       try await perform(action, automaton, instance)
       try await refresh(instance)
+      if action == .reset { instance.resets += 1 }
       if instance.isUnfed { schedule(instance.site) }
     } else {
       for word: DataItem in action == .start ? ["start"] : action == .stop ? ["stop"] : ["stop", "start"] {
@@ -93,7 +95,11 @@ extension Placer {
   }
 
   /// Sets an input or another variable.
-  func write(_ value: AutomatonValue, to name: String, _ instance: Instance) async throws(APIError) {
+  ///
+  /// - Parameter isEvent: `false`: an input takes the value, and no trigger fires.
+  func write(_ value: AutomatonValue, to name: String, _ instance: Instance, isEvent: Bool = true)
+    async throws(APIError)
+  {
     guard let (number, variable) = instance.variable(named: name) else {
       throw APIError(.failedPrecondition, "the version of \(instance.title) has no variable \(name)")
     }
@@ -106,8 +112,17 @@ extension Placer {
     record(["type": "input", "name": .string(name), "value": value.shown], instance, at: .now())
     instance.values[name] = value
     noteValue(value, of: name, on: instance)
-    do {
-      _ = try await exchange(.input(run: instance.run, variable: number, named), with: instance.site)
+    do throws(APIError) {
+      if isEvent {
+        _ = try await exchange(.input(run: instance.run, variable: number, named), with: instance.site)
+      } else {
+        var writer = ByteWriter()
+        writer.put(long: value)
+        let arguments: DataItem = [
+          "run": .integer(Int64(instance.run)), "name": .text(variable.name), "value": .bytes(writer.bytes),
+        ]
+        _ = try await call(.keepInput, arguments, on: instance.site)
+      }
     } catch {
       instance.isStale = true
       schedule(instance.site)

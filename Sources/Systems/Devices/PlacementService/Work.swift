@@ -158,6 +158,8 @@ final class Instance {
   var ticks: Int64 = 0
   var transitions: Int64 = 0
   var errors: Int64 = 0
+  /// How often a user has reset it.
+  var resets: Int64 = 0
   var lastError: String?
   /// The device is to be asked for its status.
   var isStale = true

@@ -358,6 +358,24 @@ def the_example_airs_each_house(node):
 
 
 @scenario
+def an_update_sets_no_counter_back(node):
+    def counter(period):
+        timed = {"mode": "every", "delay_ms": period}
+        step = {"from": "off", "internal": True, "type": "timed", "timed": timed, "body": "count = count + 1"}
+        return lamp(transitions={"step": step})
+
+    fleet = Fleet(node)
+    fleet.linux("one", "websocket")
+    work = Work(fleet, "lamp", source=counter("10ms"), tick="10ms", device={"name": "one"})
+    for period in ["11ms", "10ms"] * 4:
+        work.wait(state="off")
+        work.apply(source=counter(period))
+    work.wait(state="off")
+    counts = [each["value"] for each in events(fleet, "one", "variable")]
+    same(counts, sorted(counts))
+
+
+@scenario
 def a_fleet_has_a_short_status(node):
     count = int(os.environ.get("AETHER_DEVICES", "24"))
     fleet = Fleet(node)
@@ -401,6 +419,24 @@ ECHO = """(module
 
 
 @scenario
+def an_update_loses_no_message_of_a_wire(node):
+    fleet = Fleet(node, mqtt=True)
+    fleet.linux("one", "websocket")
+    work = Work(fleet, "lamp", source=lamp(), device={"name": "one"})
+    ends = {"from": {"mqtt": {"broker": fleet.servers["mqtt"], "topic": "level"}}, "to": {"automaton": "lamp/level"}}
+    node.apply("Wire", "in", wait="Connected", allowLocal=True, **ends)
+    numbers = "for n in $(seq 300); do echo $n; sleep 0.01; done"
+    node.spawn(f"sh -c '{numbers} | mosquitto_pub -p {fleet.ports['mqtt']} -q 1 -t level -l'")
+    until(lambda: work.state()["inputs"]["level"])
+    for limit in range(6, 16):
+        work.apply(source=lamp(limit))
+        work.wait()
+    work.wait(inputs={"level": 300})
+    until(lambda: node.get("wire in")["status"]["value"] == 300)
+    same(node.get("wire in")["status"]["values"], 300)
+
+
+@scenario
 def apps_follow_the_rules_of_the_node(node):
     fleet = Fleet(node, apps={"allowUnsigned": True})
     fleet.linux("one", "websocket")
@@ -433,6 +469,23 @@ def apps_follow_the_rules_of_the_node(node):
             "spec": {"source": lamp()} | ({"device": device} if device else {}),
         }
         same(fleet.request("PUT", "/v1/automata/x", resource, {"authorization": "Bearer " + token})[0], expected)
+
+
+@scenario
+def a_retained_message_is_no_event_on_a_device(node):
+    fleet = Fleet(node, mqtt=True)
+    fleet.linux("one", "websocket")
+    event = {"triggers": [{"signal": "level", "trigger": "on_write"}]}
+    press = {"from": "off", "internal": True, "type": "event", "event": event}
+    work = Work(fleet, "lamp", source=lamp(transitions={"press": press}), device={"name": "one"})
+    work.wait(state="off")
+    publish = f"mosquitto_pub -p {fleet.ports['mqtt']} -q 1 -t level"
+    node.sh(publish + " -r -m 7")
+    ends = {"from": {"mqtt": {"broker": fleet.servers["mqtt"], "topic": "level"}}, "to": {"automaton": "lamp/level"}}
+    node.apply("Wire", "in", wait="Connected", allowLocal=True, **ends)
+    work.wait(inputs={"level": 7}, transitions=0)
+    node.sh(publish + " -m 8")
+    work.wait(inputs={"level": 8}, transitions=1)
 
 
 @scenario
