@@ -43,6 +43,9 @@ final class Chart {
 
   // MARK: Variables
 
+  /// Call it before variables are declared: a trigger with the name of a variable would wait for its change instead.
+  func reserve(event: String) { variableNames.reserve(event) }
+
   @discardableResult func declare(_ id: String, named name: String? = nil, _ type: ValueType, _ keys: Keys) -> Variable
   {
     if let known = variables[id] { return known }
@@ -170,6 +173,8 @@ struct Names {
     let plain = String(kept.map { String(bytes: $0.element) }.joined(separator: "_").prefix(80))
     return plain.utf8.first?.isDigit != false || keywords.contains(plain) ? "_" + plain : plain
   }
+
+  mutating func reserve(_ name: String) { taken.insert(name) }
 
   mutating func take(_ wanted: String) -> String {
     var name = wanted

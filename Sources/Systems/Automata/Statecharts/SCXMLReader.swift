@@ -26,10 +26,18 @@ final class SCXMLReader {
     let reader = SCXMLReader(chart)
     if root["binding"] == "late" { chart.note("Variables get their values at the start, not late.") }
     var (stateNames, events) = (Names(), Set<String>())
+    reader.reserveEvents(in: root)
     reader.survey(root, &stateNames, &events)
     chart.initial = reader.initial(of: root, in: "The chart")
     chart.states = try reader.states(in: root, depth: 0)
     return chart
+  }
+
+  private func reserveEvents(in parent: XMLElement) {
+    for element in parent.children {
+      for event in element.awaitedEvents { chart.reserve(event: event) }
+      reserveEvents(in: element)
+    }
   }
 
   /// Collects states, events and variables.

@@ -38,6 +38,10 @@ final class XStateReader {
     try reader.add(chart.name, config, parent: nil, depth: 0)
     guard reader.nodes.count > 1 else { throw Refusal("It has no states.") }
     reader.nameNodes()
+    for node in reader.nodes {
+      for member in members(node.config["on"]) { chart.reserve(event: member.name) }
+      for item in list(node.config["on"]) { chart.reserve(event: item["event"]?.stringValue ?? "") }
+    }
     for member in members(config["context"]) where !chart.declare(member.name, value: member.value) {
       chart.note("context.\(member.name) is left out: it is not a number, a text, true or false.")
     }

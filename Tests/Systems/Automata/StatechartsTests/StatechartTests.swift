@@ -73,6 +73,15 @@ struct StatechartTests {
     }
   }
 
+  @Test(arguments: [
+    #"{"context": {"power": 0}, "states": {"a": {"on": {"power": "b"}}, "b": {}}}"#,
+    #"<scxml><datamodel><data id="power" expr="0"/></datamodel><state id="a"><transition event="power"/></state></scxml>"#,
+  ]) func aVariableDoesNotHideAnEvent(_ text: String) throws {
+    let (document, notes) = try imported(text.utf8)
+    #expect(document["automata"]?["transitions"]?["power"]?["event"] == "power")
+    #expect(notes.contains("The variable power is named power_2."))
+  }
+
   @Test func refusals() {
     #expect(refusal("<svg/>") == "Its root is <svg>; accepted: <scxml>.")
     #expect(refusal("<scxml>\n<state>\n</scxml>") == "It is not well-formed XML: in line 3, </state> is expected.")
