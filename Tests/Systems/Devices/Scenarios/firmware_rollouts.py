@@ -115,6 +115,30 @@ def devices_that_enrol_later_join(node):
 
 
 @scenario
+def a_device_that_joined_a_withdrawn_rollout_gets_the_earlier_release(node):
+    fleet = simulate(node, 2, "websocket")
+    node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 100% --soak 0s --label site=a --wait")
+    node.sh(f"aether rollout start {release(node, '1.2.0')} --stages 1,100% --soak 1h --label site=a")
+    command = "aether device simulate --prefix late --count 1 --transport websocket --label site=a --trust trusted.pem"
+    node.spawn(command + " --set ota.confirm=100ms >>log 2>&1")
+    until(lambda: len(members(fleet, "fw-1-2-0")) == 3)
+    node.sh("aether rollout abort fw-1-2-0 --wait")
+    until(lambda: versions(fleet) == ["1.1.0"] * 3)
+
+
+@scenario
+def a_later_device_waits_for_the_canary(node):
+    fleet = simulate(node, 1, "websocket")
+    node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 1,100% --soak 1h --label site=a")
+    until(lambda: [each["state"] for each in members(fleet, "fw-1-1-0")] == ["Soaking"])
+    command = "aether device simulate --prefix late --count 1 --transport websocket --label site=a --trust trusted.pem"
+    node.spawn(command + " >>log 2>&1")
+    until(lambda: len(node.get("rollout fw-1-1-0")["status"]["stages"]) == 2)
+    until(lambda: len(members(fleet, "fw-1-1-0")) == 2)
+    same(sorted(each["state"] for each in members(fleet, "fw-1-1-0")), ["Soaking", "Waiting"])
+
+
+@scenario
 def a_device_that_no_longer_matches_is_left_alone(node):
     fleet = simulate(node, 2, "websocket")
     node.sh(f"aether rollout start {release(node, '1.1.0')} --stages 1,100% --soak 1h --label site=a")

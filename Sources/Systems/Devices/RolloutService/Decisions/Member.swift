@@ -154,6 +154,8 @@ struct Tally: Sendable, Equatable {
 
   init(stages: Int) { self.stages = Array(repeating: Stage(), count: stages) }
 
+  mutating func addStage() { stages.append(Stage()) }
+
   subscript(state: Member.State) -> Int { states[state] ?? 0 }
   var updating: Int { stages.reduce(0) { $0 + $1.updating } }
   var failed: Int { stages.reduce(0) { $0 + $1.failed } }

@@ -99,7 +99,7 @@ struct RolloutCore: Sendable {
       tally.add(members[index], 1)
     }
     due = Set(members.indices)
-    if head.joined != nil { widenLastStage() }
+    if head.joined != nil { planForLaterDevices() }
   }
 
   /// FNV-1a with a final mix: the same devices go first whenever a release is rolled out, and others for the next one.
@@ -141,7 +141,7 @@ struct RolloutCore: Sendable {
     if let known, known.state == .waiting || known.isUpdating || known.isBusy { return true }
     // It is settled, unless another device has been enrolled under its name, or its labels have come back.
     if let known, view.createdAt ?? known.since <= known.since, known.note != Member.unmatched {
-      return matches && known.isDecided
+      return matches && known.isDecided && !(isWithdrawn && known.state == .reverted)
     }
     guard let joined = head.joined, matches, !isWithdrawn, !spec.isAborted else { return false }
     guard spec.includesLaterDevices, surroundings.release(withIdentity: head.release.identity) != nil else {
@@ -164,15 +164,21 @@ struct RolloutCore: Sendable {
     indexes[device] = index
     tally.add(member, 1)
     head.joined = joined + 1
-    widenLastStage()
+    planForLaterDevices()
     changed.insert(index)
     due.insert(index)
     return member.isDecided
   }
 
-  private mutating func widenLastStage() {
+  private mutating func planForLaterDevices() {
+    let total = tally.updating + tally[.updated] + tally[.waiting]
+    // A fleet that was too small for all stages gets the others now, so that nobody passes the canary.
+    for target in head.phase == .running ? spec.targets(of: total).dropFirst(head.targets.count) : [] {
+      head.targets.append(max(target, head.targets.last ?? 0))
+      tally.addStage()
+    }
     let last = head.targets.count - 1
-    head.targets[last] = max(head.targets[last], tally.updating + tally[.updated] + tally[.waiting])
+    head.targets[last] = max(head.targets[last], total)
   }
 
   /// A later rollout decides about the device from now on.
@@ -300,7 +306,9 @@ struct RolloutCore: Sendable {
     tally.add(before, -1)
     tally.add(member, 1)
     if !member.isStored(as: before) { changed.insert(index) }
-    if before.isBusy, !member.isBusy { freed.append(member.name) }
+    // An earlier rollout may take in a device that this one has given up.
+    let isGivenUp = isWithdrawn && before.state == .waiting && member.state == .skipped
+    if before.isBusy && !member.isBusy || isGivenUp { freed.append(member.name) }
     if before.state == .waiting, member.state == .sending || member.state == .current { claimed.append(member.name) }
   }
 

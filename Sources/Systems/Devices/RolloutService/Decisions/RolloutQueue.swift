@@ -66,7 +66,7 @@ struct RolloutQueue: Sendable {
       for name in exchange(&core.freed, with: []) { touch(name) }
       cores.insert(core, at: index)
     }
-    return cores.contains(where: \.hasDue) ? now : cores.compactMap(\.wakeAt).min()
+    return !touched.isEmpty || cores.contains(where: \.hasDue) ? now : cores.compactMap(\.wakeAt).min()
   }
 
   mutating func takeOrders() -> [DeviceOrder] { cores.indices.flatMap { exchange(&cores[$0].orders, with: []) } }
