@@ -1,30 +1,45 @@
+import CellCommands
 import Client
 import Arguments
 
 /// The command line program as data.
 public enum Program {
-  public static let root: Command = Command(
-    "aether", "Runs containers, microVMs, AI agents, WebAssembly apps and state machines on your own servers.",
-    discussion: """
-      exit statuses: 0 success, 1 failure, 2 invalid usage, 3 invalid input, 4 not found, 5 conflict,
-      6 permission denied, 7 unreachable or timed out, 8 waiting for approval; `exec` exits with the
-      status of the command.
-      """,
-    options: [
-      .value(
-        "context", nil, "NAME", "Context (daemon and user) from ~/.aether/config.yaml", completion: .dynamic("contexts")
-      ),
-      .value(
-        "server", nil, "URL",
-        "Address of the daemon, such as https://10.0.0.5:7443 or unix:///run/aether/aetherd.sock (or "
-          + "AETHER_SERVER; token in AETHER_TOKEN)"
-      ),
-      .value("ca", nil, "FILE", "The daemon's CA certificate, in PEM", completion: .files),
-      .value("owner", nil, "NAME", "Act on this owner's resources; needs the admin role or an access rule"),
-    ],
-    subcommands: grouped(
+  public static let root = program(
+    with: grouped(
       ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
         + CompletionCommands.all))
+
+  /// Enough for a command line that begins with this word. Building all commands takes a sixth of the time of a short one.
+  public static func root(for word: String?) -> Command {
+    switch word {
+    case "get": program(with: [GetCommand.command])
+    case "run", "exec", "logs": program(with: CellCommands.all.commands)
+    default: root
+    }
+  }
+
+  private static func program(with subcommands: [Command]) -> Command {
+    Command(
+      "aether", "Runs containers, microVMs, AI agents, WebAssembly apps and state machines on your own servers.",
+      discussion: """
+        exit statuses: 0 success, 1 failure, 2 invalid usage, 3 invalid input, 4 not found, 5 conflict,
+        6 permission denied, 7 unreachable or timed out, 8 waiting for approval; `exec` exits with the
+        status of the command.
+        """,
+      options: [
+        .value(
+          "context", nil, "NAME", "Context (daemon and user) from ~/.aether/config.yaml",
+          completion: .dynamic("contexts")
+        ),
+        .value(
+          "server", nil, "URL",
+          "Address of the daemon, such as https://10.0.0.5:7443 or unix:///run/aether/aetherd.sock (or "
+            + "AETHER_SERVER; token in AETHER_TOKEN)"
+        ),
+        .value("ca", nil, "FILE", "The daemon's CA certificate, in PEM", completion: .files),
+        .value("owner", nil, "NAME", "Act on this owner's resources; needs the admin role or an access rule"),
+      ], subcommands: subcommands)
+  }
 
   /// The headings of the help, with their commands in order.
   private static let groups: KeyValuePairs<String, String> = [

@@ -10,7 +10,7 @@ import Version
 /// Runs a command line; never throws.
 func run(_ words: [String]) async -> Int32 {
   do {
-    switch try Program.root.parse(words) {
+    switch try Program.root(for: words.first).parse(words) {
     case .help(let text):
       try Output.write(text)
       return 0

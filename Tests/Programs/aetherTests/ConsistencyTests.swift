@@ -41,6 +41,15 @@ import Testing
     #expect(Program.root.subcommands.filter { !$0.isHidden && $0.group.isEmpty }.map(\.name) == [])
   }
 
+  @Test func aPartOfTheProgramHasTheSameCommands() throws {
+    for name in Program.root.subcommands.map(\.name) {
+      guard case .help(let whole) = try Program.root.parse([name, "--help"]),
+        case .help(let part) = try Program.root(for: name).parse([name, "--help"])
+      else { throw UsageError("no help", path: [name]) }
+      #expect(part == whole)
+    }
+  }
+
   @Test func flagsHaveOneSpelling() {
     for (path, command) in all {
       for option in command.options {
