@@ -1084,6 +1084,7 @@ components:
       type: object
       required: [results]
       properties:
+        approvals: {type: array, items: {type: string}, description: "With dryRun: who would have to approve it, such as swarm/grants"}
         results:
           type: array
           items:

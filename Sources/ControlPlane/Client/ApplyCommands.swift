@@ -40,6 +40,7 @@ enum ApplyCommands {
       _ = try Waiting.deadline(arguments)
       let (answer, client) = try await send(arguments, readers, isDryRun: isDryRun)
       try print(answer, OutputForm(arguments), isDryRun: isDryRun)
+      for approval in answer.approvals { Output.error("\(approval) would have to approve this") }
       var failure: APIError?
       for member in answer.pruned where member.action == "kept" {
         let error = APIError(envelope: member.json)

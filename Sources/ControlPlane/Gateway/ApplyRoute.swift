@@ -37,6 +37,8 @@ extension Gateway {
       ? resources.map { WriteOutcome(.unchanged, $0) }
       : try await commit(resources.map { .apply($0) }, by: caller)
     let pruned = await prune(pruning, isDryRun: isDryRun, by: caller)
+    let approvals: [String] =
+      isDryRun && hasApprovals(caller.user) ? try await guards(toApply: resources).keys.sorted() : []
     // The response is about as long as the request.
     return try .json(
       text: try await Share.work(on: size) {
@@ -48,7 +50,10 @@ extension Gateway {
           results[index] = result.json
         }
         let answer: JSON = ["results": .array(results)]
-        return answer.with(["pruned": prunes ? .array(pruned) : .none]).bytes()
+        return answer.with([
+          "pruned": prunes ? .array(pruned) : .none,
+          "approvals": approvals.isEmpty ? .none : .array(approvals.map(JSON.string)),
+        ]).bytes()
       })
   }
 

@@ -158,7 +158,8 @@ extension Gateway {
       .map { ResourceKey(owner: resource.metadata.owner, kind: $0.kind, name: $0.name) }
   }
 
-  private func requireApproval(toApply resources: [Resource], by caller: Caller?) async throws {
+  /// By approval.
+  func guards(toApply resources: [Resource]) async throws -> [String: Guard] {
     let declared = Set(resources.map(\.key))
     var wishes: [ResourceKey: [Resource]] = [:]
     for resource in resources {
@@ -172,7 +173,7 @@ extension Gateway {
       wishes[try await root(of: resource.key, among: declared), default: []].append(resource)
       for source in sources(of: resource, previous: previous) { wishes[source, default: []] += [] }
     }
-    guard let owner = resources.first?.metadata.owner else { return }
+    guard let owner = resources.first?.metadata.owner else { return [:] }
     var secrets = GuardedSecrets(self, owner: owner)
     var needed: [String: Guard] = [:]
     for (root, changed) in wishes {
@@ -181,7 +182,12 @@ extension Gateway {
         needed[one.approval] = one
       }
     }
-    guard let first = needed.values.first else { return }
+    return needed
+  }
+
+  private func requireApproval(toApply resources: [Resource], by caller: Caller?) async throws {
+    let needed = try await guards(toApply: resources)
+    guard let first = needed.values.first, let owner = resources.first?.metadata.owner else { return }
     guard needed.count == 1 else {
       let reasons = needed.values.compactMap(\.reason).sorted()
       let remedy = reasons.isEmpty ? "; apply them separately" : ", since " + reasons.joined(separator: ", and ")

@@ -62,7 +62,15 @@ extension Gateway {
     try request.checkQuery([])
     try request.requireAccept("application/json")
     let resource = try await find(key)
-    return .resource(shown(await controller.withLiveStatus([resource])[0]))
+    var answer = shown(await controller.withLiveStatus([resource])[0])
+    if isValue(key.kind), resource.metadata.approval == nil, hasApprovals(key.owner) {
+      var secrets = GuardedSecrets(self, owner: key.owner)
+      if let needed = try await secrets.guards(around: key).first {
+        let cause = needed.reason == nil ? "policy.approvals says so" : "protected work uses it"
+        answer.status = answer.status.with(["notice": .string("\(needed.approval) protects it, since \(cause)")])
+      }
+    }
+    return .resource(answer)
   }
 
   @Sendable private func events(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -253,7 +261,12 @@ extension Gateway {
     -> WriteOutcome
   {
     let kind = try kinds.require(key.kind)
-    try await requireApproval(toDelete: key, by: caller)
+    do {
+      try await requireApproval(toDelete: key, by: caller)
+    } catch var error as APIError where error.code == .approvalPending && purges {
+      error.message += "; that does not purge it, so erase its data afterwards with aether trash purge"
+      throw error
+    }
     while true {
       do {
         return try await delete(key, kind, expected: expected, purges: purges)

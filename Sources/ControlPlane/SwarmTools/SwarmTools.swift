@@ -9,7 +9,7 @@ public protocol SwarmTools: Sendable {
   func call(_ tool: String, _ arguments: JSON, by agent: Resource, in swarm: String) async throws -> String
   /// Proposes a tool call, and waits a while for the vote. A proposal that is not asked for again is withdrawn.
   ///
-  /// - Returns: `true` once for each approval; `false` while the vote goes on.
+  /// - Returns: the initiative while the vote goes on, the first time at once; `nil` once for each approval.
   /// - Throws: if the swarm has refused the call.
-  func isApproved(_ tool: String, _ arguments: JSON, of agent: Resource, by swarm: String) async throws -> Bool
+  func openVote(on tool: String, _ arguments: JSON, of agent: Resource, in swarm: String) async throws -> UInt64?
 }

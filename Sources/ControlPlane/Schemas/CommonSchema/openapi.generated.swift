@@ -482,12 +482,15 @@ extension V1 {
   public struct ApplyResults: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(results: [V1.ApplyResults.Result], pruned: [V1.ApplyResults.PrunedItem]? = nil) {
+    public init(approvals: [String]? = nil, results: [V1.ApplyResults.Result], pruned: [V1.ApplyResults.PrunedItem]? = nil) {
       object = [:]
+      object.add("approvals", approvals)
       object.add("results", results)
       object.add("pruned", pruned)
     }
-    public enum Field: String, CaseIterable, Sendable { case results, pruned }
+    public enum Field: String, CaseIterable, Sendable { case approvals, results, pruned }
+    /// With dryRun: who would have to approve it, such as swarm/grants
+    public var approvals: [String] { get { object.value("approvals", or: nil) } set { object.set("approvals", newValue) } }
     public var results: [V1.ApplyResults.Result] { get { object.value("results", or: nil) } set { object.set("results", newValue) } }
     /// With prune: the members of the set that the request does not declare
     public var pruned: [V1.ApplyResults.PrunedItem] { get { object.value("pruned", or: nil) } set { object.set("pruned", newValue) } }

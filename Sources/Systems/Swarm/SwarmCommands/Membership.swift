@@ -48,6 +48,7 @@ enum Membership {
     let member = spec.members.first
     let parsed = try JoinToken(token)
     let isFounder = parsed.genesis.charter.seat(parsed.name)?.awaitsKey == true
+    if isFounder { try await requireKnownKey(of: parsed.name, swarm) }
     try Output.write(
       """
       member \(member?.name ?? "") listens on \(member?.listen ?? ""), and \(isFounder ? "takes part once a quorum has joined" : "joins once the voters have approved it")
@@ -55,6 +56,30 @@ enum Membership {
 
       """)
     return 0
+  }
+
+  /// Only the other members know that a founder has replaced the key of its token.
+  private static func requireKnownKey(of name: String, _ swarm: SwarmClient) async throws {
+    var refusals = 0
+    for _ in 0..<100 {
+      try await Task.sleep(for: .milliseconds(100))
+      // It has no state while it restarts with its new key.
+      guard let state = try? await swarm.state() else { continue }
+      let others = state.members.filter { !$0.local }
+      if state.height > 0 || others.contains(where: { ["reachable", "not voting"].contains($0.mode) }) { return }
+      guard let refusing = others.first(where: { $0.problem?.hasPrefix("it closes the link") == true }) else {
+        // None of the others is up.
+        if refusals == 0, others.allSatisfy({ $0.problem != nil }) { return }
+        continue
+      }
+      // Members that dial each other at the same moment close a link too, once.
+      refusals += 1
+      guard refusals == 15 else { continue }
+      throw APIError(
+        .failedPrecondition,
+        "member \(refusing.name) refuses the key of this token, so it was probably used before; run aether delete swarm "
+          + "\(swarm.name) here. If \(name) is lost, get a new token from aether swarm member add, under another name")
+    }
   }
 
   private static let name = Operand("MEMBER", "member name")

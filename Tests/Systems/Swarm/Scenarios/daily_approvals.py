@@ -5,6 +5,7 @@ import json
 import shutil
 
 from chats import User
+from holders import import_box
 from mailbox_server import Mailbox
 from node import Node, free_port, main, read, same, scenario, until
 from voting import (
@@ -185,6 +186,8 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     node.sh(APPLY, json.dumps(cell("earlier", "sleep 991", environment=both)))
     node.apply("Agent", "blind", wait=None, **egress)
     approve(node, held(node, APPLY, reader("shop", approval="swarm/s")))
+    assert "swarm/s protects it" in node.sh("aether describe secret db")
+    assert "protects" not in node.sh("aether describe secret free")
     node.sh(APPLY, json.dumps(reader("harmless", "free", "word")))
     node.sh("aether wait process harmless/main --for phase=Running; aether exec harmless -- true")
 
@@ -207,6 +210,13 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     approve(node, number)
     assert "WORD=hunter2" in node.sh("aether " + command)
 
+    for name, secret in [("mount", "db"), ("variable", "WORD=db:password")]:
+        number = held(node, f"aether run -d --name {name} --secret {secret} -- sleep 991")
+        same((show(node, number)["title"], node.succeeds(f"aether get cell {name}")), (f"Apply cell {name}, process {name}/main", False))
+        approve(node, number)
+        node.sh(f"aether wait process {name}/main")
+    node.refuses("aether run -d --name harmless --secret db -- true", "exists")
+
     # A second guard does not replace the first.
     for request in [(APPLY, reader("lure", "bait", "word", "swarm/own")), ("aether exec earlier -- env",)]:
         number = held(node, *request)
@@ -222,6 +232,7 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     # Data in the trash.
     approve(node, held(node, APPLY, {"kind": "Volume", "metadata": {"name": "data", "approval": "swarm/s"}}))
     node.sh("aether wait volume data")
+    node.refuses("aether delete volume data --purge", "does not purge it")
     approve(node, held(node, "aether delete volume data"))
     until(lambda: "data" in node.sh("aether trash list"))
     approve(node, held(node, "aether trash purge volume/data"))
@@ -236,6 +247,26 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     until(lambda: node.succeeds("aether get agent crew-w"))
     approve(node, held(node, "aether delete swarm crew"), "crew", ends=None)
     until(lambda: not node.succeeds("aether get agent crew-w"))
+
+
+@scenario
+def a_guarded_cell_comes_back_with_all_processes(node):
+    node.start()
+    import_box(node, "one")
+    found(node)
+    shop, first = cell("shop", "echo rows >/note; sleep 991")
+    shop["spec"] = {"root": {"image": "box"}}
+    for each in [shop, first, first | {"metadata": {"name": "shop/second"}}]:
+        node.sh("aether apply --wait -f -", json.dumps(each))
+    shop["metadata"]["approval"] = "swarm/s"
+    approve(node, held(node, APPLY, shop))
+    approve(node, held(node, "aether delete cell shop"))
+    until(lambda: not node.succeeds("aether get cell shop"))
+    approve(node, held(node, "aether trash restore cell/shop"))
+    number = held(node, "aether trash restore cell/shop")
+    for each in [number, number + 1]:
+        approve(node, each)
+    node.sh("aether get process shop/main; aether get process shop/second")
 
 
 @scenario
@@ -256,6 +287,9 @@ def four_nodes_found_a_swarm_in_one_step_each(node):
         until(lambda: not any({member["key"], member.get("formerKey")} & invited for member in status(node)["members"]))
         for each in [node, *others]:
             all_vote(each, 4)
+        again = f"aether swarm join again {node.folder}/s-d.token --listen 127.0.0.1:{free_port()}"
+        others[0].refuses(again, "used before")
+        others[0].sh("aether delete swarm again")
         number = held(node, APPLY, config("1"))
         until(lambda: others[0].succeeds(f"aether swarm show s {number}"))
         assert "+ config prod" in show(others[0], number)["difference"]

@@ -119,6 +119,7 @@ def a_tool_call_waits_for_a_vote(node):
 
     chat, number = ask("write note one")
     same(json.loads(show(node, number)["proposal"])["data"]["arguments"], {"path": "note", "content": "one\n"})
+    assert any(f"waits for a vote: aether swarm show s {number}" in line for line in chat.stdout)
     assert chat.poll() is None
     approve(node, number)
     same(chat.wait(60), 0)

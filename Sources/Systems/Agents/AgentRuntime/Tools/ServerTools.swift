@@ -51,6 +51,7 @@ extension Tool {
   /// Returns when a swarm has approved the call, if one has to. The node carries out those of served tools.
   @discardableResult
   static func askNode(about name: String, _ call: Call) throws -> JSON {
+    var told: String?
     while true {
       let result: JSON
       do {
@@ -58,6 +59,10 @@ extension Tool {
       } catch  where !(error is Failure) { throw Failure("the node has stopped answering during this call") }
       if result["isError"] == true { throw Failure(result["text"].text) }
       if result["pending"] != true { return result }
+      if let notice = result["notice"]?.stringValue, notice != told {
+        told = notice
+        try call.agent.add(["type": "notice", "text": .string(notice)])
+      }
     }
   }
 

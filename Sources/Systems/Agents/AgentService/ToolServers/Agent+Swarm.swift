@@ -30,7 +30,10 @@ extension Agent {
     do {
       let names = try await names(ofTool: name, of: server)
       if let swarm = names.lazy.compactMap(tools.approver).first {
-        guard try await swarms().isApproved(name, arguments, of: resource, by: swarm) else { return ["pending": true] }
+        if let id = try await swarms().openVote(on: name, arguments, of: resource, in: swarm) {
+          let notice = "this call waits for a vote: aether swarm show \(swarm) \(id)"
+          return ["pending": true, "notice": .string(notice)]
+        }
         note("swarm \(swarm) has approved a call of \(name.printable(80))", isRefused: false)
         if ToolApproval.ofNode.contains(name) { passes = (passes + [(name, arguments)]).suffix(Self.passesMax) }
       }

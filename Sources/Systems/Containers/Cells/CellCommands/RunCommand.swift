@@ -63,6 +63,18 @@ package enum RunCommand {
     // Until the process has started the cell must stay, so that a failure can be read.
     let spec = cellSpec.without(.autoRemove)
     let path = "/v1/cells/" + APIClient.segment(cell)
+    let both = JSON.array([
+      manifest(V1.Cell.kind, cell, cellSpec.json), manifest(V1.Process.kind, process, processSpec.json),
+    ])
+    // If this fails, the requests below say why.
+    if let plan = try? await client.call("POST", "/v1/apply?dryRun=true", body: both), plan["approvals"] != nil {
+      // Voters get one change. Applying it must not replace a cell of that name.
+      _ = try await client.call("POST", "/v1/cells?dryRun=true", body: manifest(V1.Cell.kind, cell, cellSpec.json))
+      _ = try await client.call("POST", "/v1/apply", body: both)
+      // The swarm is overridden.
+      Output.error("declared without a vote; aether describe cell \(cell) shows whether it has started")
+      return
+    }
     do {
       _ = try await client.call("POST", "/v1/cells", body: manifest(V1.Cell.kind, cell, spec.json))
     } catch var error as APIError where error.code == .approvalPending {

@@ -20,7 +20,7 @@ extension LocalSwarm {
   private static let abandonTime = Duration.seconds(10)
   private static let marker = "toolCall"
 
-  func isApproved(_ tool: String, _ arguments: JSON, of agent: Resource) async throws -> Bool {
+  func openVote(on tool: String, _ arguments: JSON, of agent: Resource) async throws -> UInt64? {
     let name = "\(agent.metadata.uid) \(tool) " + String(decoding: arguments.bytes(.canonical), as: UTF8.self)
     guard heldCalls[name] == nil || heldCalls[name]?.leftAt != nil else {
       throw APIError(.conflict, "the same call is waiting already")
@@ -36,8 +36,9 @@ extension LocalSwarm {
     }
     let id =
       if let id = call.initiative { id } else { try await propose(tool, arguments, of: agent, nonce: call.nonce) }
+    let patience: Duration = call.initiative == nil ? .zero : Self.pollTime
     call.initiative = id
-    let initiative = try await state(within: Self.pollTime) { (try? $0.initiative(id))?.phase.isOpen != true }
+    let initiative = try await state(within: patience) { (try? $0.initiative(id))?.phase.isOpen != true }
       .initiative(id)
     goesOn = initiative.phase.isOpen
     guard goesOn || initiative.phase == .executed else {
@@ -48,7 +49,7 @@ extension LocalSwarm {
         (["swarm \(key.name) has not approved this call: initiative \(id) is \(initiative.phase)"] + reasons.prefix(3))
           .joined(separator: "; "))
     }
-    return !goesOn
+    return goesOn ? id : nil
   }
 
   private func propose(_ tool: String, _ arguments: JSON, of agent: Resource, nonce: String) async throws -> UInt64 {

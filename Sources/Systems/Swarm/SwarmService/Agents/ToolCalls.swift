@@ -15,8 +15,9 @@ extension SwarmService: SwarmTools {
     try await running(swarm, of: agent).call(tool, arguments, by: agent)
   }
 
-  public func isApproved(_ tool: String, _ arguments: JSON, of agent: Resource, by swarm: String) async throws -> Bool {
-    try await running(swarm, of: agent).isApproved(tool, arguments, of: agent)
+  public func openVote(on tool: String, _ arguments: JSON, of agent: Resource, in swarm: String) async throws -> UInt64?
+  {
+    try await running(swarm, of: agent).openVote(on: tool, arguments, of: agent)
   }
 
   private func running(_ name: String, of agent: Resource) async throws -> LocalSwarm {
