@@ -214,6 +214,7 @@ components:
             processes: {type: object, required: [total, running], properties: {total: {type: integer, description: "Declared processes"}, running: {type: integer}, summary: {type: string, description: "Running and declared processes, such as 0/1"}}}
             backups: {type: array, items: {type: string}, description: "Backups that have paused the cell"}
             layer: {type: string, description: "Set while the cell has files in its writable layer"}
+            homes: {type: object, additionalProperties: {type: string}, description: "As for a deployment"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             restarts: {type: integer, default: 0, description: "Total restarts of all processes in the cell"}
     ReachedLimit:
@@ -295,6 +296,7 @@ components:
             replicas: {$ref: "#/components/schemas/ReplicaCounts"}
             revision: {type: integer, description: "The desired revision"}
             restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
+            homes: {type: object, additionalProperties: {type: string}, description: "By replica number, the node where its successor starts"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
             templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}

@@ -92,6 +92,12 @@ extension Metadata {
     set { annotations["aether/only-node"] = newValue }
   }
 
+  /// Of a replica: the node of the one that it succeeds.
+  public var homeNode: String? {
+    get { annotations["aether/home-node"] }
+    set { annotations["aether/home-node"] = newValue }
+  }
+
   /// As it was declared. Stored among the annotations.
   public var declaredPlacement: JSON? {
     get { annotations[Self.placementAnnotation].map { text in (try? JSON.parse(text)) ?? .string(text) } }
@@ -128,6 +134,8 @@ public struct NodeNeeds: Sendable, Equatable {
   public var features: [String] = []
   /// It has data on its node, which a move must take along.
   public var keepsData = false
+  /// It writes to a directory of its node, which no move takes along.
+  public var writesToHost = false
   /// Nothing of it runs, so that it can follow what uses it.
   public var isPassive = false
   /// It needs the control plane that leads, to which devices connect.

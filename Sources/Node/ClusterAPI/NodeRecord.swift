@@ -68,7 +68,14 @@ public struct NodeRecord: Sendable, Equatable {
   public func suits(_ placement: Placement) -> Bool {
     (role == .leader || role == .follower || role == .worker) && !resource.isDeleting && !isDraining
       && placement.node ?? name == name && placement.selector.matches(labels)
-      && taints.allSatisfy { $0.effect == .preferNoSchedule || placement.tolerates($0.key, value: $0.value) }
+      && taints.allSatisfy { $0.effect != .noExecute || placement.tolerates($0.key, value: $0.value) }
+  }
+
+  /// Why a node that ``suits(_:)`` takes no new replica now.
+  public func obstacle(to placement: Placement) -> String? {
+    guard isConnected else { return "unreachable" }
+    let taint = taints.first { $0.effect == .noSchedule && !placement.tolerates($0.key, value: $0.value) }
+    return shortage?.what ?? taint.map { "taint \($0.key)" }
   }
 
   /// What the node reports, unless `spec.capacity` says otherwise.

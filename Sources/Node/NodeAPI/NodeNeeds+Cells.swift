@@ -9,6 +9,7 @@ extension NodeNeeds {
     self.init()
     let spec = resource.cellSpec
     for mount in spec.mounts { tie(resource, to: V1.Volume.kind, mount.volume) }
+    writesToHost = spec.mounts.contains { $0.source != nil && $0.mode == .readWrite }
     for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }
     hasFixedAddress = spec.network.map { $0.address != nil || $0.others.contains { $0.address != nil } } ?? false
     ports = spec.ports.map { "\($0.protocol == .udp ? "udp" : "tcp")/\($0.hostPort)" }

@@ -84,6 +84,12 @@ extension DeclaredNetworks {
 
   public var hasTunnel: Bool { networks.hasTunnel }
 
+  /// False also if another program has taken the link down, or removed its address.
+  public func hasRouteToTunnel() throws -> Bool {
+    let index = if_nametoindex(tunnel)
+    return try NetworkLinks().routes(isIPv6: false).contains { $0.link == index }
+  }
+
   /// The tunnel is never without the rules that filter it.
   ///
   /// - Parameter create: makes the link, unless it exists.
@@ -104,6 +110,11 @@ extension DeclaredNetworks {
       // WireGuard adds up to 80 bytes.
       try links.setUp(if_nametoindex(tunnel), mtu: Surroundings.look().mtu - 80)
       try links.add(address: overlay.range.address(1).address, length: overlay.pool.length, to: if_nametoindex(tunnel))
+      // The kernel adds it only with a new address.
+      if try !hasRouteToTunnel() {
+        try links.add(
+          routeTo: overlay.pool.address, length: overlay.pool.length, gateway: nil, through: if_nametoindex(tunnel))
+      }
     }
   }
 

@@ -132,7 +132,7 @@ enum JoinCommands {
       Run `aether node drain` first to move workloads with their data. Otherwise, workloads with
       onNodeLoss: move start on other nodes without their data. Those with onNodeLoss: wait, the default
       for resources with data, stay Unknown until you delete them or set move.
-      A control plane is not revoked: it rejoins when its daemon starts.
+      A removed control plane erases its keys and no longer starts, so its data cannot move afterwards.
       """,
     options: [timeout], operands: [Operand("NAME", "node name", completion: .dynamic("kind:nodes"))]
   ) { arguments in

@@ -117,7 +117,9 @@ enum PlacementCommands {
       """,
     operands: [name, Operand("TAINT", "KEY[=VALUE][:EFFECT], or KEY- to remove it", .atLeastOne)]
   ) { arguments in
-    try await change(arguments, "tainted") { node in
+    try await change(
+      arguments, arguments.allOperands("TAINT").allSatisfy { $0.hasSuffix("-") } ? "untainted" : "tainted"
+    ) { node in
       var taints = node.nodeSpec.taints
       for word in arguments.allOperands("TAINT") {
         let isRemoval = word.hasSuffix("-")

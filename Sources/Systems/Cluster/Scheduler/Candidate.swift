@@ -76,12 +76,14 @@ struct Candidate: Sendable {
   }
 
   /// Why the members that are not here yet may not come.
-  func refusal(of group: Group, leader: String) -> String? {
+  ///
+  /// - Parameter isReturning: they succeed work that was here.
+  func refusal(of group: Group, leader: String, isReturning: Bool = false) -> String? {
     if let objection = objection(to: group, leader: leader) { return objection }
     guard let offer, offer.awaySince == nil else { return "unreachable" }
     let coming = group.members.filter { $0.node != name }
     // What belongs to work that is here already is not new to the node.
-    if coming.count == group.members.count {
+    if coming.count == group.members.count, !isReturning || offer.awaitsRecovery {
       if offer.isCordoned, group.members.first?.onlyNode == nil || offer.awaitsRecovery { return "cordoned" }
       if let shortage = offer.shortage { return shortage }
       if let taint = untolerated(.noSchedule, by: group) { return "taint \(taint.key)" }

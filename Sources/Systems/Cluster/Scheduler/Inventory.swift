@@ -15,6 +15,7 @@ struct Group: Sendable {
   /// It has all members of its networks, also of those that may span nodes.
   var isWhole = false
 
+  var writesToHost: Bool { members.contains(where: \.needs.writesToHost) }
   var keys: [ResourceKey] { members.map(\.key) }
   var moveAfter: Duration { placements.map(\.moveAfter).max() ?? Placement.moveAfterDefault }
 }
@@ -201,13 +202,24 @@ struct Inventory: Sendable {
     }
     var refusals: [String: [String]] = [:]
     var best: (score: (Int, Int, Int, Int, Double, String), name: String)?
+    func mayStay(on node: Candidate) -> Bool {
+      node.offer?.awaySince == nil && node.objection(to: group, leader: leader) == nil
+    }
+    func refusal(by node: Candidate, isReturning: Bool) -> String? {
+      node.refusal(of: group, leader: leader, isReturning: isReturning)
+        ?? (lacksTunnel(node.name) ? Unplaceable.noTunnel : nil)
+    }
     // What runs where it may stay is not disturbed to make room for a newcomer.
-    let homes = Set(group.members.filter { !$0.needs.isPassive }.compactMap(\.node)).compactMap { nodes[$0] }
-    let isRooted =
-      homes.count == 1 && homes[0].offer?.awaySince == nil && homes[0].objection(to: group, leader: leader) == nil
-    for node in isRooted ? homes : nodes.values.filter({ $0.offer != nil }) {
-      if let refusal = node.refusal(of: group, leader: leader) ?? (lacksTunnel(node.name) ? Unplaceable.noTunnel : nil)
-      {
+    let places = Set(group.members.filter { !$0.needs.isPassive }.compactMap(\.node)).compactMap { nodes[$0] }
+    let isRooted = places.count == 1 && mayStay(on: places[0])
+    let home = group.members.compactMap(\.home).first.flatMap { nodes[$0] }.flatMap { mayStay(on: $0) ? $0 : nil }
+    // Elsewhere it would find another directory.
+    if let home, group.writesToHost, group.members.allSatisfy({ $0.node ?? home.name == home.name }) {
+      return refusal(by: home, isReturning: true).map { .failure(Unplaceable([$0: [home.name]], group)) }
+        ?? .success(home.name)
+    }
+    for node in isRooted ? places : nodes.values.filter({ $0.offer != nil }) {
+      if let refusal = refusal(by: node, isReturning: false) {
         refusals[refusal, default: []].append(node.name)
         continue
       }
@@ -221,6 +233,8 @@ struct Inventory: Sendable {
       )
       if best.map({ score < $0.score }) ?? true { best = (score, node.name) }
     }
+    // Its predecessor has been stopped for it.
+    if best == nil, !isRooted, let home, refusal(by: home, isReturning: true) == nil { return .success(home.name) }
     return best.map { .success($0.name) } ?? .failure(Unplaceable(refusals, group))
   }
 
@@ -243,7 +257,7 @@ struct Inventory: Sendable {
       put(on: nil)
       let new = trial.group(of: replica.key)
       // One that its own node would not take now stays, or `cordon` would be a drain.
-      let mayMove = trial.nodes[home]?.refusal(of: new, leader: leader) == nil
+      let mayMove = !group.writesToHost && trial.nodes[home]?.refusal(of: new, leader: leader) == nil
       let best = mayMove ? try? trial.choose(for: new, leader: leader, favourite: home).get() : nil
       put(on: best ?? home)
       return best ?? home != home

@@ -24,6 +24,8 @@ struct Workload: Sendable, Equatable {
   var networks: [ResourceKey]
   var isLeaving: Bool
   var onlyNode: String?
+  /// Until it is placed: the node of the replica that it succeeds.
+  var home: String?
 
   /// - Returns: `nil` for other kinds.
   init?(_ resource: Resource, _ kinds: KindRegistry) {
@@ -43,6 +45,7 @@ struct Workload: Sendable, Equatable {
     let words = metadata.annotations[Gateway.madeBy]?.split(separator: "/", maxSplits: 1) ?? []
     if words.count == 2, let makerKind = kinds[String(words[0])] {
       maker = ResourceKey(owner: key.owner, kind: makerKind.kind, name: String(words[1]))
+      home = metadata.node == nil ? metadata.homeNode : nil
     }
   }
 

@@ -79,6 +79,10 @@ def members_reach_each_other_and_nobody_else(hosts):
         os.kill(int(pid), signal.SIGKILL)
     until(lambda: fetch(hosts, "client", "db:8000"))
 
+    for damage in [f"link set {link} down", f"address flush dev {link}", f"route flush dev {link}"]:
+        sh(f"{hosts.enter('w1')} ip {damage}")
+        until(lambda: fetch(hosts, "client", "db:8000"))
+
     # Without a leader, also after a restart of their daemons, and after a reboot of one.
     hosts.power_off("c1")
     for name in ["w1", "w2"]:
@@ -94,6 +98,41 @@ def members_reach_each_other_and_nobody_else(hosts):
     leader.sh("aether node remove w1")
     for name in ["c1", "w2"]:
         until(lambda name=name: len(leader.sh(f"{hosts.enter(name)} wg show {hosts.tunnel(name)} peers").splitlines()) == 1)
+
+
+@on_hosts(workers=1)
+def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
+    leader = hosts.leader
+
+    def restart(name):
+        [before] = hosts.replicas(name)
+        leader.sh(f"aether restart {name}")
+        until(lambda: set(hosts.replicas(name)) - {before})
+        leader.sh(f"aether rollout status {name}")
+        same(list(hosts.replicas(name).values()), ["c1"])
+
+    # Both start on c1, which then has the higher load.
+    sleeper = {"name": "main", "command": ["/bin/sleep", "infinity"], "stop": {"signal": "SIGKILL"}}
+    mount = {"source": leader.sh("mktemp -d -p $PWD"), "target": "/srv", "mode": "readWrite"}
+    leader.sh("aether node cordon w1")
+    hosts.apply(
+        document("Pod", "rows", containers=[sleeper | {"mounts": [mount]}], rollout={"minReady": "0s"}),
+        document("Pod", "pinned", {"node": "c1"}, containers=[sleeper], rollout={"surge": 0, "minReady": "0s"}),
+    )
+    leader.sh("aether node uncordon w1")
+    restart("rows")
+    leader.sh("aether node cordon c1")
+    restart("rows")
+    restart("pinned")
+    leader.sh("aether node uncordon c1")
+
+    hosts.apply(pod("web", replicas=2, name="shop"))
+    [survivor] = [name for name, node in hosts.replicas("web").items() if node == "w1"]
+    dig = f"aether exec web/{survivor}/main -- dig +short web"
+    until(lambda: len(hosts["w1"].result(dig).stdout.split()) == 2)
+    hosts.power_off("c1")
+    until(lambda: len(hosts["w1"].result(dig).stdout.split()) == 1)
+    hosts["w1"].sh(f"aether exec web/{survivor}/main -- curl -sS --noproxy '*' -m 10 http://web:8000")
 
 
 @on_hosts()

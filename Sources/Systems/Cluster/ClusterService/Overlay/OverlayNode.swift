@@ -17,9 +17,14 @@ actor OverlayNode {
   /// After this long, the control loop has decided which of the adopted cells serve.
   private static let startTime = Duration.seconds(2)
 
+  /// For the answer of a peer, which outlasts one lost packet.
+  private static let probeTime = Duration.seconds(2)
+
   /// Where the tunnel finds the control planes, whatever they have last announced.
   nonisolated let planeAddresses = Monitor<[String]>([])
   private let report = Monitor<OverlayReport?>(nil)
+  /// The peers, while there is no leader to say which of them are away.
+  private let unwatched = Monitor<[OverlayPeer]>([])
   private let networks: DeclaredNetworks
   private let folder: String
   private let port: UInt16
@@ -76,7 +81,10 @@ actor OverlayNode {
 
   /// - Parameter leader: its name, and the host at which this node has reached it.
   func talk(over stream: any Tunnel, to leader: (name: String, host: String)?) async throws {
-    defer { isTalking = false }
+    defer {
+      isTalking = false
+      steps.wake()
+    }
     try await race(
       on: globalConcurrentExecutor,
       [
@@ -136,7 +144,25 @@ actor OverlayNode {
     networks.follow(steps.wake)
     defer { networks.follow(nil) }
     steps.wake()
+    let watching = Task { try await watchPeers() }
+    defer { watching.cancel() }
     await steps.run(pause: .milliseconds(20)) { _ in await step() }
+  }
+
+  /// Names lead to the members on nodes that answer.
+  private func watchPeers() async throws {
+    while true {
+      let probes = try await unwatched.when { $0.isEmpty ? nil : $0 }.compactMap { peer in
+        IPNetwork(peer.range).map { (name: peer.name, probe: PeerProbe($0)) }
+      }
+      try await Task.sleep(for: Self.probeTime)
+      guard !isTalking, var overlay = networks.overlay else { continue }
+      overlay.away = Set(probes.filter { !$0.probe.isAnswered }.map(\.name))
+      guard overlay != networks.overlay else { continue }
+      do throws(NodeError) { try networks.set(overlay) } catch {
+        logger.error("cannot note which nodes are away", ["error": .init(error)])
+      }
+    }
   }
 
   private func step() async -> Duration? {
@@ -147,6 +173,7 @@ actor OverlayNode {
       look.at = .now + look.pause
       await alignTunnel()
     }
+    unwatched.update { $0 = isTalking || !networks.hasTunnel ? [] : peers }
     var new = OverlayReport()
     new.publicKey = problems.pool == nil ? wireGuard?.publicKey : nil
     new.port = port
@@ -218,7 +245,7 @@ actor OverlayNode {
   }
 
   private func open(_ wireGuard: WireGuard) throws {
-    guard !isOpen || !networks.hasTunnel else { return }
+    if isOpen, try networks.hasRouteToTunnel() { return }
     let isNew = !networks.hasTunnel
     do {
       try networks.openTunnel(create: wireGuard.create)

@@ -3,6 +3,7 @@ import Control
 import Gateway
 import JSON
 import Model
+import Node
 import NodeAPI
 
 /// Decides which replicas a deployment or a pod creates and removes next.
@@ -19,6 +20,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var revisions: Revisions<Template>
   private var restartCount: Int64
   private var isRestartWanted = false
+  /// By the numbers of replicas that write to files, or are stopped before their successors start: their last nodes.
+  private var homes: [String: String]
   private var ports: CellPortRecord
   /// The time for which the daemon was away does not count against a replica.
   private var awakeSince: Timestamp?
@@ -33,6 +36,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     declared = Declared(resource)
     revisions = Revisions(resource.deploymentStatus)
     restartCount = resource.deploymentStatus.restartCount
+    homes = resource.deploymentStatus.homes.dictionary
     ports = CellPortRecord(resource)
   }
 
@@ -65,6 +69,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     wereReady = Set(replicas.filter { $0.readySince != nil || wereReady.contains($0.uid) }.map(\.uid))
     let wanted =
       declared.isDeleting || declared.spec?.isStopped != false ? 0 : nodes(view)?.count ?? declared.spec?.replicas ?? 0
+    noteHomes(of: all)
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
     if let failure = view.failure, progress.reason != "RolledBack" {
@@ -85,10 +90,19 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     } else {
       declared.conditions.remove(type: "Ended")
     }
+    if !homes.isEmpty { status.homes = Members(sorting: homes) }
     status.history = revisions.history
     status.templates = revisions.templates
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
     return plan
+  }
+
+  private mutating func noteHomes(of replicas: [Replica]) {
+    guard let spec = declared.spec else { return }
+    guard !spec.isOnEveryNode, spec.sharesFiles || spec.surge == 0 else { return homes = [:] }
+    for replica in replicas.sorted(by: { $0.createdAt < $1.createdAt }) {
+      if let node = replica.node { homes["\(replica.number)"] = replica.isLeaving ? nil : node }
+    }
   }
 
   /// `nil` without `everyNode`, and until they are known.
@@ -307,6 +321,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     metadata.pathLimit = view.resource.metadata.pathLimit
     var parts = target.template.ownParts(metadata).map(\.resource)
     parts[0].metadata.onlyNode = node
+    parts[0].metadata.homeNode = ReplicaSlot(cell: replica).flatMap { homes["\($0.number)"] }
     for index in parts.indices where !target.hasContainers && parts[index].kind == V1.Cell.kind {
       parts[index].cellSpec.container = nil
     }
@@ -335,6 +350,10 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private func progress(_ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan)
     -> Progress
   {
+    let notice = spec.isOnEveryNode ? (view.observation as? DeploymentObservation)?.nodes?.notice : nil
+    if let notice, wanted == 0, !spec.isStopped {
+      return Progress(phase: "Pending", reason: "Unschedulable", message: notice, isUpdated: false)
+    }
     guard wanted > 0, let latest = revisions.latest, let target = revisions.target else {
       return replicas.isEmpty
         ? Progress(
@@ -368,7 +387,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     return ready < wanted
       ? Progress(phase: "Degraded", reason: waiting?.nodeProblem ?? "NotReady", message: message)
-      : Progress(phase: "Running", reason: "Running")
+      : Progress(phase: "Running", reason: "Running", message: notice ?? "")
   }
 }
 

@@ -187,9 +187,16 @@ final class DeploymentDriver: Driver {
     // The gateway has validated it.
     let placement = (try? resource.metadata.placement()) ?? Placement()
     guard !all.isEmpty else { return EveryNode(present: [nil]) }
-    return all.filter { $0.suits(placement) && $0.kinds.contains(V1.Cell.kind) }.reduce(into: EveryNode(present: [])) {
-      if $1.isConnected, $1.shortage == nil { $0.present.append($1.name) } else { $0.absent.append($1.name) }
+    var nodes = EveryNode(present: [])
+    for node in all where node.suits(placement) && node.kinds.contains(V1.Cell.kind) {
+      if let obstacle = node.obstacle(to: placement) {
+        nodes.absent.append(node.name)
+        nodes.obstacles.append("\(node.name) (\(obstacle))")
+      } else {
+        nodes.present.append(node.name)
+      }
     }
+    return nodes
   }
 
   private func follow(since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {

@@ -46,4 +46,10 @@ struct EveryNode: Equatable {
   var present: [String?]
   /// They take no work now, and keep the replica that they have, so that a rollout does not wait for them.
   var absent: [String?] = []
+  /// For each of those, such as `w1 (low on memory)`.
+  var obstacles: [String] = []
+
+  var notice: String? {
+    obstacles.isEmpty ? nil : "no replica is started or updated on " + obstacles.joined(separator: ", ")
+  }
 }

@@ -1,0 +1,28 @@
+import CLinux
+import Dialer
+import Glibc
+import Node
+
+/// Asks through the tunnel whether a node is up. Its kernel answers, so its daemon and its proxy may be down.
+final class PeerProbe {
+  private let socket: Int32
+  private let status: Int32
+
+  init(_ range: IPNetwork) {
+    socket = Glibc.socket(AF_INET, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)
+    status = socket < 0 ? -errno : clinux_connect_address(socket, range.address(1).address, 4, Overlay.relayPort)
+  }
+
+  deinit { if socket >= 0 { close(socket) } }
+
+  /// Whether it has accepted or refused the connection by now.
+  var isAnswered: Bool {
+    var wanted = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
+    var error = -status
+    var size = socklen_t(MemoryLayout<Int32>.size)
+    if status == 0 {
+      guard poll(&wanted, 1, 0) > 0, getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 else { return false }
+    }
+    return error == 0 || error == ECONNREFUSED
+  }
+}
