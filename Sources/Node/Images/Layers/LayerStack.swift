@@ -22,7 +22,8 @@ struct LayerStack: Sendable {
   /// - Parameters:
   ///   - names: of the layers, the lowest first.
   ///   - known: what is known of each.
-  init(_ names: [String], _ known: ImageCatalog, in store: StoreFolder) throws(ImageError) {
+  ///   - keep: whether the additional layer exists already, which must then stay.
+  init(_ names: [String], _ known: ImageCatalog, in store: StoreFolder, keep: (String) -> Bool) throws(ImageError) {
     let merged = MergedLayers(names[...], known, in: store)
     layers = merged.layers
     let links = try LowerLinks.shown(in: merged, names, known, store)
@@ -39,7 +40,7 @@ struct LayerStack: Sendable {
       description += (link.file?.path.bytes ?? []) + [0]
     }
     let name = "folders-" + Hex.encode(Digest.sha256(description))
-    if known.layer(name) == nil {
+    if !keep(name) {
       let temporary = try withDisk { () throws(SystemError) in try store.makeTemporary() }
       do throws(SystemError) { added = (name, temporary, try Self.write(folders, links, to: temporary, merged)) } catch
       {

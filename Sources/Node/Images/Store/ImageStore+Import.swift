@@ -95,9 +95,9 @@ extension ImageStore {
     let known = store.state.withLock(\.catalog)
     let folder = store.folder
     // The layers below must be on the disk before the index names them.
-    let stack = await Thread.run(name: "image-stack") { () -> Result<LayerStack, ImageError> in
+    let stack = await Thread.run(name: "image-stack") { [store] () -> Result<LayerStack, ImageError> in
       do throws(ImageError) {
-        let stack = try LayerStack(layers, known, in: folder)
+        let stack = try LayerStack(layers, known, in: folder) { name in store.state.withLock { $0.keep(name, id) } }
         try withDisk { () throws(SystemError) in try folder.sync() }
         return .success(stack)
       } catch { return .failure(error) }

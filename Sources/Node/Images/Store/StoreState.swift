@@ -85,6 +85,13 @@ struct StoreState: Sendable {
     return true
   }
 
+  /// Whether a layer is on the disk. It then stays until the import ends.
+  mutating func keep(_ layer: String, _ id: Int) -> Bool {
+    guard catalog.layer(layer) != nil else { return false }
+    imports[id]?.layers.insert(layer)
+    return true
+  }
+
   /// Ends the work on a layer, whether it is there now or not.
   mutating func finish(_ layer: String) {
     for waiting in unpacking.removeValue(forKey: layer) ?? [] { waiting.finish() }
