@@ -69,9 +69,12 @@ extension WireSpec {
 
   /// Home Assistant keeps to `min` and `max`, but others can publish to the topic too.
   public func checkRange(of value: JSON) throws(Misfit) {
-    guard case .mqtt(let topic) = peer, let entity = topic.homeAssistant, let number = value.doubleValue else { return }
-    if let min = entity.min, number < min { throw Misfit(value, "is less than homeAssistant.min, \(min)") }
-    if let max = entity.max, number > max { throw Misfit(value, "is more than homeAssistant.max, \(max)") }
+    // The limits are in the unit of the messages.
+    guard case .mqtt(let topic) = peer, let entity = topic.homeAssistant, value.doubleValue != nil,
+      let number = Double(conversion.message(giving: value))
+    else { return }
+    if let min = entity.min, number < min { throw Misfit(.number(number), "is less than homeAssistant.min, \(min)") }
+    if let max = entity.max, number > max { throw Misfit(.number(number), "is more than homeAssistant.max, \(max)") }
   }
 }
 

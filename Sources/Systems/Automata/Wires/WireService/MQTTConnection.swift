@@ -121,6 +121,11 @@ final class MQTTConnection: Sendable {
     return subscription
   }
 
+  /// Makes the broker send its retained messages again. Other messages go on meanwhile.
+  func renew(_ subscription: Subscription, quality: Int) throws {
+    try events.inbox.withLock { _ in try client.subscribe(subscription.filter, quality: quality) }
+  }
+
   private func end(_ subscription: Subscription) {
     let pattern = Self.pattern(subscription.filter)
     events.inbox.withLock { inbox in

@@ -76,16 +76,34 @@ struct MQTTPeer: Peer {
   }
 
   @Sendable private func takeMessages() async throws {
+    let beginnings = wire.beginnings.value
     let subscription = try connection.subscribe(topic.topic, quality: topic.quality) { [wire] in
       wire.refuse(Misfit("a message was dropped: they arrive faster than the automaton takes them"))
     }
     defer { subscription.cancel() }
     wire.noteConnected()
+    try await race {
+      try await take(from: subscription)
+    } against: {
+      var known = beginnings
+      while true {
+        known = try await wire.beginnings.when { [known] in $0 == known ? nil : $0 }
+        try connection.renew(subscription, quality: topic.quality)
+      }
+    }
+  }
+
+  private func take(from subscription: MQTTConnection.Subscription) async throws {
     // The broker repeats its retained messages whenever another wire subscribes to the same filter.
     var retainedTopics: Set<String> = []
     var isLive = false
+    var beginnings = wire.beginnings.value
     while true {
       let message = try await subscription.next()
+      if case let now = wire.beginnings.value, exchange(&beginnings, with: now) != now {
+        retainedTopics = []
+        isLive = false
+      }
       if !message.isRetained {
         isLive = true
         try await wire.take(message: message.payload)

@@ -47,6 +47,8 @@ final class Wire: Sendable {
   let withdraws = Atomic(false)
   /// Another wire has sent its safe value to the same place.
   let isOverwritten = Monitor(false)
+  /// How often its automaton has begun anew, which may put the input back to its default.
+  let beginnings = Monitor(0)
   private let report: @Sendable (WireObservation) -> Void
 
   init(
@@ -160,21 +162,9 @@ final class Wire: Sendable {
     var beginning = input.beginning
     for await _ in edits {
       let now = try await current(input)
-      if exchange(&beginning, with: now.beginning) != now.beginning, !input.notesSilence, !spec.takesCommands {
-        try await restoreLevel(over: now.value)
-      }
+      if exchange(&beginning, with: now.beginning) != now.beginning { beginnings.update { $0 += 1 } }
     }
     try Task.checkCancellation()
-  }
-
-  /// A reset puts the input back to its default, and a sensor does not repeat itself.
-  private func restoreLevel(over present: JSON) async throws {
-    var written = present
-    // Again if a reading has come meanwhile, which this may have overwritten.
-    while let last = state.withLock({ $0.figures.last?.value }), last != written {
-      try await surroundings.ports.write(last, to: address, isNews: false)
-      written = last
-    }
   }
 
   /// Writes the value in a message to the input; one that does not fit is counted.

@@ -296,8 +296,10 @@ def a_reset_reads_the_retained_level_again(node):
     broker.publish("door", "ON", options="-r")
     apply(node, local("door", broker.at("door"), "a/door"))
     has(node, door=True)
-    api(node, "/v1/automata/a/control", {"action": "reset"})
-    has(node, door=True)
+    for _ in range(2):
+        api(node, "/v1/automata/a/control", {"action": "reset"})
+        has(node, door=True)
+    same(status(node, "door").get("failures", 0), 0)
 
 
 @scenario
@@ -307,12 +309,12 @@ def a_command_is_neither_old_nor_out_of_range(node):
     automaton(node)
     put(node, count=4)
     broker.publish("count", "7", options="-r")
-    apply(node, local("count", broker.at("count", homeAssistant={"max": 9}), "a/count"))
+    apply(node, local("count", broker.at("count", homeAssistant={"max": 9}), "a/count", scale=10))
     broker.publish("count", "900")
     until(lambda: status(node, "count").get("refused"))
     has(node, count=4)
     broker.publish("count", "9")
-    has(node, count=9)
+    has(node, count=90)
 
 
 @scenario
