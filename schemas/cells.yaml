@@ -214,7 +214,6 @@ components:
             processes: {type: object, required: [total, running], properties: {total: {type: integer, description: "Declared processes"}, running: {type: integer}, summary: {type: string, description: "Running and declared processes, such as 0/1"}}}
             backups: {type: array, items: {type: string}, description: "Backups that have paused the cell"}
             layer: {type: string, description: "Set while the cell has files in its writable layer"}
-            homes: {type: object, additionalProperties: {type: string}, description: "As for a deployment"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             restarts: {type: integer, default: 0, description: "Total restarts of all processes in the cell"}
     ReachedLimit:
@@ -310,6 +309,7 @@ components:
             revision: {type: integer, description: "The desired revision"}
             restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
+            homes: {type: object, additionalProperties: {type: string}, description: "As for a deployment"}
             restarts: {type: integer, default: 0, description: "Total restarts of all containers"}
             addresses: {type: array, items: {type: string}}
             instances:

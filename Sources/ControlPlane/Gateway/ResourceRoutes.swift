@@ -206,6 +206,9 @@ extension Gateway {
   ) async throws -> Resource {
     var resource = ResourceSet.keepingMembership(resource, previous: previous)
     resource.metadata.node = previous?.metadata.node
+    // They let a replica onto a node that takes no new work.
+    resource.metadata.onlyNode = previous?.metadata.onlyNode
+    resource.metadata.homeNode = previous?.metadata.homeNode
     resource.metadata.imageUpdates = previous?.metadata.imageUpdates ?? 0
     try kind.check(resource, previous: previous)
     try requireDeclaredLimits(resource, kind)

@@ -247,6 +247,10 @@ struct SchedulerCore: Sendable {
         steps = block(
           group, "the leader reaches no other node, and may be cut off itself; remove the nodes that are gone")
       }
+    } else if let (node, since) = awayHome(of: group),
+      isCutOff || !group.movesOnLoss || !hasCome(since + group.moveAfter)
+    {
+      steps = block(group, "waiting for node \(node), which is unreachable and has its host directory")
     } else if away.isEmpty, let since = leavingSince[first], inventory.isReplaceable(group),
       !hasCome(since + Self.replacementMax)
     {
@@ -281,6 +285,14 @@ struct SchedulerCore: Sendable {
     guard let node = workload.node else { return nil }
     guard let offer = inventory.nodes[node]?.offer, !offer.isRemoved else { return Timestamp(milliseconds: 0) }
     return offer.awaySince.map { max($0, startedAt) }
+  }
+
+  /// For a new replica whose predecessor has written to a directory of its node.
+  private func awayHome(of group: Group) -> (node: String, since: Timestamp)? {
+    guard group.writesToHost, let home = group.members.compactMap(\.home).first.flatMap({ inventory.nodes[$0] }),
+      let since = home.offer?.awaySince, home.objection(to: group, leader: leader) == nil
+    else { return nil }
+    return (home.name, max(since, startedAt))
   }
 
   private func isAtHome(_ group: Group) -> Bool {

@@ -124,7 +124,22 @@ def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
     leader.sh("aether node cordon c1")
     restart("rows")
     restart("pinned")
-    leader.sh("aether node uncordon c1")
+    forged = document("Cell", "forged", {"node": "c1"})
+    forged["metadata"]["annotations"] = {"aether/home-node": "c1", "aether/only-node": "c1"}
+    hosts.apply(forged, wait="")
+    until(lambda: "cordoned (c1)" in leader.sh("aether describe cell forged"))
+
+    # Its successor waits for a node that is away for a moment.
+    notes = document("Pod", "notes", containers=[sleeper | {"mounts": [mount]}], rollout={"minReady": "0s"})
+    hosts.apply(notes)
+    leader.sh("aether node uncordon c1; aether scale notes --replicas 0")
+    until(lambda: not hosts.replicas("notes"))
+    hosts.stop("w1")
+    until(lambda: hosts.status("w1")["phase"] == "Unreachable")
+    hosts.apply(notes, wait="")
+    until(lambda: "has its host directory" in leader.sh("aether describe pod notes"))
+    hosts["w1"].start()
+    until(lambda: list(hosts.replicas("notes").values()) == ["w1"])
 
     hosts.apply(pod("web", replicas=2, name="shop"))
     [survivor] = [name for name, node in hosts.replicas("web").items() if node == "w1"]
