@@ -23,14 +23,31 @@ struct HostClaims {
   /// The routes that came too late, each with the one in its way.
   private(set) var losers: [ResourceKey: ResourceKey] = [:]
 
+  private var latest: (since: Timestamp, route: ResourceKey)?
+
   init(_ claims: [ResourceKey: Claim]) {
     for (route, claim) in claims.sorted(by: { ($0.value.since, $0.key) < ($1.value.since, $1.key) }) {
-      if let holder = obstacle(to: route, claiming: claim.host) {
-        losers[route] = holder
-      } else {
-        holders[claim.host] = route
-      }
+      append(claim, of: route)
     }
+  }
+
+  private mutating func append(_ claim: Claim, of route: ResourceKey) {
+    latest = (claim.since, route)
+    if let holder = obstacle(to: route, claiming: claim.host) {
+      losers[route] = holder
+    } else {
+      holders[claim.host] = route
+    }
+  }
+
+  /// - Returns: false if that may affect other routes. It must then be made anew from all claims.
+  mutating func replace(_ old: Claim?, with new: Claim?, of route: ResourceKey) -> Bool {
+    guard losers.isEmpty else { return false }
+    if let old { holders[old.host] = nil }
+    guard let new else { return true }
+    if let latest, (new.since, route) < latest { return false }
+    append(new, of: route)
+    return true
   }
 
   /// A name is not taken out of another owner's wildcard. A wildcard that comes later leaves the name to its holder.

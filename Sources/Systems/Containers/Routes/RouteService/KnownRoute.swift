@@ -17,11 +17,9 @@ struct ServedRoute: Sendable {
   var spec: RouteSpec { plan.spec }
 }
 
-/// A route with all that was read for it. A value without I/O.
-struct KnownRoute {
+/// A route with all that was read for it. A class, since each step looks at all of them.
+final class KnownRoute {
   var report: RouteReport
-  /// The route that has its host.
-  var rival: ResourceKey?
   /// `nil` if it is refused.
   var site: ServedRoute?
   /// Those of each endpoint; `nil`: there is no such target.
@@ -31,10 +29,7 @@ struct KnownRoute {
   /// How many of ``cells`` serve, as the report has it.
   private var replicas: [Int?]?
 
-  init(_ route: Resource, rival: ResourceKey?) {
-    report = RouteReport(route)
-    self.rival = rival
-  }
+  init(_ route: Resource) { report = RouteReport(route) }
 
   /// Whether it can change in that time without a write to the store.
   func needsPolling(from now: Timestamp, to later: Timestamp) -> Bool {
@@ -42,7 +37,7 @@ struct KnownRoute {
   }
 
   /// - Returns: whether the report is new.
-  mutating func count(serving isServing: (String) -> Bool) -> Bool {
+  func count(serving isServing: (String) -> Bool) -> Bool {
     let counts = cells.map { $0?.count { isServing($0.metadata.uid) } }
     guard counts != replicas else { return false }
     replicas = counts

@@ -40,6 +40,12 @@ actor RouteKeeper {
   private let secrets: (any SecretSource)?
   private let logger = Logger("routes")
   private var known: [ResourceKey: KnownRoute] = [:]
+  /// The sites of ``known`` and their plans, by uid, and the uids of those with certificates.
+  private var served: [String: ServedRoute] = [:]
+  private var plans: [String: SitePlan] = [:]
+  private var secure: Set<String> = []
+  /// See ``HostClaims/losers``.
+  private var losers: [ResourceKey: ResourceKey] = [:]
   /// The sources of all routes.
   private var watched: Set<ResourceKey> = []
   private var problems = ListenerProblems()
@@ -100,18 +106,25 @@ actor RouteKeeper {
   /// - Returns: when to call it again without a change.
   private func step(after changed: Set<ResourceKey>) async -> Duration? {
     do throws(StoreError) {
-      let (routes, claims) = try await table.current()
-      try await read(routes, claims, after: changed)
-      var served: [String: ServedRoute] = [:]
-      for site in known.values.compactMap(\.site) { served[site.plan.uid] = site }
-      let secure = Set(served.compactMap { $1.spec.certificate == nil ? nil : $0 })
+      let (routes, claims, edited) = try await table.takeChanges()
+      let stale = stale(routes, claims, edited: edited, sources: changed)
+      // Many routes may share a target.
+      var targets: [ResourceKey: [Resource]?] = [:]
+      for key in stale {
+        guard let route = routes[key], !route.isDeleting else {
+          note(nil, at: key)
+          continue
+        }
+        note(try await read(route, rival: losers[key], &targets), at: key)
+      }
+      // The mirror may have shown others.
+      if stale.count >= routes.count { metrics.show(served) }
       await certificates.keepOnly(secure)
       // A daemon that stops must not leave the proxy with what it could not read any more.
       if Task.isCancelled { return nil }
-      metrics.show(served)
-      let found = await proxy.serve(served.mapValues(\.plan), peers: try await publish(served))
+      let found = await proxy.serve(plans, peers: try await publish())
       await certificates.orderWhatIsDue(listeners: found) { [steps] in steps.wake() }
-      try await save(found, releasing: routes.values.filter(\.isDeleting))
+      try await save(found, releasing: stale.compactMap { routes[$0] }.filter(\.isDeleting))
       guard !routes.isEmpty else { return nil }
       let now = Timestamp.now()
       if cluster != nil || problems != ListenerProblems() || known.values.contains(where: { polls($0, at: now) }) {
@@ -129,32 +142,45 @@ actor RouteKeeper {
     route.needsPolling(from: now, to: now + Self.certificateInterval * 2)
   }
 
-  /// Brings ``known`` up to date.
-  private func read(_ routes: [ResourceKey: Resource], _ claims: HostClaims, after changed: Set<ResourceKey>)
-    async throws(StoreError)
-  {
-    let readsAll = nextReview <= .now
-    if readsAll { nextReview = .now + Self.reviewInterval }
+  /// The routes that have to be read again.
+  private func stale(
+    _ routes: [ResourceKey: Resource], _ claims: HostClaims, edited: Set<ResourceKey>, sources: Set<ResourceKey>
+  ) -> Set<ResourceKey> {
+    let earlier = exchange(&losers, with: claims.losers)
+    guard .now < nextReview else {
+      nextReview = .now + Self.reviewInterval
+      watched = []
+      return Set(routes.keys).union(known.keys)
+    }
+    var stale = edited.union(Set(earlier.keys).union(losers.keys).filter { earlier[$0] != losers[$0] })
     let now = Timestamp.now()
-    let stale = routes.filter { key, route in
-      guard !readsAll, let before = known[key] else { return true }
-      return before.report.route.metadata.revision != route.metadata.revision || before.rival != claims.losers[key]
-        || before.sources.contains(where: changed.contains) || polls(before, at: now)
+    for route in known.values
+    where polls(route, at: now) || !sources.isEmpty && route.sources.contains(where: sources.contains) {
+      stale.insert(route.report.route.key)
     }
-    // Many routes may share a target.
-    var targets: [ResourceKey: [Resource]?] = [:]
-    for (key, route) in stale {
-      known[key] = route.isDeleting ? nil : try await read(route, rival: claims.losers[key], &targets)
+    return stale
+  }
+
+  private func note(_ route: KnownRoute?, at key: ResourceKey) {
+    let site = route?.site
+    if let old = exchange(&known[key], with: route)?.site?.plan.uid, old != site?.plan.uid {
+      served[old] = nil
+      plans[old] = nil
+      secure.remove(old)
+      metrics.show(nil, of: old)
     }
-    let gone = known.keys.filter { routes[$0] == nil }
-    for key in gone { known[key] = nil }
-    if readsAll || known.isEmpty { watched = Set(known.values.flatMap(\.sources)) }
+    guard let site, case let uid = site.plan.uid else { return }
+    served[uid] = site
+    // The proxy's keeper compares them, which is quick while they share their memory.
+    if plans[uid] != site.plan { plans[uid] = site.plan }
+    if site.spec.certificate == nil { secure.remove(uid) } else { secure.insert(uid) }
+    metrics.show(site, of: uid)
   }
 
   private func read(_ route: Resource, rival: ResourceKey?, _ targets: inout [ResourceKey: [Resource]?])
     async throws(StoreError) -> KnownRoute
   {
-    var result = KnownRoute(route, rival: rival)
+    let result = KnownRoute(route)
     guard var site = site(of: route, rival: rival, &result.report) else { return result }
     result.sources = site.spec.sources(of: site.key.owner)
     // Before they are read, so that no change is missed.
@@ -202,7 +228,7 @@ actor RouteKeeper {
   }
 
   /// In a cluster, asks other nodes which of their cells serve, and tells them the routes.
-  private func publish(_ served: [String: ServedRoute]) async throws(StoreError) -> PeerPlan {
+  private func publish() async throws(StoreError) -> PeerPlan {
     guard let (node, relay, group) = cluster else { return PeerPlan() }
     let cells = known.values.flatMap(\.cells).flatMap { $0 ?? [] }
     await link.update(cells.filter { $0.metadata.node != node && !$0.isDeleting }, over: relay, on: group)
@@ -224,14 +250,7 @@ actor RouteKeeper {
   /// After the link has the targets, since it tells of their readiness only from then on.
   private func save(_ found: ListenerProblems, releasing deleted: [Resource]) async throws(StoreError) {
     let concernsAll = exchange(&problems, with: found) != found
-    var reports: [RouteReport] = []
-    var index = known.startIndex
-    while index != known.endIndex {
-      if known.values[index].count(serving: link.isServing) || concernsAll {
-        reports.append(known.values[index].report)
-      }
-      known.formIndex(after: &index)
-    }
+    let reports = known.values.filter { $0.count(serving: link.isServing) || concernsAll }.map(\.report)
     for route in deleted {
       try await unlessGone { () async throws(StoreError) in
         _ = try await store.removeFinalizer(route.key, KindDefinition.nodeFinalizer, uid: route.metadata.uid)

@@ -62,13 +62,20 @@ final class RouteMetrics: Sendable {
     }
   }
 
-  func show(_ routes: [String: ServedRoute]) {
+  /// - Parameter route: `nil`: it is no longer served.
+  func show(_ route: ServedRoute?, of uid: String) {
     rows.withLock { rows in
-      for (uid, row) in rows where routes[uid] == nil {
+      if let route {
+        rows[uid, default: Row(key: route.key)].expiry = route.certificate?.notAfter
+      } else if let row = rows.removeValue(forKey: uid) {
         latencies.remove(row.key.owner, row.key.name)
-        rows[uid] = nil
       }
-      for (uid, route) in routes { rows[uid, default: Row(key: route.key)].expiry = route.certificate?.notAfter }
     }
+  }
+
+  /// These, and no others.
+  func show(_ routes: [String: ServedRoute]) {
+    for uid in Set(rows.withLock { $0 }.keys).subtracting(routes.keys) { show(nil, of: uid) }
+    for (uid, route) in routes { show(route, of: uid) }
   }
 }

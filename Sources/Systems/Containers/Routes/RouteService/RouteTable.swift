@@ -10,6 +10,8 @@ actor RouteTable {
   private var declared: [ResourceKey: HostClaims.Claim] = [:]
   /// `nil` after a change of ``declared``.
   private var claims: HostClaims?
+  /// `nil` until the first ``takeChanges()``.
+  private var changed: Set<ResourceKey>?
 
   init(_ store: ResourceStore) { self.store = store }
 
@@ -23,6 +25,7 @@ actor RouteTable {
     } else {
       let before = store.position
       let listed = try await store.all(kind: V1.Route.kind)
+      changed?.formUnion(routes.keys)
       (position, routes, declared, claims) = (before, [:], [:], nil)
       for route in listed { put(route, at: route.key) }
     }
@@ -31,11 +34,20 @@ actor RouteTable {
     return (routes, known)
   }
 
+  /// - Returns: also the keys of those that have changed or gone since the last call.
+  func takeChanges() async throws(StoreError) -> (
+    routes: [ResourceKey: Resource], claims: HostClaims, changed: Set<ResourceKey>
+  ) {
+    let (routes, claims) = try await current()
+    return (routes, claims, exchange(&changed, with: []) ?? Set(routes.keys))
+  }
+
   private func put(_ route: Resource?, at key: ResourceKey) {
     routes[key] = route
-    let claim = route.flatMap(HostClaims.Claim.init)
-    guard claim != declared[key] else { return }
-    declared[key] = claim
-    claims = nil
+    changed?.insert(key)
+    let (old, new) = (declared[key], route.flatMap(HostClaims.Claim.init))
+    guard new != old else { return }
+    declared[key] = new
+    if claims?.replace(old, with: new, of: key) == false { claims = nil }
   }
 }

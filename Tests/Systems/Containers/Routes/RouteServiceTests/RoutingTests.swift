@@ -79,6 +79,28 @@ import Testing
     #expect(HostClaims(declared).losers == [routes[2].key: routes[1].key, routes[4].key: routes[1].key])
   }
 
+  @Test func aChangeOfOneClaimEndsLikeAllAnew() {
+    let hosts = ["*.a", "x.a", "y.a", "x.b", "z.b", "c", "d"]
+    var declared: [ResourceKey: HostClaims.Claim] = [:]
+    var claims = HostClaims(declared)
+    for step in 0..<500 {
+      let since = [HostClaims.since: Timestamp(milliseconds: Int64(step - step * 7 % 5)).description]
+      let route = Resource(
+        kind: "Route",
+        metadata: Metadata(name: "r\(step % 2)", owner: step % 5 < 3 ? "ada" : "bob", annotations: since),
+        spec: ["host": .string(hosts[step * step % 11 % hosts.count])])
+      let new = step % 3 == 0 ? nil : HostClaims.Claim(route)
+      if !claims.replace(exchange(&declared[route.key], with: new), with: new, of: route.key) {
+        claims = HostClaims(declared)
+      }
+      let anew = HostClaims(declared)
+      #expect(claims.losers == anew.losers, "step \(step)")
+      for host in hosts {
+        #expect(claims.obstacle(to: route.key, claiming: host) == anew.obstacle(to: route.key, claiming: host))
+      }
+    }
+  }
+
   @Test func failedOrdersKeepWithinRateLimits() {
     let refused = ACMEFailure("no")
     let starts = (1...30).reduce(into: [Duration.zero]) { $0.append($0[$1 - 1] + refused.delay(afterFailures: $1)) }
