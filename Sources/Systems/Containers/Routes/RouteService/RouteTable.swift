@@ -8,7 +8,7 @@ actor RouteTable {
   private var position: StorePosition?
   private var routes: [ResourceKey: Resource] = [:]
   private var declared: [ResourceKey: HostClaims.Claim] = [:]
-  /// `nil` after a change of ``declared``.
+  /// `nil` after a change that may affect other routes.
   private var claims: HostClaims?
   /// `nil` until the first ``takeChanges()``.
   private var changed: Set<ResourceKey>?
@@ -26,7 +26,10 @@ actor RouteTable {
       let before = store.position
       let listed = try await store.all(kind: V1.Route.kind)
       changed?.formUnion(routes.keys)
-      (position, routes, declared, claims) = (before, [:], [:], nil)
+      position = before
+      routes = [:]
+      declared = [:]
+      claims = nil
       for route in listed { put(route, at: route.key) }
     }
     let known = claims ?? HostClaims(declared)
