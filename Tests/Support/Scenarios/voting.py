@@ -4,7 +4,7 @@ import json
 import re
 
 from answers import described
-from node import same, until
+from node import read, same, until
 
 PEOPLE = [{"name": name} for name in ["ada", "bob", "cy"]]
 
@@ -51,7 +51,10 @@ def all_vote(node, count, swarm="s"):
             for member in members
         )
 
-    until(holds)
+    try:
+        until(holds)
+    except TimeoutError as error:
+        raise TimeoutError(f"not all vote: {status(node, swarm)}\n{read(node.folder + '/log')[-1500:]}") from error
 
 
 def cell(name, command, approval=None, **process):

@@ -67,7 +67,11 @@ final class Mesh: @unchecked Sendable {
   /// Replicas send their status all the time unless they rest, so a link that is silent for this long is dead.
   let silenceMax: Duration
   private let tls: TLSConfiguration
-  private let clientTLS: TLSContext
+  /// One for each of its keys.
+  private let clientTLS: [TLSContext]
+  /// How often a replica has closed a link without a word. Each time, the next key is tried: the others may have changed
+  /// to the new one while this member was away.
+  private var refusals: [ID: Int] = [:]
   private var listener: Listener?
   /// One for each replica and client. That of a replica is also found by the name of its client.
   private var links: [ID: Link] = [:]
@@ -81,12 +85,14 @@ final class Mesh: @unchecked Sendable {
   private var maintainedAt = MonotonicInstant.now
   private var resumedAt = MonotonicInstant.now
 
-  /// - Parameter own: `nil` for a client.
-  init(_ cluster: Cluster, key: SigningKey, own: ID?, parameters: Parameters, loop: EventLoop) throws {
+  /// - Parameters:
+  ///   - keys: it listens with the first.
+  ///   - own: `nil` for a client.
+  init(_ cluster: Cluster, keys: [SigningKey], own: ID?, parameters: Parameters, loop: EventLoop) throws {
     (self.cluster, self.own, self.loop) = (cluster, own, loop)
     silenceMax = .milliseconds(12 * parameters.statusInterval)
-    tls = try key.tls()
-    clientTLS = try TLSContext(client: tls)
+    tls = try keys[0].tls()
+    clientTLS = try keys.map { try TLSContext(client: $0.tls()) }
   }
 
   func listen(on address: SocketAddress, group: EventLoopGroup) throws {
@@ -164,7 +170,10 @@ final class Mesh: @unchecked Sendable {
       return handshakes.failed[link.connection.remoteAddress.host, default: 0] += 1
     }
     // In TLS 1.3 the one who dials has finished before the other has seen its certificate.
-    if let id = link.dialled, link.heardAt == nil { failures[id] = "it closes the link; it may not know this key" }
+    if let id = link.dialled, link.heardAt == nil {
+      failures[id] = "it closes the link; it may not know this key"
+      refusals[id, default: 0] += 1
+    }
     for id in [identity.sender, identity.client] where links[id] === link { links[id] = nil }
     replicaLinks.removeAll { $0 === link }
   }
@@ -225,7 +234,9 @@ final class Mesh: @unchecked Sendable {
       let endpoint = contact.address.flatMap(Contact.endpoint)
     else { return }
     var options = ConnectOptions()
-    (options.tls, options.peerName, options.timeout) = (clientTLS, .anyTrusted, silenceMax)
+    options.tls = clientTLS[refusals[id, default: 0] % clientTLS.count]
+    options.peerName = .anyTrusted
+    options.timeout = silenceMax
     let attempts = now - last.at > .seconds(1) ? 0 : last.attempts + 1
     dials[id] = (now + options.timeout * 2, attempts)
     Task(executorPreference: loop) { [self, options] in

@@ -92,7 +92,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
     ) { key in setup.keys.first { $0.key == key }?.sign }
     group = try EventLoopGroup(count: 1, name: "swarm")
     do {
-      mesh = try Mesh(cluster, key: setup.keys[0], own: setup.id, parameters: setup.parameters, loop: group.loops[0])
+      mesh = try Mesh(cluster, keys: setup.keys, own: setup.id, parameters: setup.parameters, loop: group.loops[0])
       try mesh.listen(on: setup.listen, group: group)
     } catch {
       group.shutdown()

@@ -96,7 +96,7 @@ public final class RemoteClient: Sendable {
     _ cluster: Cluster, genesis: Configuration, contacts: [Contact], parameters: Parameters, key: SigningKey,
     loop: EventLoop
   ) throws {
-    mesh = try Mesh(cluster, key: key, own: nil, parameters: parameters, loop: loop)
+    mesh = try Mesh(cluster, keys: [key], own: nil, parameters: parameters, loop: loop)
     session = Session(cluster, chain: EpochChain(genesis: genesis), parameters: parameters, key: key, loop: loop)
     loop.execute { [self] in
       (mesh.contacts, session.send) = (contacts, mesh.send)

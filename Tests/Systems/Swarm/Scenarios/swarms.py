@@ -266,6 +266,45 @@ def members_join_change_and_leave(node):
 
 
 @scenario
+def a_member_that_misses_the_change_to_its_new_key_comes_back(node):
+    node.start()
+    found(node)
+    other = Node()
+    try:
+        other.start()
+        added = node.result(f"aether swarm member add s m5 --address 127.0.0.1:{free_port()}")
+        other.sh("aether swarm join s -", added.stdout)
+        approve(node, number_in(added.stderr))
+        [path] = glob.glob(other.root + "/swarms/*/swarm.json")
+
+        def keys():
+            return json.loads(read(path))["members"][0]["keys"]
+
+        def settle():
+            for each in [node, other]:
+                all_vote(each, 5)
+            until(lambda: len(keys()) == 1)
+
+        settle()
+        before = json.loads(read(path))
+        approve(node, number_in(node.sh("aether swarm member rotate s m5")))
+        until(lambda: not any("formerKey" in member for member in status(node)["members"]))
+        settle()
+
+        # As if it had been cut off just after it offered the key: the others know only the new one.
+        other.kill()
+        new = keys()
+        before["members"][0]["keys"] += new
+        write(path, json.dumps(before))
+        os.remove(glob.glob(other.root + "/swarms/*/*/log")[0])
+        other.start()
+        settle()
+        same(keys(), new)
+    finally:
+        other.remove()
+
+
+@scenario
 def members_do_not_call_a_service_that_has_the_port_of_one(node):
     node.start()
     with socket.create_server(("127.0.0.1", free_port())) as service:
