@@ -66,7 +66,7 @@ final class Mesh: @unchecked Sendable {
   private let own: ID?
   /// Replicas send their status all the time unless they rest, so a link that is silent for this long is dead.
   let silenceMax: Duration
-  private let tls: TLSConfiguration
+  private let keys: [SigningKey]
   /// One for each of its keys.
   private let clientTLS: [TLSContext]
   /// How often a replica has closed a link without a word. Each time, the next key is tried: the others may have changed
@@ -86,12 +86,12 @@ final class Mesh: @unchecked Sendable {
   private var resumedAt = MonotonicInstant.now
 
   /// - Parameters:
-  ///   - keys: it listens with the first.
+  ///   - keys: it answers with the first, unless the caller asks for another.
   ///   - own: `nil` for a client.
   init(_ cluster: Cluster, keys: [SigningKey], own: ID?, parameters: Parameters, loop: EventLoop) throws {
     (self.cluster, self.own, self.loop) = (cluster, own, loop)
     silenceMax = .milliseconds(12 * parameters.statusInterval)
-    tls = try keys[0].tls()
+    self.keys = keys
     clientTLS = try keys.map { try TLSContext(client: $0.tls()) }
   }
 
@@ -99,7 +99,12 @@ final class Mesh: @unchecked Sendable {
     var options = ListenerOptions()
     // Strangers must not use up the descriptors: libdispatch traps when it cannot open a thread's file in /proc.
     options.connectionsMax = min(8192, sysconf(Int32(_SC_OPEN_MAX)) / 2)
-    options.tls = try TLSContext(server: tls)
+    // The caller names the key that it expects: this member may have missed the change, and be unable to dial.
+    let names = keys.map { serverName(for: $0.key) }
+    let contexts = try keys.map { try TLSContext(server: $0.tls()) }
+    options.tls = try TLSContext(server: contexts[0].configuration) { name, _ in
+      contexts[names.firstIndex(of: name ?? "") ?? 0]
+    }
     options.connection.handshakeTimeout = .seconds(5)
     listener = try Listener.bind(address, group: group, options: options) { [self] connection in
       let host = connection.remoteAddress.host
@@ -112,6 +117,9 @@ final class Mesh: @unchecked Sendable {
       return Link(connection, of: self, dialled: nil)
     }
   }
+
+  /// For SNI. The key itself is too long for a DNS label.
+  private func serverName(for key: Key) -> String { cluster.client(with: key).hex }
 
   func close() async {
     let listener = await loop.run { [self] in
@@ -235,7 +243,7 @@ final class Mesh: @unchecked Sendable {
     else { return }
     var options = ConnectOptions()
     options.tls = clientTLS[refusals[id, default: 0] % clientTLS.count]
-    options.peerName = .anyTrusted
+    options.peerName = .host(serverName(for: contact.key))
     options.timeout = silenceMax
     let attempts = now - last.at > .seconds(1) ? 0 : last.attempts + 1
     dials[id] = (now + options.timeout * 2, attempts)

@@ -291,15 +291,22 @@ def a_member_that_misses_the_change_to_its_new_key_comes_back(node):
         until(lambda: not any("formerKey" in member for member in status(node)["members"]))
         settle()
 
-        # As if it had been cut off just after it offered the key: the others know only the new one.
-        other.kill()
         new = keys()
         before["members"][0]["keys"] += new
-        write(path, json.dumps(before))
-        os.remove(glob.glob(other.root + "/swarms/*/*/log")[0])
-        other.start()
+
+        def come_back(**changes):
+            """As if it had been cut off just after it offered the key: the others know only the new one."""
+            other.kill()
+            write(path, json.dumps(before | changes))
+            os.remove(glob.glob(other.root + "/swarms/*/*/log")[0])
+            other.start()
+            until(lambda: keys() == new)
+
+        # First only it can connect to the others, then only they to it.
+        nowhere = f"127.0.0.1:{free_port()}"
+        come_back(members=[before["members"][0] | {"listen": f"127.0.0.1:{free_port()}"}])
         settle()
-        same(keys(), new)
+        come_back(seats=[seat | {"address": nowhere} for seat in before["seats"]])
     finally:
         other.remove()
 
