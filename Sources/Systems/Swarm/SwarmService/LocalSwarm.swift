@@ -94,6 +94,8 @@ package actor LocalSwarm {
   /// The only one that stops hosts while the swarm runs.
   private var worker: Task<Void, Never>?
   private var rejoining: Set<String> = []
+  /// The worker has halted a member, and has yet to start it again.
+  private let isRestarting = Monitor(false)
   private var needsFollowUp = false
   private var isStopped = false
   /// The worker has stopped all members for `spec.stopped`.
@@ -294,6 +296,7 @@ package actor LocalSwarm {
       }
     }
     startMembers()
+    isRestarting.update { $0 = false }
     let current = views.filter { hosts[$0.name] === $0.host }
     for view in current { startJobs(of: view) }
     if let newest = current.filter(\.canDecide).max(by: { $0.state.height < $1.state.height }) {
@@ -343,6 +346,7 @@ package actor LocalSwarm {
 
   private func halt(_ name: String) async {
     attemptedAt[name] = nil
+    isRestarting.update { $0 = true }
     await hosts.removeValue(forKey: name)?.stop(abdicates: true)
   }
 
@@ -382,7 +386,9 @@ package actor LocalSwarm {
 
   // MARK: Reading and writing
 
+  /// Waits for a member that restarts, which would otherwise seem to have been removed.
   func views() async -> [View] {
+    while isRestarting.value, !Task.isCancelled { try? await isRestarting.wait { !$0 } }
     guard !isSuspended else { return [] }
     var views: [View] = []
     for member in record?.members ?? [] {

@@ -287,7 +287,15 @@ def a_member_that_misses_the_change_to_its_new_key_comes_back(node):
 
         settle()
         before = json.loads(read(path))
-        approve(node, number_in(node.sh("aether swarm member rotate s m5")))
+        [old] = keys()
+        approve(node, number_in(node.sh("aether swarm member rotate s m5")), ends=None)
+        # It restarts when it drops the old key, and still answers.
+        for _ in range(60_000):
+            if old not in keys():
+                break
+            time.sleep(0.001)
+        same(status(other)["seenBy"], "m5")
+        assert old not in keys()
         until(lambda: not any("formerKey" in member for member in status(node)["members"]))
         settle()
 
