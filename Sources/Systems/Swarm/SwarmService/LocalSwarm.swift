@@ -386,9 +386,19 @@ package actor LocalSwarm {
 
   // MARK: Reading and writing
 
-  /// Waits for a member that restarts, which would otherwise seem to have been removed.
-  func views() async -> [View] {
+  /// A member that restarts would otherwise seem to have been removed.
+  private func outlastRestart() async {
     while isRestarting.value, !Task.isCancelled { try? await isRestarting.wait { !$0 } }
+  }
+
+  /// A job may have begun before its member restarted with a new key.
+  private func presentHost(of member: View) async -> Host {
+    await outlastRestart()
+    return hosts[member.name] ?? member.host
+  }
+
+  func views() async -> [View] {
+    await outlastRestart()
     guard !isSuspended else { return [] }
     var views: [View] = []
     for member in record?.members ?? [] {
@@ -449,10 +459,11 @@ package actor LocalSwarm {
   nonisolated func submit(_ operation: Governance.Operation, _ fields: JSON, through member: View) async throws -> (
     result: JSON, receipt: Receipt?
   ) {
+    let host = await presentHost(of: member)
     let payload = operation.payload(fields)
     let (answer, receipt): (Answer, Receipt?)
     do {
-      (answer, receipt) = try await member.host.submit(
+      (answer, receipt) = try await host.submit(
         payload, wantsReceipt: operation == .certify, timeout: Self.patience)
     } catch {
       if error == .tooLarge { throw APIError(.tooLarge, "the request is too large for a swarm") }
@@ -460,10 +471,10 @@ package actor LocalSwarm {
       throw APIError(
         .unavailable, "swarm \(key.name) has no quorum at present, and \(outcome); see aether swarm status \(key.name)")
     }
-    var state = await member.host.read(\.state)
+    var state = await host.read(\.state)
     if state.height < answer.seq {
-      try await atMost(.seconds(1)) { [seq = answer.seq] in try await self.untilExecuted(seq, by: member.host) }
-      state = await member.host.read(\.state)
+      try await atMost(.seconds(1)) { [seq = answer.seq] in try await self.untilExecuted(seq, by: host) }
+      state = await host.read(\.state)
     }
     guard answer.outcome.code != .ok else { return (try JSON.parse(answer.outcome.value), receipt) }
     guard answer.outcome.code != .unauthorized else {
