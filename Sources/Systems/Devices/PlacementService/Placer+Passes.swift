@@ -107,6 +107,7 @@ extension Placer {
       instance.model = nil
     }
     guard mark != instance.mark else { return }
+    noteReplacement(of: instance, by: mark)
     instance.mark = mark
     instance.lastMark = mark ?? instance.lastMark
     (instance.execution, instance.state, instance.values, instance.lastError) = (nil, "", [:], nil)
@@ -271,15 +272,13 @@ extension Placer {
     let (work, site, mark, session) = (instance.work, instance.site, instance.work.mark, instance.site.session)
     // In its first generation, what has its name there is left from a resource that was deleted.
     let keeps = instance.mark != nil && work.generation > 1 && automaton.keepsVariables
-    if keeps, automaton.keepsState, instance.isStale { try? await refresh(instance) }
+    if keeps, automaton.keepsState, instance.isStale { try await refresh(instance) }
     let state = Array(instance.state.utf8)
     let isActive = instance.isOn && !work.isStopped
     let continues = keeps && automaton.keepsState && isActive && image.model.state(named: state) != nil
     // One that continues must not pass through its initial state, whose scripts would switch outputs.
     let starts = !automaton.isSuspended && !continues && instance.startsWithLoad
-    var values = image.model.variables.filter { $0.direction != .input }.compactMap { variable in
-      instance.values[variable.name.string].flatMap { $0.type == variable.type ? NamedValue(variable.name, $0) : nil }
-    }
+    instance.handover = continues ? .awaited(mark: mark) : nil
     var warnings: [String] = []
     if site.isVersion1 {
       var chunk = LoadChunk(run: UInt32(mark), data: image.bytes)
@@ -303,14 +302,8 @@ extension Placer {
     record(["type": "loaded", "message": .string(String(message.prefix(500)))], of: work.name, on: site)
     guard keeps else { return }
     for input in automaton.inputs { try? await write(input.value, to: input.name.string, instance) }
-    guard continues else { return }
-    // The old version has run on during the transfer, and the device has kept its last values.
-    if !site.isVersion1, (try? await refresh(instance)) != nil {
-      values = values.map { NamedValue($0.name, instance.values[$0.name.string] ?? $0.value) }
-    }
-    _ = try? await exchange(.restoreState(run: instance.run, state: state, variables: values), with: site)
-    if work.held.contains(site.name) { _ = try? await exchange(.pause(run: instance.run), with: site) }
-    instance.isStale = true
+    // Before wires write to it. If this fails, `settle` tries again and reports it.
+    try? await completeHandover(instance)
   }
 
   /// Starts, stops or pauses work as declared, and gives an automaton the values of its connections.
@@ -318,6 +311,7 @@ extension Placer {
     try await keepStopped(instance)
     try await startAgain(instance)
     guard let automaton = instance.work.automaton, instance.mark != nil, instance.isPlaced else { return }
+    try await completeHandover(instance)
     if instance.isStale { try await refresh(instance) }
     let mayRun = !automaton.isSuspended && !instance.work.isStopped && !instance.work.held.contains(instance.site.name)
     let message: Message? =

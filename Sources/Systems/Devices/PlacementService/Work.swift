@@ -145,6 +145,7 @@ final class Instance {
   /// How often in a row the device has lost it soon after it was loaded.
   var losses = 0
   var isLoading = false
+  var handover: Handover?
   var isRewinding = false
   /// The device has been told about `spec.stopped`.
   var hasStopped = false

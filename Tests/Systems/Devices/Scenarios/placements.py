@@ -376,6 +376,24 @@ def an_update_sets_no_counter_back(node):
 
 
 @scenario
+def an_update_repeats_no_transition(node):
+    def ring(period):
+        timed = {"mode": "after", "delay_ms": period}
+        steps = {name: {"from": name, "to": after, "type": "timed", "timed": timed} for name, after in ["ab", "bc", "ca"]}
+        return lamp(initial_state="a", states={name: {} for name in "abc"}, transitions=steps)
+
+    fleet = Fleet(node)
+    fleet.linux("one", "websocket")
+    work = Work(fleet, "lamp", source=ring("10ms"), tick="10ms", device={"name": "one"})
+    for period in ["11ms", "10ms"] * 6:
+        work.wait(phase="Running")
+        work.apply(source=ring(period))
+    work.wait(phase="Running")
+    steps = events(fleet, "one", "transition")
+    same([each["from"] for each in steps[1:]], [each["to"] for each in steps[:-1]])
+
+
+@scenario
 def a_fleet_has_a_short_status(node):
     count = int(os.environ.get("AETHER_DEVICES", "24"))
     fleet = Fleet(node)
