@@ -816,6 +816,7 @@ export type InitiativeSpec = {
     /** Resources to delete on that node. */ delete?: Array<{
       /** Kind of the resource, such as Cell. */ kind: string;
       /** Name of the resource. */ name: string;
+      /** Erases its data instead of moving it to the trash. */ purge?: boolean;
     }>;
     /** Work for an executor agent, instead of apply and delete. */ prompt?: string;
     /** With prompt: the executor or pool. Default: the swarm's first. */ agent?: string;
@@ -834,6 +835,7 @@ export type InitiativeSpec = {
     /** Resources to delete on that node. */ delete?: Array<{
       /** Kind of the resource, such as Cell. */ kind: string;
       /** Name of the resource. */ name: string;
+      /** Erases its data instead of moving it to the trash. */ purge?: boolean;
     }>;
     /** Work for an executor agent, instead of apply and delete. */ prompt?: string;
     /** With prompt: the executor or pool. Default: the swarm's first. */ agent?: string;

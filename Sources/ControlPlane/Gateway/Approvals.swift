@@ -1,3 +1,4 @@
+import Control
 import HTTPServer
 import JSON
 import Model
@@ -7,6 +8,8 @@ import Store
 public enum GuardedChange: Sendable {
   case apply([Resource])
   case delete(ResourceKey)
+  /// A deletion that erases the data, instead of moving it to the trash.
+  case purge(ResourceKey)
   /// Commands inside of the resource, and starting, stopping or setting it by hand.
   case access(ResourceKey)
 }
@@ -62,8 +65,11 @@ extension Gateway {
     }
   }
 
-  public func requireApproval(toDelete key: ResourceKey, by caller: Caller?) async throws {
-    guard hasApprovals(key.owner), let resource = try await present(key), !resource.isDeleting else { return }
+  public func requireApproval(toDelete key: ResourceKey, purges: Bool = false, by caller: Caller?) async throws {
+    guard hasApprovals(key.owner), let resource = try await present(key) else { return }
+    let erases = purges && kinds[key.kind]?.hasData(resource) == true
+    // While it is being deleted, a purge still keeps its data from reaching the trash.
+    guard !resource.isDeleting || erases && !resource.metadata.skipsTrash else { return }
     var secrets = GuardedSecrets(self, owner: key.owner)
     var needed = try await approval(around: try await root(of: key)).map { Guard($0) }
     if let kind = kinds[key.kind], kind.approves {
@@ -75,7 +81,7 @@ extension Gateway {
     } else if needed == nil, isValue(key.kind) {
       needed = try await secrets.guards(around: key).first
     }
-    if let needed { try await require(.delete(key), needed, owner: key.owner, by: caller) }
+    if let needed { try await require(erases ? .purge(key) : .delete(key), needed, owner: key.owner, by: caller) }
   }
 
   /// Bringing back data is guarded like access to it, under its old name and its new one.

@@ -264,12 +264,7 @@ extension Gateway {
     -> WriteOutcome
   {
     let kind = try kinds.require(key.kind)
-    do {
-      try await requireApproval(toDelete: key, by: caller)
-    } catch var error as APIError where error.code == .approvalPending && purges {
-      error.message += "; that does not purge it, so erase its data afterwards with aether trash purge"
-      throw error
-    }
+    try await requireApproval(toDelete: key, purges: purges, by: caller)
     while true {
       do {
         return try await delete(key, kind, expected: expected, purges: purges)

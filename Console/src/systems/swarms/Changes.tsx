@@ -10,13 +10,14 @@ export interface TaskSpec {
   name: string;
   member?: string;
   apply?: Partial<Manifest>[];
-  delete?: { kind: string; name: string }[];
+  delete?: { kind: string; name: string; purge?: boolean }[];
   expect?: Record<string, string>;
 }
 
 interface Target {
   kind: string;
   name: string;
+  purge?: boolean;
   wanted?: Partial<Manifest>;
   current?: Resource;
   expected?: string;
@@ -78,6 +79,7 @@ export function Changes(
 
 function Change({ target }: { target: Target }) {
   const { kind, name, wanted, current } = target;
+  const deletion = target.purge ? "delete and purge" : "delete";
   const declared = (resource?: Partial<Manifest>) => {
     const { metadata, spec } = manifestOf({ metadata: { name }, ...resource } as Resource);
     return { metadata, spec: spec ?? {} };
@@ -87,7 +89,7 @@ function Change({ target }: { target: Target }) {
     <div className="card stack">
       <div className="row">
         <Badge tone={!wanted ? "bad" : current ? "busy" : "good"}>
-          {!wanted ? "delete" : current ? "update" : "create"}
+          {!wanted ? deletion : current ? "update" : "create"}
         </Badge>
         <strong>{kind} {name}</strong>
         {wanted && current && changes.length === 0 && <span className="muted">is already in this state</span>}

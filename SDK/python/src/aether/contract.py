@@ -74,7 +74,7 @@ DeviceSpecMaintenance = TypedDict("DeviceSpecMaintenance", {"timeZone": str, "wi
 DeviceSpec = TypedDict("DeviceSpec", {"profile": Literal["desktop_v1", "esp32_lua_v1", "esp32_ir_v1", "mcxn947_lua_v1", "avr_uno_v1"], "settings": dict[str, str], "maintenance": DeviceSpecMaintenance, "keyLifetime": str | float, "disabled": bool}, total=False)
 FirmwareSpecSource = TypedDict("FirmwareSpecSource", {"artifact": str, "file": str}, total=False)
 FirmwareSpec = TypedDict("FirmwareSpec", {"source": Required[FirmwareSpecSource], "fileName": str, "version": str}, total=False)
-InitiativeSpecTasksItemDeleteItem = TypedDict("InitiativeSpecTasksItemDeleteItem", {"kind": Required[str], "name": Required[str]}, total=False)
+InitiativeSpecTasksItemDeleteItem = TypedDict("InitiativeSpecTasksItemDeleteItem", {"kind": Required[str], "name": Required[str], "purge": bool}, total=False)
 InitiativeSpecTasksItemNeeds = TypedDict("InitiativeSpecTasksItemNeeds", {"memory": str | int, "cpu": str | float}, total=False)
 InitiativeSpecTasksItem = TypedDict("InitiativeSpecTasksItem", {"name": Required[str], "apply": list[dict[str, Any]], "delete": list[InitiativeSpecTasksItemDeleteItem], "prompt": str, "agent": str, "needs": InitiativeSpecTasksItemNeeds, "expect": dict[str, str], "member": str, "until": Literal["stored", "ready", "completed"], "timeout": str | float}, total=False)
 InitiativeSpecMember = TypedDict("InitiativeSpecMember", {"name": Required[str], "action": Required[Literal["add", "remove", "change", "rotate"]], "stake": int, "capacity": int, "address": str, "invitation": str, "forced": bool}, total=False)
@@ -255,7 +255,7 @@ NodeResourceStatus = TypedDict("NodeResourceStatus", {"phase": str, "observedGen
 ComposeRequestFilesItem = TypedDict("ComposeRequestFilesItem", {"path": Required[str], "text": str, "base64": str}, total=False)
 ComposeRequest = TypedDict("ComposeRequest", {"action": Required[Literal["up", "start", "stop", "restart", "down"]], "name": str, "files": list[ComposeRequestFilesItem], "variables": dict[str, str], "profiles": list[str], "removeOrphans": bool, "services": list[str], "volumes": bool}, total=False)
 ComposeFinding = TypedDict("ComposeFinding", {"severity": Required[Literal["error", "warning"]], "message": Required[str], "file": str, "line": int, "field": str}, total=False)
-Reference: TypeAlias = InitiativeSpecTasksItemDeleteItem
+Reference = TypedDict("Reference", {"kind": Required[str], "name": Required[str]}, total=False)
 ComposeProgress = TypedDict("ComposeProgress", {"state": Required[Literal["reached", "waiting", "failed"]], "message": Required[str], "stage": Required[str]}, total=False)
 ConsoleTicket = TypedDict("ConsoleTicket", {"url": Required[str], "expiresAt": Required[str], "notice": str}, total=False)
 ConsoleSignIn = TypedDict("ConsoleSignIn", {"ticket": str, "token": str, "code": str, "state": str, "attempt": str}, total=False)

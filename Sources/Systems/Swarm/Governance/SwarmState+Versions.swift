@@ -20,10 +20,13 @@ extension SwarmState {
   func requireVersion(for proposal: Proposal) throws(APIError) {
     let fields = proposal.fields
     let tasks = fields["tasks"].items + fields["onFailure"].items
+    let deletions: [JSON] = tasks.flatMap { $0["delete"].items }
+    let purges = deletions.contains { $0["purge"] != nil }
     let uses: KeyValuePairs<String, Bool> = [
       "agents": fields["agents"] != nil, "voting.selfApproval": fields["rules"]?["voting"]?["selfApproval"] != nil,
       "a voter's account": fields["voters"].items.contains { $0["account"] != nil },
       "a task's prompt, agent or needs": tasks.contains { $0["prompt"] ?? $0["agent"] ?? $0["needs"] != nil },
+      "purge": purges,
     ]
     for (feature, isUsed) in uses where isUsed { try requireVersion(2, for: feature) }
   }

@@ -118,9 +118,9 @@ extension Gateway {
     let (until, resources) = (task.fields.until.rawValue, try await declarations(of: task.spec, by: caller))
     try await requireVersions(of: task, declaring: resources, owner: caller.user)
     var lines: [String] = []
-    for key in try deletions(of: task.spec, by: caller) {
+    for (key, item) in try zip(deletions(of: task.spec, by: caller), task.fields.delete) {
       guard let resource = try await present(key) else { continue }
-      try await delete(key, by: caller)
+      try await delete(key, purges: item.purge == true, by: caller)
       if until != "stored" || resources.contains(where: { $0.key == key }) { try await store.wait(for: resource) }
       lines.append("\(key.kind.lowercased()) \(key.name) deleted")
     }
@@ -145,13 +145,13 @@ extension Gateway {
         throw APIError.invalid("expect", "has \"\(expected.name.prefix(80))\"", accepted: "KIND/NAME")
       }
       let (now, wanted) = (try await present(key), resources.first { $0.key == key })
-      // An earlier attempt may have done it.
+      // An earlier attempt may have done it. But if it is to be purged, another deletion may have left its data in the trash.
       let isDone =
         if let wanted {
           now?.spec == wanted.spec && now?.metadata.labels == wanted.metadata.labels
             && now?.metadata.annotations == wanted.metadata.annotations
         } else {
-          now == nil && !task.fields.delete.isEmpty
+          now == nil && task.fields.delete.contains(where: { $0.purge != true })
         }
       guard isDone || now.isVersion(expected.value) else {
         throw APIError(.conflict, "\(key.label) has changed since this was proposed; ask for it again")

@@ -116,7 +116,10 @@ extension Proposal {
     let spec = V1.Initiative.Spec(fields)
     return (spec.tasks + spec.onFailure).map { task in
       let applied = task.apply.map { V1.Manifest($0) }.map { "apply \($0.kind.lowercased()) \($0.metadata.name)" }
-      let deleted = task.delete.map { "delete \($0.kind.lowercased()) \($0.name)" }
+      let deleted = task.delete.map { item -> String in
+        let verb = item.purge == true ? "delete and purge" : "delete"
+        return "\(verb) \(item.kind.lowercased()) \(item.name)"
+      }
       return "task \(task.name): " + (task.prompt == nil ? (deleted + applied).joined(separator: ", ") : "a prompt")
     }
   }

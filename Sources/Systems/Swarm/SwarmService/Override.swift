@@ -102,6 +102,7 @@ extension GuardedChange {
     switch self {
     case .apply(let resources): resources.map { "apply \($0.key.label)" }
     case .delete(let key): ["delete \(key.label)"]
+    case .purge(let key): ["purge \(key.label)"]
     case .access(let key): ["access \(key.label)"]
     }
   }

@@ -23,7 +23,9 @@ extension LocalSwarm {
         continue
       }
       if let prompt = task.prompt { lines.append("+ task \(task.name): \(JSON.string(prompt).text())") }
-      lines += task.delete.map { "- \($0.kind.lowercased()) \($0.name)" }
+      for item in task.delete {
+        lines.append("- \(item.kind.lowercased()) \(item.name)" + (item.purge == true ? ", erasing its data" : ""))
+      }
       for document in task.apply {
         guard var resource = try? Resource(json: document), let kind = gateway.kinds[resource.kind] else {
           lines.append("! task \(task.name) has a resource that this node cannot read; see the proposal")

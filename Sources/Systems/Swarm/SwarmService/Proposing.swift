@@ -47,6 +47,7 @@ extension LocalSwarm {
   func hold(_ change: GuardedChange, by caller: Caller) async throws {
     let (member, state) = (try await member(), try await newest().state)
     try requireExactCount(state)
+    if case .purge = change { try state.requireVersion(2, for: "purging protected data") }
     let expected = try await change.versions(in: gateway())
     func proposal(through member: String) -> String {
       change.proposal(by: caller.account, on: member, expecting: expected).text()
@@ -167,7 +168,7 @@ extension GuardedChange {
       for key in resources.map(\.key) {
         versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key).version)
       }
-    case .delete(let key), .access(let key):
+    case .delete(let key), .purge(let key), .access(let key):
       versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key)?.metadata.uid ?? "none")
     }
     return .object(versions)
@@ -190,6 +191,9 @@ extension GuardedChange {
       return proposal("Apply " + resources.map(\.key.label).joined(separator: ", "), ["apply": .array(documents)])
     case .delete(let key):
       return proposal("Delete " + key.label, ["delete": [["kind": .string(key.kind), "name": .string(key.name)]]])
+    case .purge(let key):
+      let item: JSON = ["kind": .string(key.kind), "name": .string(key.name), "purge": true]
+      return proposal("Delete and purge " + key.label, ["delete": .array([item])])
     case .access(let key):
       let deed =
         versions["\(key.kind)/\(key.name)"] == "none"

@@ -11,6 +11,7 @@ import Testing
     ["agents": [["name": "a", "roles": ["scout"]]]], ["rules": ["voting": ["selfApproval": true]]],
     ["voters": [["name": "v0", "account": "ada"]]],
     ["onFailure": [["name": "t", "delete": [["kind": "Cell", "name": "c"]], "needs": [:]]]],
+    ["tasks": [["name": "t", "delete": [["kind": "Volume", "name": "v", "purge": true]]]]],
   ]
 
   @Test func versionOneRefusesWhatItsReleaseRefused() throws {

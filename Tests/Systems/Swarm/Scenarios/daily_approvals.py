@@ -2,6 +2,7 @@
 
 import glob
 import json
+import re
 import shutil
 
 from chats import User
@@ -96,6 +97,32 @@ def overtaken_changes_close_and_proposers_withdraw(node):
     other = User(node, "other", role="admin")
     node.refuses(f"AETHER_TOKEN={other.token} aether --owner root swarm withdraw s {unrelated}", "only root")
     assert "withdrawn" in node.sh(f"aether swarm withdraw s {unrelated}")
+
+
+@scenario
+def a_purge_needs_a_vote_of_its_own(node):
+    node.start()
+    found(node)
+    volumes = [{"kind": "Volume", "metadata": {"name": name, "approval": "swarm/s"}} for name in ["gone", "kept"]]
+    user = cell("user", "", "swarm/s")[0] | {"spec": {"mounts": [{"volume": "kept", "target": "/mnt"}]}}
+    approve(node, held(node, APPLY, [*volumes, user]))
+    node.sh("aether wait volume/gone cell/user")
+    number = held(node, "aether delete volume gone --purge")
+    same([show(node, number)[field] for field in ["title", "difference"]], ["Delete and purge volume gone", "- volume gone, erasing its data"])
+    approve(node, number)
+
+    # A volume stays while it is mounted, and the vote for its deletion does not allow more.
+    approve(node, held(node, "aether delete volume kept"))
+    late = held(node, "aether delete volume kept --purge --no-wait")
+    approve(node, held(node, "aether delete cell user"))
+    node.sh("aether wait volume gone kept --for deleted")
+    same(re.findall("gone|kept", node.sh("aether trash list")), ["kept"])
+
+    # It is too late for a purge once the data is in the trash.
+    task = json.loads(show(node, late)["proposal"])["tasks"][0]
+    del task["member"]
+    approve(node, propose(node, rules={"execution": {"attempts": 1}}))
+    approve(node, propose(node, tasks=[task]), ends="failed: task change: volume kept has changed since")
 
 
 @scenario
@@ -232,7 +259,6 @@ def unguarded_work_cannot_read_guarded_secrets(node):
     # Data in the trash.
     approve(node, held(node, APPLY, {"kind": "Volume", "metadata": {"name": "data", "approval": "swarm/s"}}))
     node.sh("aether wait volume data")
-    node.refuses("aether delete volume data --purge", "does not purge it")
     approve(node, held(node, "aether delete volume data"))
     until(lambda: "data" in node.sh("aether trash list"))
     approve(node, held(node, "aether trash purge volume/data"))
