@@ -1,5 +1,6 @@
 import Bytes
 import CommonSchema
+import Control
 import Crypto
 import Gateway
 import Governance
@@ -12,6 +13,8 @@ import SwarmSchema
 extension LocalSwarm {
   /// A change that was refused is not proposed again for this long, so that scripts that retry do not flood the voters.
   private static let rejectionPeriod: UInt64 = 60_000
+  /// How long a repeated deletion waits for the approved one to be carried out.
+  private static let executionPatience = Duration.seconds(15)
 
   /// - Parameter ballot: for the deposit.
   package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
@@ -56,6 +59,7 @@ extension LocalSwarm {
     let earlier = (state.closed + state.open).last { initiative in
       texts.contains { $0 == initiative.member && $1.isExactly(initiative.proposal.text) }
     }
+    if try await isDeleted(by: change, after: earlier) { return }
     // By this node's clock: that of the swarm stands still without a quorum.
     let now = UInt64(clamping: Timestamp.now().milliseconds)
     if case .access = change, let earlier, earlier.phase == .executed, now < earlier.time + Initiative.accessPeriod {
@@ -74,6 +78,26 @@ extension LocalSwarm {
       .approvalPending,
       "this waits for a quorum of swarm \(key.name) as initiative \(initiative.id); \(then): aether swarm show \(key.name) \(initiative.id)"
     )
+  }
+
+  /// Whether a deletion has nothing left to do, as when it is repeated just after the last vote.
+  private func isDeleted(by change: GuardedChange, after earlier: Initiative?) async throws -> Bool {
+    func outcome(_ target: ResourceKey) async throws -> Resource? {
+      if let earlier, earlier.phase.isOpen, !earlier.isUndecided {
+        let id = earlier.id
+        _ = try await state(within: Self.executionPatience) { (try? $0.initiative(id))?.phase.isOpen != true }
+      }
+      return try await gateway().present(target)
+    }
+    switch change {
+    case .delete(let target):
+      guard let left = try await outcome(target) else { return true }
+      return left.isDeleting
+    case .purge(let target):
+      guard let left = try await outcome(target) else { return true }
+      return left.isDeleting && left.metadata.skipsTrash
+    case .apply, .access: return false
+    }
   }
 
   func requireExactCount(_ state: SwarmState) throws {

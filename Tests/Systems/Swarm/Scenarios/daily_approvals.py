@@ -8,7 +8,7 @@ import shutil
 from chats import User
 from holders import import_box
 from mailbox_server import Mailbox
-from node import Node, free_port, main, read, same, scenario, until
+from node import Node, free_port, main, read, same, scenario, until, write
 from voting import (
     PEOPLE,
     all_vote,
@@ -123,6 +123,23 @@ def a_purge_needs_a_vote_of_its_own(node):
     del task["member"]
     approve(node, propose(node, rules={"execution": {"attempts": 1}}))
     approve(node, propose(node, tasks=[task]), ends="failed: task change: volume kept has changed since")
+
+
+@scenario
+def a_deletion_is_repeated_just_after_the_last_vote(node):
+    node.start(policy={"approvals": [{"approval": "swarm/s", "kinds": ["pods"]}]})
+    found(node, members=[{"name": f"m{n}", "capacity": 1} for n in range(1, 5)])
+    node.sh("mkdir -p files/bin; cp /bin/busybox files/bin; aether image import ./files --name box")
+    web = "{image: box, network_mode: none, command: [/bin/busybox, sleep, '991'], stop_signal: SIGKILL}"
+    write(node.folder + "/compose.yaml", f"{{name: p, services: {{web: {web}}}}}")
+    approve(node, held(node, "aether compose up -d"))
+    number = held(node, "aether compose down")
+    # The member is busy, so the deletion is approved for a while before it is carried out.
+    busy = {"name": "t", "member": show(node, number)["member"], "until": "completed"}
+    approve(node, propose(node, tasks=[busy | {"apply": cell("busy", "sleep 1", restart={"policy": "never"})}]), ends=None)
+    approve(node, number, ends=None)
+    node.sh("aether compose down")
+    same((node.get("pods")["items"], node.succeeds(f"aether swarm show s {number + 2}")), ([], False))
 
 
 @scenario
