@@ -1092,7 +1092,7 @@ components:
             required: [action, resource]
             properties:
               action: {type: string, enum: [created, updated, unchanged]}
-              notice: {type: string, description: "With dryRun: the effect of the change on the running workload"}
+              notice: {type: string, description: "With dryRun: the effect of the change on the running workload. Otherwise: what became of the caller's changes of it that waited for approval"}
               planned: {type: string, enum: [created, updated, unchanged], description: "With dryRun: the action that a real apply would take"}
               changes:
                 type: array

@@ -36,6 +36,7 @@ extension Gateway {
       isDryRun
       ? resources.map { WriteOutcome(.unchanged, $0) }
       : try await commit(resources.map { .apply($0) }, by: caller)
+    let notices = try await supersedeChanges(after: isDryRun ? [] : outcomes, by: caller)
     let pruned = await prune(pruning, isDryRun: isDryRun, by: caller)
     let approvals: [String] =
       isDryRun && hasApprovals(caller.user) ? try await guards(toApply: resources).keys.sorted() : []
@@ -47,6 +48,7 @@ extension Gateway {
           var result = effects[place]
           result.action = outcomes[place].action.rawValue
           result.resource = V1.Resource((outcomes[place].resource ?? resources[place]).json)
+          if let notice = notices[resources[place].key] { result.notice = notice }
           results[index] = result.json
         }
         let answer: JSON = ["results": .array(results)]

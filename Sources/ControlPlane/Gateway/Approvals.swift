@@ -23,6 +23,12 @@ public protocol Approver: Service {
   ///
   /// - Parameter caller: `nil`: the owner, without roles.
   func require(_ change: GuardedChange, from approver: Resource, by caller: Caller?) async throws
+  /// The caller has declared these resources as they are, and so takes back their own changes of them that still wait.
+  ///
+  /// - Returns: what became of each such change.
+  func supersedeChanges(of keys: Set<ResourceKey>, by caller: Caller) async throws -> [(
+    key: ResourceKey, notice: String
+  )]
 }
 
 /// Every write of users, and every command inside a resource, passes here.
@@ -55,6 +61,21 @@ extension Gateway {
       }
       throw APIError.quotaExceeded(quota, owner: owner, amount: amount, limit: limit, isOwn: true)
     }
+  }
+
+  /// A write that changes nothing leaves no trace in the store, so approvers must be told of it.
+  ///
+  /// - Returns: notices for the caller.
+  @discardableResult
+  func supersedeChanges(after outcomes: [WriteOutcome], by caller: Caller) async throws -> [ResourceKey: String] {
+    let keys = Set(outcomes.filter { $0.action == .unchanged }.compactMap { $0.resource?.key })
+    var notices: [ResourceKey: [String]] = [:]
+    for approver in approvers where !keys.isEmpty {
+      for (key, notice) in try await approver.supersedeChanges(of: keys, by: caller) {
+        notices[key, default: []].append(notice)
+      }
+    }
+    return notices.mapValues { $0.joined(separator: "; ") }
   }
 
   public func requireApproval(toAccess key: ResourceKey, by caller: Caller) async throws {

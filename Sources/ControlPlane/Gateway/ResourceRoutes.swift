@@ -133,6 +133,7 @@ extension Gateway {
     let write = isNew ? Write.create(resource) : .apply(resource, expected: expected == 0 ? nil : expected)
     do {
       let outcome = try await commit([write], by: caller)
+      try await supersedeChanges(after: outcome, by: caller)
       return .resource(outcome[0].resource ?? resource, status: outcome[0].action == .created ? .created : .ok)
     } catch {
       if isNew, error as? StoreError == .alreadyExists(key) { throw HTTPFailure.exists(key) }

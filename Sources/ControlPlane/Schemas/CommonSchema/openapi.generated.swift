@@ -509,7 +509,7 @@ extension V1 {
       }
       public enum Field: String, CaseIterable, Sendable { case action, notice, planned, changes, restarts, usedBy, resource }
       public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
-      /// With dryRun: the effect of the change on the running workload
+      /// With dryRun: the effect of the change on the running workload. Otherwise: what became of the caller's changes of it that waited for approval
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
       /// With dryRun: the action that a real apply would take
       public var planned: String? { get { object.value("planned") } set { object.set("planned", newValue) } }

@@ -87,6 +87,60 @@ extension LocalSwarm {
     }
   }
 
+  /// Closes the caller's initiatives that would change what the caller has just declared as it is.
+  ///
+  /// - Returns: a notice for each, also if it could not be closed.
+  func supersedeChanges(of keys: Set<ResourceKey>, by caller: Caller) async throws -> [(
+    key: ResourceKey, notice: String
+  )] {
+    // A swarm that does not run must not block the writes of its owner.
+    guard let known = try? await newest().state else { return [] }
+    let local = record?.members.map(\.name) ?? []
+    let own = known.open.filter { $0.proposer.isExactly(caller.account) && local.contains($0.member) }
+    var canClose = known.version >= 2
+    var notices: [(key: ResourceKey, notice: String)] = []
+    for initiative in own {
+      guard let target = try await firstChanged(among: keys, by: initiative, for: caller) else { continue }
+      if canClose, initiative.isUndecided {
+        let fields: JSON = [
+          "initiative": .count(initiative.id), "message": .string("its proposer has applied \(target.label) unchanged"),
+        ]
+        do {
+          try await submitUnlessDecided(.supersede, fields, through: member(initiative.member))
+        } catch {
+          // Such as without a quorum, for which each of the others would wait again.
+          canClose = false
+        }
+      }
+      let now = try await newest().state.initiative(initiative.id)
+      let outcome: String =
+        now.isUndecided
+        ? "still waits to change it; withdraw it with aether swarm withdraw \(key.name) \(now.id)" : "is \(now.phase)"
+      notices.append((key: target, notice: "initiative \(now.id) of swarm \(key.name) \(outcome)"))
+    }
+    return notices
+  }
+
+  /// Among the resources of this node whose versions it expects.
+  private func firstChanged(among keys: Set<ResourceKey>, by initiative: Initiative, for caller: Caller) async throws
+    -> ResourceKey?
+  {
+    let owner = key.owner
+    for task in V1.Initiative.Spec(initiative.proposal.fields).tasks where task.member == initiative.member {
+      let expected = keys.intersection(task.expect.compactMap { ResourceKey(expected: $0.name, owner: owner) })
+      let deleted = task.delete.map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
+      if let target = deleted.first(where: { expected.contains($0) }) { return target }
+      for document in task.apply {
+        guard var wanted = try? Resource(json: document) else { continue }
+        wanted.metadata.owner = owner
+        guard expected.contains(wanted.key) else { continue }
+        let changes = try await gateway().changes(to: wanted, by: caller)
+        if !changes.isEmpty { return wanted.key }
+      }
+    }
+    return nil
+  }
+
   /// For what is of no use once the initiative has moved on.
   func submitUnlessDecided(_ operation: Governance.Operation, _ fields: JSON, through member: View) async throws {
     do { try await submit(operation, fields, through: member) } catch let error as APIError

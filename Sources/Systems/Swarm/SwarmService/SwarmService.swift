@@ -121,6 +121,14 @@ public struct SwarmService: Approver {
     }
     try await swarm.hold(change, by: caller ?? owner)
   }
+
+  public func supersedeChanges(of keys: Set<ResourceKey>, by caller: Caller) async throws -> [(
+    key: ResourceKey, notice: String
+  )] {
+    var notices: [(key: ResourceKey, notice: String)] = []
+    for swarm in swarms.all(of: caller.user) { notices += try await swarm.supersedeChanges(of: keys, by: caller) }
+    return notices
+  }
 }
 
 /// The section `swarms` of the daemon's configuration.

@@ -100,6 +100,27 @@ def overtaken_changes_close_and_proposers_withdraw(node):
 
 
 @scenario
+def going_back_closes_what_waits(node):
+    node.start()
+    found(node)
+    shop, process = cell("shop", "sleep 991", "swarm/s")
+    approve(node, held(node, APPLY, [shop, process]))
+    change = held(node, APPLY, cell("shop", "sleep 992", "swarm/s"))
+    colleague = f"AETHER_TOKEN={User(node, 'colleague', role='admin').token} aether --owner root "
+    # Neither another account's apply, nor one of a resource that the change leaves as it is.
+    node.sh(colleague + "apply -f -", json.dumps([shop, process]))
+    node.sh(APPLY, json.dumps(shop))
+    same(show(node, change)["phase"], "voting")
+
+    deletion = held(node, "aether delete cell shop")
+    text = node.sh(APPLY, json.dumps([shop, process]))
+    for number in [change, deletion]:
+        assert f"initiative {number} of swarm s is superseded" in text, text
+        node.refuses(f"aether swarm vote s {number} approve --as ada", "too late")
+    assert held(node, APPLY, cell("shop", "sleep 992", "swarm/s")) > deletion
+
+
+@scenario
 def a_purge_needs_a_vote_of_its_own(node):
     node.start()
     found(node)
