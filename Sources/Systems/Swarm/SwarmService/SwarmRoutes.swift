@@ -99,7 +99,16 @@ package struct SwarmRoutes: Sendable {
 
   @Sendable private func withdraw(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (swarm, id) = (try await find(request, context), try id(context))
-    let member = try await swarm.member(swarm.newest().state.initiative(id).member)
+    let proposed = try await swarm.newest().state.initiative(id)
+    let local = await swarm.record?.members.map(\.name) ?? []
+    guard local.contains(proposed.member) else {
+      let cause: String =
+        proposed.isUndecided
+        ? "only \(proposed.proposer) can withdraw it, on the node of member \(proposed.member); voters can reject it here"
+        : "it is \(proposed.phase) already"
+      throw APIError(.failedPrecondition, "initiative \(id) was proposed on another node, and \(cause)")
+    }
+    let member = try await swarm.member(proposed.member)
     try await swarm.submit(
       .withdraw, ["initiative": .count(id), "proposer": .string(context.caller().account)], through: member)
     return try await initiative(id, of: swarm)

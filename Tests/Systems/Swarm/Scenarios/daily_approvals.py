@@ -357,6 +357,7 @@ def four_nodes_found_a_swarm_in_one_step_each(node):
         number = held(node, APPLY, config("1"))
         until(lambda: others[0].succeeds(f"aether swarm show s {number}"))
         assert "+ config prod" in show(others[0], number)["difference"]
+        others[0].refuses(f"aether swarm withdraw s {number}", "only root can withdraw it, on the node of member a")
         others[2].kill()
         approve(node, number)
         until(lambda: phase(node) == "Degraded")
