@@ -76,10 +76,14 @@ final class ModbusSerialLine: ModbusLine {
   var hasEnded: Bool { input.value.hasEnded }
   func close() { port.loop.execute { [port] in port.close() } }
 
+  /// The answer to a single write equals its echo.
+  private static func isSingleWrite(_ request: [UInt8]) -> Bool { request[0] == 5 || request[0] == 6 }
+
+  func needsRead(before request: [UInt8]) -> Bool { Self.isSingleWrite(request) && input.value.echoes == nil }
+
   func transact(_ request: [UInt8], unit: UInt8) async throws -> [UInt8] {
-    // The answer to a single write equals its echo.
-    let isSingleWrite = request[0] == 5 || request[0] == 6
-    if isSingleWrite, input.value.echoes == nil {
+    let isSingleWrite = Self.isSingleWrite(request)
+    if needsRead(before: request) {
       _ = try await transact([request[0] == 5 ? 1 : 3, request[1], request[2], 0, 1], unit: unit)
     }
     let frame = ModbusSerialFrame.wrap(request, unit: unit)

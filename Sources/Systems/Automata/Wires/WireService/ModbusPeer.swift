@@ -137,10 +137,9 @@ private actor ModbusConnection {
     }
     defer { leave(afterWrite: isWrite) }
     var unit = units[number] ?? Unit()
-    let silence = APIError(.unavailable, "\(destination): unit \(number) does not answer")
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
-    if !isWrite, hasNeighbours, unit.silences > 0, .now < unit.pausedUntil { throw silence }
-    if .now < unit.mayAnswerUntil { throw silence }
+    if !isWrite, hasNeighbours, unit.silences > 0, .now < unit.pausedUntil { throw silence(of: number, to: request) }
+    if .now < unit.mayAnswerUntil { throw silence(of: number, to: request) }
     let isProbe = hasNeighbours && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
     let timeout = isProbe ? min(max(Self.probeTimeout, (unit.latency ?? .zero) * 2), Self.timeout) : Self.timeout
     let answer: [UInt8]?
@@ -177,7 +176,15 @@ private actor ModbusConnection {
     if let answer { return answer }
     // A late answer must not be taken for that of the next request.
     if destination.serial == nil { line.take()?.close() } else { linger() }
-    throw silence
+    throw silence(of: number, to: request)
+  }
+
+  private func silence(of unit: UInt8, to request: [UInt8]) -> APIError {
+    var message = "\(destination): unit \(unit) does not answer"
+    if let serial = line as? ModbusSerialLine, serial.needsRead(before: request) {
+      message += " the read before the first write; if it answers no reads, set writeMultiple"
+    }
+    return APIError(.unavailable, message)
   }
 
   /// Keeps this connection, and what it knows of late answers, although all of its wires have failed.
