@@ -25,18 +25,41 @@ public struct ImportedStatechart: Sendable {
     let chart: Chart
     switch text.first(where: { $0 > 0x20 }) {
     case UInt8(ascii: "<"): chart = try SCXMLReader.chart(XMLElement.root(of: text), name: name)
-    case UInt8(ascii: "{"):
+    case UInt8(ascii: "{"), UInt8(ascii: "/"):
       func has(_ key: String) -> Bool { text.indices.contains { text[$0...].starts(with: key.utf8) } }
-      guard let json = try? JSON.parse(text, limits: JSONLimits(sizeMax: bytesMax)) else {
+      guard let json = try? JSON.parse(withoutComments(text), limits: JSONLimits(sizeMax: bytesMax)) else {
         // A document in YAML's flow style is no JSON either.
         guard has("\"states\""), !has("automata") else { return nil }
-        throw Refusal("It is not valid JSON; look for comments, trailing commas and functions.")
+        throw Refusal("It is not valid JSON; look for trailing commas, keys without quotes, and functions.")
       }
       guard json["states"]?.objectValue != nil, json["automata"] == nil else { return nil }
       chart = try XStateReader.chart(json, name: name)
     default: return nil
     }
     return ImportedStatechart(text: chart.document, notes: chart.notes)
+  }
+
+  /// Configurations are often copied from JavaScript, with its comments.
+  private static func withoutComments(_ text: [UInt8]) -> [UInt8] {
+    var kept: [UInt8] = []
+    var rest = text[...]
+    var isInString = false
+    while let byte = rest.first {
+      if !isInString, rest.starts(with: "//".utf8) {
+        rest = rest.drop(while: { $0 != UInt8(ascii: "\n") && $0 != UInt8(ascii: "\r") })
+      } else if !isInString, rest.starts(with: "/*".utf8) {
+        let inside = rest.indices.dropFirst(2)
+        guard let end = inside.first(where: { text[$0...].starts(with: "*/".utf8) }) else { return text }
+        kept.append(UInt8(ascii: " "))
+        rest = text[(end + 2)...]
+      } else {
+        if byte == UInt8(ascii: "\"") { isInString.toggle() }
+        let count = byte == UInt8(ascii: "\\") ? 2 : 1
+        kept.append(contentsOf: rest.prefix(count))
+        rest = rest.dropFirst(count)
+      }
+    }
+    return kept
   }
 
   /// From UTF-8, UTF-16 with a byte order mark, or else Latin-1.

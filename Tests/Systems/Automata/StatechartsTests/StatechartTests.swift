@@ -82,6 +82,20 @@ struct StatechartTests {
     #expect(notes.contains("The variable power is named power_2."))
   }
 
+  @Test func commentsInJSON() throws {
+    let plain = #"{"states": {"a": {"description": "\"//\" /* stays */"}, "b": {}}}"#
+    let commented = #"""
+      // "first
+      {"states": { // second
+        "a": {"description": "\"//\" /* stays */"}, /* "c": {},
+        */ "b": {}}} // last
+      """#
+    let chart = try #require(try ImportedStatechart.read(Array(commented.utf8), path: "a"))
+    #expect(try ImportedStatechart.read(Array(plain.utf8), path: "a")?.text == chart.text)
+    #expect(chart.text.contains("/* stays */"))
+    #expect(refusal(#"{"states": {"a": {}}} /*/"#)?.hasPrefix("It is not valid JSON") == true)
+  }
+
   @Test func refusals() {
     #expect(refusal("<svg/>") == "Its root is <svg>; accepted: <scxml>.")
     #expect(refusal("<scxml>\n<state>\n</scxml>") == "It is not well-formed XML: in line 3, </state> is expected.")
