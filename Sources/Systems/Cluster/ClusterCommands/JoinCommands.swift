@@ -133,13 +133,16 @@ enum JoinCommands {
       onNodeLoss: move start on other nodes without their data. Those with onNodeLoss: wait, the default
       for resources with data, stay Unknown until you delete them or set move.
       A removed control plane erases its keys and no longer starts, so its data cannot move afterwards.
+      One that still has data is removed only with --force.
       """,
-    options: [timeout], operands: [Operand("NAME", "node name", completion: .dynamic("kind:nodes"))]
+    options: [.flag("force", nil, "Remove a control plane even if it has data"), timeout],
+    operands: [Operand("NAME", "node name", completion: .dynamic("kind:nodes"))]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
     let name = arguments.operand("NAME") ?? ""
     let path = "/v1/nodes/" + APIClient.segment(name)
-    let uid = V1.Resource(try await client.call("DELETE", path)).metadata.uid
+    let query = arguments.flag("force") ? "?purge=true" : ""
+    let uid = V1.Resource(try await client.call("DELETE", path + query)).metadata.uid
     try await Waiting.poll(deadline) {
       do {
         let node = try await client.resource(path)

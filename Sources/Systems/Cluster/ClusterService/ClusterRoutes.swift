@@ -51,6 +51,9 @@ struct ClusterRoutes: Sendable {
           throw APIError(
             .failedPrecondition, "node \(removed.metadata.name) is the cluster's leader, and cannot be removed")
         }
+        if removed.nodeStatus.role == .follower, !removed.isDeleting, try !request.queryFlag("purge") {
+          try await requireNoData(on: removed.metadata.name)
+        }
         do { try await planes?.recordRemoval(of: removed) } catch {
           throw APIError(.unavailable, "cannot record the removal in etcd: \(error)")
         }
@@ -58,6 +61,20 @@ struct ClusterRoutes: Sendable {
       return try await next(request, context)
     }
     return route
+  }
+
+  /// Unlike a worker, a removed control plane cannot rejoin and bring its data back.
+  private func requireNoData(on name: String) async throws {
+    let selector = try LabelSelector("\(Metadata.nodeLabel)=\(name)")
+    for kind in gateway.kinds.placed {
+      let placed = try await gateway.store.all(kind: kind.kind, selector: selector)
+      guard let kept = placed.first(where: { !$0.isDeleting && kind.needs(of: $0).keepsData }) else { continue }
+      throw APIError(
+        .failedPrecondition,
+        "control plane \(name) has data that could not move after its removal, such as \(kind.singular) "
+          + "\(kept.metadata.name) of \(kept.metadata.owner); move it with `aether node drain \(name)`, or give it up "
+          + "with `aether node remove \(name) --force`")
+    }
   }
 
   private func administrator(_ request: HTTPRequest, _ context: HTTPContext) throws(APIError) -> Caller {
