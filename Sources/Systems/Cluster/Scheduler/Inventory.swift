@@ -14,6 +14,32 @@ struct Group: Sendable {
   var spreads: [(set: ResourceKey, label: String?)]
   /// It has all members of its networks, also of those that may span nodes.
   var isWhole = false
+  /// The members whose `onNodeLoss` is `wait`, also by default.
+  var waiting: Set<ResourceKey> = []
+  /// The members that must stay with a host directory, and the node that has it.
+  var pins: [ResourceKey: String] = [:]
+
+  var pinned: [(member: Workload, node: String)] {
+    members.compactMap { member in pins[member.key].map { (member: member, node: $0) } }
+  }
+
+  /// The end of a message: which member stays with a host directory, and how to change that. Empty if none does.
+  var pinAdvice: String {
+    guard let pin = pinned.first else { return "" }
+    return "; \(pin.member.description) writes to a host directory on node \(pin.node); to start it elsewhere without "
+      + "those files, set metadata.placement.onNodeLoss: move on \(pin.member.origin)"
+  }
+
+  /// Like ``pinAdvice``, for a group whose node will not return.
+  var removalAdvice: String {
+    let waiters = members.filter { waiting.contains($0.key) }
+    guard pinned.isEmpty, let waiter = waiters.first(where: \.needs.keepsData) ?? waiters.first else {
+      return pinAdvice
+    }
+    return
+      "; to go on without what was there, delete \(waiter.description), or set metadata.placement.onNodeLoss: move "
+      + "on \(waiter.origin)"
+  }
 
   var writesToHost: Bool { members.contains(where: \.needs.writesToHost) }
   var keys: [ResourceKey] { members.map(\.key) }
@@ -114,6 +140,19 @@ struct Inventory: Sendable {
     workload.maker.flatMap { inherited[$0] } ?? workload.placement
   }
 
+  /// The node whose host directory it writes to, or its predecessor wrote to; `nil` if its placement lets it leave.
+  private func pin(of workload: Workload) -> String? {
+    guard workload.needs.writesToHost else { return nil }
+    // The annotations of a pod's replica are on the cell around its containers.
+    let outer = workload.outer.flatMap { workloads[$0] }
+    guard workload.onlyNode == nil, outer?.onlyNode == nil else { return nil }
+    guard let node = workload.node ?? workload.home ?? outer?.home else { return nil }
+    // Kubernetes refuses host directories, so nothing has been written there.
+    guard nodes[node]?.offer?.runsOnlyReplicas != true else { return nil }
+    guard let declared = placement(of: workload) else { return node }
+    return declared.onNodeLoss == .move || (declared.node ?? node) != node ? nil : node
+  }
+
   private func spreadSet(of workload: Workload) -> ResourceKey? {
     // A replica counts once, whatever is inside it.
     if let maker = workload.maker, workload.outer?.name != maker.name { return nil }
@@ -123,7 +162,8 @@ struct Inventory: Sendable {
 
   /// Whether its maker would start another in its place, while a node that is only cut off goes on with it.
   func wouldRunTwice(_ workload: Workload, in group: Group) -> Bool {
-    let sharesData = !group.movesOnLoss && group.members.contains { $0.needs.keepsData && !$0.isDeleting }
+    let hasData = !group.pins.isEmpty || group.members.contains { $0.needs.keepsData && !$0.isDeleting }
+    let sharesData = !group.movesOnLoss && hasData
     return workload.maker.map { waiting.contains($0) || sharesData && makers.contains($0) && $0.kind != V1.Job.kind }
       == true && workload.node.flatMap { nodes[$0]?.offer?.isRemoved } == false
   }
@@ -168,7 +208,12 @@ struct Inventory: Sendable {
     for member in members {
       let placement = placement(of: member)
       if let placement, !group.placements.contains(placement) { group.placements.append(placement) }
-      if placement?.onNodeLoss ?? (member.needs.keepsData ? .wait : .move) == .wait { group.movesOnLoss = false }
+      group.pins[member.key] = pin(of: member)
+      let hasData = member.needs.keepsData || group.pins[member.key] != nil
+      if placement?.onNodeLoss ?? (hasData ? .wait : .move) == .wait {
+        group.movesOnLoss = false
+        group.waiting.insert(member.key)
+      }
       if let node = member.onlyNode {
         var only = Placement()
         only.node = node
@@ -208,6 +253,13 @@ struct Inventory: Sendable {
     func refusal(by node: Candidate, isReturning: Bool) -> String? {
       node.refusal(of: group, leader: leader, isReturning: isReturning)
         ?? (lacksTunnel(node.name) ? Unplaceable.noTunnel : nil)
+    }
+    let pins = Set(group.pinned.map { $0.node })
+    if let name = pins.min() {
+      let node = nodes[name] ?? Candidate(name: name)
+      let reason: String? = pins.count > 1 ? "host directories on several nodes" : refusal(by: node, isReturning: true)
+      if let reason { return .failure(Unplaceable([reason: Array(pins)], group)) }
+      return .success(name)
     }
     // What runs where it may stay is not disturbed to make room for a newcomer.
     let places = Set(group.members.filter { !$0.needs.isPassive }.compactMap(\.node)).compactMap { nodes[$0] }
@@ -287,6 +339,7 @@ struct Unplaceable: Error, Equatable {
       !member.networks.contains(tie) || ties.contains { $0.1 == tie && $0.0.key != member.key }
     }.map { "; \($0.description) must be with \($1.kind.lowercased()) \($1.name)" }
     lacksTunnel = refusals[Self.noTunnel] != nil
-    message = "no node fits: " + (reasons.isEmpty ? "there is none" : reasons.joined(separator: ", ")) + (tied ?? "")
+    let causes = reasons.isEmpty ? "there is none" : reasons.joined(separator: ", ")
+    message = "no node fits: \(causes)\(tied ?? "")\(group.pinAdvice)"
   }
 }

@@ -159,7 +159,7 @@ public actor Scheduler {
     -> [Write]
   {
     var writes: [Write] = []
-    if case .markUnknown(let name) = action, let node = try await store.find(NodeRecord.key(name)) {
+    if case .markUnknown(let name, _, _) = action, let node = try await store.find(NodeRecord.key(name)) {
       // A node that is back has reported everything, and would not do so again.
       if NodeRecord(node).isConnected, !node.isDeleting { throw .conflict(node.key, expected: 0, current: 0) }
       writes.append(.require(node.key, revision: node.metadata.revision))
@@ -307,9 +307,10 @@ extension SchedulerCore.Step.Action {
         phase: "Pending", observedGeneration: resource.metadata.generation, reason: "Unschedulable", message: message
       ).json
       return .updateStatus(key, uid: uid, expected: revision, status: status)
-    case .markUnknown(let node):
+    case .markUnknown(_, let isRemoved, let message):
       guard !resource.hasEnded else { return .require(key, revision: revision) }
-      let status = unready("Unknown", "NodeUnreachable", "node \(node) is unreachable")
+      let lost: JSON? = isRemoved ? resource.lostRun(at: now) : .none
+      let status: JSON = lost ?? unready("Unknown", "NodeUnreachable", message)
       return .updateStatus(key, uid: uid, expected: revision, status: status)
     }
   }

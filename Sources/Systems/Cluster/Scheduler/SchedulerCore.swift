@@ -31,8 +31,8 @@ struct SchedulerCore: Sendable {
       case stay
 
       case markUnschedulable(String)
-      /// Nobody knows how they are.
-      case markUnknown(node: String)
+      /// Nobody knows how they are. A removed node is not going to tell, so the runs of jobs on it are lost.
+      case markUnknown(node: String, isRemoved: Bool, message: String)
       /// Deleted, and no node is going to confirm that.
       case release
       /// Parts of a replica whose cell has gone first. No control loop has seen both, and they would block its name.
@@ -73,8 +73,22 @@ struct SchedulerCore: Sendable {
   /// What the scheduler has written into a status.
   private enum Mark: Equatable {
     case unschedulable(String)
-    /// Or it has ended, which stays true.
-    case unknown
+    case unknown(String)
+    /// That stays true without its node.
+    case ended
+
+    init?(of resource: Resource) {
+      let status = resource.commonStatus
+      if resource.hasEnded {
+        self = .ended
+      } else if resource.phase == "Unknown" {
+        self = .unknown(status.message ?? "")
+      } else if status.reason == "Unschedulable" {
+        self = .unschedulable(status.message ?? "")
+      } else {
+        return nil
+      }
+    }
   }
 
   init(kinds: KindRegistry, leader: String, at now: Timestamp) {
@@ -93,10 +107,7 @@ struct SchedulerCore: Sendable {
     }
     let old = stored[key]
     guard resource.metadata.revision > old?.revision ?? 0 else { return }
-    let mark: Mark? =
-      resource.phase == "Unknown" || resource.hasEnded
-      ? .unknown
-      : resource.commonStatus.reason == "Unschedulable" ? .unschedulable(resource.commonStatus.message ?? "") : nil
+    let mark = Mark(of: resource)
     stored[key] = isRemoved ? nil : (workload, resource.metadata.revision, mark, resource.isSettled)
     leavingSince[key] = workload.isLeaving && !isRemoved ? leavingSince[key] ?? now : nil
     if old?.mark != mark { dirty.insert(key) }
@@ -242,7 +253,9 @@ struct SchedulerCore: Sendable {
       steps = block(group, "waiting for `aether node recover` of node \(node)")
     } else if isHeld, let node = away.keys.min() {
       if group.members.contains(where: { $0.node == nil }) {
-        steps = block(group, "waiting for node \(node), which is unreachable and holds resources that this depends on")
+        let (state, advice) = absence(of: node, for: group)
+        steps = block(
+          group, "waiting for node \(node), which \(state) and holds resources that this depends on\(advice)")
       } else if isCutOff, group.movesOnLoss {
         steps = block(
           group, "the leader reaches no other node, and may be cut off itself; remove the nodes that are gone")
@@ -250,7 +263,8 @@ struct SchedulerCore: Sendable {
     } else if let (node, since) = awayHome(of: group),
       isCutOff || !group.movesOnLoss || !hasCome(since + group.moveAfter)
     {
-      steps = block(group, "waiting for node \(node), which is unreachable and has its host directory")
+      steps = block(
+        group, "waiting for node \(node), which is unreachable and has its host directory\(group.pinAdvice)")
     } else if away.isEmpty, let since = leavingSince[first], inventory.isReplaceable(group),
       !hasCome(since + Self.replacementMax)
     {
@@ -274,10 +288,21 @@ struct SchedulerCore: Sendable {
     }
     for (node, members) in away.sorted(by: { $0.key < $1.key }) {
       guard let since = members.first.flatMap(awaySince), hasCome(since + Self.unknownAfter) else { continue }
-      let unmarked = members.filter { stored[$0.key]?.mark != .unknown }
-      steps.append(Step(action: .markUnknown(node: node), workloads: unmarked))
+      let (state, advice) = absence(of: node, for: group)
+      let message = "node \(node) \(state)\(advice)"
+      let marks: [Mark?] = [Mark.ended, Mark.unknown(message)]
+      let unmarked = members.filter { !marks.contains(stored[$0.key]?.mark) }
+      steps.append(
+        Step(action: .markUnknown(node: node, isRemoved: wasRemoved(node), message: message), workloads: unmarked))
     }
     return steps
+  }
+
+  private func wasRemoved(_ node: String) -> Bool { inventory.nodes[node]?.offer?.isRemoved != false }
+
+  /// Parts of a message about a node that is away, and what a group that waits for it can do.
+  private func absence(of node: String, for group: Group) -> (state: String, advice: String) {
+    wasRemoved(node) ? ("was removed", group.removalAdvice) : ("is unreachable", group.pinAdvice)
   }
 
   /// `nil`: it has no node, or one that is connected.

@@ -54,6 +54,8 @@ struct Workload: Sendable, Equatable {
   /// Replicas share their ports.
   var portHolder: ResourceKey { maker ?? key }
   var description: String { "\(key.kind.lowercased()) \(key.name)" }
+  /// Describes the resource on which its placement is declared.
+  var origin: String { maker.map { "\($0.kind.lowercased()) \($0.name)" } ?? description }
 }
 
 extension Resource {

@@ -34,6 +34,7 @@ struct Bench {
           for name in resource.spec[other].items { needs.tie(resource, to: other, name.stringValue) }
         }
         needs.hasFixedAddress = resource.spec["address"] != nil
+        needs.writesToHost = resource.spec["host"] == true
         needs.ports = resource.spec["ports"].items.map { $0.stringValue ?? "" }
         needs.features = resource.spec["features"].items.map { $0.stringValue ?? "" }
         (needs.keepsData, needs.isPassive) = (name == "Volume" || name == "Automaton", name == "Volume")

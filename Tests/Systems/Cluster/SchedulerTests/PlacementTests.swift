@@ -184,6 +184,62 @@ import Testing
     #expect(bench["Automaton/kept"] == nil)
   }
 
+  @Test(arguments: [true, false]) func whatWritesToItsHostLeavesOnlyOnPurpose(isDrained: Bool) {
+    var bench = Bench(nodes: "b")
+    bench.pod("db", replicas: 1, ["host": true])
+    bench.apply("Cell/logs", ["host": true], placement: ["onNodeLoss": "move"])
+    bench.apply("Cell/files", ["host": true])
+    bench.run()
+    bench.node("a")
+    bench.node("b", ["drain": .bool(isDrained)], isConnected: isDrained)
+    bench.run(for: .seconds(3600))
+    #expect(["Cell/db/r0", "Cell/logs", "Cell/files"].map(bench.node(of:)) == ["b", "a", "b"])
+    let message: String? = isDrained ? bench.core.reports["b"]?.message : bench["Cell/db/r0"]?.status["message"].text
+    #expect(message?.hasSuffix("onNodeLoss: move on pod db") == true)
+    bench.apply("Pod/db", placement: ["onNodeLoss": "move"])
+    bench.apply("Cell/files", ["host": true], placement: ["node": "a"])
+    bench.run(for: .seconds(10))
+    #expect(bench.counts("Cell") == ["a": 3])
+  }
+
+  @Test func aSuccessorWaitsForItsHostDirectory() throws {
+    var bench = Bench(nodes: "a")
+    bench.node("b", ["drain": true])
+    bench.apply("Pod/db")
+    bench.apply("Cell/db/r0", madeBy: "pod/db")
+    bench.apply("Cell/db/r0/main", ["host": true], madeBy: "pod/db")
+    var replica = try #require(bench["Cell/db/r0"])
+    replica.metadata.homeNode = "b"
+    bench.put(replica)
+    bench.run()
+    #expect(bench.counts("Cell") == ["none": 2])
+    #expect(bench["Cell/db/r0"]?.status["message"].text.contains("host directory on node b") == true)
+    bench.node("b")
+    bench.run()
+    #expect(bench.counts("Cell") == ["b": 2])
+  }
+
+  @Test func aRunThatWaitsForItsVolumeIsLostWhenTheNodeIsRemoved() throws {
+    var bench = Bench(nodes: "a", "b")
+    bench.apply("Volume/data", placement: ["node": "b"])
+    bench.apply("Cell/batch", ["Volume": ["data"]])
+    bench.apply("Process/batch/sum-1", madeBy: "job/batch/sum")
+    bench.run()
+    bench.node("b", isConnected: false)
+    bench.run(for: .seconds(3600))
+    #expect(bench["Process/batch/sum-1"]?.phase == "Unknown")
+    let node = try #require(bench.resources[NodeRecord.key("b")])
+    bench.put(node, isRemoved: true)
+    bench.run(for: .seconds(10))
+    #expect(bench["Process/batch/sum-1"]?.status["reason"] == "Lost")
+    bench.apply("Process/batch/sum-2", madeBy: "job/batch/sum")
+    bench.run(for: .seconds(10))
+    for word in ["Cell/batch", "Process/batch/sum-2"] {
+      let message: String = bench[word]?.status["message"].text ?? ""
+      #expect(message.contains("was removed") && message.contains("delete volume data"))
+    }
+  }
+
   @Test func aNewLeaderWaitsForNodesBeforeItMovesTheirWork() {
     var bench = Bench(nodes: "b")
     bench.apply("Cell/one")

@@ -12,7 +12,11 @@ enum CellKind {
     var definition = embedded
     definition.nests = true
     definition.hasOwnFiles = hasOwnFiles
-    definition.site = .node(NodeNeeds.init(cellOrMachine:))
+    definition.site = .node { cell in
+      var needs = NodeNeeds(cellOrMachine: cell)
+      if writesToRootDirectory(cell) { needs.writesToHost = true }
+      return needs
+    }
     definition.peers = PodCell.containerRule
     definition.quotaFields = [(.memory, "limits.memory"), (.cpu, "limits.cpu")]
     definition.amounts = { json in
@@ -45,6 +49,11 @@ enum CellKind {
   @Sendable static func hasOwnFiles(_ cell: Resource) -> Bool {
     let spec = cell.cellSpec
     return spec.root.image != nil && spec.root.mode != .readOnly && spec.autoRemove != true
+  }
+
+  /// Whether its root is a directory of the node, which it changes.
+  static func writesToRootDirectory(_ cell: Resource) -> Bool {
+    cell.cellSpec.root.image == nil && cell.cellSpec.root.mode == .readWrite
   }
 
   static let lossOfFiles = "; its writable layer moves to the trash"

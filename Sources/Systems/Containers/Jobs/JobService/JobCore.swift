@@ -115,6 +115,10 @@ struct JobCore: Sendable {
       if stopping?.0 == "Cancelled", runs[index].retryAt != nil { conclude() }
       return
     }
+    // It is on no node, so none is going to report that it has stopped.
+    if let stopping, process.metadata.node == nil, status.reason == "Unschedulable" {
+      return end(stopping.0, stopping.1, at: now)
+    }
     if process.phase == "Pending" || process.phase == "Unknown" {
       obstacle = (status.reason ?? "", status.message ?? "")
     }

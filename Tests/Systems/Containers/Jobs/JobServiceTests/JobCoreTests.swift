@@ -31,6 +31,8 @@ private struct Bench {
     return step.start.map { Int(($0.dueAt - Bench.time(0)) / .seconds(60)) }
   }
 
+  mutating func findNoNode() { process?.status = ["phase": "Pending", "reason": "Unschedulable"] }
+
   mutating func end(_ reason: String = "Completed", at minute: Int) {
     let phase = ["Completed", "Stopped"].contains(reason) ? reason : "Failed"
     process?.status = [
@@ -100,6 +102,14 @@ private struct Bench {
     bench.end("Stopped", at: 30)
     #expect(bench.at(99) == nil && bench.job.phase == "Failed" && bench.last["reason"] == "DeadlineExceeded")
     #expect(bench.last["attempt"] == 4 && bench.count("failed") == 1)
+  }
+
+  @Test func aRunWithoutANodeTimesOut() {
+    var bench = Bench(["timeout": "10m"])
+    bench.at(0)
+    bench.findNoNode()
+    for minute in [10, 11] { bench.at(minute) }
+    #expect(bench.job.phase == "Failed" && bench.last["reason"] == "TimedOut")
   }
 
   @Test func theHistoryKeepsTheLatestFailure() {

@@ -42,6 +42,7 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
     sharesFiles = parts.flatMap { $0.resource.cellSpec.mounts }.contains { mount in
       VolumeMount(mount)?.isWritable ?? (mount.source != nil && mount.mode == .readWrite)
     }
+    if let cell = parts.first?.resource, CellKind.writesToRootDirectory(cell) { sharesFiles = true }
     surge = Int(rollout.surge ?? (sharesFiles || spec.has(.replicaVolumes) ? 0 : 1))
     minReady = rollout.minReady
     timeout = rollout.timeout
