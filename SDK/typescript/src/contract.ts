@@ -525,7 +525,7 @@ export type DeploymentSpec = {
   /** Runs one replica on each node that metadata.placement allows, instead of a number of replicas. */ everyNode?: boolean;
   /** Volumes of which each replica has its own. A mount of the volume data in replica 2 of db gets the volume db-data-2, which is created when needed and never deleted automatically. */ replicaVolumes?: Array<{
     /** The name by which mounts refer to it. */ name: string;
-    /** Size of each new volume, at least 16Mi. Default: no limit. */ size?: string | number;
+    /** Size of each volume, at least 16Mi. Raising it grows the existing volumes. Default: no limit. */ size?: string | number;
   }>;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** The specification of each replica's cell. */ cell?: {
@@ -1451,7 +1451,7 @@ export type PodSpec = {
   /** Runs one replica on each node that metadata.placement allows, instead of a number of replicas. */ everyNode?: boolean;
   /** Volumes of which each replica has its own. A mount of the volume data in replica 2 of db gets the volume db-data-2, which is created when needed and never deleted automatically. */ replicaVolumes?: Array<{
     /** The name by which mounts refer to it. */ name: string;
-    /** Size of each new volume, at least 16Mi. Default: no limit. */ size?: string | number;
+    /** Size of each volume, at least 16Mi. Raising it grows the existing volumes. Default: no limit. */ size?: string | number;
   }>;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
   /** Rolling update settings. */ rollout?: {

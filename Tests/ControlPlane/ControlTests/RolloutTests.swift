@@ -49,6 +49,7 @@ import Testing
           replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
       case .start: Issue.record("only replicas with an image are started again")
+      case .grow: Issue.record("only replicas with volumes grow them")
       case .remove(let leaving), .stop(let leaving):
         for index in replicas.indices where leaving.contains(where: { $0.key == replicas[index].replica.key }) {
           replicas[index].replica.isDeleting = true

@@ -300,6 +300,12 @@ def replicas_with_volumes_and_on_every_node(hosts):
     until(lambda: len(log(moved)) == 3)
     hosts.apply(agent("b", {"selector": "aether/node!=c1"}))
     runs_on("w1", "w3")
+
+    lost, gone = next((name, node) for name, node in hosts.replicas("db").items() if node != "c1")
+    number = lost.split("-")[-1]
+    hosts.power_off(gone)
+    leader.sh(f"aether node remove {gone}; aether delete volume db-data-{number}")
+    until(lambda: log(lost) == [f"db-{number} {number} b"])
     leader.sh("aether delete pod db")
     same(leader.sh("aether get volumes -o name").count("db-data-"), 3)
 
@@ -326,8 +332,11 @@ def a_removed_control_plane_stays_out(_):
         for name in ["c1", "c2", "c3"]:
             hosts.plane(name, etcd)
         hosts.wait_for_tunnels()
+        hosts.apply(document("Volume", "data", {"node": "c3"}))
         hosts.stop("c3")
-        hosts.leader.sh("aether node remove c2; aether node remove c3")
+        for command in ["node remove", "delete node"]:
+            hosts.leader.refuses(f"aether {command} c3", "such as volume data")
+        hosts.leader.sh("aether node remove c2; aether node remove c3 --force")
         until(lambda: hosts["c2"].daemon.poll() is not None)
         assert "c2 was removed from its cluster" in hosts["c2"].log()
         for name in ["c2", "c3", "c3"]:

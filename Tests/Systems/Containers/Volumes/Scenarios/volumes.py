@@ -238,6 +238,32 @@ def size_survives_and_grows(node):
 
 
 @scenario
+def volumes_of_replicas_grow(node):
+    node.start()
+    container = {
+        "name": "main",
+        "command": ["/bin/sleep", "9999"],
+        "stop": {"signal": "SIGKILL"},
+        "mounts": [{"volume": "data", "target": "/srv"}],
+    }
+
+    def pod(replicas, **size):
+        spec = {"replicas": replicas, "replicaVolumes": [{"name": "data"} | size], "containers": [container]}
+        return json.dumps({"kind": "Pod", "metadata": {"name": "db"}, "spec": spec | {"rollout": {"minReady": "0s"}}})
+
+    def sizes():
+        return [node.get(f"volume db-data-{number}")["spec"]["size"] for number in [1, 2]]
+
+    node.sh("aether apply --wait -f -", pod(2, size="16Mi"))
+    node.sh("aether apply --wait -f -", pod(1, size="32Mi"))
+    same(sizes(), ["32Mi", "16Mi"])
+    node.sh("aether apply --wait -f -", pod(2, size="32Mi"))
+    same(sizes(), ["32Mi", "32Mi"])
+    node.refuses("aether apply -f -", "db-data-1, whose spec.size cannot be lowered", pod(2, size="24Mi"))
+    node.refuses("aether apply -f -", "db-data-1, whose spec.size cannot be removed", pod(2))
+
+
+@scenario
 def data_is_not_deleted_by_surprise(node):
     start(node)
     write(node.folder + "/a.yaml", "kind: Volume\nmetadata: {name: data}\nspec: {}")

@@ -21,6 +21,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var restartCount: Int64
   private var isRestartWanted = false
   /// By the numbers of replicas that write to files, or are stopped before their successors start: their last nodes.
+  /// Those that were scaled away stay, so that they find their host directories again.
   private var homes: [String: String]
   private var ports: CellPortRecord
   /// The time for which the daemon was away does not count against a replica.
@@ -261,9 +262,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let live = replicas.filter { !$0.isDeleting && !slots.excludes($0) }.sorted {
       ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
     }
+    // First, so that no replica stops for a size that a quota refuses.
+    let outgrown = slots.areFixed ? live.flatMap { target.template.outgrownVolumes(of: $0) } : []
+    if !outgrown.isEmpty { return command(.grow(outgrown)) }
     func isNew(_ replica: Replica) -> Bool {
       replica.version == target.version && replica.isWhole && !(replica.isLeaving && spec.surge > 0)
-        && slots.fits(replica)
+        && slots.fits(replica) && !(slots.areFixed && target.template.lacksVolume(replica))
     }
     let new = live.filter(isNew)
     let old = live.filter { !isNew($0) }

@@ -21,6 +21,8 @@ final class DeploymentDriver: Driver {
   ]
 
   static let refusal = "ReplicasRefused"
+  /// As in the schema.
+  private static let replicasMax = 100
 
   let store: ResourceStore
   /// Has the quotas and the policy. It exists a moment after the control loop has started.
@@ -60,6 +62,10 @@ final class DeploymentDriver: Driver {
           guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
           try await create(processes, after: [change], of: command.key)
         }
+      case .grow(let volumes):
+        let quota = try await servingGateway().storeQuota(of: command.key.owner)
+        let writes = try await growth(of: volumes)
+        if !writes.isEmpty { _ = try await store.transaction(writes, within: quota) }
       case .stop(let replicas): for replica in replicas { try await stop(replica) }
       case .remove(let replicas):
         let purges = try await store.find(command.key)?.metadata.skipsTrash == true
@@ -86,6 +92,8 @@ final class DeploymentDriver: Driver {
 
   private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
     let gateway = try await servingGateway()
+    // A replica that was scaled away has missed changes of their sizes.
+    let resizes = try await growth(of: parts.filter { $0.kind == V1.Volume.kind })
     var parts = parts
     for volume in parts where volume.kind == V1.Volume.kind {
       guard let present = try await store.find(volume.key) else {
@@ -98,7 +106,51 @@ final class DeploymentDriver: Driver {
     if let approval = gateway.configuration.policy.approvals.approval(of: key) {
       for index in parts.indices { parts[index].metadata.approval = approval }
     }
-    _ = try await store.transaction(changes + parts.map(Write.create), within: gateway.storeQuota(of: key.owner))
+    let writes: [Write] = changes + resizes + parts.map(Write.create)
+    _ = try await store.transaction(writes, within: gateway.storeQuota(of: key.owner))
+  }
+
+  /// Gives their sizes to those of the volumes that exist and are smaller. A rollback shrinks none.
+  private func growth(of volumes: [Resource]) async throws(StoreError) -> [Write] {
+    var writes: [Write] = []
+    for volume in volumes {
+      guard let wanted = volume.volumeSpec.size, var stored = try await store.find(volume.key), !stored.isDeleting,
+        let present = stored.volumeSpec.size, present < wanted
+      else { continue }
+      stored.volumeSpec[.size] = volume.volumeSpec[.size]
+      writes.append(.update(stored, expected: stored.metadata.revision))
+    }
+    return writes
+  }
+
+  /// Refuses a new size in `replicaVolumes` that one of the existing volumes would refuse.
+  func checkVolumeSizes(of resource: Resource, previous: Resource?) async throws(APIError) {
+    for (index, volume) in resource.deploymentSpec.replicaVolumes.enumerated() {
+      let earlier = previous?.deploymentSpec.replicaVolumes.first { $0.name == volume.name }
+      guard volume.size != earlier?.size else { continue }
+      for number in 1...Self.replicasMax {
+        let name = DeploymentTemplate.volumeName(volume.name, of: resource.metadata.name, number)
+        let key = ResourceKey(owner: resource.metadata.owner, kind: V1.Volume.kind, name: name)
+        let problem: String?
+        do throws(StoreError) { problem = try await objection(of: key, toSize: volume[.size]) } catch {
+          throw error.apiError
+        }
+        if let problem {
+          throw .invalid("spec.replicaVolumes[\(index)].size", "does not suit volume \(name), whose \(problem)")
+        }
+      }
+    }
+  }
+
+  private func objection(of key: ResourceKey, toSize size: JSON?) async throws(StoreError) -> String? {
+    guard var present = try await store.find(key), !present.isDeleting else { return nil }
+    let kind = try await servingGateway().kinds[key.kind]
+    // With its status it might take back a size that its node has failed to provide, which `growth` does not do.
+    present.status = [:]
+    var changed = present
+    changed.volumeSpec[.size] = size
+    do throws(APIError) { try kind?.check(changed, previous: present) } catch { return error.message }
+    return nil
   }
 
   /// `nil` if it is gone, or about to be.
@@ -228,12 +280,32 @@ final class DeploymentDriver: Driver {
     // Cells first: they are created together with their processes.
     let all = try await store.all(kind: V1.Cell.kind, inside: key)
     let (cells, processes) = (byName(all), byName(try await store.all(kind: V1.Process.kind, inside: key)))
-    let replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
+    var replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
+    if !resource.deploymentSpec.replicaVolumes.isEmpty {
+      for index in replicas.indices { replicas[index] = try await withVolumes(replicas[index], cells: cells) }
+    }
     pins[key.kind]?.adopt(from: all, of: resource)
-    samples.withLock { $0[resource.metadata.uid] = replicas.last?.uid }
+    let sample = replicas.last?.uid
+    samples.withLock { $0[resource.metadata.uid] = sample }
     return DeploymentObservation(
       workload: resource.metadata.uid, key: key, revision: revision, replicas: replicas,
       nodes: try await nodes(for: resource))
+  }
+
+  /// - Parameter cells: by name. They were read first, so a volume that was created with them is found.
+  private func withVolumes(_ replica: Replica, cells: [String: Resource]) async throws(StoreError) -> Replica {
+    let key = replica.key
+    let paths: [String] = [key.name] + replica.containers.map { "\(key.name)/\($0.name)" }
+    let mounts = paths.compactMap { cells[$0] }.flatMap { $0.cellSpec.mounts }
+    var replica = replica
+    for name in Set(mounts.compactMap(\.volume)) {
+      guard let volume = try await store.find(ResourceKey(owner: key.owner, kind: V1.Volume.kind, name: name)) else {
+        replica.missingVolumes.insert(name)
+        continue
+      }
+      if !volume.isDeleting { replica.volumeSizes[name] = volume.volumeSpec.size }
+    }
+    return replica
   }
 }

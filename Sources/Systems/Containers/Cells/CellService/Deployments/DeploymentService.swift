@@ -42,6 +42,7 @@ public struct DeploymentService: Service {
     {
       throw .invalid("spec.replicaVolumes[\(index)].size", "cannot be enforced: \(obstacle)", accepted: "no size")
     }
+    try await replicas.checkVolumeSizes(of: resource, previous: previous)
     if resource.kind == V1.Pod.kind {
       try CellNetworkSpec.checkNames(in: resource.podSpec[.network], previous: previous?.podSpec[.network])
     } else {

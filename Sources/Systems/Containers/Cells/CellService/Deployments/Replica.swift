@@ -70,6 +70,10 @@ struct Replica: Sendable {
   var isAtRest: Bool
   /// False if somebody has deleted one of them.
   var hasAllCells: Bool
+  /// With `replicaVolumes`: the volumes that it mounts and that do not exist.
+  var missingVolumes: Set<String> = []
+  /// With `replicaVolumes`: the declared sizes of the volumes that it mounts, in bytes.
+  var volumeSizes: [String: Int64] = [:]
 
   /// - Parameters:
   ///   - cells: by name; those inside `cell` are among them.
@@ -168,6 +172,8 @@ struct DeploymentCommand: NodeCommand {
     case stop([Replica])
     /// Each with its new processes.
     case start([(Replica, [Resource])])
+    /// Volumes of replicas, with their new sizes.
+    case grow([Resource])
   }
 
   var workload: WorkloadID
@@ -182,6 +188,7 @@ struct DeploymentCommand: NodeCommand {
     case .remove: "removeReplicas"
     case .stop: "stopReplicas"
     case .start: "startReplicas"
+    case .grow: "growVolumes"
     }
   }
   var isRemoval: Bool { false }

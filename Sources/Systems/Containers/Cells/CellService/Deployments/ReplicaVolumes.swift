@@ -24,6 +24,22 @@ extension ReplicaTemplate {
     }
   }
 
+  /// Those that are smaller than they are to be, with their new sizes.
+  func outgrownVolumes(of replica: Replica) -> [Resource] {
+    volumes(of: Metadata(name: replica.key.name, owner: replica.key.owner)).filter { volume in
+      guard let present = replica.volumeSizes[volume.metadata.name], let wanted = volume.volumeSpec.size else {
+        return false
+      }
+      return present < wanted
+    }
+  }
+
+  /// Whether one of them has been deleted, as after the loss of its node. Only a new replica gets a new one.
+  func lacksVolume(_ replica: Replica) -> Bool {
+    volumes(of: Metadata(name: replica.key.name, owner: replica.key.owner))
+      .contains { replica.missingVolumes.contains($0.metadata.name) }
+  }
+
   /// ``parts(_:)`` with those volumes in their mounts, the replica's name as its host name, and its number in a variable.
   func ownParts(_ replica: Metadata) -> [ReplicaPart] {
     var parts = parts(replica)
