@@ -23,6 +23,7 @@ daemon_works() {
 check "apt installs the package with what it recommends" '
   apt-get -qq update
   apt-get install -qy curl procps ./aether_*.deb'
+check "no kernel has come with it" 'fails ls /boot/vmlinuz-*'
 check "nothing in it needs more than the glibc 2.35 and libstdc++ 12 of Ubuntu 22.04" '
   mapfile -t files < <(dpkg -L aether | grep -E "^/usr/(bin|lib/aether)/.*(aether[^/]*|\.so)$" | grep -v aether-agent)
   [ "${#files[@]}" = 5 ]
