@@ -480,7 +480,7 @@ def modbus_on_a_serial_line(node):
         node.refuses("aether apply -f -", message, json.dumps(wire("x", at("coil", 0, **fields), "a/on")))
     apply(node, wire("temp", at("inputRegister", 0, type="int16"), "a/temp", every="100ms"))
     has(node, temp=-55)
-    node.sh("aether apply -f -", json.dumps(wire("mute", "a/power", at("holdingRegister", 0, serial=terminal()[1]))))
+    node.sh("aether apply -f -", json.dumps(wire("mute", "a/power", at("holdingRegister", 0, type="int16", serial=terminal()[1]))))
     apply(node, wire("dead", at("coil", 0, unit=9), "a/note"), wire("fast", at("coil", 0, baud=19200), "a/note"), phase="Retrying")
     says(node, "fast", "message", "another wire uses")
     says(node, "dead", "message", "unit 9 does not answer")
