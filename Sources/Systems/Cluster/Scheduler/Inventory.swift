@@ -26,14 +26,18 @@ struct Group: Sendable {
   /// The end of a message: which member stays with a host directory, and how to change that. Empty if none does.
   var pinAdvice: String {
     guard let pin = pinned.first else { return "" }
+    // With `move` it would also leave its own data behind when the node is lost.
+    let change =
+      pin.member.needs.keepsData
+      ? "name another node in metadata.placement.node" : "set metadata.placement.onNodeLoss: move"
     return "; \(pin.member.description) writes to a host directory on node \(pin.node); to start it elsewhere without "
-      + "those files, set metadata.placement.onNodeLoss: move on \(pin.member.origin)"
+      + "those files, \(change) on \(pin.member.origin)"
   }
 
   /// Like ``pinAdvice``, for a group whose node will not return.
   var removalAdvice: String {
     let waiters = members.filter { waiting.contains($0.key) }
-    guard pinned.isEmpty, let waiter = waiters.first(where: \.needs.keepsData) ?? waiters.first else {
+    guard let waiter = waiters.first(where: \.needs.keepsData) ?? (pinned.isEmpty ? waiters.first : nil) else {
       return pinAdvice
     }
     return
@@ -140,17 +144,19 @@ struct Inventory: Sendable {
     workload.maker.flatMap { inherited[$0] } ?? workload.placement
   }
 
-  /// The node whose host directory it writes to, or its predecessor wrote to; `nil` if its placement lets it leave.
+  /// The node whose host directory it writes to, or its predecessor wrote to; `nil` unless its placement has it wait.
   private func pin(of workload: Workload) -> String? {
-    guard workload.needs.writesToHost else { return nil }
+    guard workload.needs.writesToHost, let declared = placement(of: workload), declared.onNodeLoss == .wait else {
+      return nil
+    }
     // The annotations of a pod's replica are on the cell around its containers.
     let outer = workload.outer.flatMap { workloads[$0] }
     guard workload.onlyNode == nil, outer?.onlyNode == nil else { return nil }
     guard let node = workload.node ?? workload.home ?? outer?.home else { return nil }
     // Kubernetes refuses host directories, so nothing has been written there.
     guard nodes[node]?.offer?.runsOnlyReplicas != true else { return nil }
-    guard let declared = placement(of: workload) else { return node }
-    return declared.onNodeLoss == .move || (declared.node ?? node) != node ? nil : node
+    let isSelected = nodes[node]?.offer.map { declared.selector.matches($0.labels) } ?? true
+    return isSelected && (declared.node ?? node) == node ? node : nil
   }
 
   private func spreadSet(of workload: Workload) -> ResourceKey? {
@@ -209,8 +215,7 @@ struct Inventory: Sendable {
       let placement = placement(of: member)
       if let placement, !group.placements.contains(placement) { group.placements.append(placement) }
       group.pins[member.key] = pin(of: member)
-      let hasData = member.needs.keepsData || group.pins[member.key] != nil
-      if placement?.onNodeLoss ?? (hasData ? .wait : .move) == .wait {
+      if placement?.onNodeLoss ?? (member.needs.keepsData ? .wait : .move) == .wait {
         group.movesOnLoss = false
         group.waiting.insert(member.key)
       }

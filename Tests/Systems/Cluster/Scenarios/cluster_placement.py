@@ -93,12 +93,12 @@ def a_drain_grants_the_grace_period(cluster):
     program = "trap 'sleep 0.5; echo flushed >>/mnt/log; exit' TERM; echo started >>/mnt/log; sleep 9999 & wait"
     mounts = [{"source": leader.folder + "/out", "target": "/mnt", "mode": "readWrite"}]
     container = {"name": "a", "command": ["/bin/sh", "-c", program], "mounts": mounts, "stop": {"gracePeriod": "60s"}}
-    leader.apply("Pod", "db", containers=[container], rollout={"minReady": "0s"})
+    leader.apply("Pod", "db", placement={"onNodeLoss": "wait"}, containers=[container], rollout={"minReady": "0s"})
     leader.sh("aether node uncordon w1; aether node drain c1 --no-wait")
     until(lambda: "writes to a host directory on node c1" in cluster.status("c1").get("message", ""))
     # Both nodes have the same directory.
     leader.sh("aether node uncordon c1")
-    leader.apply("Pod", "db", placement={"onNodeLoss": "move"}, containers=[container], rollout={"minReady": "0s"})
+    leader.apply("Pod", "db", containers=[container], rollout={"minReady": "0s"})
     log = "started"
     for source, target in [("c1", "w1"), ("w1", "c1")]:
         until(lambda log=log: leader.result("cat out/log").stdout.strip() == log)

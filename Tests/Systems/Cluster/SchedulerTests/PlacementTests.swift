@@ -184,11 +184,12 @@ import Testing
     #expect(bench["Automaton/kept"] == nil)
   }
 
-  @Test(arguments: [true, false]) func whatWritesToItsHostLeavesOnlyOnPurpose(isDrained: Bool) {
+  @Test(arguments: [true, false]) func whatWaitsForItsHostDirectoryLeavesOnlyOnPurpose(isDrained: Bool) {
     var bench = Bench(nodes: "b")
     bench.pod("db", replicas: 1, ["host": true])
-    bench.apply("Cell/logs", ["host": true], placement: ["onNodeLoss": "move"])
-    bench.apply("Cell/files", ["host": true])
+    bench.apply("Pod/db", placement: ["onNodeLoss": "wait"])
+    bench.apply("Cell/logs", ["host": true])
+    bench.apply("Cell/files", ["host": true], placement: ["onNodeLoss": "wait"])
     bench.run()
     bench.node("a")
     bench.node("b", ["drain": .bool(isDrained)], isConnected: isDrained)
@@ -197,7 +198,7 @@ import Testing
     let message: String? = isDrained ? bench.core.reports["b"]?.message : bench["Cell/db/r0"]?.status["message"].text
     #expect(message?.hasSuffix("onNodeLoss: move on pod db") == true)
     bench.apply("Pod/db", placement: ["onNodeLoss": "move"])
-    bench.apply("Cell/files", ["host": true], placement: ["node": "a"])
+    bench.apply("Cell/files", ["host": true], placement: ["node": "a", "onNodeLoss": isDrained ? "wait" : "move"])
     bench.run(for: .seconds(10))
     #expect(bench.counts("Cell") == ["a": 3])
   }
@@ -205,7 +206,7 @@ import Testing
   @Test func aSuccessorWaitsForItsHostDirectory() throws {
     var bench = Bench(nodes: "a")
     bench.node("b", ["drain": true])
-    bench.apply("Pod/db")
+    bench.apply("Pod/db", placement: ["onNodeLoss": "wait"])
     bench.apply("Cell/db/r0", madeBy: "pod/db")
     bench.apply("Cell/db/r0/main", ["host": true], madeBy: "pod/db")
     var replica = try #require(bench["Cell/db/r0"])
