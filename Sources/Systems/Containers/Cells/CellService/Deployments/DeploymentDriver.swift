@@ -64,7 +64,7 @@ final class DeploymentDriver: Driver {
         }
       case .grow(let volumes):
         let quota = try await servingGateway().storeQuota(of: command.key.owner)
-        let writes = try await growth(of: volumes)
+        let writes = try await resizing(of: volumes)
         if !writes.isEmpty { _ = try await store.transaction(writes, within: quota) }
       case .stop(let replicas): for replica in replicas { try await stop(replica) }
       case .remove(let replicas):
@@ -93,7 +93,7 @@ final class DeploymentDriver: Driver {
   private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
     let gateway = try await servingGateway()
     // A replica that was scaled away has missed changes of their sizes.
-    let resizes = try await growth(of: parts.filter { $0.kind == V1.Volume.kind })
+    let resizes = try await resizing(of: parts.filter { $0.kind == V1.Volume.kind })
     var parts = parts
     for volume in parts where volume.kind == V1.Volume.kind {
       guard let present = try await store.find(volume.key) else {
@@ -110,13 +110,16 @@ final class DeploymentDriver: Driver {
     _ = try await store.transaction(writes, within: gateway.storeQuota(of: key.owner))
   }
 
-  /// Gives their sizes to those of the volumes that exist and are smaller. A rollback shrinks none.
-  private func growth(of volumes: [Resource]) async throws(StoreError) -> [Write] {
+  /// Gives their sizes to those of the volumes that exist. Only a size that the node has failed to provide is lowered.
+  private func resizing(of volumes: [Resource]) async throws(StoreError) -> [Write] {
     var writes: [Write] = []
     for volume in volumes {
-      guard let wanted = volume.volumeSpec.size, var stored = try await store.find(volume.key), !stored.isDeleting,
-        let present = stored.volumeSpec.size, present < wanted
-      else { continue }
+      let wanted = volume.volumeSpec.size
+      guard var stored = try await store.find(volume.key), !stored.isDeleting, stored.volumeSpec.size != wanted else {
+        continue
+      }
+      let grows = (stored.volumeSpec.size ?? .max) < (wanted ?? 0)
+      if !grows, try await objection(of: volume.key, toSize: volume.volumeSpec[.size]) != nil { continue }
       stored.volumeSpec[.size] = volume.volumeSpec[.size]
       writes.append(.update(stored, expected: stored.metadata.revision))
     }
@@ -143,10 +146,8 @@ final class DeploymentDriver: Driver {
   }
 
   private func objection(of key: ResourceKey, toSize size: JSON?) async throws(StoreError) -> String? {
-    guard var present = try await store.find(key), !present.isDeleting else { return nil }
+    guard let present = try await store.find(key), !present.isDeleting else { return nil }
     let kind = try await servingGateway().kinds[key.kind]
-    // With its status it might take back a size that its node has failed to provide, which `growth` does not do.
-    present.status = [:]
     var changed = present
     changed.volumeSpec[.size] = size
     do throws(APIError) { try kind?.check(changed, previous: present) } catch { return error.message }
