@@ -11,6 +11,8 @@ enum Handover {
 }
 
 extension Placer {
+  private static let handoverRetries = 2
+
   /// Call it before the instance forgets what the old version has reported.
   func noteReplacement(of instance: Instance, by mark: Int64?) {
     if case .awaited(let awaited) = instance.handover, awaited == mark {
@@ -38,7 +40,10 @@ extension Placer {
     do {
       _ = try await exchange(.restoreState(run: instance.run, state: state, variables: values), with: site)
     } catch {
-      guard case .refused(let reason) = error.cause else { throw error }
+      // Some devices of version 1 ignore the message.
+      let isHopeless = site.failures >= Self.handoverRetries && site.connection != nil
+      let refusal: String? = if case .refused(let reason) = error.cause { reason } else { nil }
+      guard let reason = refusal ?? (isHopeless ? error.message : nil) else { throw error }
       let message = "it cannot go on in \(name), and starts anew: \(reason.prefix(400))"
       record(["type": "refused", "message": .string(message)], of: work.name, on: site)
     }
