@@ -253,8 +253,13 @@ extension Gateway {
     if let expected, expected != 0, expected != present.metadata.revision {
       throw StoreError.conflict(key, expected: expected, current: present.metadata.revision)
     }
-    let outcome = try await delete(key, expected: expected, purges: purges, by: try context.caller())
-    return .resource(outcome.resource ?? present, status: outcome.action == .removed ? .ok : .accepted)
+    do {
+      let outcome = try await delete(key, expected: expected, purges: purges, by: try context.caller())
+      return .resource(outcome.resource ?? present, status: outcome.action == .removed ? .ok : .accepted)
+    } catch StoreError.notFound(let missing) where missing == key && !purges && hasApprovals(key.owner) {
+      // The deletion that voters have just approved has come first.
+      return .resource(present, status: .ok)
+    }
   }
 
   /// Deletes a resource and all resources inside it.

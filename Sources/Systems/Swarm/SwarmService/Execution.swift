@@ -151,7 +151,8 @@ extension Gateway {
           now?.spec == wanted.spec && now?.metadata.labels == wanted.metadata.labels
             && now?.metadata.annotations == wanted.metadata.annotations
         } else {
-          now == nil && task.fields.delete.contains(where: { $0.purge != true })
+          now == nil && !task.fields.delete.isEmpty
+            && !task.fields.delete.contains { $0.purge == true && $0.name == key.name }
         }
       guard isDone || now.isVersion(expected.value) else {
         throw APIError(.conflict, "\(key.label) has changed since this was proposed; ask for it again")
