@@ -53,27 +53,32 @@ final class DeploymentDriver: Driver {
 
   func perform(_ command: DeploymentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do throws(StoreError) {
-      switch command.step {
-      // One by one, so that those start that a quota allows.
-      case .create(let replicas):
-        for resources in replicas { try await create(pinned(resources, command), after: [], of: command.key) }
-      case .start(let replicas):
-        for (replica, processes) in replicas {
-          guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
-          try await create(processes, after: [change], of: command.key)
-        }
-      case .grow(let volumes):
-        let quota = try await servingGateway().storeQuota(of: command.key.owner)
-        let writes = try await resizing(of: volumes)
-        if !writes.isEmpty { _ = try await store.transaction(writes, within: quota) }
-      case .stop(let replicas): for replica in replicas { try await stop(replica) }
-      case .remove(let replicas):
-        let purges = try await store.find(command.key)?.metadata.skipsTrash == true
-        for replica in replicas { try await remove(replica, purges: purges) }
-      }
+      try await carryOut(command)
       return .success(try await observe(command.key).flatMap { $0.workload == command.workload ? $0 : nil })
     } catch {
       return .failure(NodeFailure(.node, code: Self.refusal, message: error.apiError.message))
+    }
+  }
+
+  /// Not optimised: Swift 6.3 would allocate too small a frame for it, which corrupts the heap.
+  @inline(never) @_optimize(none) private func carryOut(_ command: DeploymentCommand) async throws(StoreError) {
+    switch command.step {
+    // One by one, so that those start that a quota allows.
+    case .create(let replicas):
+      for resources in replicas { try await create(pinned(resources, command), after: [], of: command.key) }
+    case .start(let replicas):
+      for (replica, processes) in replicas {
+        guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
+        try await create(processes, after: [change], of: command.key)
+      }
+    case .grow(let volumes):
+      let quota = try await servingGateway().storeQuota(of: command.key.owner)
+      let writes = try await resizing(of: volumes)
+      if !writes.isEmpty { _ = try await store.transaction(writes, within: quota) }
+    case .stop(let replicas): for replica in replicas { try await stop(replica) }
+    case .remove(let replicas):
+      let purges = try await store.find(command.key)?.metadata.skipsTrash == true
+      for replica in replicas { try await remove(replica, purges: purges) }
     }
   }
 
