@@ -82,6 +82,7 @@ sdk: ## Write the packages of the TypeScript and Python SDKs to .build/sdk; with
 package: export BOARD := all
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
 	@scripts/setup package
+	@[ "$$(uname -m)" != x86_64 ] || scripts/testing/check-frames $(BIN)/aetherd $(BIN)/aether $(BIN)/aether-agent
 	@scripts/release/package $(BIN) -Zzstd -z12
 	@scripts/release/archive $(BIN)
 
