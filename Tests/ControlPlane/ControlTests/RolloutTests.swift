@@ -13,6 +13,7 @@ import Testing
     var replicas: [(replica: Replica, word: JSON?)] = []
     var now = Timestamp(milliseconds: 0)
     var commandCount = 0
+    var cell: JSON?
 
     var readyCount: Int { replicas.count { $0.replica.readySince != nil && !$0.replica.isDeleting } }
 
@@ -21,6 +22,7 @@ import Testing
         "replicas": .integer(Int64(replicas)), "process": ["command": [.string(word)]],
         "rollout": ["surge": .integer(Int64(surge)), "timeout": "60s"],
       ]
+      if let cell { resource.spec = resource.spec.with(["cell": cell]) }
       resource.metadata.generation += 1
       core?.update(resource)
     }
@@ -45,6 +47,7 @@ import Testing
         for resources in new {
           var replica = Replica(resources[0], cells: [:], processes: [resources[1].metadata.name: resources[1]])
           (replica.uid, replica.createdAt) = ("\(replica.key.name) \(now)", now)
+          replica.node = resources[0].metadata.homeNode
           #expect(!replicas.contains { $0.replica.key == replica.key })
           replicas.append((replica, resources[1].spec["command"]?.arrayValue?.first))
         }
@@ -69,6 +72,32 @@ import Testing
     #expect(world.resource.phase == "Progressing")
     for _ in 0..<20 { world.step { _ in 1 } }
     #expect(world.resource.status["reason"] == "RolledBack")
+  }
+
+  @Test(arguments: [0, 1, 2, 3, 59]) func aRolloutKeepsTheHostDirectoriesThatScalingDownHasLeft(restartStep: Int) {
+    var world = World()
+    let mount: JSON = ["source": "/srv", "target": "/srv", "mode": "readWrite"]
+    let cell: JSON = ["mounts": .array([mount])]
+    world.cell = cell
+    func nodes() -> [String] { world.replicas.compactMap { $0.replica.node }.sorted() }
+    world.declare("first", replicas: 3, surge: 0)
+    for _ in 0..<60 { world.step { _ in 0 } }
+    for (index, node) in ["a", "b", "c"].enumerated() { world.replicas[index].replica.node = node }
+    world.replicas[0].replica.readySince = nil
+    world.declare("first", replicas: 2, surge: 0)
+    world.step { _ in 1 }
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(nodes() == ["b", "c"])
+    world.declare("second", replicas: 2, surge: 0)
+    for step in 0..<60 {
+      if step == restartStep { world.core = nil }
+      world.step { _ in 0 }
+    }
+    #expect(world.replicas.allSatisfy { $0.word == "second" })
+    #expect(nodes() == ["b", "c"])
+    world.declare("second", replicas: 3, surge: 0)
+    for _ in 0..<10 { world.step { _ in 0 } }
+    #expect(nodes() == ["a", "b", "c"])
   }
 
   @Test func aPodFromBeforeContainersKeepsItsBehaviourUntilItChanges() {

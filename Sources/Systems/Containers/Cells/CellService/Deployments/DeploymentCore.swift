@@ -23,6 +23,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   /// By the numbers of replicas that write to files, or are stopped before their successors start: their last nodes.
   /// Those that were scaled away stay, so that they find their host directories again.
   private var homes: [String: String]
+  /// Those of the replicas when they were last complete. Scaling down leaves a gap if it removes one that is not ready.
+  private var numbers: Set<Int>
   private var ports: CellPortRecord
   /// The time for which the daemon was away does not count against a replica.
   private var awakeSince: Timestamp?
@@ -38,6 +40,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     revisions = Revisions(resource.deploymentStatus)
     restartCount = resource.deploymentStatus.restartCount
     homes = resource.deploymentStatus.homes.dictionary
+    let cells: [String] = resource.deploymentStatus.replicas?.cells ?? []
+    numbers = Set(cells.compactMap { ReplicaSlot(cell: $0)?.number })
     ports = CellPortRecord(resource)
   }
 
@@ -77,6 +81,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       (progress.reason, progress.message) = (failure.failure.code, failure.failure.message)
     }
     let live = replicas.filter { !$0.isDeleting }
+    noteNumbers(of: live, wanted)
     let ready = live.count { $0.readySince != nil }
     let counts = V1.ReplicaCounts(
       wanted: Int64(wanted), ready: Int64(ready),
@@ -104,6 +109,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     for replica in replicas.sorted(by: { $0.createdAt < $1.createdAt }) {
       if let node = replica.node { homes["\(replica.number)"] = replica.isLeaving ? nil : node }
     }
+  }
+
+  private mutating func noteNumbers(of live: [Replica], _ wanted: Int) {
+    let version = revisions.target?.version
+    let held = Set(live.map(\.number))
+    if wanted > 0, held.count == wanted, live.allSatisfy({ $0.version == version }) { numbers = held }
   }
 
   /// `nil` without `everyNode`, and until they are known.
@@ -256,7 +267,10 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       return running.isEmpty ? nil : command(.stop(running))
     }
     if all.contains(where: \.isStopped) { return resumption(of: all, wanted, target, view) }
-    let slots = Slots(wanted: wanted, nodes: nodes(view), areFixed: !target.template.replicaVolumes.isEmpty)
+    let areFixed = !target.template.replicaVolumes.isEmpty
+    // With another number, a successor would start on another node, and find another replica's files.
+    let keepsNumbers = !areFixed && spec.sharesFiles && Set(homes.values).count > 1
+    let slots = Slots(wanted: wanted, nodes: nodes(view), areFixed: areFixed, preferred: keepsNumbers ? numbers : [])
     let unwanted = replicas.filter { !$0.isDeleting && slots.excludes($0) }
     // Those that are of least use first.
     let live = replicas.filter { !$0.isDeleting && !slots.excludes($0) }.sorted {

@@ -5,6 +5,8 @@ struct Slots {
   var nodes: [String?]?
   /// Each number stands for volumes, so exactly one replica has each.
   var areFixed: Bool
+  /// Numbers that are used before the lowest ones, since they stand for host directories that are in use.
+  var preferred: Set<Int>
 
   /// Whether it leaves without a replacement.
   func excludes(_ replica: Replica) -> Bool { areFixed && replica.number > wanted }
@@ -33,10 +35,9 @@ struct Slots {
         seen.insert(node).inserted ? name(number).map { ($0, node) } : nil
       }
     }
-    let vacant = free.filter { $0 <= wanted }
-    let others = (1...wanted + all.count + 1).filter { number in
-      !vacant.contains(number) && !new.contains { $0.number == number }
-    }
+    let numbers: [Int] = preferred.sorted() + (1...wanted + all.count + 1).filter { !preferred.contains($0) }
+    let vacant: [Int] = numbers.prefix(wanted).filter { number in !all.contains { $0.number == number } }
+    let others = numbers.filter { number in !vacant.contains(number) && !new.contains { $0.number == number } }
     return (vacant + (areFixed ? [] : others)).compactMap(name).map { ($0, nil) }
   }
 }
