@@ -100,7 +100,8 @@ def members_reach_each_other_and_nobody_else(hosts):
         until(lambda name=name: len(leader.sh(f"{hosts.enter(name)} wg show {hosts.tunnel(name)} peers").splitlines()) == 1)
 
 
-@on_hosts(workers=1)
+# With this timeout, the worker does not learn from its session that the leader is dead.
+@on_hosts(workers=1, cluster={"timeout": "10m"})
 def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
     leader = hosts.leader
 

@@ -19,12 +19,14 @@ actor OverlayNode {
 
   /// For the answer of a peer, which outlasts one lost packet.
   private static let probeTime = Duration.seconds(2)
+  /// So many unanswered probes in a row overrule a leader that has not noticed a loss, or is lost itself.
+  private static let missesMax = 2
 
   /// Where the tunnel finds the control planes, whatever they have last announced.
   nonisolated let planeAddresses = Monitor<[String]>([])
   private let report = Monitor<OverlayReport?>(nil)
-  /// The peers, while there is no leader to say which of them are away.
-  private let unwatched = Monitor<[OverlayPeer]>([])
+  /// The peers that are probed: those with members in this node's networks, and all while there is no leader.
+  private let watched = Monitor<[OverlayPeer]>([])
   private let networks: DeclaredNetworks
   private let folder: String
   private let port: UInt16
@@ -39,6 +41,10 @@ actor OverlayNode {
   /// Those that the tunnel has.
   private var configured: [OverlayPeer]
   private var reached: [String] = []
+  /// The peers that the leader does not reach.
+  private var disconnected: Set<String> = []
+  /// By peer: the probes since its last answer. One that has never answered is missing, since a firewall may drop them.
+  private var misses: [String: Int] = [:]
   private var isOpen = false
   /// To the leader.
   private var isTalking = false
@@ -152,17 +158,33 @@ actor OverlayNode {
   /// Names lead to the members on nodes that answer.
   private func watchPeers() async throws {
     while true {
-      let probes = try await unwatched.when { $0.isEmpty ? nil : $0 }.compactMap { peer in
+      let probes = try await watched.when { $0.isEmpty ? nil : $0 }.compactMap { peer in
         IPNetwork(peer.range).map { (name: peer.name, probe: PeerProbe($0)) }
       }
       try await Task.sleep(for: Self.probeTime)
-      guard !isTalking, var overlay = networks.overlay else { continue }
-      overlay.away = Set(probes.filter { !$0.probe.isAnswered }.map(\.name))
+      let unanswered = Set(probes.filter { !$0.probe.isAnswered }.map(\.name))
+      for (name, _) in probes {
+        let count: Int? = unanswered.contains(name) ? misses[name].map { $0 + 1 } : 0
+        misses[name] = count
+      }
+      guard var overlay = networks.overlay else { continue }
+      overlay.away = isTalking ? disconnected.union(silent) : unanswered
       guard overlay != networks.overlay else { continue }
       do throws(NodeError) { try networks.set(overlay) } catch {
         logger.error("cannot note which nodes are away", ["error": .init(error)])
       }
     }
+  }
+
+  private var silent: Set<String> { Set(misses.filter { $0.value >= Self.missesMax }.keys) }
+
+  private func choosePeersToWatch() {
+    let members = networks.overlay?.members ?? [:]
+    let sharing = peers.filter { members[$0.name]?.isEmpty == false }
+    let chosen: [OverlayPeer] = !networks.hasTunnel ? [] : isTalking ? sharing : peers
+    let names = Set(chosen.map(\.name))
+    misses = misses.filter { names.contains($0.key) }
+    watched.update { $0 = chosen }
   }
 
   private func step() async -> Duration? {
@@ -173,7 +195,7 @@ actor OverlayNode {
       look.at = .now + look.pause
       await alignTunnel()
     }
-    unwatched.update { $0 = isTalking || !networks.hasTunnel ? [] : peers }
+    choosePeersToWatch()
     var new = OverlayReport()
     new.publicKey = problems.pool == nil ? wireGuard?.publicKey : nil
     new.port = port
@@ -205,6 +227,8 @@ actor OverlayNode {
       overlay.members[name] = node["members"]?.arrayValue?.compactMap(NetworkMember.init) ?? earlier?.members[name]
       if node["away"] == true { overlay.away.insert(name) }
     }
+    disconnected = overlay.away
+    overlay.away.formUnion(silent)
     if overlay.range != earlier?.range {
       networks.closeTunnel()
       look = (.now, .zero)
