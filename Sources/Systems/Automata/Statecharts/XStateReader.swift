@@ -195,15 +195,30 @@ final class XStateReader {
     }
   }
 
+  /// The outermost state around both ends of a transition that XState keeps active and an automaton leaves.
+  /// It leaves a parallel state together with its regions, and reaches a history only by entering its state.
+  private func restartedAncestor(of source: Int, target: Int) -> Int? {
+    let historyOwner: Int? = nodes[target].isHistory ? nodes[target].parent : nil
+    var restarted: Int?
+    var ancestor = nodes[source].parent
+    while let index = ancestor {
+      if index < target, target < nodes[index].end {
+        guard nodes[index].isParallel || index == historyOwner else { break }
+        restarted = index
+      }
+      ancestor = nodes[index].parent
+    }
+    return restarted
+  }
+
   /// - Parameter trigger: takes the condition.
   private func add(_ name: String, _ value: JSON, from index: Int, trigger: (String?) -> Chart.Keys) {
     let node = nodes[index]
     let place = "The transition \(name) of \(node.name)"
     for item in value.arrayValue ?? [value] {
       let targets = Self.list(item.objectValue == nil ? item : item["target"]).map(Self.shown)
-      let to = targets.first.flatMap { resolve($0, from: index) }.flatMap {
-        nodes[$0].isHistory ? nodes[$0].parent : $0
-      }
+      let resolved = targets.first.flatMap { resolve($0, from: index) }
+      let to = resolved.flatMap { nodes[$0].isHistory ? nodes[$0].parent : $0 }
       if let target = targets.first, to == nil {
         chart.note("\(place) is left out: there is no state \(target).")
         continue
@@ -218,6 +233,9 @@ final class XStateReader {
       }
       if let to, (index..<node.end).contains(to), node.isParallel || node.parent.map({ nodes[$0].isParallel }) == true {
         chart.note("\(place) also restarts the other parallel regions; move it into the states of its own region.")
+      }
+      if let resolved, let outer = restartedAncestor(of: index, target: resolved) {
+        chart.note("\(place) leaves and enters \(nodes[outer].name), so all scripts and timers in it start again.")
       }
       for member in Self.members(item) where !Self.readInTransitions.contains(member.name) {
         chart.note("\(place): \"\(member.name)\" is left out.")

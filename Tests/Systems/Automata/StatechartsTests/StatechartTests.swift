@@ -56,6 +56,23 @@ struct StatechartTests {
     #expect(notes.contains("restarts the other parallel regions") && notes.contains("instead of checking it once"))
   }
 
+  @Test func aTransitionThatRestartsAParallelStateIsNoted() throws {
+    let machine = """
+      {"initial": "work", "states": {
+        "work": {"type": "parallel", "after": {"50": "idle"}, "states": {
+          "left": {"initial": "a", "states": {
+            "a": {"on": {"CROSS": "#d", "STEP": "b", "QUIT": "#idle"}}, "b": {"on": {"UP": "#left"}}}, "id": "left"},
+          "right": {"initial": "c", "states": {
+            "c": {"on": {"BACK": "past"}}, "d": {"id": "d"}, "past": {"type": "history"}}}}},
+        "idle": {"id": "idle", "on": {"GO": "#d"}}}}
+      """
+    let (_, notes) = try imported(machine.utf8)
+    for transition in ["CROSS of a", "UP of b", "BACK of c"] {
+      #expect(notes.contains("The transition \(transition) leaves and enters work, so all scripts and timers"))
+    }
+    for event in ["STEP", "QUIT", "GO", "work_after_50"] { #expect(!notes.contains(event)) }
+  }
+
   @Test func encodingsPrefixesAndEntities() throws {
     let text = """
       <!-- é --><s:scxml xmlns:s="x"><s:datamodel><s:data id="end"><![CDATA['<é>']]></s:data><s:data id="n" expr="2"/></s:datamodel>
