@@ -24,6 +24,11 @@ extension Placer {
 
   /// After a failure, the next pass tries again. Without it, the new version starts in its initial state.
   func completeHandover(_ instance: Instance) async throws(APIError) {
+    try await restoreReplacedState(instance)
+    try await pauseIfHeld(instance)
+  }
+
+  private func restoreReplacedState(_ instance: Instance) async throws(APIError) {
     guard case .due(let name, let reported) = instance.handover, let model = instance.model else { return }
     let (work, site, state) = (instance.work, instance.site, Array(name.utf8))
     // From version 2 on, the device has kept the values, and reports may lag behind them.
@@ -37,6 +42,8 @@ extension Placer {
     let values = model.variables.filter { $0.direction != .input }.compactMap { variable in
       known[variable.name.string].flatMap { $0.type == variable.type ? NamedValue(variable.name, $0) : nil }
     }
+    // Before the request, since the device may act although its answer is lost.
+    instance.mayNeedPause = true
     do {
       _ = try await exchange(.restoreState(run: instance.run, state: state, variables: values), with: site)
     } catch {
@@ -49,6 +56,20 @@ extension Placer {
     }
     instance.handover = nil
     instance.isStale = true
-    if work.held.contains(site.name) { _ = try? await exchange(.pause(run: instance.run), with: site) }
+  }
+
+  /// Some devices of version 1 run an automaton after they have restored it.
+  private func pauseIfHeld(_ instance: Instance) async throws(APIError) {
+    if instance.mayNeedPause, instance.work.held.contains(instance.site.name) {
+      do {
+        _ = try await exchange(.pause(run: instance.run), with: instance.site)
+        instance.isStale = true
+      } catch {
+        // A device refuses to pause one that does not run.
+        try await refresh(instance)
+        if instance.execution == .running { throw error }
+      }
+    }
+    instance.mayNeedPause = false
   }
 }

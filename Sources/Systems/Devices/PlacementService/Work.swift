@@ -146,6 +146,8 @@ final class Instance {
   var losses = 0
   var isLoading = false
   var handover: Handover?
+  /// A handover may have started it, although it is in ``Work/held``.
+  var mayNeedPause = false
   var isRewinding = false
   /// The device has been told about `spec.stopped`.
   var hasStopped = false

@@ -188,6 +188,18 @@ def devices_of_version_1_get_what_their_profile_allows(node):
         work.post("inputs", "large", level=9)
         work.wait("large", outputs={"lit": True})
 
+        # A user's pause outlasts an update, although the restore starts it and the device at first refuses to pause.
+        work.post("control", "large", action="pause")
+        control = large.control
+        refusals = [(3, "busy")] * 2
+        large.control = lambda message: refusals.pop() if refusals and message["type"] == "pause" else control(message)
+        work.apply(source=lamp(limit=6))
+        until(lambda: not refusals)
+        work.wait("large", phase="Paused", updated=True)
+        work.post("control", "large", action="resume")
+        work.post("inputs", "large", level=9)
+        work.wait("large", phase="Running", state="bright")
+
         second = Work(fleet, "second", source=lamp(error_policy="stop"), device={"name": "large"})
         assert "error policies" in second.wait(phase="Refused")["message"]
         second.apply(source=lamp())
