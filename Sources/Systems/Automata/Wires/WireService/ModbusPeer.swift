@@ -88,13 +88,16 @@ final class ModbusConnections: Sendable {
 /// Sends one request at a time, and connects when needed.
 ///
 /// A unit that does not answer holds up the others behind the same gateway. So its polls are refused for a while, and
-/// most attempts to reach it again get little time.
+/// most attempts to reach it again get little time. Requests that it still answers are exempt, since it may only ignore
+/// some addresses.
 private actor ModbusConnection {
   private struct Unit {
     /// How long its last answer took; `nil` if it has never answered.
     var latency: Duration?
-    /// Requests in a row that it has not answered.
+    /// Requests that it has not answered since it last answered one that was not in `served`.
     var silences = 0
+    /// The requests that it has answered, writes without their values. Emptied when it leaves one of them unanswered.
+    var served: Set<[UInt8]> = []
     var pausedUntil = ContinuousClock.now
     /// On a serial line: until then its answer to an abandoned request may come, and would pass for that of the next one.
     var mayAnswerUntil = ContinuousClock.now
@@ -138,9 +141,12 @@ private actor ModbusConnection {
     defer { leave(afterWrite: isWrite) }
     var unit = units[number] ?? Unit()
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
-    if !isWrite, hasNeighbours, unit.silences > 0, .now < unit.pausedUntil { throw silence(of: number, to: request) }
+    let subject: [UInt8] = isWrite ? Array(request.prefix(3)) : request
+    let isServed = unit.served.contains(subject)
+    let isLimited = hasNeighbours && !isServed
+    if !isWrite, isLimited, unit.silences > 0, .now < unit.pausedUntil { throw silence(of: number, to: request) }
     if .now < unit.mayAnswerUntil { throw silence(of: number, to: request) }
-    let isProbe = hasNeighbours && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
+    let isProbe = isLimited && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
     let timeout = isProbe ? min(max(Self.probeTimeout, (unit.latency ?? .zero) * 2), Self.timeout) : Self.timeout
     let answer: [UInt8]?
     var start = ContinuousClock.now
@@ -167,8 +173,13 @@ private actor ModbusConnection {
       throw error is NetError ? APIError(.unavailable, "\(destination): \(error)") : error
     }
     if let answer, !ModbusError.isSilence(answer) {
-      unit = Unit(latency: .now - start)
+      unit.latency = ContinuousClock.now - start
+      unit.mayAnswerUntil = start
+      unit.served.insert(subject)
+      // Otherwise each attempt at an ignored address would get the whole timeout.
+      if !isServed { unit.silences = 0 }
     } else {
+      if isServed { unit.served = [] }
       unit.silences += 1
       unit.pausedUntil = .now + Self.pause.delay(failures: unit.silences)
     }

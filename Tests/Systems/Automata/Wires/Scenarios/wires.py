@@ -341,7 +341,7 @@ def many_wires_share_a_connection(node):
 
 
 class Gateway(socketserver.StreamRequestHandler):
-    """Modbus TCP with units that do not answer."""
+    """Modbus TCP with units that do not answer. None answers for address 99."""
 
     def handle(self):
         with contextlib.suppress(ConnectionResetError):
@@ -351,7 +351,7 @@ class Gateway(socketserver.StreamRequestHandler):
         while len(head := self.rfile.read(7)) == 7:
             request = self.rfile.read(head[5] - 1)
             self.server.asked.append((head[6], request[0]))
-            if head[6] not in self.server.dead:
+            if head[6] not in self.server.dead and int.from_bytes(request[1:3]) != 99:
                 answer = b"\3\2\0\x15" if request[0] == 3 else request[:5]
                 self.wfile.write(head[:5] + bytes([len(answer) + 1, head[6]]) + answer)
 
@@ -378,6 +378,13 @@ def a_dead_unit_is_asked_rarely(node):
     assert gateway.asked.count((9, 3)) < 10, gateway.asked
     gateway.dead.clear()
     has(node, temp=21)
+
+    # An address that a unit ignores does not pause the polls that it answers.
+    failures = status(node, "live").get("failures", 0)
+    apply(node, local("typo", at(1, 99), "a/temp"), phase="Retrying")
+    gateway.asked.clear()
+    until(lambda: gateway.asked.count((1, 3)) >= 5)
+    same(status(node, "live").get("failures", 0), failures)
 
 
 @scenario
