@@ -2,14 +2,18 @@
 
 import argparse
 import functools
+import http.client
 import json
 import os
 import platform
 import re
 import shutil
+import socket
 import statistics
 import sys
+import time
 from collections.abc import Callable
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 ROOT = Path(__file__).resolve().parents[2]
@@ -63,6 +67,11 @@ def compare(unit: str, measures: dict[str, Callable[[], float]], ratio: str) -> 
     report(ratio, "%", statistics.median(100 * first / second for first, second in runs))
 
 
+def wrk(text: str) -> float:
+    assert not re.search("Socket errors|Non-2xx", text), text
+    return float(text.split("Requests/sec:")[1].split()[0])
+
+
 def streams(hosts: Hosts) -> None:
     def pod(name: str, node: str, *command: str) -> dict[str, object]:
         containers = [{"name": "main", "command": command, "stop": {"signal": "SIGKILL"}}]
@@ -84,16 +93,14 @@ def streams(hosts: Hosts) -> None:
 def requests(hosts: Hosts) -> None:
     def rate(name: str, port: int) -> float:
         options = f"-t1 -c32 -d{SECONDS} -H 'Host: web.localhost'"
-        text = hosts.leader.sh(f"wrk {options} http://{hosts.addresses[name]}:{port}/")
-        assert not re.search("Socket errors|Non-2xx", text), text
-        return float(text.split("Requests/sec:")[1].split()[0])
+        return wrk(hosts.leader.sh(f"wrk {options} http://{hosts.addresses[name]}:{port}/"))
 
-    def compare_at(title: str, port: int, aim: str) -> None:
+    def compare_at(title: str, port: int) -> None:
         measures: dict[str, Callable[[], float]] = {
             f"{title}, target on another node": lambda: rate("c1", port),
             f"{title}, target on the same node": lambda: rate("w1", port),
         }
-        compare("requests/s", measures, f"another : the same{aim}")
+        compare("requests/s", measures, "another : the same")
 
     script = 'echo "$0" >/dev/shm/conf; exec /usr/sbin/nginx -e stderr -c /dev/shm/conf'
     container = {"name": "main", "command": ["/bin/sh", "-c", script, target(8000).replace("/dev/shm", "/tmp")]}
@@ -102,25 +109,68 @@ def requests(hosts: Hosts) -> None:
         document("Route", "web", host="web.localhost", paths=[{"pod": "web", "port": 8000}]),
     )
     until(lambda: all(hosts.visit(name)[0] == 200 for name in BARE))
-    compare_at("a route", 7080, " (aim: 60)")
+    compare_at("a route", 7080)
 
     servers = [("w1", target(8000))] + [(name, proxy(7090, BARE["w1"] + ":8000")) for name in BARE]
     for number, (name, text) in enumerate(servers):
         text = text.replace("/dev/shm", hosts[name].folder)
         hosts[name].spawn(f"{hosts.enter(name)} nginx -e stderr -c {write(f'{hosts[name].folder}/{number}.conf', text)}")
     until(lambda: all(hosts.leader.succeeds(f"curl -sf --noproxy '*' {hosts.addresses[name]}:7090") for name in BARE))
-    compare_at("nginx and a bare tunnel", 7090, "")
+    compare_at("nginx and a bare tunnel", 7090)
+
+
+def inputs(hosts: Hosts) -> None:
+    """Through the gateway of c1, with the eight Python clients of the benchmark of clusters, and with wrk."""
+
+    def send(path: str) -> int:
+        connection, count = http.client.HTTPConnection("localhost"), 0
+        with socket.socket(socket.AF_UNIX) as connection.sock:
+            connection.sock.connect(hosts.leader.root + "/run/aetherd.sock")
+            end = time.monotonic() + SECONDS
+            while time.monotonic() < end:
+                connection.request("POST", path, b'{"amount": 1}', {"content-type": "application/json"})
+                response = connection.getresponse()
+                assert json.loads(response.read()) and response.status == 200
+                count += 1
+        return count
+
+    def by_python(node: str) -> float:
+        with ThreadPoolExecutor(8) as pool:
+            return sum(pool.map(send, [f"/v1/automata/on-{node}/inputs"] * 8)) / SECONDS
+
+    def by_wrk(node: str) -> float:
+        url = f"https://127.0.0.1:{hosts.leader.port}/v1/automata/on-{node}/inputs"
+        return wrk(hosts.leader.sh(f"{hosts.enter('c1')} wrk -t1 -c8 -d{SECONDS} -s input.lua {url}"))
+
+    token = hosts.leader.sh("aether user add ada >&2; aether user token ada")
+    headers = f'{{["content-type"] = "application/json", authorization = "Bearer {token}"}}'
+    write(hosts.leader.folder + "/input.lua", f'wrk.method = "POST"; wrk.body = [[{{"amount": 1}}]]; wrk.headers = {headers}')
+    source = {"config": {"name": "sink"}, "automata": {"states": {"on": {}}}}
+    source["variables"] = {"amount": {"type": "int", "direction": "input"}}
+    for owner in ["root", "ada"]:
+        automata = [document("Automaton", f"on-{node}", {"node": node}, source=source) for node in BARE]
+        hosts.apply(*automata, wait=f"--wait --owner {owner}")
+    for client, rate in [("Python", by_python), ("wrk", by_wrk)]:
+        measures: dict[str, Callable[[], float]] = {
+            f"inputs from {client}, automaton on another node": functools.partial(rate, "w1"),
+            f"inputs from {client}, automaton on the same node": functools.partial(rate, "c1"),
+        }
+        compare("requests/s", measures, "another : the same (aim: 60)")
+
+
+PARTS = {"tcp": streams, "inputs": inputs, "routes": requests}
 
 
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--output", help="write the results as JSON")
+    parser.add_argument("--only", choices=PARTS)
     options = parser.parse_args()
     if os.readlink("/proc/self/ns/net") == os.readlink(f"/proc/{os.getppid()}/ns/net"):
         os.execvp("unshare", ["unshare", "--net", sys.executable, "-B", *sys.argv])
     sh("ip link set lo up")
     with Hosts() as hosts:
-        hosts.plane("c1")
+        hosts.plane("c1", rate={"requestsPerSecond": 100000, "burst": 100000})
         hosts.add_worker("w1")
         hosts.wait_for_tunnels()
         add_bare_tunnel(hosts)
@@ -128,8 +178,9 @@ def main() -> None:
         tunnel = "wireguard-go" if link["linkinfo"]["info_kind"] == "tun" else "the kernel's WireGuard"
         machine = f"{os.cpu_count()} CPUs, Linux {platform.release()}, {tunnel}"
         print(machine, flush=True)
-        streams(hosts)
-        requests(hosts)
+        for name, part in PARTS.items():
+            if options.only in [None, name]:
+                part(hosts)
     save(options.output, machine)
 
 

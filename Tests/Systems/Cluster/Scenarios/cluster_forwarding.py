@@ -175,6 +175,21 @@ def rights_and_failures(cluster):
         >= before
     )
 
+    # Short requests share streams, whoever sends them, and each gets its own answer.
+    declare(bob, "Cell", "own")
+    note = "/v1/cells/own/exec?command=cat"
+
+    def mixed(number):
+        text = str(number) * random.choice([0, 1, 4000, 20000])
+        echo = bob.send("POST", note, data=text, headers={"content-type": "application/octet-stream"})
+        same((echo.text, ada.send("GET", logs).text), (text, "up\n"))
+        ada.call("GET", logs + "?tail=x", status=400)
+
+    until(lambda: bob.send("POST", note).ok)
+    with concurrent.futures.ThreadPoolExecutor(8) as pool:
+        list(pool.map(mixed, range(24)))
+    until(lambda: bob.call("GET", "/v1/quota")["quotas"]["requests"]["used"] == 1)
+
     # kubernetes-sigs/apiserver-network-proxy 180: readers that had stalled blocked the whole tunnel.
     flood = "/v1/processes/web%2Fflood/logs?follow=true"
     stalled = [ada.send("GET", flood, stream=True) for _ in range(4)]

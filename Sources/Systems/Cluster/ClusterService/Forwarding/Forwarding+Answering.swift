@@ -1,4 +1,5 @@
 import Async
+import Bytes
 import Gateway
 import Glibc
 import HTTP
@@ -19,39 +20,65 @@ extension Forwarding {
   func answer(_ request: RelayedRequest, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
     let loop = try serving().group.next()
+    let content = request.asksForUpgrade ? .empty : HTTPRequestBody { try await stream.read() }
+    // Handlers expect to run on the loop of their connection.
+    try await withTaskExecutorPreference(loop) {
+      if try await answer(request, content, of: peer, on: stream, loop) { await stream.endOutput() }
+    }
+  }
+
+  /// The next request is sent only after the answer, so a line ends with a piece.
+  func answerEach(of peer: Peer, on stream: any Tunnel) async throws {
+    try requireControlPlane(peer)
+    let loop = try serving().group.next()
+    try await withTaskExecutorPreference(loop) {
+      var line: [UInt8] = []
+      while let piece = try await stream.read() {
+        line += piece
+        guard line.count <= RelayedRequest.lineBytesMax else { throw APIError(.tooLarge, "the request is above 2 MiB") }
+        guard line.last == 10 else { continue }
+        let json = try JSON.parse(exchange(&line, with: []))
+        let content = HTTPRequestBody(content: try Base64.decode(json["content"].text))
+        guard try await answer(RelayedRequest(json), content, of: peer, on: stream, loop) else { return }
+      }
+    }
+  }
+
+  /// - Returns: whether the answer was short, so that the stream is still open.
+  private func answer(
+    _ request: RelayedRequest, _ content: HTTPRequestBody, of peer: Peer, on stream: any Tunnel, _ loop: EventLoop
+  ) async throws -> Bool {
     let isAdmitted: Check = { [links] in
       let ticket: JSON = ["ticket": .string(request.ticket)]
       // Without the link, the request ends anyway.
       return (try? await links.open(Self.admissionPurpose, ticket, to: peer) { try await $0.read() }) != [0]
     }
-    // Handlers expect to run on the loop of their connection.
-    try await withTaskExecutorPreference(loop) {
-      let session = RelayedSession()
-      let checks = Task {
-        guard request.identified != nil else { return }
+    let session = RelayedSession()
+    let checks = request.identified.map { _ in
+      Task {
         repeat { try await Task.sleep(for: Self.admissionInterval) } while await isAdmitted()
         session.hasEnded.store(true, ordering: .relaxed)
       }
-      defer { checks.cancel() }
-      let response: HTTPResponse
-      do { response = try await respond(to: request, on: stream, loop, session, isAdmitted) } catch {
-        if APIError(wrapping: error).code == .internal, !(error is HTTPFailure), !Task.isCancelled {
-          Logger("cluster").error("relayed request failed", ["path": .string(request.head.path), "error": "\(error)"])
-        }
-        return try await stream.write(RelayedHead.line(for: error))
-      }
-      try await write(response, to: stream, loop)
     }
+    defer { checks?.cancel() }
+    let response: HTTPResponse
+    do { response = try await respond(to: request, content, loop, session, isAdmitted) } catch {
+      if APIError(wrapping: error).code == .internal, !(error is HTTPFailure), !Task.isCancelled {
+        Logger("cluster").error("relayed request failed", ["path": .string(request.head.path), "error": "\(error)"])
+      }
+      try await stream.write(RelayedHead.line(for: error))
+      return true
+    }
+    return try await write(response, to: stream, loop)
   }
 
   private func respond(
-    to relayed: RelayedRequest, on stream: any Tunnel, _ loop: EventLoop, _ session: RelayedSession,
+    to relayed: RelayedRequest, _ content: HTTPRequestBody, _ loop: EventLoop, _ session: RelayedSession,
     _ isAdmitted: @escaping Check
   ) async throws -> HTTPResponse {
     let serving = try serving()
     if let resource = relayed.resource { try await untilStored(resource) }
-    let request = HTTPRequest(
-      head: relayed.head, body: relayed.asksForUpgrade ? .empty : HTTPRequestBody { try await stream.read() })
+    let request = HTTPRequest(head: relayed.head, body: content)
     let client = HTTPPeer(loop: loop, address: relayed.address, isSecure: relayed.isSecure)
     if let caller = try relayed.authorized.map(serving.gateway.caller(described:)) {
       return try await serving.relayed.respond(to: request, from: client, as: caller, isAdmitted: isAdmitted)
@@ -84,8 +111,9 @@ extension Forwarding {
     }
   }
 
-  private func write(_ response: HTTPResponse, to stream: any Tunnel, _ loop: EventLoop) async throws {
-    let line = RelayedHead(response).line
+  private func write(_ response: HTTPResponse, to stream: any Tunnel, _ loop: EventLoop) async throws -> Bool {
+    let head = RelayedHead(response)
+    let line = head.line
     switch response.body {
     case .none: try await stream.write(line)
     case .bytes(let bytes): try await stream.write(line + bytes)
@@ -107,9 +135,11 @@ extension Forwarding {
       _ = try await loop.run {
         try Connection.pair(on: loop, options: TCPStream.options, near: near.handler(of:), far: makeHandler)
       }
-      return await near.carry(over: stream, isClient: false)
+      await near.carry(over: stream, isClient: false)
+      return false
     }
-    await stream.endOutput()
+    if !head.isShort { await stream.endOutput() }
+    return head.isShort
   }
 }
 

@@ -93,31 +93,30 @@ extension Forwarding: Relay {
     var request = request
     let ticket = admission.map { Ticket(self, peer, $0) }
     request.ticket = ticket?.id ?? ""
-    let upgrades = request.asksForUpgrade
     let seat = try seats.take(request.authorized != nil || peer == .leader ? .requests : .visitors, to: peer)
-    let (stream, line) = try await reaching(peer) {
-      let stream = try await HeldStream(RelayedRequest.purpose, request.json, to: peer, over: links, seat) { stream in
-        guard !upgrades else { return }
-        for try await piece in content {
-          // The node may answer without reading all.
-          do { try await stream.write(piece) } catch { return }
-        }
-        await stream.endOutput()
+    let short = request.isShort ? try await content.collect(upTo: RelayedRequest.lineBytesMax / 2) : nil
+    let (stream, line, isSeries) = try await reaching(peer) {
+      if let short, let (stream, line) = try await begin(series: request.line(with: short), to: peer) {
+        return (stream, line, true)
       }
-      return (stream, try await stream.readLine(bytesMax: RelayedHead.bytesMax))
+      let stream = try await open(for: request, short.map(HTTPRequestBody.init(content:)) ?? content, to: peer)
+      return (stream, try await stream.readLine(bytesMax: RelayedHead.bytesMax), false)
     }
     let invalid = APIError(.unavailable, "the response of \(peer.title) is incomplete or invalid")
-    guard let line, let head = try RelayedHead(line: line), upgrades || head.content != .upgrade else { throw invalid }
+    guard let line, let head = try RelayedHead(line: line), request.asksForUpgrade || head.content != .upgrade else {
+      throw invalid
+    }
     var response = HTTPResponse(status: head.status, headers: head.headers)
     switch head.content {
-    case .none: break
-    case .whole:
-      let bytes = try await reaching(peer) { try await stream.readAll(bytesMax: head.length ?? 0) }
-      guard bytes.count == head.length else { throw invalid }
-      response.body = .bytes(bytes)
+    case .none, .whole:
+      defer { withExtendedLifetime((ticket, seat)) {} }
+      let length = head.content == .whole ? head.length ?? 0 : 0
+      guard let bytes = try await reaching(peer, { try await stream.read(exactly: length) }) else { throw invalid }
+      if head.content == .whole { response.body = .bytes(bytes) }
+      if isSeries { idle.keep(stream, to: peer) }
     case .stream:
       response.body = .stream(length: head.length) { writer in
-        defer { withExtendedLifetime(ticket) { stream.close() } }
+        defer { withExtendedLifetime((ticket, seat)) { stream.close() } }
         var count = 0
         while let piece = try await stream.read() {
           count += piece.count
@@ -132,12 +131,39 @@ extension Forwarding: Relay {
         connection.idleTimeout = Self.idleTimeMax
         Task(executorPreference: connection.loop) {
           await client.carry(over: stream, isClient: true)
-          withExtendedLifetime(ticket) { stream.close() }
+          withExtendedLifetime((ticket, seat)) { stream.close() }
         }
         return client.handler(of: connection)
       }
     }
     return response
+  }
+
+  /// Sends a short request, and reads the first line of the answer.
+  ///
+  /// - Returns: `nil` if the node's version takes only one request on a stream. It has done nothing then.
+  private func begin(series line: [UInt8], to peer: Peer) async throws -> (HeldStream, [UInt8]?)? {
+    do {
+      let stream: HeldStream
+      if let kept = await idle.take(to: peer) {
+        stream = kept
+      } else {
+        stream = try await HeldStream(RelayedRequest.seriesPurpose, [:], to: peer, over: links)
+      }
+      try await stream.write(line)
+      return (stream, try await stream.readLine(bytesMax: RelayedHead.bytesMax))
+    } catch let error as APIError where error.code == .unimplemented { return nil }
+  }
+
+  private func open(for request: RelayedRequest, _ content: HTTPRequestBody, to peer: Peer) async throws -> HeldStream {
+    try await HeldStream(RelayedRequest.purpose, request.json, to: peer, over: links) { stream in
+      guard !request.asksForUpgrade else { return }
+      for try await piece in content {
+        // The node may answer without reading all.
+        do { try await stream.write(piece) } catch { return }
+      }
+      await stream.endOutput()
+    }
   }
 
   /// Gives failures of the link the name of the node.

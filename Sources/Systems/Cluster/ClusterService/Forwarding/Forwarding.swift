@@ -36,6 +36,7 @@ final class Forwarding: Sendable {
   let links: any Links
   let runtime: NodeRuntime?
   let seats = StreamSeats()
+  let idle = IdleStreams()
   /// Of the relayed requests in progress, by ticket.
   let admissions = Mutex<[String: (peer: Peer, check: Check)]>([:])
   /// The nodes that have not answered in time, and not since.
@@ -55,6 +56,7 @@ final class Forwarding: Sendable {
     let serving = Serving(gateway: gateway, router: gateway.router(), relayed: gateway.relayedRouter(), group: group)
     current.withLock { $0 = serving }
     links.handle(RelayedRequest.purpose) { try await self.answer(RelayedRequest($1), of: $0, on: $2) }
+    links.handle(RelayedRequest.seriesPurpose) { peer, _, stream in try await self.answerEach(of: peer, on: stream) }
     links.handle(Self.admissionPurpose) { try await self.tellAdmission(of: $1["ticket"].text, to: $0, on: $2) }
     links.handle(Question.purpose) { try await self.answer(question: $1, of: $0, on: $2) }
     links.handle(Self.portPurpose) { try await self.answer(port: $1, of: $0, on: $2) }

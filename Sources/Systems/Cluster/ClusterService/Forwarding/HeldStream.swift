@@ -13,11 +13,12 @@ final class HeldStream: Tunnel {
 
   /// - Parameter send: runs beside those who read; the stream is closed if it fails.
   init(
-    _ purpose: String, _ request: JSON, to peer: Peer, over links: any Links, _ seat: StreamSeats.Seat,
+    _ purpose: String, _ request: JSON, to peer: Peer, over links: any Links, _ seat: StreamSeats.Seat? = nil,
     send: @escaping @Sendable (any Tunnel) async throws -> Void = { _ in }
   ) async throws {
     let (opened, opening) = AsyncThrowingStream.makeStream(of: (any Tunnel).self)
-    let task = Task {
+    // Detached, so that a stream which outlives its first request does not count for the owner of that.
+    let task = Task.detached {
       defer { withExtendedLifetime(seat) {} }
       do {
         try await links.open(purpose, request, to: peer) { stream in
@@ -56,6 +57,13 @@ final class HeldStream: Tunnel {
       return line.count + end <= bytesMax ? line + piece[..<end] : nil
     }
     return nil
+  }
+
+  /// - Returns: `nil` if the stream ends first, or more has come.
+  func read(exactly count: Int) async throws -> [UInt8]? {
+    var bytes = unread.withLock { exchange(&$0, with: []) }
+    while bytes.count < count, let piece = try await stream.read() { bytes += piece }
+    return bytes.count == count ? bytes : nil
   }
 
   func write(_ bytes: [UInt8]) async throws { try await stream.write(bytes) }

@@ -1,3 +1,4 @@
+import Bytes
 import HTTP
 import HTTPServer
 import JSON
@@ -7,6 +8,10 @@ import Net
 /// A request on a stream of a link. This opens the stream, and the request's content is what is written to it.
 struct RelayedRequest: Sendable {
   static let purpose = "request"
+  /// A stream for one short request after the other. Each is a line, with its content in it.
+  static let seriesPurpose = "requests"
+  static let lineBytesMax = 2 << 20
+  private static let shortBytesMax = 16 << 10
 
   var head: HTTPRequestHead
   /// Of the client.
@@ -43,6 +48,14 @@ struct RelayedRequest: Sendable {
       "address": .string(address.description), "secure": .bool(isSecure), "ticket": .string(ticket),
       "authorized": authorized, "identified": identified, "resource": resource?.json,
     ])
+  }
+
+  func line(with content: [UInt8]) -> [UInt8] { json.with(["content": .string(Base64.encode(content))]).bytes() + [10] }
+
+  /// Its content can be read before it is sent.
+  var isShort: Bool {
+    let unstated = head.method == .get && !head.headers.contains("transfer-encoding") ? 0 : Int.max
+    return !asksForUpgrade && head.headers["content-length"].flatMap { Int($0) } ?? unstated <= Self.shortBytesMax
   }
 
   /// The stream then stays open in both directions.
@@ -96,6 +109,9 @@ struct RelayedHead: Sendable {
     case .upgrade: content = .upgrade
     }
   }
+
+  /// The response ends by its length, and not with the stream.
+  var isShort: Bool { content == .none || content == .whole }
 
   /// - Returns: `nil` if the line is not valid.
   /// - Throws: what the handler on the other side has thrown.
