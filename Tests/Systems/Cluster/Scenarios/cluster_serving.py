@@ -84,10 +84,10 @@ def sql(hosts, replica, statement):
 
 
 def replace_program(hosts, name):
-    """As an upgrade does, after which a new proxy takes over."""
+    """As an upgrade does, after which a new proxy takes over. $AETHER_LATER may be a directory with a later version."""
     member = hosts[name]
     os.makedirs(member.folder + "/bin")
-    shutil.copy(PROGRAMS + "/aetherd", member.folder + "/bin")
+    shutil.copy(os.environ.get("AETHER_LATER", PROGRAMS) + "/aetherd", member.folder + "/bin")
     member.environment["PATH"] = f"{member.folder}/bin:{member.environment['PATH']}"
     hosts.stop(name)
     member.start()
