@@ -176,18 +176,22 @@ def rights_and_failures(cluster):
     )
 
     # Short requests share streams, whoever sends them, and each gets its own answer.
-    declare(bob, "Cell", "own")
-    note = "/v1/cells/own/exec?command=cat"
+    source = {"config": {"name": "sink"}, "automata": {"states": {"on": {}}}}
+    source["variables"] = {"amount": {"type": "int", "direction": "input"}}
 
     def mixed(number):
-        text = str(number) * random.choice([0, 1, 4000, 20000])
-        echo = bob.send("POST", note, data=text, headers={"content-type": "application/octet-stream"})
-        same((echo.text, ada.send("GET", logs).text), (text, "up\n"))
-        ada.call("GET", logs + "?tail=x", status=400)
+        user, path = [ada, bob][number % 2], f"/v1/automata/a{number // 2}"
+        declare(user, "Automaton", f"a{number // 2}", source=source)
+        until(lambda: user.send("GET", path + "/state").ok)
+        for size in [0, 4000, 20000]:
+            padded = json.dumps({"amount": number + size}) + " " * size
+            user.call("POST", path + "/inputs", data=padded, headers={"content-type": "application/json"})
+            until(lambda size=size: user.call("GET", path + "/state")["inputs"]["amount"] == number + size)
+            user.call("POST", path + "/inputs", {"nothing": 1}, 400)
+            same(ada.send("POST", run[:-4] + "cat", data=padded).text, padded)
 
-    until(lambda: bob.send("POST", note).ok)
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
-        list(pool.map(mixed, range(24)))
+        list(pool.map(mixed, range(8)))
     until(lambda: bob.call("GET", "/v1/quota")["quotas"]["requests"]["used"] == 1)
 
     # kubernetes-sigs/apiserver-network-proxy 180: readers that had stalled blocked the whole tunnel.
