@@ -188,7 +188,7 @@ def rights_and_failures(cluster):
             user.call("POST", path + "/inputs", data=padded, headers={"content-type": "application/json"})
             until(lambda size=size: user.call("GET", path + "/state")["inputs"]["amount"] == number + size)
             user.call("POST", path + "/inputs", {"nothing": 1}, 400)
-            same(ada.send("POST", run[:-4] + "cat", data=padded).text, padded)
+            same(ada.send("POST", run[:-4] + "cat", data=padded, headers={"expect": "100-continue"}).text, padded)
 
     with concurrent.futures.ThreadPoolExecutor(8) as pool:
         list(pool.map(mixed, range(8)))

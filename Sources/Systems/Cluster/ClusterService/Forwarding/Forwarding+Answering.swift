@@ -38,10 +38,18 @@ extension Forwarding {
         guard line.count <= RelayedRequest.lineBytesMax else { throw APIError(.tooLarge, "the request is above 2 MiB") }
         guard line.last == 10 else { continue }
         let json = try JSON.parse(exchange(&line, with: []))
-        let content = HTTPRequestBody(content: try Base64.decode(json["content"].text))
-        guard try await answer(RelayedRequest(json), content, of: peer, on: stream, loop) else { return }
+        let content = Self.readableOnce(try Base64.decode(json["content"].text))
+        // Ending a request cancels its task.
+        async let isOpen = answer(RelayedRequest(json), content, of: peer, on: stream, loop)
+        guard try await isOpen else { return }
       }
     }
+  }
+
+  /// Like content from a client: a handler that reads a part goes on with the rest.
+  private static func readableOnce(_ bytes: [UInt8]) -> HTTPRequestBody {
+    let unread = Mutex<[UInt8]?>(bytes.isEmpty ? nil : bytes)
+    return HTTPRequestBody { unread.withLock { $0.take() } }
   }
 
   /// - Returns: whether the answer was short, so that the stream is still open.

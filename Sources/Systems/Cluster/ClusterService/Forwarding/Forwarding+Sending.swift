@@ -93,8 +93,9 @@ extension Forwarding: Relay {
     var request = request
     let ticket = admission.map { Ticket(self, peer, $0) }
     request.ticket = ticket?.id ?? ""
+    // Before it takes a seat, since a client may stall.
+    let short = request.isShort ? try await content.collect(upTo: RelayedRequest.shortBytesMax) : nil
     let seat = try seats.take(request.authorized != nil || peer == .leader ? .requests : .visitors, to: peer)
-    let short = request.isShort ? try await content.collect(upTo: RelayedRequest.lineBytesMax / 2) : nil
     let (stream, line, isSeries) = try await reaching(peer) {
       if let short, let (stream, line) = try await begin(series: request.line(with: short), to: peer) {
         return (stream, line, true)

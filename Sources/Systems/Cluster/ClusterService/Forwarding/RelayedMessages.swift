@@ -11,7 +11,7 @@ struct RelayedRequest: Sendable {
   /// A stream for one short request after the other. Each is a line, with its content in it.
   static let seriesPurpose = "requests"
   static let lineBytesMax = 2 << 20
-  private static let shortBytesMax = 16 << 10
+  static let shortBytesMax = 16 << 10
 
   var head: HTTPRequestHead
   /// Of the client.
