@@ -143,7 +143,7 @@ private actor ModbusConnection {
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
     let subject: [UInt8] = isWrite ? Array(request.prefix(3)) : request
     let isServed = unit.served.contains(subject)
-    let isLimited = hasNeighbours && !isServed
+    let isLimited = hasNeighbours && (isWrite ? unit.served.isEmpty : !isServed)
     if !isWrite, isLimited, unit.silences > 0, .now < unit.pausedUntil { throw silence(of: number, to: request) }
     if .now < unit.mayAnswerUntil { throw silence(of: number, to: request) }
     let isProbe = isLimited && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
@@ -179,7 +179,10 @@ private actor ModbusConnection {
       // Otherwise each attempt at an ignored address would get the whole timeout.
       if !isServed { unit.silences = 0 }
     } else {
-      if isServed { unit.served = [] }
+      if isServed {
+        unit.served = []
+        unit.silences = 0
+      }
       unit.silences += 1
       unit.pausedUntil = .now + Self.pause.delay(failures: unit.silences)
     }
