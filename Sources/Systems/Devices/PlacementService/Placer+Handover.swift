@@ -67,7 +67,11 @@ extension Placer {
       } catch {
         // A device refuses to pause one that does not run.
         try await refresh(instance)
-        if instance.execution == .running { throw error }
+        if instance.execution == .running {
+          guard instance.site.failures >= Self.handoverRetries else { throw error }
+          let message = "it runs after its update, since it cannot be paused: \(error.message.prefix(400))"
+          record(["type": "refused", "message": .string(message)], of: instance.work.name, on: instance.site)
+        }
       }
     }
     instance.mayNeedPause = false
