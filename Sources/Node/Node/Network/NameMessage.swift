@@ -66,8 +66,8 @@ enum NameRecord {
       case .service(let port, let host): [0, 0, 0, 1, UInt8(port >> 8), UInt8(port & 255)] + labels(host)
       case .name(let host): labels(host)
       }
-    // Refers to the name in the question; TTL 5 s, since cells come and go.
-    return data.count > 255 ? [] : [0xc0, 12, 0, UInt8(type), 0, 1, 0, 0, 0, 5, 0, UInt8(data.count)] + data
+    // Refers to the name in the question; TTL 3 s, since cells come and go.
+    return data.count > 255 ? [] : [0xc0, 12, 0, UInt8(type), 0, 1, 0, 0, 0, 3, 0, UInt8(data.count)] + data
   }
 }
 
