@@ -296,6 +296,7 @@ components:
             revision: {type: integer, description: "The desired revision"}
             restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
             homes: {type: object, additionalProperties: {type: string}, description: "By replica number, the node where its successor starts"}
+            numbers: {type: array, items: {type: integer}, description: "The replica numbers that a rollout keeps, if scaling down has left a gap"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             history: {type: array, items: {$ref: "#/components/schemas/Revision"}, description: "Revisions, oldest first"}
             templates: {type: object, additionalProperties: {type: object}, description: "The specs of the revisions"}
@@ -310,6 +311,7 @@ components:
             restartCount: {type: integer, default: 0, description: "Number of requested restarts"}
             ports: {type: array, items: {$ref: "#/components/schemas/PortClaim"}}
             homes: {type: object, additionalProperties: {type: string}, description: "As for a deployment"}
+            numbers: {type: array, items: {type: integer}, description: "As for a deployment"}
             restarts: {type: integer, default: 0, description: "Total restarts of all containers"}
             addresses: {type: array, items: {type: string}}
             instances:

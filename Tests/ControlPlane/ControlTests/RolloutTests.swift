@@ -74,7 +74,7 @@ import Testing
     #expect(world.resource.status["reason"] == "RolledBack")
   }
 
-  @Test(arguments: [0, 1, 2, 3, 59]) func aRolloutKeepsTheHostDirectoriesThatScalingDownHasLeft(restartStep: Int) {
+  @Test(arguments: 0..<20) func aRolloutKeepsTheHostDirectoriesThatScalingDownHasLeft(restartStep: Int) {
     var world = World()
     let mount: JSON = ["source": "/srv", "target": "/srv", "mode": "readWrite"]
     let cell: JSON = ["mounts": .array([mount])]

@@ -234,7 +234,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Deployment.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, replicas: V1.ReplicaCounts? = nil, revision: Int64? = nil, restartCount: Int64? = nil, homes: Members<String>? = nil, ports: [V1.PortClaim]? = nil, history: [V1.Revision]? = nil, templates: Members<JSON>? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Deployment.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, replicas: V1.ReplicaCounts? = nil, revision: Int64? = nil, restartCount: Int64? = nil, homes: Members<String>? = nil, numbers: [Int64]? = nil, ports: [V1.PortClaim]? = nil, history: [V1.Revision]? = nil, templates: Members<JSON>? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -250,11 +250,12 @@ extension V1 {
         object.add("revision", revision)
         object.add("restartCount", restartCount)
         object.add("homes", homes)
+        object.add("numbers", numbers)
         object.add("ports", ports)
         object.add("history", history)
         object.add("templates", templates)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, replicas, revision, restartCount, homes, ports, history, templates }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, replicas, revision, restartCount, homes, numbers, ports, history, templates }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -278,6 +279,8 @@ extension V1 {
       public var restartCount: Int64 { get { object.value("restartCount", or: 0) } set { object.set("restartCount", newValue) } }
       /// By replica number, the node where its successor starts
       public var homes: Members<String> { get { object.value("homes", or: nil) } set { object.set("homes", newValue) } }
+      /// The replica numbers that a rollout keeps, if scaling down has left a gap
+      public var numbers: [Int64] { get { object.value("numbers", or: nil) } set { object.set("numbers", newValue) } }
       public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
       /// Revisions, oldest first
       public var history: [V1.Revision] { get { object.value("history", or: nil) } set { object.set("history", newValue) } }

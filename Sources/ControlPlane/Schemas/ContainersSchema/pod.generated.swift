@@ -332,7 +332,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Pod.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, replicas: V1.ReplicaCounts? = nil, revision: Int64? = nil, restartCount: Int64? = nil, ports: [V1.PortClaim]? = nil, homes: Members<String>? = nil, restarts: Int64? = nil, addresses: [String]? = nil, instances: Members<V1.Pod.Status.InstancesValue>? = nil, history: [V1.Revision]? = nil, templates: Members<JSON>? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Pod.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, replicas: V1.ReplicaCounts? = nil, revision: Int64? = nil, restartCount: Int64? = nil, ports: [V1.PortClaim]? = nil, homes: Members<String>? = nil, numbers: [Int64]? = nil, restarts: Int64? = nil, addresses: [String]? = nil, instances: Members<V1.Pod.Status.InstancesValue>? = nil, history: [V1.Revision]? = nil, templates: Members<JSON>? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -349,13 +349,14 @@ extension V1 {
         object.add("restartCount", restartCount)
         object.add("ports", ports)
         object.add("homes", homes)
+        object.add("numbers", numbers)
         object.add("restarts", restarts)
         object.add("addresses", addresses)
         object.add("instances", instances)
         object.add("history", history)
         object.add("templates", templates)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, replicas, revision, restartCount, ports, homes, restarts, addresses, instances, history, templates }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, replicas, revision, restartCount, ports, homes, numbers, restarts, addresses, instances, history, templates }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -380,6 +381,8 @@ extension V1 {
       public var ports: [V1.PortClaim] { get { object.value("ports", or: nil) } set { object.set("ports", newValue) } }
       /// As for a deployment
       public var homes: Members<String> { get { object.value("homes", or: nil) } set { object.set("homes", newValue) } }
+      /// As for a deployment
+      public var numbers: [Int64] { get { object.value("numbers", or: nil) } set { object.set("numbers", newValue) } }
       /// Total restarts of all containers
       public var restarts: Int64 { get { object.value("restarts", or: 0) } set { object.set("restarts", newValue) } }
       public var addresses: [String] { get { object.value("addresses", or: nil) } set { object.set("addresses", newValue) } }

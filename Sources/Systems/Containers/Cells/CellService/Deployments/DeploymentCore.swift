@@ -40,8 +40,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     revisions = Revisions(resource.deploymentStatus)
     restartCount = resource.deploymentStatus.restartCount
     homes = resource.deploymentStatus.homes.dictionary
-    let cells: [String] = resource.deploymentStatus.replicas?.cells ?? []
-    numbers = Set(cells.compactMap { ReplicaSlot(cell: $0)?.number })
+    numbers = Set(resource.deploymentStatus.numbers.map { Int($0) })
     ports = CellPortRecord(resource)
   }
 
@@ -97,6 +96,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       declared.conditions.remove(type: "Ended")
     }
     if !homes.isEmpty { status.homes = Members(sorting: homes) }
+    if !homes.isEmpty, numbers.contains(where: { $0 > numbers.count }) {
+      status.numbers = numbers.sorted().map { Int64($0) }
+    }
     status.history = revisions.history
     status.templates = revisions.templates
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
