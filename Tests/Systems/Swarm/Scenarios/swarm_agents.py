@@ -46,7 +46,7 @@ def agents_are_the_swarms_own(node):
 
     orders = ['call swarm__report {"succeeded": true}', 'call swarm__send {"to": "mute", "text": "héllo\\nrun id"}', "say APPROVE: fine"]
     judge = {"name": "judge", "roles": ["voter"], "stake": 500, "template": SMALL, "instructions": "\n".join(orders)}
-    mute = {"name": "mute", "roles": ["executor"], "template": SMALL}
+    mute = {"name": "mute", "member": "m2", "roles": ["executor"], "template": SMALL}
     found(node, agents=[judge, mute], voting={"threshold": "3/4", "tally": "pbft"}, execution={"attempts": 1})
     until(lambda: [agent["state"] for agent in agents(node).values()] == ["idle", "idle"])
     for command in ["chat s-judge -m 'say APPROVE'", "delete s-judge"]:
