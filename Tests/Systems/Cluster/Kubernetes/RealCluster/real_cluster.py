@@ -4,7 +4,7 @@ Usage: real_cluster.py FOLDER_OF_PROGRAMS COMMAND...
 
 The cluster and the command have a network and mount namespace of their own. The command gets what kubernetes_real.py
 reads: AETHER_TEST_KUBECONFIG, and AETHER_TEST_KUBELET, the folder with the logs and the state of the runtime.
-There is no kube-proxy and no DNS: pods reach each other by address, and of all services only the API.
+There is no kube-proxy, so the only service address that answers is that of the API. CoreDNS runs if it is on the PATH.
 """
 
 import glob
@@ -12,6 +12,7 @@ import json
 import os
 import re
 import secrets
+import shutil
 import signal
 import subprocess
 import sys
@@ -86,6 +87,7 @@ class Cluster:
         self.file("network", os.readlink("/proc/self/ns/net"))
         self.make_credentials()
         self.start_control_plane()
+        self.start_dns()
         self.start_runtime()
         self.start_kubelet()
         self.add_classes()
@@ -169,6 +171,11 @@ class Cluster:
             },
         )
 
+    def start_dns(self):
+        if shutil.which("coredns"):
+            zone = f"kubernetes cluster.local {{\nkubeconfig {self.folder}/kubeconfig test\n}}"
+            self.spawn("coredns", {"conf": self.file("Corefile", f".:53 {{\nbind {ADDRESS}\nerrors\n{zone}\n}}\n")})
+
     def start_runtime(self):
         addresses = {"type": "host-local", "subnet": PODS, "dataDir": self.folder + "/addresses"}
         bridge = {"type": "bridge", "bridge": "pods", "isDefaultGateway": True, "ipam": addresses}
@@ -205,6 +212,8 @@ class Cluster:
             "oomScoreAdj": int(read("/proc/self/oom_score_adj")),
             "syncFrequency": "10s",
         } | ({"failCgroupV1": False} if self.minor >= 31 else {})
+        if shutil.which("coredns"):
+            configuration |= {"clusterDNS": [ADDRESS], "clusterDomain": "cluster.local"}
         flags = {
             "config": self.file("kubelet.json", configuration),
             "kubeconfig": "kubeconfig",

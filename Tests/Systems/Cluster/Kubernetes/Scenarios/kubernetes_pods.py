@@ -497,4 +497,5 @@ def check_second_installation(k8s):
         other.remove()
 
 
-main()
+if __name__ == "__main__":
+    main()
