@@ -116,6 +116,19 @@ def every_host_function_answers_as_on_linux(node):
     fleet = Fleet(node, apps={"allowUnsigned": True})
     Boards(node, 1)
     host_functions.compare(fleet, "board-1", until, has_screen=True)
+    host_functions.call_the_rest(fleet, "board-1", until)
+
+
+@scenario
+def the_build_refuses_a_function_that_corrupts_r10(node):
+    def checked(**functions):
+        source = ".syntax unified\n.thumb\n" + "".join(f".thumb_func\n{name}: {code}\n" for name, code in functions.items())
+        node.sh("arm-none-eabi-gcc -mcpu=cortex-m4 -nostdlib -Wl,--entry=0 -x assembler - -o image.elf", source)
+        return f"cd {PROJECT} && scripts/building/check-registers {node.folder}/image.elf"
+
+    harmless = {"reads": "ldm r10, {r0, r1}; bx lr", "saves": "push {r10, lr}; ldm r10!, {r0, r1}; pop {r10, pc}"}
+    node.sh(checked(**harmless))
+    node.refuses(checked(**harmless, writes="ldm r10!, {r0, r1}; bx lr"), "<writes>: corrupts r10")
 
 
 def cut_power_in_a_swap(boards, name):

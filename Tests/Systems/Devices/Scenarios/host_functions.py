@@ -7,14 +7,44 @@ import re
 from pathlib import Path
 
 import wasmtime
-from node import PROJECT
+from node import PROJECT, same
 
-# These end or hold up the app; other scenarios call them.
-LEFT_OUT = "exit|abort.*|longjmp|nullFunc_X|__cxa_throw|proc_exit|delay|sleep_ms|poll_oneoff|msg_recv|app_(start|stop|switch)"
+# These end or hold up an app, so they get no random arguments. `call_the_rest` calls them.
+ENDING = "exit|abort.*|longjmp|nullFunc_X|__cxa_throw|proc_exit"
+LEFT_OUT = ENDING + "|delay|sleep_ms|poll_oneoff|msg_recv|app_(start|stop|switch)"
 # These are called last, and their results are not compared: they differ with time, chance or hardware.
 VARYING = "(gpio|pwm|adc|sensor|i2c|input|rtc|timer|clock|net|mqtt|ha|app)_.*|clock|get_time_ms|.*random.*|fs_stat"
 TEXTS = ["", "a", "dir", "dir/b", "12", "-0x7fz", "%d %x %5.2f %s %c %llu|", "%e %g %-8.3s %%", "topic.one", "topic.*", "A long text, with é"]
 OUTPUT, OUTPUT_SIZE, ARGUMENTS, ROUNDS = 2048, 512, 1536, 8
+# Each wait takes a millisecond. At 256 is a subscription to the monotonic clock, with the user data 42.
+WAITS = """(module
+  (import "env" "printf" (func $printf (param i32 i32) (result i32)))
+  (import "env" "delay" (func $delay (param i32) (result i32)))
+  (import "akira_time" "sleep_ms" (func $sleep (param i32) (result i32)))
+  (import "wasi_snapshot_preview1" "poll_oneoff" (func $poll (param i32 i32 i32 i32) (result i32)))
+  (import "env" "msg_subscribe" (func $subscribe (param i32) (result i32)))
+  (import "env" "msg_recv" (func $receive (param i32 i32 i32 i32) (result i32)))
+  (import "env" "app_start" (func $start (param i32) (result i32)))
+  (import "env" "app_stop" (func $stop (param i32) (result i32)))
+  (import "env" "app_switch" (func $switch (param i32) (result i32)))
+  (memory (export "memory") 1)
+  (data (i32.const 16) "unknown\\00")
+  (data (i32.const 32) "waited: delay %d, sleep %d, poll %d %d %d, receive %d, apps %d %d %d;\\n\\00")
+  (func (export "main") (result i32)
+    (i64.store (i32.const 256) (i64.const 42))
+    (i32.store (i32.const 272) (i32.const 1))
+    (i64.store (i32.const 280) (i64.const 1000000))
+    (i32.store (i32.const 128) (call $delay (i32.const 1000)))
+    (i32.store (i32.const 132) (call $sleep (i32.const 1)))
+    (i32.store (i32.const 136) (call $poll (i32.const 256) (i32.const 512) (i32.const 1) (i32.const 140)))
+    (i32.store (i32.const 144) (i32.load (i32.const 512)))
+    (drop (call $subscribe (i32.const 16)))
+    (i32.store (i32.const 148) (call $receive (i32.const 16) (i32.const 512) (i32.const 8) (i32.const 1)))
+    (i32.store (i32.const 152) (call $start (i32.const 16)))
+    (i32.store (i32.const 156) (call $stop (i32.const 16)))
+    (i32.store (i32.const 160) (call $switch (i32.const 16)))
+    (drop (call $printf (i32.const 32) (i32.const 128)))
+    (i32.const 0)))"""
 
 
 def functions():
@@ -22,8 +52,12 @@ def functions():
     table = Path(PROJECT, "Sources/Core/DeviceApps/NativeTable.swift").read_text()
     for module, rows in re.findall(r"\n +\[(\w+)\]((?:\n +\w.*)+)", table):
         for name, types in re.findall(r"(\w+) (\w+) \S+ #\d+", rows):
-            if not re.fullmatch(LEFT_OUT, name):
-                yield module, name, types[0], types[1:]
+            yield module, name, types[0], types[1:]
+
+
+def assembled(text):
+    """The `source` of an app."""
+    return {"data": base64.b64encode(wasmtime.wat2wasm(text)).decode()}
 
 
 def program(has_screen):
@@ -31,7 +65,8 @@ def program(has_screen):
     seed = int(os.environ.get("AETHER_SEED", "1"))
     print(f"      AETHER_SEED={seed}", flush=True)
     numbers = random.Random(seed)
-    chosen = [row for row in functions() if has_screen or "display_" not in row[1] or "_get_" in row[1]]
+    chosen = [row for row in functions() if not re.fullmatch(LEFT_OUT, row[1])]
+    chosen = [row for row in chosen if has_screen or "display_" not in row[1] or "_get_" in row[1]]
     chosen.sort(key=lambda row: bool(re.fullmatch(VARYING, row[1])))
     values = [0, 0, 1, 1, 2, 3, 8, 16, 40, 200, -1, 70000, OUTPUT, OUTPUT, OUTPUT + 64, ARGUMENTS, *[64 * (1 + index) for index in range(len(TEXTS))]]
     imports, calls, data = [], [], [(64 * (1 + index), text) for index, text in enumerate(TEXTS)]
@@ -71,7 +106,7 @@ def program(has_screen):
         (drop (call $print (i32.const 60000)))
         (global.set $hash (i32.const 0)))
       (func (export "main") (result i32) {"".join(calls)} (i32.const 0)))"""
-    return {"data": base64.b64encode(wasmtime.wat2wasm(text)).decode()}, [name for _, name, _, _ in chosen]
+    return assembled(text), [name for _, name, _, _ in chosen]
 
 
 def results(fleet, device):
@@ -92,3 +127,46 @@ def compare(fleet, board, wait, has_screen):
     assert not differing, differing
     assert "last crash: none" in fleet.node.sh(f"aether device shell {board} board info")
     fleet.node.sh("aether delete app functions")
+
+
+def ending_apps():
+    """For each function that ends an app: the name of an app that calls it, its text, and how it must end."""
+    for module, name, _, parameters in functions():
+        if re.fullmatch(ENDING, name):
+            text = f"""(module (import "{module}" "{name}" (func $end (param {"i32 " * len(parameters)}) (result i32)))
+              (memory (export "memory") 1)
+              (func (export "main") (result i32) (drop (call $end {"(i32.const 7)" * len(parameters)})) (i32.const 0)))"""
+            outcome = "exited with code 7" if name.endswith("exit") else "trapped: abort"
+            yield f"{name.replace('_', '').lower()}-{len(parameters)}", text, outcome
+
+
+def call_the_rest(fleet, board, wait):
+    """Calls the functions that `compare` leaves out."""
+    node, instance = fleet.node, fleet.status(board)["instance"]
+
+    def run(name, text):
+        node.apply("App", name, wait=None, device={"name": board}, source=assembled(text), capabilities=["*"])
+
+    run("waits", WAITS)
+    line = wait(lambda: re.search("waited: (.*?);", fleet.request("GET", f"/v1/devices/{board}/logs")[1].decode()))
+    # EAGAIN, since nothing is published, and ENOENT, since no app has that name.
+    same(line[1], "delay 0, sleep 0, poll 0 1 42, receive -11, apps -2 -2 -2")
+    # The following apps are as many as a board holds.
+    node.sh("aether delete app waits")
+
+    apps = list(ending_apps())
+    same(len(apps), 8)
+    for name, text, _ in apps:
+        run(name, text)
+    missing = {f"{name}  Failed: {outcome}" for name, _, outcome in apps}
+
+    def all_have_ended():
+        missing.difference_update(node.sh(f"aether device shell {board} app list").splitlines())
+        return not missing
+
+    try:
+        wait(all_have_ended)
+    except TimeoutError:
+        raise TimeoutError(f"the board never listed {missing}") from None
+    assert "last crash: none" in node.sh(f"aether device shell {board} board info")
+    same(fleet.status(board)["instance"], instance)
