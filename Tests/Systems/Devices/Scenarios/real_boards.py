@@ -273,6 +273,20 @@ def the_hardware_of_a_pico(node):
 
 
 @scenario
+def the_file_for_a_pico2(node):
+    """No emulator runs it, so its blocks are compared with what the boot ROM of the RP2350 accepts."""
+    node.sh(f"aether device image pico2 . --firmware {BUILT} --no-enrol")
+    blocks = list(struct.iter_unpack("<8I476xI", Path(node.folder, "pico2.uf2").read_bytes()))
+    addresses = [block[3] for block in blocks]
+    for number, (block, address) in enumerate(zip(blocks, addresses)):
+        # Magic, the flag for a family, address, size, number, count, the family "RP2350, Arm, secure", and magic.
+        same(block, (0x0A324655, 0x9E5D5157, 0x2000, address, 256, number, len(blocks), 0xE48BFF59, 0x0AB16F30))
+    same(addresses[0], 0x10000000)
+    same(addresses, sorted(set(addresses)))
+    assert all(address % 256 == 0 and address < 0x10400000 for address in addresses)
+
+
+@scenario
 def every_host_function_on_a_cortex_m0(node):
     bench = Bench(node, Pico)
     bench.start()
