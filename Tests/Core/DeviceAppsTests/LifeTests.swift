@@ -95,6 +95,16 @@ struct LifeTests {
     }
     #expect(starts == [1, 3, 7, 15, 31, 63, 123, 183])
     #expect(bench.status("misbehave")["message"] == "trapped: out of bounds memory access")
+    let failing = [Array("app misbehave fails".utf8)]
+    #expect(bench.device.failing == failing)
+
+    // From its next start, at 243 s, it only waits. It counts as failing until it has run for a minute.
+    bench.part.apps[0].record.environment.bytes = []
+    bench.run(for: 90_000)
+    #expect(bench.status("misbehave")["phase"] == "Running")
+    #expect(bench.device.failing == failing)
+    bench.run(for: 20_000)
+    #expect(bench.device.failing.isEmpty)
   }
 
   @Test func aBusyAppHoldsUpNoOtherAndIsEnded() throws {

@@ -81,7 +81,10 @@ struct AloneTests {
     switch cause {
     case "stop": try rig.exchange(.stop(run: 1, savesState: false))
     case "delete": try rig.call(.unloadAutomaton, ["run": .integer(1)])
-    case "fault": _ = shell("automaton set a fault true")
+    case "fault":
+      #expect(rig.device.failing.isEmpty)
+      _ = shell("automaton set a fault true")
+      #expect(rig.device.failing.map(string) == ["a script of automaton a fails"])
     case "replace": try rig.place(counter, run: 2, keep: true)
     case "reboot": rig.device.reboot()
     default:
@@ -102,6 +105,7 @@ struct AloneTests {
     try rig.run(for: 11_000)
     #expect(isSafe)
     #expect(rig.device.problems.map(string) == ["automaton a: the pin or sensor of temp does not work"])
+    #expect(rig.device.failing == rig.device.problems)
     rig.pins.temperature = 6000
     try rig.run(for: 1100)
     #expect(isHeating && rig.device.problems.isEmpty)
