@@ -6,7 +6,7 @@ import subprocess
 import time
 from datetime import datetime
 
-from node import Collected, main, read, same, scenario, until, write
+from node import PROJECT, Collected, main, read, same, scenario, until, write
 
 LAMP = """config: {name: lamp}
 automata:
@@ -311,6 +311,23 @@ def expectations_and_wire_documents(node):
     assert 'no output "fase"' in node.sh(
         "aether automaton validate game.yaml", status=3
     )
+
+
+@scenario
+def scxml_and_xstate_are_converted(node):
+    files = PROJECT + "/Tests/Systems/Operations/Console/Scenarios/studio_files"
+    put(node, "hard.csv", "time,name,value\n200ms,push.hard!,\n")
+    for name, note, inputs, states in [
+        ("door.scxml", "<script> is left out", "--input 1:push! --inputs hard.csv", ["open", "shut", "open", "shut", "worn"]),
+        ("kettle.json", "beep is left out", "--input 1:hasWater=true --input 2:press!", ["on", "on_off", "ready"]),
+    ]:
+        result = node.result(f"aether automaton convert {files}/{name} --output {name}.yaml")
+        assert result.returncode == 0 and note in result.stderr, result
+        trace = node.sh(f"aether automaton run {name}.yaml --ticks 40 {inputs} --trace -")
+        same([line["to"] for line in lines(trace, "transition")], states)
+    same(json.loads(node.sh(f"aether automaton convert {files}/door.scxml -o json"))["config"]["name"], "door")
+    put(node, "picture.scxml", "<svg/>")
+    node.refuses("aether automaton convert picture.scxml", "picture.scxml cannot be imported. Its root is <svg>")
 
 
 main()
