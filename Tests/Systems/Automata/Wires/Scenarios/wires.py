@@ -196,6 +196,15 @@ def mqtt(node):
     same((entity["payload_on"], entity["state_topic"], entity["device_class"]), ("ON", "heater", "heat"))
     available = entity["availability_topic"]
     same((retained(available), retained("heater")), ("online", "OFF"))
+    assert not {"unit_of_measurement", "state_class"} & entity.keys(), entity
+    for name, fields, expected in [
+        ("power", {"unit": "W"}, ("W", "measurement")),
+        ("energy", {"unit": "kWh", "stateClass": "total_increasing"}, ("kWh", "total_increasing")),
+    ]:
+        apply(node, local(name, "a/power", at(name, homeAssistant={"id": name} | fields)))
+        entity = json.loads(retained(f"homeassistant/sensor/{name}/config"))
+        same((entity["unit_of_measurement"], entity["state_class"]), expected)
+        node.sh(f"aether delete wire {name}")
 
     broker.kill()
     expect(node, "heater", phase="Retrying")
