@@ -22,6 +22,7 @@ PROJECT = os.path.abspath(os.path.dirname(__file__) + "/../../..")
 os.environ.setdefault("AETHER_INIT", PROJECT + "/.build/libexec/aether-init")
 # Where scripts/scenario finds modules.
 SEARCH_PATH = os.environ.get("PYTHONPATH", "")
+PATIENCE = max(60, int(os.environ.get("AETHER_PATIENCE", "0")))
 scenarios = []
 ports = iter(random.sample(range(20000, 32000), 12000))
 
@@ -93,7 +94,7 @@ def same(found, expected):
 def until(condition):
     """Waits for at least a minute. Asks less and less often, since asking may take the processor from what is awaited."""
     pause, waited = 0.02, 0
-    while waited < 60:
+    while waited < PATIENCE:
         if value := condition():
             return value
         time.sleep(pause)

@@ -49,6 +49,10 @@ class Cluster:
             "HOME": self.folder,
         }
         self.minor = int(re.search(r"v1\.(\d+)", self.node.sh("kubelet --version"))[1])
+        if self.minor == 20:
+            # With any runtime, a deleted pod may stay until this kubelet next collects garbage, which it does once a minute
+            # (kubernetes/kubernetes 97288).
+            self.variables["AETHER_PATIENCE"] = "150"
         self.hierarchies = [
             fields[1]
             for fields in map(str.split, read("/proc/mounts").splitlines())
