@@ -20,6 +20,7 @@ final class Forwarding: Sendable {
     var router: Router
     var relayed: RelayedRouter
     var group: EventLoopGroup
+    var backends: [any NodeBackend]
   }
 
   /// Whether a caller is still admitted.
@@ -53,7 +54,9 @@ final class Forwarding: Sendable {
   /// - Parameter isControlPlane: a worker asks nobody.
   /// - Returns: ends it.
   func serve(_ gateway: Gateway, on group: EventLoopGroup, isControlPlane: Bool) -> @Sendable () -> Void {
-    let serving = Serving(gateway: gateway, router: gateway.router(), relayed: gateway.relayedRouter(), group: group)
+    let serving = Serving(
+      gateway: gateway, router: gateway.router(), relayed: gateway.relayedRouter(), group: group,
+      backends: gateway.services.compactMap { $0 as? any NodeBackend })
     current.withLock { $0 = serving }
     links.handle(RelayedRequest.purpose) { try await self.answer(RelayedRequest($1), of: $0, on: $2) }
     links.handle(RelayedRequest.seriesPurpose) { peer, _, stream in try await self.answerEach(of: peer, on: stream) }
@@ -86,8 +89,8 @@ final class Forwarding: Sendable {
   func backend(of node: String?) -> (any NodeBackend)? { backends.first { $0.node == node } }
 
   var backends: [any NodeBackend] {
-    let services = membership.isLeader ? current.withLock { $0?.gateway.services } : nil
-    return (services ?? []).compactMap { $0 as? any NodeBackend }.filter { $0.node != nil }
+    let all = membership.isLeader ? current.withLock { $0?.backends } : nil
+    return (all ?? []).filter { $0.node != nil }
   }
 
   /// - Throws: `unavailable` if there is no link to it.

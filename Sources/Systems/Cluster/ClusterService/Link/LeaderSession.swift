@@ -15,7 +15,7 @@ struct Dialler: Sendable {
   let address: String
   let group: EventLoopGroup
 
-  func client(_ tls: TLSContext) throws -> GRPCClient {
+  func client(_ tls: TLSContext) throws -> (client: GRPCClient, loop: EventLoop) {
     guard let (host, port) = NodeNames.hostAndPort(address) else {
       throw APIError.invalid(address, "is not a valid address")
     }
@@ -23,12 +23,13 @@ struct Dialler: Sendable {
     (configuration.connect.tls, configuration.connect.peerName) = (tls, .spiffeID(LinkAuthority.serverID))
     (configuration.connect.timeout, configuration.backoffMax) = (Self.connectTimeout, .milliseconds(1))
     configuration.authority = LinkAuthority.serverName
-    return GRPCClient(.host(host, port: port), on: group.next(), configuration: configuration)
+    let loop = group.next()
+    return (GRPCClient(.host(host, port: port), on: loop, configuration: configuration), loop)
   }
 
   /// For one call.
   func withClient<Value>(_ tls: TLSContext, _ body: (Link.ClusterClient) async throws -> Value) async throws -> Value {
-    let client = try client(tls)
+    let client = try client(tls).client
     defer { Task { await client.close() } }
     return try await body(Link.ClusterClient(client))
   }
@@ -43,7 +44,7 @@ final class LeaderSession: StreamOpener {
   private let tls: @Sendable () throws -> TLSContext
   private let (opened, accepted) = (StreamTable(to: .leader), StreamTable(to: .leader))
   /// A stream has a connection to itself, so that one whose reader is slow holds up no other, nor the session.
-  private let idle = Mutex<[GRPCClient]>([])
+  private let idle = Mutex<[(client: GRPCClient, loop: EventLoop)]>([])
   private let declarations = Monitor((open: [UInt64: Channel<Link.Declared>](), last: UInt64(0), isClosed: false))
 
   init(_ dialler: Dialler, tls: @escaping @Sendable () throws -> TLSContext) {
@@ -87,14 +88,14 @@ final class LeaderSession: StreamOpener {
 
   private func carry(_ stream: LinkStream, first: Link.Frame.Body) async {
     do {
-      let client = try idle.withLock { $0.popLast() } ?? dialler.client(tls())
+      let (client, loop) = try idle.withLock { $0.popLast() } ?? dialler.client(tls())
       let options = GRPCCallOptions(onEnd: { _, _ in stream.close() })
       let call = try await Link.ClusterClient(client).stream(options: options)
       defer { call.cancel() }
       try await call.send(Link.Frame(body: first))
-      await stream.carry(send: { try await call.send($0) }, receive: { try await call.replies.next() })
+      await stream.carry(on: loop, send: { try await call.send($0) }, receive: { try await call.replies.next() })
       call.cancel()
-      idle.withLock { if $0.count < Self.idleMax { $0.append(client) } }
+      idle.withLock { if $0.count < Self.idleMax { $0.append((client, loop)) } }
     } catch { stream.close() }
   }
 

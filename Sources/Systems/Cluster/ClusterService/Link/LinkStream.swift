@@ -1,6 +1,7 @@
 import Async
 import JSON
 import Model
+import Net
 import NodeProtocol
 import Tunnels
 
@@ -78,7 +79,10 @@ final class LinkStream: Tunnel {
   // MARK: The call that carries it
 
   /// Moves frames until the stream ends.
+  ///
+  /// - Parameter loop: that of the call's connection, which saves each frame a change of threads.
   func carry(
+    on loop: EventLoop,
     send: @escaping @Sendable (Link.Frame) async throws -> Void,
     receive: @escaping @Sendable () async throws -> Link.Frame?
   ) async {
@@ -89,7 +93,7 @@ final class LinkStream: Tunnel {
     guard isFirst else { return }
     // However it fails, the users of the stream learn that it is lost.
     try? await race(
-      on: globalConcurrentExecutor,
+      on: loop,
       [
         untilEnded,
         { [self] in while let frame = try await outbox.receive() { try await send(frame) } },

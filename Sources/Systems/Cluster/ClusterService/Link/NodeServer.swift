@@ -191,8 +191,8 @@ struct NodeServer: Link.ClusterService {
         let frame = try await requests.next()
         first.update { $0 = frame }
       }
-      let carry: @Sendable (LinkStream) async -> Void = { stream in
-        await stream.carry(send: { try await responses.send($0) }, receive: { try await requests.next() })
+      let carry: @Sendable (LinkStream) async -> Void = { [loop = call.peer.loop] stream in
+        await stream.carry(on: loop, send: { try await responses.send($0) }, receive: { try await requests.next() })
       }
       switch first.value?.body {
       case .answer(let id): if let stream = session.opened[id] { await carry(stream) }
