@@ -151,6 +151,14 @@ public struct Replica {
   public var pendingRequests: Int { pool.count }
   public var sessionCount: Int { state.sessions.count }
 
+  /// The last open slot with requests that it has voted to commit. That a slot was executed reaches the log only with the
+  /// next sync, so after a crash clients may know results up to here that it does not.
+  public var lastPrepared: UInt64? {
+    slots.open.last { seq in
+      slots[seq].prepared.flatMap { slots[seq].body($0.proposal.digest) }?.requests.isEmpty == false
+    }
+  }
+
   var epoch: UInt64 { configuration.epoch }
   var isPrimary: Bool { seat?.index == schedule[target] }
 

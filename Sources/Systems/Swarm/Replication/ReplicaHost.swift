@@ -38,6 +38,8 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
 
   public let setup: ReplicaSetup
   public let cluster: Cluster
+  /// Up to this slot it may have answered requests before it was started.
+  public let earlierHeight: UInt64
   let application: App
   let log: LogFile
   let mesh: Mesh
@@ -90,6 +92,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
       id: setup.id, cluster: cluster, genesis: setup.genesis, parameters: setup.parameters,
       application: self.application, log: records ?? [.start(nonce: .random())], at: .now
     ) { key in setup.keys.first { $0.key == key }?.sign }
+    earlierHeight = replica.lastPrepared ?? 0
     group = try EventLoopGroup(count: 1, name: "swarm")
     do {
       mesh = try Mesh(cluster, keys: setup.keys, own: setup.id, parameters: setup.parameters, loop: group.loops[0])

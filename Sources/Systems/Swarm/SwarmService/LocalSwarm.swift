@@ -391,6 +391,15 @@ package actor LocalSwarm {
     while isRestarting.value, !Task.isCancelled { try? await isRestarting.wait { !$0 } }
   }
 
+  /// After a crash, the members decide their last slot again once they hear each other. Until then, a change that a
+  /// client has seen would seem to be missing.
+  func outlastRecovery() async {
+    let height = hosts.values.map(\.earlierHeight).max() ?? 0
+    let left = (hosts.keys.compactMap { attemptedAt[$0] }.max() ?? startedAt) + Self.patience - .now
+    // Without members, the request itself reports why.
+    if left > .zero, height > 0 { _ = try? await state(within: left) { $0.height >= height } }
+  }
+
   /// A job may have begun before its member restarted with a new key.
   private func presentHost(of member: View) async -> Host {
     await outlastRestart()

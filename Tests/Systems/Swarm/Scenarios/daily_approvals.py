@@ -4,6 +4,7 @@ import glob
 import json
 import re
 import shutil
+import socket
 
 from chats import User
 from holders import import_box
@@ -73,6 +74,20 @@ def voters_are_told_what_waits(node):
     [expired] = until(lambda: alerts(hook, "VoteFailed"))[:1]
     assert expired["labels"]["name"] == f"s/{late}" and "has expired" in expired["annotations"]["summary"]
     assert alerts(hook, "VoteExpiring")
+
+
+@scenario
+def the_first_answer_after_a_crash_has_the_last_change(node):
+    node.start()
+    found(node)
+    ports = [int(member["address"].rpartition(":")[2]) for member in status(node)["members"]]
+    number = propose(node)
+    node.kill()
+    # Two members cannot start yet, so the others have no quorum.
+    with socket.create_server(("127.0.0.1", ports[2])), socket.create_server(("127.0.0.1", ports[3])):
+        node.start()
+        until(lambda: "member m4" in read(node.folder + "/log"))
+    same(show(node, number)["id"], number)
 
 
 @scenario
