@@ -147,7 +147,8 @@ def a_shop_with_a_database_stays_up(_):
                     hosts[name].refuses("aether scale web 4", "etcd")
                 hosts["c2"].sh("aether logs db/" + next(name for name, node in nodes.items() if node == "c2") + "/main/main")
                 hosts["c2"].sh("aether automaton set counter amount=7")
-                same(json.loads(hosts["c2"].sh("aether automaton state counter -o json"))["outputs"]["sum"], 7)
+                # An input takes effect in the next tick.
+                same(until(lambda: json.loads(hosts["c2"].sh("aether automaton state counter -o json"))["outputs"]["sum"]), 7)
                 while time.monotonic() < end:
                     writer.goes_on()
                 etcd.thaw()
