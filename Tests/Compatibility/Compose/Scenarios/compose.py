@@ -45,13 +45,14 @@ def states(node):
 
 @scenario
 def down_beside_another_deletion(node):
-    node.start()
+    # Five optimised clients at once exceed the default rate.
+    node.start(rate={"requestsPerSecond": 100000, "burst": 100000})
     node.sh("mkdir -p files/bin; cp /bin/busybox files/bin; aether image import ./files --name box")
     web = "{image: box, network_mode: none, command: [/bin/busybox, sleep, '991'], stop_signal: SIGKILL}"
     write(node.folder + "/compose.yaml", f"{{name: p, services: {{web: {web}}}}}")
     for _ in range(10):
         node.sh("aether compose up -d")
-        same(node.sh("for pause in 0 0.01 0.02 0.03 0.04; do (sleep $pause; aether compose down >&2 || echo failed) & done; wait"), "")
+        same(node.sh("for pause in 0 0.01 0.02 0.03 0.04; do (sleep $pause; said=$(aether compose down 2>&1) || echo \"failed: $said\") & done; wait"), "")
 
 
 @scenario
