@@ -24,6 +24,7 @@ enum FirstProcess {
   static func begin(_ folders: ServiceFolders) async throws {
     signal(SIGPIPE, SIG_IGN)
     try GuestLink.raise()
+    try refuseWithoutLimit()
     let (control, calls) = (try Port(.control), try Port(.calls))
     let node = try await serveCalls(folders)
     // What has been declared in the machine runs again after a boot.
@@ -35,6 +36,15 @@ enum FirstProcess {
     try Thread.start(name: "console") { serveConsole() }
     atexit { FirstProcess.powerOff() }
     await GuestDaemon.untilWanted()
+  }
+
+  /// A published UDP port tries the other address family when the first is refused, so every client needs its ICMP error.
+  /// These are the kernel's masks without "destination unreachable".
+  private static func refuseWithoutLimit() throws {
+    for (setting, mask) in [("ipv4/icmp_ratemask", "6160"), ("ipv6/icmp/ratemask", "0,3-127")] {
+      let path = "/proc/sys/net/" + setting
+      if Files.exists(path) { try Files.write(mask, to: path) }
+    }
   }
 
   private static func serveCalls(_ folders: ServiceFolders) async throws -> NodeRuntime {

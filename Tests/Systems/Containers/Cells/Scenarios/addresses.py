@@ -63,6 +63,12 @@ for group in groups:
     for letter in group:
         one.sendto(letter.encode(), (host, int(port)))
     print("".join(one.recv(99).decode() for _ in group))"""
+CROWD = """import socket, sys
+clients = [socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in range(40)]
+for one in clients:
+    one.settimeout(20)
+    one.sendto(b"x", (sys.argv[1], int(sys.argv[2])))
+    print(one.recv(99).decode(), end="")"""
 NODE, NEIGHBOUR = ["198.18.0.1", "2001:db8::1"], ["198.18.0.2", "2001:db8::2"]
 STAND_IN, STAND_IN_6 = "192.0.0.6", "fd61:6574:6865:72ff::6"
 
@@ -138,6 +144,8 @@ def check_connected_sockets(node, there, port_fields, **spec):
     if port_fields.get("loopback", True):
         for _ in range(10):
             same(node.sh(f"{there} python3 talker.py {NODE[1]} {ports[8008]} abcde"), "abcde")
+        # More new clients at once than a kernel's default limit of ICMP errors allows.
+        same(node.sh(f"{there} python3 -c '{CROWD}' {NODE[1]} {ports[8008]}"), "x" * 40)
     node.sh("aether delete cell udp")
 
 
