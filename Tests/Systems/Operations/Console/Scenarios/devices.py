@@ -2,6 +2,7 @@
 
 import os
 import re
+from datetime import UTC, datetime
 
 from browser import (
     PROJECT,
@@ -54,7 +55,13 @@ def a_fleet_is_watched_rewound_and_updated(node):
         look(user, "connections")
         user.go("automata/greenhouse-vent/devices")
         expect(page.get_by_role("row").filter(has_text="Running")).to_have_count(3)
+        user.go("automata/greenhouse-air/devices")
+        expect(page.get_by_role("row").filter(has_text="Running")).to_have_count(3)
 
+        # A rewind needs the history of both, so the newest event must be later than their start.
+        since = datetime.now(UTC).strftime("%Y-%m-%dT%H:%M:%S.999Z")
+        later = f"/v1/device-timeline?from={since}"
+        until(lambda: any(each.get("source") == "greenhouse-air" for each in fleet.call("GET", later)["items"]))
         user.go("fleet/timeline")
         page.get_by_role("row").filter(has_text="greenhouse-air").first.get_by_role("button").press("Enter")
         look(user, "timeline")
