@@ -32,8 +32,9 @@ final class EasyHandle: CurlHandle {
     switch options.version {
     case .automatic:
       try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2TLS))
-      // Waits for the first connection's protocol negotiation instead of opening a second connection.
-      try set(CURLOPT_PIPEWAIT, 1)
+      // Waits for the first connection's protocol negotiation instead of opening a second connection. Without TLS
+      // there is none, and libcurl would wait until the first response has ended, which a stream may never do.
+      if transfer.request.url.prefix(6).lowercased() == "https:" { try set(CURLOPT_PIPEWAIT, 1) }
     case .http1: try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_1_1))
     case .http2: try set(CURLOPT_HTTP_VERSION, Int(CURL_HTTP_VERSION_2_PRIOR_KNOWLEDGE))
     }

@@ -192,6 +192,21 @@ import Testing
     #expect(sizes == [10 * 8 + 10 * 9])
   }
 
+  /// No response ends before all have begun.
+  @Test(arguments: ["plain", "socket", "tls"]) func theFirstRequestsDoNotWaitForEachOther(_ way: String) async throws {
+    var options = HTTPClient.Options()
+    options.tls.authority = try server.pem("ca.pem")
+    options.unixSocketPath = way == "socket" ? server.unixSocketPath : nil
+    let base = way == "tls" ? server.serverTLS : server.plain
+    let (client, request) = (client, HTTPClient.Request("GET", base + "/gated?key=first-\(way)", options: options))
+    let responses = try await withThrowingTaskGroup(of: HTTPClient.Response.self) { group in
+      for _ in 0..<8 { group.addTask { try await client.send(request) } }
+      return try await group.reduce(into: []) { $0.append($1) }
+    }
+    _ = try await client.fetch(HTTPClient.Request("GET", server.plain + "/open?key=first-\(way)"))
+    for response in responses { #expect(try await response.body.collect(sizeMax: 99) == Array("firstsecond".utf8)) }
+  }
+
   @Test func followsRedirectsOnlyWhenAsked() async throws {
     let url = server.plain + "/redirect?to=/status?code=203"
     #expect(try await client.fetch(HTTPClient.Request("GET", url)).headers["location"] == "/status?code=203")

@@ -157,6 +157,7 @@ struct TestServer {
       def handle_error(self, *a): pass
     class UnixServer(socketserver.ThreadingMixIn, socketserver.UnixStreamServer):
       daemon_threads = True
+      request_queue_size = 256
       def handle_error(self, *a): pass
 
     def serve(server):
