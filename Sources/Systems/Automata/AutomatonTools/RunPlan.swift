@@ -95,7 +95,7 @@ public struct RunPlan {
         text: "\(input.tick):\(input.automaton).\(input.name)",
         problem: subject.isSystem
           ? "does not name an automaton (accepted: \(names.joined(separator: ", ")))"
-          : "has an automaton name, but there is only one automaton")
+          : "has an automaton name, but there is only one automaton; a name with a dot needs another dot before it")
     }
     return Stimulus(
       tick: input.tick, part: part, command: try input.command(for: subject.network.instances[part].automaton.model))

@@ -101,9 +101,15 @@ final class Chart {
     return [("type", "timed"), ("after", .string(duration)), ("condition", Self.text(condition))]
   }
 
-  /// The keys of a transition that leaves as soon as one of the final states is reached.
-  static func completion(_ finals: [String], _ condition: String?) -> Keys {
-    [("from", finals.count == 1 ? .string(finals[0]) : .array(finals.map { .string($0) }))] + trigger([], condition)
+  /// The keys of a transition that is taken once, as soon as one of the final states is reached.
+  func completion(_ finals: [String], _ condition: String?, stays: Bool, in place: String) -> Keys {
+    if condition != nil {
+      note("\(place) waits in the final state until its guard holds, instead of checking it once.")
+    }
+    // Without a timer, one that stays would be taken in every tick.
+    let once: Keys = [("type", "timed"), ("after", "0ms"), ("condition", Self.text(condition))]
+    return [("from", finals.count == 1 ? .string(finals[0]) : .array(finals.map { .string($0) }))]
+      + (stays ? once : Self.trigger([], condition))
   }
 
   static func text(_ text: String?) -> JSON? { text.map { .string($0) } }
@@ -116,6 +122,11 @@ final class Chart {
 
   func hasTransition(at state: String) -> Bool {
     transitions.members.contains { $0.value["from"] == .string(state) || $0.value["to"] == .string(state) }
+  }
+
+  /// For a state that has inner states, and a transition without an event.
+  func noteEventless(of state: String) {
+    note("\(state): its transitions without an event come after those of its inner states that wait for one.")
   }
 
   func noteHistories(_ count: Int, of state: String) {

@@ -88,7 +88,12 @@ final class SCXMLReader {
       }
       let (histories, timers) = (element.children("history"), element.timers)
       chart.noteHistories(histories.count, of: name)
-      for transition in element.children("transition") { read(transition, of: element, timers: timers) }
+      // Those without an event go first (SCXML 3.13).
+      let eventless = element.children("transition").filter { $0.awaitedEvents.isEmpty }
+      if !eventless.isEmpty, !element.states.isEmpty { chart.noteEventless(of: name) }
+      for transition in eventless + element.children("transition").filter({ !$0.awaitedEvents.isEmpty }) {
+        read(transition, of: element, timers: timers)
+      }
       let keys: Chart.Keys = [
         ("parallel", element.tag == "parallel" && !element.states.isEmpty ? .bool(true) : .none),
         ("initial", Chart.text(initial(of: element, in: name))),
@@ -143,7 +148,8 @@ final class SCXMLReader {
       return chart.timer(delay, condition, in: place)
     }
     if events == ["done.state.\(state["id"] ?? "")"], !state.children("final").isEmpty {
-      return Chart.completion(state.children("final").compactMap { names[$0.number] }, condition)
+      let finals = state.children("final").compactMap { names[$0.number] }
+      return chart.completion(finals, condition, stays: element["target"]?.words.isEmpty ?? true, in: place)
     }
     var matched = events
     for event in events {
@@ -159,8 +165,9 @@ final class SCXMLReader {
       }
     }
     var seen: Set<String> = []
+    // An event that the chart raises may also come from outside.
     return Chart.trigger(
-      matched.filter { seen.insert($0).inserted }.map { raised.contains($0) ? counter($0) : $0 }, condition)
+      matched.filter { seen.insert($0).inserted }.flatMap { raised.contains($0) ? [counter($0), $0] : [$0] }, condition)
   }
 
   private func condition(of element: XMLElement, in place: String) -> String? {
@@ -173,6 +180,9 @@ final class SCXMLReader {
   private func counter(_ event: String) -> String {
     let name = chart.declare("event \(event)", .int, [("description", .string("Counts the event \(event)"))]).name
     chart.note("The event \(event) became the counter \(name); transitions see it in the next tick, once.")
+    if raised.count > 1 {
+      chart.note("Events that are raised in one tick are not queued: the first transition that waits for any is taken.")
+    }
     return name
   }
 

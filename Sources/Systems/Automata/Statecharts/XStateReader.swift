@@ -152,8 +152,9 @@ final class XStateReader {
   private func readTransitions(of index: Int) {
     let (config, name) = (nodes[index].config, nodes[index].name)
     func on(_ event: String, _ value: JSON) {
-      add(event.isEmpty ? "\(name)_always" : event, value, from: index) {
-        Chart.trigger(event.isEmpty ? [] : [event], $0)
+      if event.isEmpty, !nodes[index].children.isEmpty { chart.noteEventless(of: name) }
+      add(event.isEmpty ? "\(name)_always" : event, value, from: index) { condition, _ in
+        Chart.trigger(event.isEmpty ? [] : [event], condition)
       }
     }
     /// Version 4 also has them as lists.
@@ -173,8 +174,8 @@ final class XStateReader {
     for entry in entries("after", by: "delay") {
       let isNumber = entry.name.isDecimal
       if !isNumber { chart.note("\(name): the length of the delay \(entry.name) is not in the file; it is set to 1s.") }
-      add("\(name)_after_\(entry.name)", entry.value, from: index) {
-        chart.timer(isNumber ? "\(entry.name)ms" : "1s", $0, in: name)
+      add("\(name)_after_\(entry.name)", entry.value, from: index) { condition, _ in
+        chart.timer(isNumber ? "\(entry.name)ms" : "1s", condition, in: name)
       }
     }
     if let done = config["onDone"], !done.isNull {
@@ -183,7 +184,7 @@ final class XStateReader {
         chart.note("\(name): onDone waits for the event done.state.\(name), which is not raised by itself.")
         on("done.state.\(name)", done)
       } else {
-        add("\(name)_done", done, from: index) { Chart.completion(finals, $0) }
+        add("\(name)_done", done, from: index) { chart.completion(finals, $0, stays: $1, in: "onDone of \(name)") }
       }
     }
     for service in Self.list(config["invoke"]) {
@@ -212,7 +213,7 @@ final class XStateReader {
   }
 
   /// - Parameter trigger: takes the condition.
-  private func add(_ name: String, _ value: JSON, from index: Int, trigger: (String?) -> Chart.Keys) {
+  private func add(_ name: String, _ value: JSON, from index: Int, trigger: (String?, _ stays: Bool) -> Chart.Keys) {
     let node = nodes[index]
     let place = "The transition \(name) of \(node.name)"
     for item in value.arrayValue ?? [value] {
@@ -246,7 +247,7 @@ final class XStateReader {
       let rest: Chart.Keys = [("description", Chart.text(item["description"]?.stringValue))]
       chart.addTransition(
         name, from: node.name, to: to.map { nodes[$0].name },
-        trigger(condition) + [("body", actions(item["actions"], in: place))] + rest)
+        trigger(condition, to == nil) + [("body", actions(item["actions"], in: place))] + rest)
     }
   }
 }

@@ -314,6 +314,35 @@ def expectations_and_wire_documents(node):
 
 
 @scenario
+def imported_charts_keep_their_meaning(node):
+    count = '<assign location="n" expr="n+1"/>'
+    inner = '<state id="a"><transition event="go" target="f"/></state><final id="f"/>'
+    judge = '<transition cond="n == 2" target="wrong"/><transition event="stop" cond="n == 1" target="right"/>'
+    for states, inputs, entered in [
+        (
+            f'<state id="p"><transition event="done.state.p">{count}</transition>{judge}{inner}</state>',
+            "-i 1:go! -i 9:stop!",
+            ["f", "right"],
+        ),
+        (
+            '<state id="a"><transition event="stop" target="right"/><transition event="e"><raise event="stop"/></transition></state>',
+            "-i 1:stop!",
+            ["right"],
+        ),
+        (
+            '<state id="a"><onentry><raise event="e"/></onentry><transition event="e" target="wrong"/><transition target="right"/></state>',
+            "",
+            ["right"],
+        ),
+    ]:
+        ends = '<final id="right"/><final id="wrong"/>'
+        put(node, "c.scxml", f'<scxml><datamodel><data id="n" expr="0"/></datamodel>{states}{ends}</scxml>')
+        node.sh("rm -f c.yaml; aether automaton convert c.scxml --output c.yaml")
+        trace = node.sh(f"aether automaton run c.yaml --ticks 20 {inputs} --trace -")
+        same([line["to"] for line in lines(trace, "transition") if line["to"] != line["from"]], entered)
+
+
+@scenario
 def scxml_and_xstate_are_converted(node):
     files = PROJECT + "/Tests/Systems/Operations/Console/Scenarios/studio_files"
     put(node, "hard.csv", "time,name,value\n200ms,push.hard!,\n")
