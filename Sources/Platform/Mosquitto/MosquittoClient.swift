@@ -70,6 +70,8 @@ public final class MosquittoClient: @unchecked Sendable {
     case message(Message)
     /// A message has been delivered according to its quality of service.
     case delivered
+    /// The broker's answer to ``MosquittoClient/subscribe(_:quality:)``.
+    case subscribed(String, isGranted: Bool)
   }
 
   private static let library = mosquitto_lib_init()
@@ -86,6 +88,8 @@ public final class MosquittoClient: @unchecked Sendable {
   private let stopping = Atomic<Bool>(false)
   /// Why the broker rejected this client.
   private let refusal = Mutex<String?>(nil)
+  /// The filters of subscriptions that the broker has not answered, by the number of the request.
+  private let requested = Mutex<[Int32: String]>([:])
   private let ended: Flag
   private let sleeper: Flag
 
@@ -138,6 +142,12 @@ public final class MosquittoClient: @unchecked Sendable {
           Message(topic: String(cString: topic), payload: Array(payload), isRetained: message.retain)))
     }
     mosquitto_publish_callback_set(handle) { _, client, _ in MosquittoClient.from(client)?.onEvent(.delivered) }
+    mosquitto_subscribe_callback_set(handle) { _, client, number, count, qualities in
+      guard let client = MosquittoClient.from(client), count > 0, let quality = qualities?.pointee,
+        let filter = client.requested.withLock({ $0.removeValue(forKey: number) })
+      else { return }
+      client.onEvent(.subscribed(filter, isGranted: quality < 0x80))
+    }
   }
 
   private func useTLS(file: String?, folder: String?) throws(MosquittoError) {
@@ -206,6 +216,7 @@ public final class MosquittoClient: @unchecked Sendable {
 
   private func connectEnded(_ code: Int32) {
     guard code == 0 else { return refusal.withLock { $0 = String(cString: mosquitto_connack_string(code)) } }
+    requested.withLock { $0 = [:] }
     connected.store(true, ordering: .releasing)
     onEvent(.connected)
   }
@@ -231,7 +242,13 @@ public final class MosquittoClient: @unchecked Sendable {
   /// Applies only to this connection: subscribe again after every ``Event/connected``.
   public func subscribe(_ filter: String, quality: Int = 1) throws(MosquittoError) {
     guard isConnected else { throw .notConnected }
-    try MosquittoError.check(mosquitto_subscribe(handle, nil, filter, Int32(quality)))
+    let code = requested.withLock { requested in
+      var number: Int32 = 0
+      let code = mosquitto_subscribe(handle, &number, filter, Int32(quality))
+      if code == MOSQ_ERR_SUCCESS.code { requested[number] = filter }
+      return code
+    }
+    try MosquittoError.check(code)
   }
 
   public func unsubscribe(_ filter: String) throws(MosquittoError) {

@@ -156,6 +156,8 @@ public final class MQTTHub: Sendable {
     case .lost: state.withLock { $0.underWay = 0 }
     case .delivered: state.withLock { $0.underWay = max(0, $0.underWay - 1) }
     case .message(let message): deliver(message)
+    case .subscribed(let filter, let isGranted):
+      if !isGranted { state.withLock { $0.lastFailure = "the broker refuses the subscription to \(filter)" } }
     }
   }
 

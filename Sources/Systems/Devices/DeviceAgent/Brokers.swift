@@ -68,7 +68,9 @@ private final class Broker: Sendable {
       for link in state.withLock({ Array($0.links.values) }) {
         link.post(.closed(reason: "the connection to the broker was lost"))
       }
-    case .delivered: break
+    case .subscribed(let filter, isGranted: false):
+      state.withLock { $0.links[filter] }?.post(.closed(reason: "the broker refuses the subscription to \(filter)"))
+    case .delivered, .subscribed: break
     }
   }
 

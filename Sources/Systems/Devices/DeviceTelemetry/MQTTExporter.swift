@@ -108,7 +108,7 @@ final class MQTTExporter: Sendable {
       case .delivered: state.inFlight = max(0, state.inFlight - 1)
       case .failed(let reason):
         Logger("devices").warning("the broker for telemetry is unreachable", ["error": .string(reason)])
-      case .lost: break
+      case .lost, .subscribed: break
       }
       sendRetained(&state)
     }

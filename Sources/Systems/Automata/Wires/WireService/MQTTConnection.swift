@@ -13,6 +13,8 @@ final class MQTTConnection: Sendable {
   final class Subscription: Sendable {
     fileprivate let filter: String
     fileprivate let queue = Monitor(ArraySlice<Message>())
+    /// `nil` until the broker has answered.
+    fileprivate let isGranted = Monitor<Bool?>(nil)
     fileprivate let noteDrop: @Sendable () -> Void
     private let connection: MQTTConnection
 
@@ -20,6 +22,13 @@ final class MQTTConnection: Sendable {
       self.filter = filter
       self.connection = connection
       self.noteDrop = noteDrop
+    }
+
+    /// Throws if the broker refuses it.
+    func granted() async throws {
+      try await connection.wait { try await self.isGranted.wait { $0 != nil } }
+      guard isGranted.value == false else { return }
+      throw APIError(.forbidden, "\(connection.name) refuses the subscription to \(filter); check the user's rights")
     }
 
     func next() async throws -> Message {
@@ -90,6 +99,10 @@ final class MQTTConnection: Sendable {
         message.payload = Array(message.payload.prefix(Conversion.messageBytesMax + 1))
         events.pass(message)
       case .delivered: events.delivered.update { $0 += 1 }
+      case .subscribed(let filter, let isGranted):
+        for subscription in events.inbox.withLock({ $0[Self.pattern(filter)] }) where subscription.filter == filter {
+          subscription.isGranted.update { $0 = isGranted }
+        }
       case .failed(let reason):
         events.reason.withLock { $0 = reason }
         events.ended.open()

@@ -41,6 +41,8 @@ struct MQTTPeer: Peer {
       let second = try MQTTConnection(options, name: topic.broker.authority)
       entity = (discovery, second)
       try await second.opened()
+      let announcement = Announcement(discovery: discovery, options: options, broker: topic.broker.authority)
+      wire.state.withLock { $0.announcement = announcement }
       try await second.publish(discovery.configuration.text(), to: discovery.topic)
       try await second.publish("online", to: discovery.availability)
     } catch {
@@ -81,6 +83,7 @@ struct MQTTPeer: Peer {
       wire.refuse(Misfit("a message was dropped: they arrive faster than the automaton takes them"))
     }
     defer { subscription.cancel() }
+    try await subscription.granted()
     wire.noteConnected()
     try await race {
       try await take(from: subscription)
@@ -124,15 +127,29 @@ struct MQTTPeer: Peer {
     // In a task of its own, since the wire's may have been cancelled.
     await Task {
       if let (discovery, second) = entity {
-        let withdraws = wire.withdraws.load(ordering: .acquiring)
-        try? await within(.seconds(2), "the broker") {
-          if withdraws { try await second.publish("", to: discovery.topic) }
-          if withdraws, let state = discovery.state { try await second.publish("", to: state) }
-          try await second.publish(withdraws ? "" : "offline", to: discovery.availability)
-        }
+        try? await within(.seconds(2), "the broker") { try await second.publish("offline", to: discovery.availability) }
         await second.close()
       }
       await wire.surroundings.mqtt.release(lease)
     }.value
+  }
+}
+
+/// An entity that a broker has retained for Home Assistant. It outlasts the attempts of its wire.
+struct Announcement: Sendable {
+  let discovery: Discovery
+  let options: MosquittoClient.Options
+  let broker: String
+
+  /// Removes the entity, if the broker can be reached.
+  func withdraw() async {
+    guard let connection = try? MQTTConnection(options, name: broker) else { return }
+    try? await within(.seconds(5), "the broker") {
+      try await connection.opened()
+      for case let topic? in [discovery.topic, discovery.state, discovery.availability] {
+        try await connection.publish("", to: topic)
+      }
+    }
+    await connection.close()
   }
 }

@@ -28,6 +28,7 @@ final class Wire: Sendable {
     var lineTime = UInt64(clamping: Timestamp.now().milliseconds) * 1_000_000
     /// While a webhook takes values.
     var webhook: Webhook?
+    var announcement: Announcement?
     /// Whether the output declares a safe value.
     var hasSafeValue = false
     /// The wire is being deleted.
@@ -43,8 +44,6 @@ final class Wire: Sendable {
   let state = Mutex(State())
   /// Opens when the automata have been halted or the wire is deleted: it delivers the last value and ends.
   let finishing = Latch()
-  /// Whether closing removes its entity from Home Assistant.
-  let withdraws = Atomic(false)
   /// Another wire has sent its safe value to the same place.
   let isOverwritten = Monitor(false)
   /// How often its automaton has begun anew, which may put the input back to its default.

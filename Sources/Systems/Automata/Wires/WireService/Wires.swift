@@ -38,10 +38,11 @@ final class Wires: Driver {
       return .success(nil)
     }
     if let wire = self[id], wire.spec == spec { return .success(wire.observation) }
-    await end(id, successor: spec)
+    let announcement = await end(id, successor: spec)
     let wire = Wire(id, key, spec, surroundings) { [weak self] observation in
       _ = self?.listener.withLock { $0?.yield(.observed(observation)) }
     }
+    wire.state.withLock { $0.announcement = announcement }
     return running.withLock { running in
       guard running.values.count(where: { $0.wire.key.owner.isExactly(key.owner) }) < Self.perOwnerMax else {
         return .failure(NodeFailure(.node, code: "TooMany", message: "an owner has up to \(Self.perOwnerMax) wires"))
@@ -57,8 +58,11 @@ final class Wires: Driver {
   }
 
   /// An entity in Home Assistant stays if the successor announces the same one.
-  private func end(_ id: WorkloadID, successor: WireSpec?) async {
-    guard let entry = running.withLock({ $0[id] }) else { return }
+  ///
+  /// - Returns: the entity that stays.
+  @discardableResult
+  private func end(_ id: WorkloadID, successor: WireSpec?) async -> Announcement? {
+    guard let entry = running.withLock({ $0[id] }) else { return nil }
     let wire = entry.wire
     func entity(_ spec: WireSpec?) -> [String]? {
       guard let spec, case .mqtt(let mqtt) = spec.peer,
@@ -66,7 +70,7 @@ final class Wires: Driver {
       else { return nil }
       return [mqtt.broker.authority, discovery.topic, spec.automaton, spec.port]
     }
-    wire.withdraws.store(entity(wire.spec) != entity(successor), ordering: .releasing)
+    let withdraws = entity(wire.spec) != entity(successor)
     // A wire that was renamed has left its device to another one.
     func heirs() -> [Wire] {
       all.filter { $0 !== wire && $0.key.owner.isExactly(wire.key.owner) && $0.spec.ends.to == wire.spec.ends.to }
@@ -79,8 +83,11 @@ final class Wires: Driver {
     }
     entry.task.cancel()
     await entry.task.value
-    try? Files.removeTree("\(surroundings.folder)/\(id).pem")
+    let announcement = wire.state.withLock { $0.announcement }
+    if withdraws { await announcement?.withdraw() }
+    if withdraws || announcement == nil { try? Files.removeTree("\(surroundings.folder)/\(id).pem") }
     running.withLock { $0[id] = nil }
+    return withdraws ? nil : announcement
   }
 
   func list() async -> Result<[any WorkloadObservation], NodeFailure> { .success(all.map(\.observation)) }

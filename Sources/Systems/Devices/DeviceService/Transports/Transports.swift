@@ -276,7 +276,9 @@ actor Transports {
       let id = String(message.topic.dropFirst("aether/link/".count).dropLast("/up".count))
       guard (1...128).contains(id.utf8.count) else { return }
       hub.assumeIsolated { $0.receive(message.payload, on: .mqtt(client, id: id)) }
-    case .lost, .delivered: break
+    case .subscribed(let filter, isGranted: false):
+      logger.warning("the broker refuses a subscription, so no device can connect there", ["topic": .string(filter)])
+    case .lost, .delivered, .subscribed: break
     }
   }
 }

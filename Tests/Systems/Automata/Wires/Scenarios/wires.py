@@ -1,6 +1,7 @@
 """Wires with mosquitto, pymodbus, Python's HTTP server, an app and a process."""
 
 import contextlib
+import glob
 import http.client
 import http.server
 import json
@@ -236,6 +237,50 @@ def mqtt(node):
     node.kill()
     until(lambda: (retained(available), retained("heater")) == ("offline", "OFF"))
     assert "sesame" not in read(node.folder + "/log")
+
+
+@scenario
+def a_refused_subscription_shows_and_no_entity_is_left(node):
+    port = free_port()
+    (plugin,) = glob.glob("/usr/lib/*/mosquitto_dynamic_security.so")
+    role = {"rolename": "r", "acls": [{"acltype": "subscribePattern", "topic": "closed", "allow": False}]}
+    rights = {
+        "defaultACLAccess": dict.fromkeys(["publishClientSend", "publishClientReceive", "subscribe", "unsubscribe"], True),
+        "roles": [role],
+        "groups": [{"groupname": "g", "roles": [{"rolename": "r"}]}],
+        "clients": [],
+        "anonymousGroup": "g",
+    }
+    write(node.folder + "/rights.json", json.dumps(rights))
+    settings = f"listener {port} 127.0.0.1\nallow_anonymous true\nplugin {plugin}\nplugin_opt_config_file rights.json\n"
+    write(node.folder + "/broker.conf", settings)
+    listening(node, "mosquitto -c broker.conf", port)
+    client = f"-h 127.0.0.1 -p {port}"
+
+    def at(topic, **fields):
+        return {"mqtt": {"broker": f"mqtt://127.0.0.1:{port}", "topic": topic} | fields}
+
+    def retained():
+        node.sh(f"mosquitto_pub {client} -q 1 -r -t last -m 1")
+        topics = "-t 'homeassistant/#' -t 'aether/#' -t last"
+        lines = Collected(node.spawn(f"mosquitto_sub {client} {topics} -F %t", stdout=subprocess.PIPE).stdout)
+        lines.until(lambda line: line == "last\n")
+        return lines.seen[:-1]
+
+    node.start()
+    automaton(node)
+    apply(node, local("count", at("count", homeAssistant={"id": "count"}), "a/count"))
+    apply(node, local("closed", at("closed"), "a/temp"), phase="Retrying")
+    says(node, "closed", "message", "refuses the subscription to closed")
+    node.sh(f"mosquitto_pub {client} -q 1 -t count -m 3")
+    has(node, count=3)
+
+    node.sh("aether delete automaton a")
+    expect(node, "count", phase="Retrying")
+    assert "homeassistant/number/count/config\n" in retained()
+    apply(node, local("count", at("count", homeAssistant={"id": "count", "max": 9}), "a/count"), phase="Retrying")
+    node.sh("aether delete wire count")
+    same(retained(), [])
 
 
 def bell(node, more=()):
