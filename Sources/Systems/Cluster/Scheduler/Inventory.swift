@@ -275,6 +275,13 @@ struct Inventory: Sendable {
       return refusal(by: home, isReturning: true).map { .failure(Unplaceable([$0: [home.name]], group)) }
         ?? .success(home.name)
     }
+    // Data stays when tunnels fail, or are not up yet on a node that has just returned.
+    let stores = Set(group.members.filter(\.needs.keepsData).compactMap(\.node)).compactMap { nodes[$0] }
+    if stores.count == 1, let store = stores.first, !group.isWhole, !spans.isolated.contains(store.name),
+      mayStay(on: store), refusal(by: store, isReturning: false) == Unplaceable.noTunnel
+    {
+      return .failure(Unplaceable([Unplaceable.noTunnel: [store.name]], group))
+    }
     for node in isRooted ? places : nodes.values.filter({ $0.offer != nil }) {
       if let refusal = refusal(by: node, isReturning: false) {
         refusals[refusal, default: []].append(node.name)

@@ -253,6 +253,26 @@ def nodes_are_lost(hosts):
     same(leader.sh("aether node spread"), "no replica has a better node")
 
 
+@on_hosts(cluster={"timeout": "3s"})
+def a_rollout_goes_on_beside_a_lost_surplus_replica(hosts):
+    leader = hosts.leader
+
+    def store(replicas):
+        container = SLEEPER | {"mounts": [{"volume": "data", "target": "/srv"}]}
+        return document("Pod", "db", replicas=replicas, replicaVolumes=[{"name": "data"}], containers=[container], rollout={"minReady": "0s"})
+
+    leader.sh("aether node cordon w1; aether node cordon w2")
+    hosts.apply(store(1))
+    leader.sh("aether node uncordon w2")
+    hosts.apply(store(2))
+    same(hosts.replicas("db"), {"v1-1": "c1", "v1-2": "w2"})
+    hosts.power_off("w2")
+    hosts.apply(store(1), wait="")
+    until(lambda: "db/v1-2 cannot end until its node returns" in leader.get("pod db")["status"]["message"])
+    leader.sh("aether restart db --no-wait")
+    until(lambda: leader.succeeds("aether exec db/v2-1/main -- true"))
+
+
 @on_hosts()
 def replicas_with_volumes_and_on_every_node(hosts):
     leader = hosts.leader

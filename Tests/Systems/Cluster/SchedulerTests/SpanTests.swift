@@ -30,6 +30,23 @@ import Testing
     #expect(bench["Cell/late"]?.status["message"].text.contains("no tunnel") == true)
   }
 
+  @Test func dataWaitsForTheTunnelsOfItsNode() {
+    var bench = linked()
+    bench.apply("Volume/data", placement: ["node": "c"])
+    bench.apply("Cell/primary", member, placement: ["node": "a"])
+    bench.apply("Cell/web", member, placement: ["node": "b"])
+    bench.run()
+    bench.apply("Volume/data")
+    bench.node("c", peers: ["a"])
+    bench.apply("Cell/standby", member.with(["Volume": ["data"]]))
+    bench.run()
+    #expect(bench.node(of: "Volume/data") == "c")
+    #expect(bench["Cell/standby"]?.status["message"].text.contains("no tunnel") == true)
+    bench.node("c", peers: ["a", "b"])
+    bench.run()
+    #expect(bench.node(of: "Cell/standby") == "c")
+  }
+
   @Test func aLocalNetworkOrAFixedAddressKeepsMembersTogether() {
     for (word, spec) in [("Network/shop", ["local": true]), ("Cell/db", member.with(["address": "10.0.0.2"]))] {
       var bench = linked()

@@ -221,7 +221,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     guard let latest = revisions.latest, latest.outcome == .rollingOut else { return nil }
     let new = replicas.filter { $0.version == latest.version && !$0.isDeleting && !$0.isStopped }
     if new.count >= wanted, new.allSatisfy({ $0.isAvailable(after: spec.minReady, at: view.now) }),
-      replicas.allSatisfy({ $0.version == latest.version })
+      replicas.allSatisfy({ $0.version == latest.version || $0.isStuck })
     {
       revisions.endLatest(.complete)
       return nil
@@ -295,14 +295,17 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let oldReady = old.filter { $0.readySince != nil }.sorted {
       replaced.contains($0.number) && !replaced.contains($1.number)
     }
-    let spare = oldReady.count + available.count - max(0, spec.surge == 0 ? wanted - 1 : wanted)
+    let counted = replicas.filter { !slots.excludes($0) }
+    // None stops first while one on a lost node would keep its successor from starting.
+    let stopsFirst = spec.surge == 0 && !(counted.count > wanted && counted.contains(where: \.isStuck))
+    let spare = oldReady.count + available.count - max(0, stopsFirst ? wanted - 1 : wanted)
     // The lowest numbers stay, since clients may know them by name.
     let surplus = new.count <= wanted ? [] : new.sorted { $0.rank < $1.rank }.prefix(new.count - wanted)
     // A drain does not wait for the other replicas to be well.
     let relieved = oldReady.count { $0.isLeaving && replaced.contains($0.number) }
     let leaving = unwanted + surplus + old.filter { $0.readySince == nil } + oldReady.prefix(max(relieved, spare))
     if !leaving.isEmpty { return removal(of: Array(leaving)) }
-    let count = min(wanted - new.count, wanted + spec.surge - replicas.count)
+    let count = min(wanted - new.count, wanted + spec.surge - counted.count)
     let next = slots.next(
       beside: new, among: observed?.replicas ?? [], prefix: "\(declared.key.name)/v\(target.number)-"
     ).prefix(
@@ -399,6 +402,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     if let waiting, !waiting.problem.isEmpty {
       message += "; \(waiting.key.name): \(waiting.problem)"
     }
+    if let stuck = replicas.first(where: \.isStuck) {
+      message += "; \(stuck.key.name) cannot end until its node returns or is removed"
+    }
     let isIncomplete = replicas.count != wanted || new.count(where: { !$0.isStopped }) != wanted
     let areStarting = !unready.isEmpty && unready.allSatisfy { isStarting($0, spec, view, &plan) }
     if latest.outcome == .rollingOut || isIncomplete || areStarting {
@@ -412,6 +418,9 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 }
 
 extension Replica {
+  /// It is being deleted on a node that is out of reach.
+  fileprivate var isStuck: Bool { isDeleting && nodeProblem != nil && nodeProblem != "Unschedulable" }
+
   /// Lower for those that leave first when there are too many.
   fileprivate var rank: (Int, Int) { (readySince == nil ? 0 : 1, -number) }
 }
