@@ -32,10 +32,16 @@ extension Gateway {
     let effects = try await Share.work(on: size) { [self] in
       try await self.effects(of: resources, without: Set(pruning.removed.map(\.key)), isDryRun: isDryRun, by: caller)
     }
-    let outcomes =
-      isDryRun
-      ? resources.map { WriteOutcome(.unchanged, $0) }
-      : try await commit(resources.map { .apply($0) }, by: caller)
+    let outcomes: [WriteOutcome]
+    do {
+      outcomes =
+        isDryRun
+        ? resources.map { WriteOutcome(.unchanged, $0) }
+        : try await commit(resources.map { .apply($0) }, by: caller)
+    } catch var error as APIError where error.code == .approvalPending && !pruning.removed.isEmpty {
+      error.message = "nothing is pruned until you apply this again after its approval; " + error.message
+      throw error
+    }
     let notices = try await supersedeChanges(after: isDryRun ? [] : outcomes, by: caller)
     let pruned = await prune(pruning, isDryRun: isDryRun, by: caller)
     let approvals: [String] =
@@ -96,7 +102,7 @@ extension Gateway {
   }
 
   /// The resources inside one, at every depth, except those being deleted.
-  func keys(inside outer: ResourceKey) async throws -> [ResourceKey] {
+  public func keys(inside outer: ResourceKey) async throws -> [ResourceKey] {
     var keys: [ResourceKey] = []
     for kind in kinds.kinds where kind.parentKind == outer.kind || kind.nests && kind.kind == outer.kind {
       keys += try await store.keys(of: kind.kind, inside: outer)

@@ -99,8 +99,8 @@ extension Gateway {
       if needed == nil, let secret = made.flatMap(secrets.secrets).first {
         needed = Guard(approval, reason: "\(kind.singular) \(key.name) guards secret \(secret.name)")
       }
-    } else if needed == nil, isValue(key.kind) {
-      needed = try await secrets.guards(around: key).first
+    } else if isValue(key.kind) {
+      needed = try Self.sole(try await secrets.guards(around: key))
     }
     if let needed { try await require(erases ? .purge(key) : .delete(key), needed, owner: key.owner, by: caller) }
   }
@@ -180,7 +180,7 @@ extension Gateway {
     return resource
   }
 
-  private func sources(of resource: Resource, previous: Resource?) -> [ResourceKey] {
+  func sources(of resource: Resource, previous: Resource?) -> [ResourceKey] {
     services.flatMap { type(of: $0).accesses(of: resource, previous: previous) }.filter { $0.action == .exec }
       .map { ResourceKey(owner: resource.metadata.owner, kind: $0.kind, name: $0.name) }
   }
@@ -214,14 +214,16 @@ extension Gateway {
 
   private func requireApproval(toApply resources: [Resource], by caller: Caller?) async throws {
     let needed = try await guards(toApply: resources)
-    guard let first = needed.values.first, let owner = resources.first?.metadata.owner else { return }
-    guard needed.count == 1 else {
-      let reasons = needed.values.compactMap(\.reason).sorted()
-      let remedy = reasons.isEmpty ? "; apply them separately" : ", since " + reasons.joined(separator: ", and ")
-      throw APIError(
-        .failedPrecondition, "the resources need \(needed.keys.sorted().joined(separator: " and "))\(remedy)")
-    }
-    try await require(.apply(resources), first, owner: owner, by: caller)
+    guard let sole = try Self.sole(Array(needed.values)), let owner = resources.first?.metadata.owner else { return }
+    try await require(.apply(resources), sole, owner: owner, by: caller)
+  }
+
+  /// An approver carries a change out alone, so none can have two.
+  private static func sole(_ needed: [Guard]) throws -> Guard? {
+    guard needed.count > 1 else { return needed.first }
+    let (approvals, reasons) = (needed.map(\.approval).sorted(), needed.compactMap(\.reason).sorted())
+    let remedy = reasons.isEmpty ? "; apply them separately" : ", since " + reasons.joined(separator: ", and ")
+    throw APIError(.failedPrecondition, "the resources need \(approvals.joined(separator: " and "))\(remedy)")
   }
 
   func require(_ change: GuardedChange, _ needed: Guard, owner: String, by caller: Caller?) async throws {

@@ -37,11 +37,8 @@ struct GuardedSecrets {
     -> [Guard]
   {
     var guards = try await gateway.approval(around: root, adding: declared).map { [Guard($0)] } ?? []
-    // Naming an approver of one's own does not take a resource away from the one that guards it now.
-    let isGuarded =
-      declared.isEmpty || guards.isEmpty ? !guards.isEmpty : try await gateway.approval(around: root) != nil
     if gateway.isValue(root.kind) {
-      for user in isGuarded ? [] : try await users(of: root) {
+      for user in try await users(of: root) {
         for other in try await self.guards(around: gateway.root(of: user))
         where guards.allSatisfy({ $0.approval != other.approval }) {
           guards.append(Guard(other.approval, reason: "the guarded \(label(user)) uses \(label(root))"))
@@ -49,12 +46,17 @@ struct GuardedSecrets {
       }
       return guards
     }
+    // Naming an approver of one's own does not take a resource away from the one that guards it now.
+    let isGuarded =
+      declared.isEmpty || guards.isEmpty ? !guards.isEmpty : try await gateway.approval(around: root) != nil
     if isGuarded, declared.isEmpty { return guards }
     var used: Set<ResourceKey> = []
+    var newValues = Set(declared.flatMap(values))
     for key in try await [root] + gateway.keys(inside: root) {
       if let part = try await gateway.present(key) {
         let concealed = isAccess ? gateway.services.flatMap { type(of: $0).concealedSecrets(of: part) } : []
-        used.formUnion(secrets(of: part).filter { !concealed.contains($0.name) })
+        used.formUnion(secrets(of: part).filter { !concealed.contains($0.name) } + volumes(of: part))
+        newValues.subtract(values(of: part))
       }
     }
     let added = Set(declared.flatMap(secrets)).subtracting(used)
@@ -62,6 +64,12 @@ struct GuardedSecrets {
       guard let approval = try await self.guard(of: secret)?.approval, guards.allSatisfy({ $0.approval != approval })
       else { continue }
       guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(secret))"))
+    }
+    // With a second guard, neither could change it any more.
+    for value in guards.isEmpty ? [] : newValues.sorted() {
+      guard let approval = try await gateway.approval(around: value), guards.allSatisfy({ $0.approval != approval })
+      else { continue }
+      guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(value))"))
     }
     return guards
   }
@@ -95,13 +103,18 @@ struct GuardedSecrets {
     values(of: resource).filter { gateway.kinds[$0.kind]?.isConfidential == true }
   }
 
-  private func values(of resource: Resource) -> [ResourceKey] {
+  /// Work may have mounted one before it was guarded.
+  func volumes(of resource: Resource) -> [ResourceKey] {
+    gateway.sources(of: resource, previous: nil).filter { $0.kind == "Volume" && ResourceName.isValid($0.name) }
+  }
+
+  func values(of resource: Resource) -> [ResourceKey] {
     gateway.services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
       .filter { $0.action == .get && gateway.isValue($0.kind) && ResourceName.isValid($0.name) }
       .map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
   }
 
-  private func label(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
+  func label(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
 }
 
 extension Gateway {
@@ -121,14 +134,27 @@ extension Gateway {
     }
   }
 
+  /// The other secrets and configs that these resources use, and that can change without that approval.
+  public func values(usedBy resources: [Resource], notGuardedBy approval: String) async throws -> [ResourceKey] {
+    guard let owner = resources.first?.metadata.owner else { return [] }
+    var secrets = GuardedSecrets(self, owner: owner)
+    var open: [ResourceKey] = []
+    for value in Set(resources.flatMap(secrets.values)).subtracting(resources.map(\.key)).sorted() {
+      let guards = try await secrets.guards(around: value)
+      if !guards.contains(where: { $0.approval == approval }) { open.append(value) }
+    }
+    return open
+  }
+
   /// For what exists only while its client is connected, and so cannot wait for a vote.
   public func refuseGuardedSecrets(in resource: Resource) async throws {
     var secrets = GuardedSecrets(self, owner: resource.metadata.owner)
-    for secret in hasApprovals(resource.metadata.owner) ? secrets.secrets(of: resource) : [] {
-      guard let needed = try await secrets.guard(of: secret) else { continue }
+    guard hasApprovals(resource.metadata.owner) else { return }
+    for used in secrets.secrets(of: resource) + secrets.volumes(of: resource) {
+      guard let needed = try await secrets.guard(of: used) else { continue }
+      let other = isValue(used.kind) ? "pass it as a variable, or " : ""
       throw APIError(
-        .forbidden,
-        "\(needed.approval) guards secret \(secret.name); pass it as a variable, or declare the work with aether apply")
+        .forbidden, "\(needed.approval) guards \(secrets.label(used)); \(other)declare the work with aether apply")
     }
   }
 

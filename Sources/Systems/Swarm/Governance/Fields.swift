@@ -1,3 +1,4 @@
+import Bytes
 import Consensus
 import JSON
 import Model
@@ -34,6 +35,22 @@ extension JSON? {
         field, self == nil ? "is missing" : "is not a key", accepted: "64 hex digits, from aether swarm key")
     }
     return key
+  }
+}
+
+extension Key {
+  /// Whether anybody can sign for it, as for one of only zeros: its y is that of one of the curve's eight such points.
+  var hasSmallOrder: Bool {
+    let (zeros, ones) = (String(repeating: "0", count: 60), String(repeating: "f", count: 60))
+    let points = [
+      "00\(zeros)00", "01\(zeros)00", "ec\(ones)7f", "ed\(ones)7f", "ee\(ones)7f",
+      "26e8958fc2b227b045c3f489f2ef98f0d5dfac05d3c63339b13802886d53fc05",
+      "c7176a703d4dd84fba3c0b760d10670f2a2053fa2c39ccc64ec7fd7792ac037a",
+    ]
+    var bytes = (try? Hex.decode(hex)) ?? [0]
+    // The sign of x.
+    bytes[bytes.count - 1] &= 0x7F
+    return points.contains(Hex.encode(bytes))
   }
 }
 

@@ -52,7 +52,9 @@ extension SwarmState {
   /// Those of ``Initiative/awaited`` that can still approve it.
   public func awaited(for initiative: Initiative) -> [String] {
     let barred = barred(proposer: initiative.proposer, depositor: initiative.deposit?.voter)
-    return initiative.awaited.filter { !barred.contains($0) }
+    return initiative.awaited.filter { name in
+      !barred.contains(name) && (initiative.phase != .voting || charter.voters.contains { $0.name == name })
+    }
   }
 
   private func requireOthersToSuffice(besides proposer: String, depositor: String?) throws(APIError) {
@@ -99,7 +101,8 @@ extension SwarmState {
       var initiative = open[index]
       if initiative.phase == .voting {
         initiative.votes.removeAll { !voters.contains($0.name) }
-        initiative.electorate.removeAll { one in !charter.voters.contains { $0.name == one.name } }
+        // From version 2 they still count for the threshold: a smaller one could approve it without another vote.
+        initiative.electorate.removeAll { one in version < 2 && !charter.voters.contains { $0.name == one.name } }
       } else if initiative.phase == .validating, !validators.isSuperset(of: initiative.validators) {
         drawValidators(for: &initiative)
         let kept = validators.intersection(initiative.validators)
@@ -115,7 +118,7 @@ extension SwarmState {
       let index = charter.voters.firstIndex(where: { $0.name == ballot.name }),
       ballot.subject == Ballot.subject(swarm: swarm, proposal: proposal.text),
       ballot.number > charter.voters[index].number,
-      ballot.isSigned(by: charter.voters[index].key), hasKey(ballot.name)
+      isGenuine(ballot, key: charter.voters[index].key), hasKey(ballot.name)
     else { throw APIError(.forbidden, "a proposal needs a deposit of \(amount), signed by a voter") }
     let locked = open.reduce(0) { $0 + ($1.deposit?.voter == ballot.name ? $1.deposit?.amount ?? 0 : 0) }
     guard locked + amount < charter.voters[index].stake else {
@@ -143,7 +146,7 @@ extension SwarmState {
     let validator = isVote ? nil : charter.validators.first { $0.name == ballot.name }
     let key = isVote ? charter.voters.first { $0.name == ballot.name }?.key : validator?.key
     guard ballot.subject == Ballot.subject(swarm: swarm, initiative: id, proposal: initiative.proposal.text),
-      key.map(ballot.isSigned) ?? (validator?.member == member), !isVote || hasKey(ballot.name)
+      key.map({ isGenuine(ballot, key: $0) }) ?? (validator?.member == member), !isVote || hasKey(ballot.name)
     else { throw APIError(.forbidden, "the ballot is not signed by \(ballot.name), or is for another initiative") }
     guard
       ballot.choice != .approve
@@ -161,6 +164,10 @@ extension SwarmState {
     let reason = ballot.fields["reason"].text
     note(
       isVote ? "voted" : "validated", id, "\(ballot.name): \(ballot.choice)" + (reason.isEmpty ? "" : " (\(reason))"))
+  }
+
+  private func isGenuine(_ ballot: Ballot, key: Key) -> Bool {
+    ballot.isSigned(by: key) && (version < 2 || !key.hasSmallOrder)
   }
 
   /// Anybody can sign for the placeholder of an agent's key.

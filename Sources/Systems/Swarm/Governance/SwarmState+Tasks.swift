@@ -65,6 +65,12 @@ extension SwarmState {
     note("task failed", open[index].id, "\(task.name), attempt \(attempts): \(message)")
   }
 
+  /// The `KIND/NAME` by which a task would find its member, if the swarm knows none that has it.
+  public func unplacedSubject(of task: JSON) -> String? {
+    let subject = SwarmTask(spec: task, isCompensation: false).subject
+    return task["member"] == nil && placements[subject] == nil ? subject : nil
+  }
+
   /// Finds a member for a task. It waits while none has free capacity.
   private mutating func lease(_ index: Int, _ number: Int) {
     let task = open[index].tasks[number]

@@ -133,6 +133,9 @@ package enum Deciding {
         "too \(initiative.phase == .validating ? "early" : "late"): " + Reports.line(json).dropLast())
     }
     let subject = Reports.digest(json)
+    guard arguments.value("digest") != "" else {
+      throw UsageError("--digest is empty; accepted: the digest from aether swarm show, or its start")
+    }
     guard subject.hasPrefix(arguments.value("digest")?.lowercased() ?? "") else {
       throw APIError(.conflict, "the digest of initiative \(initiative.id) is \(subject): it is not what you have read")
     }

@@ -145,14 +145,15 @@ extension Gateway {
         throw APIError.invalid("expect", "has \"\(expected.name.prefix(80))\"", accepted: "KIND/NAME")
       }
       let (now, wanted) = (try await present(key), resources.first { $0.key == key })
+      let isLeaving = now.isDeleting(after: expected.value)
       // An earlier attempt may have done it. But if it is to be purged, another deletion may have left its data in the trash.
       let isDone =
         if let wanted {
           now?.spec == wanted.spec && now?.metadata.labels == wanted.metadata.labels
             && now?.metadata.annotations == wanted.metadata.annotations
         } else {
-          now == nil && !task.fields.delete.isEmpty
-            && !task.fields.delete.contains { $0.purge == true && $0.name == key.name }
+          (now == nil || isLeaving) && !task.fields.delete.isEmpty
+            && (!task.fields.delete.contains { $0.purge == true && $0.name == key.name } || isLeaving)
         }
       guard isDone || now.isVersion(expected.value) else {
         throw APIError(.conflict, "\(key.label) has changed since this was proposed; ask for it again")

@@ -76,9 +76,10 @@ extension LocalSwarm {
   private func closeIfOvertaken(_ initiative: Initiative) async throws {
     for task in V1.Initiative.Spec(initiative.proposal.fields).tasks where task.member == initiative.member {
       for (name, version) in task.expect {
-        guard let target = ResourceKey(expected: name, owner: key.owner),
-          try await !gateway().present(target).isVersion(version)
-        else { continue }
+        guard let target = ResourceKey(expected: name, owner: key.owner) else { continue }
+        let now = try await gateway().present(target)
+        // What is being deleted can still be purged.
+        if now.isVersion(version) || !task.delete.isEmpty && now.isDeleting(after: version) { continue }
         let fields: JSON = [
           "initiative": .count(initiative.id), "message": .string("\(target.label) has changed since it was proposed"),
         ]
@@ -194,4 +195,9 @@ extension Resource? {
 
   /// - Parameter expected: ``version``, or its first parts.
   func isVersion(_ expected: String) -> Bool { (version + "/").hasPrefix(expected + "/") }
+
+  /// Whether the resource that had this version is being deleted.
+  func isDeleting(after expected: String) -> Bool {
+    self?.isDeleting == true && isVersion(String(expected.prefix { $0 != "/" }))
+  }
 }

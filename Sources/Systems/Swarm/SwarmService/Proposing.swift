@@ -27,6 +27,7 @@ extension LocalSwarm {
     for list in ["tasks", "onFailure"] {
       for (index, task) in proposal.fields[list].items.enumerated() {
         try await check(task, path: "initiative.\(list)[\(index)]", by: caller)
+        try await requireMember(for: task, path: "initiative.\(list)[\(index)]", member)
       }
     }
     let agents = V1.Initiative.Spec(proposal.fields).agents
@@ -51,7 +52,7 @@ extension LocalSwarm {
     let (member, state) = (try await member(), try await newest().state)
     try requireExactCount(state)
     if case .purge = change { try state.requireVersion(2, for: "purging protected data") }
-    let expected = try await change.versions(in: gateway())
+    let expected = try await change.versions(in: gateway(), approval: "swarm/\(key.name)")
     func proposal(through member: String) -> String {
       change.proposal(by: caller.account, on: member, expecting: expected).text()
     }
@@ -159,6 +160,18 @@ extension LocalSwarm {
     Hex.encode(hmacSHA256(Array("\(rights)\n\(proposal)".utf8), key: record?.secret ?? .random(32)))
   }
 
+  /// The swarm knows only where its own tasks have put resources. Another node would get a copy, or delete nothing.
+  private func requireMember(for task: JSON, path: String, _ member: View) async throws {
+    let local = record?.members.map(\.name) ?? []
+    guard member.state.charter.seats.contains(where: { !local.contains($0.name) }),
+      let subject = member.state.unplacedSubject(of: task).flatMap({ ResourceKey(expected: $0, owner: key.owner) }),
+      try await gateway().present(subject) != nil
+    else { return }
+    throw APIError.invalid(
+      path + ".member", "is missing, and \(subject.label) is on this node",
+      accepted: "the member whose node is meant, such as \(member.name) for this one")
+  }
+
   /// Finds now what would fail on any node.
   private func check(_ task: JSON, path: String, by caller: Caller) async throws {
     let (gateway, documents) = (try gateway(), V1.Initiative.Spec.Task(task).apply.map { V1.Manifest($0) })
@@ -184,16 +197,31 @@ extension LocalSwarm {
 }
 
 extension GuardedChange {
-  /// What it would replace. Approved late, it must not undo a newer change, or reach a namesake.
-  fileprivate func versions(in gateway: Gateway) async throws -> JSON {
+  /// Of `expect` in the schema of an initiative.
+  private static let versionsMax = 256
+
+  /// What it would replace or begin to use. Approved late, it must not undo a newer change, reach a namesake, or run a
+  /// config that was swapped meanwhile.
+  fileprivate func versions(in gateway: Gateway, approval: String) async throws -> JSON {
     var versions: JSONObject = [:]
     switch self {
     case .apply(let resources):
-      for key in resources.map(\.key) {
+      for key in try await resources.map(\.key) + gateway.values(usedBy: resources, notGuardedBy: approval) {
         versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key).version)
       }
-    case .delete(let key), .purge(let key), .access(let key):
+    case .delete(let key), .purge(let key):
+      versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key).version)
+      for inner in try await gateway.keys(inside: key) where versions.count < Self.versionsMax {
+        let part = try await gateway.present(inner)
+        guard part?.isDeleting == false, part?.metadata.annotations[Gateway.madeBy] == nil else { continue }
+        versions["\(inner.kind)/\(inner.name)"] = .string(part.version)
+      }
+    case .access(let key):
       versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key)?.metadata.uid ?? "none")
+    }
+    guard versions.count <= Self.versionsMax else {
+      throw APIError(
+        .tooLarge, "one vote covers up to \(Self.versionsMax) resources, secrets and configs; apply them in parts")
     }
     return .object(versions)
   }

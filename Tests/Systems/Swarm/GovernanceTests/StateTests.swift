@@ -140,6 +140,20 @@ struct Bench {
     #expect(try bench.state.initiative(1).votes.map(\.name) == ["v0"])
   }
 
+  @Test func aVoterWhoLeavesLowersNoThreshold() throws {
+    var bench = try Bench(["voting": ["threshold": "1/2"]], version: 2)
+    try bench.perform(.propose, ["proposal": "{\"title\":\"contested\"}"])
+    try bench.perform(.ballot, bench.ballot(0, .approve, on: bench.state.initiative(1)))
+    try bench.approve(["voters": [["name": "v2", "stake": 0]]])
+    #expect(try bench.state.initiative(1).phase == .voting)
+    #expect(try bench.state.awaited(for: bench.state.initiative(1)) == ["v1"])
+    #expect(throws: APIError.self) {
+      try bench.perform(.ballot, bench.ballot(2, .approve, on: bench.state.initiative(1)))
+    }
+    try bench.perform(.ballot, bench.ballot(1, .approve, on: bench.state.initiative(1)))
+    #expect(try bench.state.initiative(1).phase == .executed)
+  }
+
   @Test func votersCanRemoveALostValidator() throws {
     var bench = try Bench(["validators": [["name": "lost", "automaton": "a"]]])
     let removal: JSON = ["title": "t", "validators": [["name": "lost"]]]

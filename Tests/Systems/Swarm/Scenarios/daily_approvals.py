@@ -1,6 +1,8 @@
 """Approvals as a team uses them: notices, differences, overtaken changes, lost keys, emergencies, secrets."""
 
 import glob
+import hashlib
+import itertools
 import json
 import re
 import shutil
@@ -96,10 +98,12 @@ def overtaken_changes_close_and_proposers_withdraw(node):
     found(node)
     approve(node, held(node, APPLY, config("1")))
     older, newer = (held(node, APPLY, config("1", tier=tier)) for tier in ["old", "new"])
+    deletion = held(node, "aether delete config prod")
     unrelated = held(node, APPLY, cell("shop", "sleep 991", "swarm/s"))
     node.sh(f"aether swarm vote s {older} approve --as ada")
     approve(node, newer)
-    assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {older}", status=1)
+    for number in older, deletion:
+        assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {number}", status=1)
     same(node.get("config prod")["metadata"]["labels"], {"tier": "new"})
 
     # A task that names no member is not closed early, so its execution must notice.
@@ -112,6 +116,10 @@ def overtaken_changes_close_and_proposers_withdraw(node):
     other = User(node, "other", role="admin")
     node.refuses(f"AETHER_TOKEN={other.token} aether --owner root swarm withdraw s {unrelated}", "only root")
     assert "withdrawn" in node.sh(f"aether swarm withdraw s {unrelated}")
+
+    prune = "aether apply --set shop --prune -f -"
+    node.sh(prune, json.dumps({"kind": "Config", "metadata": {"name": "old"}, "spec": {"data": {"file": "1"}}}))
+    node.refuses(prune, "nothing is pruned until you apply this again", json.dumps(config("2")))
 
 
 @scenario
@@ -329,6 +337,61 @@ def unguarded_work_cannot_read_guarded_secrets(node):
 
 
 @scenario
+def what_guarded_work_uses_does_not_change_without_its_vote(node):
+    node.start()
+    node.environment["AETHER_TOKEN"] = User(node, "ci").token
+    found(node)
+    found(node, "own", voters=[{"name": "thief"}])
+    work = cell("shop", "sleep 991", "swarm/s", environment={"RUN": {"config": "prod", "key": "file"}})
+
+    node.sh(APPLY, json.dumps(config("reviewed", None)))
+    number = held(node, APPLY, work)
+    node.sh(APPLY, json.dumps(config("swapped", None)))
+    node.sh(f"aether swarm vote s {number} approve --as ada")
+    assert "superseded: config prod has changed" in node.sh(f"aether swarm wait s {number}", status=1)
+
+    number = held(node, APPLY, config("reviewed", "swarm/own"))
+    node.sh(f"aether swarm vote own {number} approve; aether swarm wait own {number}")
+    node.refuses(APPLY, "need swarm/own and swarm/s", json.dumps(work))
+    number = held(node, APPLY, config("reviewed", None))
+    node.sh(f"aether swarm vote own {number} approve; aether swarm wait own {number}")
+    approve(node, held(node, APPLY, work))
+    node.refuses(APPLY, "need swarm/own and swarm/s", json.dumps(config("swapped", "swarm/own")))
+
+    number = held(node, "aether delete cell shop")
+    approve(node, held(node, APPLY, cell("shop", "sleep 992", "swarm/s")))
+    assert "superseded: process shop/main has changed" in node.sh(f"aether swarm wait s {number}", status=1)
+
+    earlier = cell("earlier", "sleep 991")
+    earlier[0]["spec"] = {"mounts": [{"volume": "data", "target": "/mnt"}]}
+    node.sh("aether volume create data")
+    node.sh("aether apply --wait -f -", json.dumps(earlier))
+    approve(node, held(node, APPLY, {"kind": "Volume", "metadata": {"name": "data", "approval": "swarm/s"}}))
+    node.refuses("aether exec earlier -- ls /mnt", "cell earlier uses the guarded volume data, so this waits")
+    held(node, APPLY, cell("earlier", "rm -r /mnt/*")[1])
+    node.refuses("aether run --rm -v data:/m -- ls /m", "swarm/s guards volume data; declare the work")
+
+
+@scenario
+def nobody_votes_for_a_placeholder(node):
+    node.start()
+    user = User(node, "ci")
+    node.environment["AETHER_TOKEN"] = user.token
+    keys = {"bob": "0" * 64, "cy": "01" + "0" * 62, "dan": "0" * 62 + "80"}
+    found(node, voters=[{"name": "ada"}] + [{"name": name, "key": key} for name, key in keys.items()])
+    number = propose(node)
+    shown = show(node, number)
+    subject = hashlib.sha256(f"{shown['swarm']} {number} {shown['proposal']}".encode()).hexdigest()
+    # For such keys, this signature fits at least every fourth text.
+    for name, attempt in itertools.product(keys, range(1, 25)):
+        text = json.dumps({"role": "voter", "name": name, "choice": "approve", "number": attempt, "subject": subject})
+        answer = user.send("POST", f"/v1/swarms/s/initiatives/{number}/ballots", {"text": text, "signature": "01" + "0" * 126})
+        assert "is not signed" in answer.text, answer.text
+    node.refuses(f"aether swarm vote s {number} approve --as ada --digest ''", "--digest is empty")
+    node.sh(f"aether swarm vote s {number} approve --as ada --digest {subject}")
+
+
+@scenario
 def a_guarded_cell_comes_back_with_all_processes(node):
     node.start()
     import_box(node, "one")
@@ -373,6 +436,12 @@ def four_nodes_found_a_swarm_in_one_step_each(node):
         until(lambda: others[0].succeeds(f"aether swarm show s {number}"))
         assert "+ config prod" in show(others[0], number)["difference"]
         others[0].refuses(f"aether swarm withdraw s {number}", "only root can withdraw it, on the node of member a")
+        plain = {"kind": "Config", "metadata": {"name": "plain"}, "spec": {"data": {"file": "1"}}}
+        node.sh(APPLY, json.dumps(plain))
+        task = {"name": "t", "delete": [{"kind": "Config", "name": "plain"}]}
+        node.refuses("aether swarm propose s -f -", "config plain is on this node", json.dumps({"title": "t", "tasks": [task]}))
+        approve(node, propose(node, tasks=[task | {"member": "a"}]))
+        node.refuses("aether get config plain", "plain")
         others[2].kill()
         approve(node, number)
         until(lambda: phase(node) == "Degraded")
