@@ -60,6 +60,8 @@ struct SchedulerCore: Sendable {
   private var notBefore: [ResourceKey: Timestamp] = [:]
   /// Why a group cannot go where it should, by its first member. They are tried again whenever room is made.
   private(set) var blocked: [ResourceKey: String] = [:]
+  /// All members of those groups, since a group falls apart when its network begins to span nodes.
+  private var blockedMembers: Set<ResourceKey> = []
   /// When it rises, steps that have not begun may no longer be wanted.
   private(set) var nodeChanges = 0
   private var hasMoreRoom = false
@@ -112,7 +114,10 @@ struct SchedulerCore: Sendable {
     leavingSince[key] = workload.isLeaving && !isRemoved ? leavingSince[key] ?? now : nil
     if old?.mark != mark { dirty.insert(key) }
     guard isRemoved || old?.workload != workload else { return }
-    if isRemoved { (notBefore[key], blocked[key]) = (nil, nil) }
+    if isRemoved {
+      (notBefore[key], blocked[key]) = (nil, nil)
+      blockedMembers.remove(key)
+    }
     if old == nil, !isRemoved, workload.needs.isPassive, workload.placement == nil, workload.node == nil {
       notBefore[key] = now + Self.userPatience
     }
@@ -177,7 +182,7 @@ struct SchedulerCore: Sendable {
       dirty.formUnion(wakes.removeValue(forKey: second) ?? [])
     }
     if hasMoreRoom, now >= blockedTriedAt + .seconds(1) {
-      dirty.formUnion(blocked.keys)
+      dirty.formUnion(exchange(&blockedMembers, with: []).union(blocked.keys))
       (hasMoreRoom, blockedTriedAt) = (false, now)
     }
     var (steps, done, open) = ([Step](), Set<ResourceKey>(), dirty)
@@ -330,6 +335,7 @@ struct SchedulerCore: Sendable {
 
   private mutating func block(_ group: Group, _ message: String) -> [Step] {
     if let first = group.keys.first { blocked[first] = message }
+    blockedMembers.formUnion(group.keys)
     let unmarked = group.members.filter { $0.node == nil && stored[$0.key]?.mark != .unschedulable(message) }
     return [Step(action: .markUnschedulable(message), workloads: unmarked)]
   }

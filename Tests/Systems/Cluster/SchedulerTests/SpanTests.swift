@@ -30,6 +30,20 @@ import Testing
     #expect(bench["Cell/late"]?.status["message"].text.contains("no tunnel") == true)
   }
 
+  @Test func allMembersThatWaitedForTheFirstTunnelArePlaced() {
+    var bench = Bench()
+    for name in ["a", "b"] {
+      bench.node(name, peers: [])
+      bench.apply("Cell/on-\(name)", member, placement: ["node": .string(name)])
+    }
+    bench.run()
+    #expect(bench.counts("Cell")["b"] == nil)
+    bench.node("a", peers: ["b"])
+    bench.node("b", peers: ["a"])
+    bench.run()
+    #expect(bench.counts("Cell") == ["a": 1, "b": 1])
+  }
+
   @Test func dataWaitsForTheTunnelsOfItsNode() {
     var bench = linked()
     bench.apply("Volume/data", placement: ["node": "c"])
