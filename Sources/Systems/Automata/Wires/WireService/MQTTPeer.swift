@@ -141,14 +141,18 @@ struct Announcement: Sendable {
   let options: MosquittoClient.Options
   let broker: String
 
-  /// Removes the entity, if the broker can be reached.
-  func withdraw() async {
-    guard let connection = try? MQTTConnection(options, name: broker) else { return }
-    try? await within(.seconds(5), "the broker") {
-      try await connection.opened()
-      for case let topic? in [discovery.topic, discovery.state, discovery.availability] {
-        try await connection.publish("", to: topic)
+  func withdraw() async throws {
+    let connection = try MQTTConnection(options, name: broker)
+    do {
+      try await within(.seconds(5), "the broker") {
+        try await connection.opened()
+        for case let topic? in [discovery.topic, discovery.state, discovery.availability] {
+          try await connection.publish("", to: topic)
+        }
       }
+    } catch {
+      await connection.close()
+      throw error
     }
     await connection.close()
   }

@@ -84,7 +84,13 @@ final class Wires: Driver {
     entry.task.cancel()
     await entry.task.value
     let announcement = wire.state.withLock { $0.announcement }
-    if withdraws { await announcement?.withdraw() }
+    if withdraws, let announcement {
+      do { try await announcement.withdraw() } catch {
+        Logger("wires").warning(
+          "the entity stays in Home Assistant; delete it there",
+          ["resource": .init(wire.key), "topic": .string(announcement.discovery.topic), "error": .init(error)])
+      }
+    }
     if withdraws || announcement == nil { try? Files.removeTree("\(surroundings.folder)/\(id).pem") }
     running.withLock { $0[id] = nil }
     return withdraws ? nil : announcement

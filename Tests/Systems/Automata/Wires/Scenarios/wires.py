@@ -6,6 +6,7 @@ import http.client
 import http.server
 import json
 import os
+import re
 import socket
 import socketserver
 import subprocess
@@ -254,7 +255,7 @@ def a_refused_subscription_shows_and_no_entity_is_left(node):
     write(node.folder + "/rights.json", json.dumps(rights))
     settings = f"listener {port} 127.0.0.1\nallow_anonymous true\nplugin {plugin}\nplugin_opt_config_file rights.json\n"
     write(node.folder + "/broker.conf", settings)
-    listening(node, "mosquitto -c broker.conf", port)
+    broker = listening(node, "mosquitto -c broker.conf", port)
     client = f"-h 127.0.0.1 -p {port}"
 
     def at(topic, **fields):
@@ -281,6 +282,13 @@ def a_refused_subscription_shows_and_no_entity_is_left(node):
     apply(node, local("count", at("count", homeAssistant={"id": "count", "max": 9}), "a/count"), phase="Retrying")
     node.sh("aether delete wire count")
     same(retained(), [])
+
+    automaton(node)
+    apply(node, local("count", at("count", homeAssistant={"id": "count"}), "a/count"))
+    broker.kill()
+    broker.wait()
+    node.sh("aether delete wire count")
+    assert re.search("stays in Home Assistant.*homeassistant/number/count/config", read(node.folder + "/log"))
 
 
 def bell(node, more=()):
