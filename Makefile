@@ -22,7 +22,7 @@ export AETHER_INIT := $(CURDIR)/$(HELPER)
 export TEST_BUILD_FLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware sdk package package-arm64 test-arm64 install uninstall
+.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware firmware-library sdk package package-arm64 test-arm64 install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9%-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -64,6 +64,10 @@ guest-image: build ## Build what machines boot, from Debian's cloud kernel and t
 board:
 	@scripts/setup firmware
 	@scripts/building/build-board
+
+firmware-library: ## Build the runtime of devices for Zephyr or ESP-IDF into .build/library: PROCESSOR=cortex-m4, cortex-m0 or riscv32
+	@scripts/setup firmware
+	@scripts/building/build-library
 
 # Signing needs no release.
 SIGNER := $(if $(wildcard $(BIN)/aether),$(CONFIGURATION),debug)

@@ -95,6 +95,8 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("engine", ["scripts/building/build-toolchain"]),
         Job("board", ["scripts/building/build-board"]),
         Job("ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all", "CORPUS": "yes"}),
+        Job("riscv", ["scripts/setup", "riscv"]),
+        Job("library", ["scripts/building/build-library"], [], {"PROCESSOR": "riscv32"}),
         Job("renode", ["scripts/dependencies/setup-renode"]),
         Job("rp2040", ["scripts/dependencies/setup-rp2040"], ["python"]),
         Job("embedded", ["scripts/testing/check-embedded"], ["engine", "board"]),

@@ -21,23 +21,21 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
   static func main() {
     let hasNetwork = network_start()
     let board = Microcontroller(hasNetwork: hasNetwork)
-    guard let device = try? Device(board: board), let updates = try? FirmwareUpdates(device) else {
-      board.writeConsole(.text("the flash cannot be read\n"))
-      // As a fault, after which the bootloader listens for recovery.
-      fatalError()
-    }
+    guard let device = try? Device(board: board) else { halt(board, "the flash cannot be read\n") }
+    let updates = board.traits.layout.hasSlots ? try? FirmwareUpdates(device) : nil
+    if updates == nil, board.traits.layout.hasSlots { halt(board, "the primary slot holds no image\n") }
     FactorySettings(board.flash, board.traits.layout)?.apply(to: device) { BoardCryptography.shared.provision($0) }
     var limits = AppLimits()
     limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
     let sockets = hasNetwork ? PortSockets() : Sockets()
     let apps = AppsPart(device, limits: limits, sockets: sockets, allocate: { malloc($0) })
-    let management = SMPServer(device, updates)
+    let management = updates.map { SMPServer(device, $0) }
     device.add(AutomataPart(device))
     // Before the apps, so that none of them can take its port and be sent the token.
     device.add(UploadServer(device, sockets: sockets, apps: apps, updates: updates))
     device.add(apps)
-    device.add(updates)
-    device.add(management)
+    if let updates { device.add(updates) }
+    if let management { device.add(management) }
     device.add(BoardPart(device))
     device.start()
     if let crash = BoardPart.lastCrash { device.event("crash", crash) }
@@ -45,7 +43,7 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     var isListening = false
     while true {
       if let bytes = board.link.readConsole() {
-        let (text, answer) = management.receive(console: bytes)
+        let (text, answer) = management?.receive(console: bytes) ?? (bytes, [])
         SerialLine.console.write(answer)
         device.receive(console: text)
       }
@@ -60,12 +58,18 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
       }
       while !requests.isEmpty {
         let (address, port, bytes) = requests.removeFirst()
-        if let answer = management.answer(datagram: bytes) { management_send(address, port, answer, answer.count) }
+        if let answer = management?.answer(datagram: bytes) { management_send(address, port, answer, answer.count) }
       }
       board.link.poll(device)
       deadline = min(deadline, device.advance(now: board.now))
       if !board.link.isDue, !hasSlept { port_sleep(deadline) }
       hasSlept = false
     }
+  }
+
+  /// As a fault, after which the bootloader listens for recovery.
+  private static func halt(_ board: Microcontroller, _ reason: StaticString) -> Never {
+    board.writeConsole(.text(reason))
+    fatalError()
   }
 }

@@ -19,8 +19,10 @@ struct SelfTest {
       isPassed = isPassed && isRight
     }
     report("layout", hasSoundLayout)
+    report("name", layout.board.isEmpty || layout.board == device.board.traits.name)
     report("clock", sleeps())
-    report("flash", (try? rewritesSpareBlock()) == true)
+    report("arithmetic", computes(with: layout.sectorSize))
+    if layout.hasSlots { report("flash", (try? rewritesSpareBlock()) == true) }
     report("files", (try? keepsFile()) == true)
     report("noise", noise() != noise())
     if let pin { report("pin", follows(pin)) }
@@ -39,8 +41,13 @@ struct SelfTest {
       for other in regions[..<index] where other.offset < region.end && region.offset < other.end { return false }
     }
     return size == layout.sectorSize && layout.primary.size == layout.secondary.size
-      && layout.imageBytesMax % layout.blockSize == 0
-      && min(layout.record.size, layout.storage.size, layout.seed.size) >= 2 * size
+      && (!layout.hasSlots || layout.imageBytesMax % layout.blockSize == 0 && layout.record.size >= 2 * size)
+      && min(layout.storage.size, layout.seed.size) >= 2 * size
+  }
+
+  /// Faults if the floating-point unit is off. The compiler must not know the number, which is a power of two.
+  private func computes(with number: Int) -> Bool {
+    (Float(number) * Float(number)).squareRoot() == Float(number) && (Double(number) + 0.25).rounded() == Double(number)
   }
 
   /// A port that never wakes up is reset by the watchdog.

@@ -25,6 +25,12 @@ bool link_send(const uint8_t *bytes, size_t count);
 bool management_listen(uint16_t port);
 void management_send(uint32_t address, uint16_t port, const uint8_t *bytes, size_t count);
 
+#ifndef __swift__
+// Defined by the runtime, which only queues the bytes. Call them during `network_poll`.
+void link_received(const uint8_t *bytes, size_t count);
+void management_received(uint32_t address, uint16_t port, const uint8_t *bytes, size_t count);
+#endif
+
 // Sockets, for apps and the HTTP server. No call waits. A negative result is a Linux error number.
 
 enum { SOCKET_IDLE = 1, SOCKET_CONNECTING, SOCKET_OPEN };

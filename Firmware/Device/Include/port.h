@@ -34,7 +34,8 @@ typedef struct {
   port_region bootloader, keys, record, primary, secondary, storage, seed;
 } port_description;
 
-// Optional: the layout of mps2-an386, without a name.
+// Optional: the layout of mps2-an386, without a name. Where another system boots and updates the board, give only `storage` and
+// `seed` a size. The runtime then takes no firmware.
 const port_description *port_describe(void);
 
 // Time
@@ -62,7 +63,7 @@ uint32_t port_watchdog_interval(void);
 void port_feed_watchdog(void);
 _Noreturn void port_reset(void);
 port_reset_report port_last_reset(void);
-// For the bootloader: starts the program whose vector table is at this offset of the flash.
+// Only for the bootloader: starts the program whose vector table is at this offset of the flash.
 _Noreturn void port_start_image(uint32_t offset);
 
 // Serial lines

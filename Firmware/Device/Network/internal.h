@@ -4,10 +4,6 @@
 #include "lwip/udp.h"
 #include "network.h"
 
-// Defined by the application, which only queues the bytes.
-void link_received(const uint8_t *bytes, size_t count);
-void management_received(uint32_t address, uint16_t port, const uint8_t *bytes, size_t count);
-
 // The bytes of `packet` in one piece, valid until the next call; NULL if there are too many.
 const uint8_t *flattened(const struct pbuf *packet);
 bool send_datagram(struct udp_pcb *socket, const ip_addr_t *address, uint16_t port, const uint8_t *bytes, size_t count);

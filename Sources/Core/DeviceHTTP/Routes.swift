@@ -10,9 +10,11 @@ import Flash
 struct Routes {
   let device: Device
   let apps: AppsPart
-  let updates: FirmwareUpdates
+  /// `nil` if the board has no slots for firmware.
+  let updates: FirmwareUpdates?
 
   private static var done: DataItem { ["status": "ok"] }
+  private static var takesNoFirmware: Response { Response(404, "this board has no slots for firmware") }
 
   /// Compares digests, so that the time tells nothing about the token.
   func authorize(_ request: Request) throws(Response) {
@@ -28,6 +30,7 @@ struct Routes {
   func begin(_ request: Request, size: Int, end: [UInt8]) throws(Response) -> Connection.Phase {
     let reboots = request.route.spells("POST /upload")
     if reboots || request.route.spells("POST /api/v1/ota/upload") {
+      guard let updates else { throw Self.takesNoFirmware }
       let upload = FirmwareUpload(updates, size: size)
       if let failure = Response(failure: upload.begin()) { throw failure }
       return .firmware(upload, end: end, reboots: reboots)
@@ -61,7 +64,7 @@ struct Routes {
 
   func answer(_ request: Request, body: [UInt8]) -> Response {
     func matches(_ routes: StaticString...) -> Bool { routes.contains { request.route.spells($0) } }
-    let firmware = DataItem.map(updates.description)["firmware"]
+    let firmware = DataItem.map(updates?.description ?? [])["firmware"]
     if matches("GET /api/v1/info") {
       return Response([
         "name": .text(device.name), "fw_version": firmware["version"], "chip": .text(device.board.traits.name),
@@ -79,7 +82,10 @@ struct Routes {
     if matches("POST /api/v1/apps/stop", "POST /api/apps/stop") { return control("stop", request) }
     if matches("DELETE /api/v1/apps", "POST /api/apps/uninstall") { return control("remove", request) }
     if matches("GET /api/v1/ota/status", "GET /api/ota/status") { return Response(status(of: firmware)) }
-    if matches("POST /api/v1/ota/confirm", "POST /api/ota/confirm") { return answer(updates.confirmTrial()) }
+    if matches("POST /api/v1/ota/confirm", "POST /api/ota/confirm") {
+      guard let updates else { return Self.takesNoFirmware }
+      return answer(updates.confirmTrial())
+    }
     guard matches("POST /api/v1/power", "POST /api/reboot") else { return Response(404, "no such route") }
     guard matches("POST /api/reboot") || (try? JSONText.decode(body))?["action"] == "reboot" else {
       return Response(400, "action: accepted is reboot")
@@ -107,7 +113,7 @@ struct Routes {
   }
 
   private func status(of firmware: DataItem) -> DataItem {
-    let progress = updates.progress
+    let progress = updates?.progress
     let isPending = firmware["state"] == "onTrial" || firmware["state"] == "ready"
     let state: DataItem =
       progress != nil

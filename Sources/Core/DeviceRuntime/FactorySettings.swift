@@ -16,6 +16,7 @@ public struct FactorySettings {
 
   /// `nil` if the flash has none.
   public init?(_ flash: any Flash, _ layout: FlashLayout) {
+    guard layout.keys.size > 0 else { return nil }
     var reader = ByteReader((try? flash.read(Self.bytesMax, at: layout.keys.offset + Self.offset)) ?? [])
     guard let seed = try? reader.bytes16() else { return nil }
     self.seed = seed

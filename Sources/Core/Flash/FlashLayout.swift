@@ -74,4 +74,6 @@ public struct FlashLayout: Sendable, Equatable {
   public static var small: Self { Self(sectorSize: 4096, bootloader: 0, slot: 16, storage: 64) }
 
   public var size: Int { storage.end }
+  /// Not where another system boots and updates the board.
+  public var hasSlots: Bool { primary.size > 0 }
 }

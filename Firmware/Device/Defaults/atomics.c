@@ -1,8 +1,8 @@
-// ARMv6-M has no atomic instructions. There is one thread, and interrupt handlers do not use Swift's objects.
+// ARMv6-M and RV32IMC have no atomic instructions. The runtime has one thread, and interrupt handlers do not use its objects.
 #include <stdbool.h>
 #include <stdint.h>
 
-#ifdef __ARM_ARCH_6M__
+#if defined(__ARM_ARCH_6M__) || defined(__riscv)
 uint32_t load(const uint32_t *place) __asm("__atomic_load_4");
 void store(uint32_t *place, uint32_t value) __asm("__atomic_store_4");
 uint32_t add(uint32_t *place, uint32_t value) __asm("__atomic_fetch_add_4");
