@@ -23,7 +23,7 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
     let board = Microcontroller(hasNetwork: hasNetwork)
     guard let device = try? Device(board: board) else { halt(board, "the flash cannot be read\n") }
     let updates = board.traits.layout.hasSlots ? try? FirmwareUpdates(device) : nil
-    if updates == nil, board.traits.layout.hasSlots { halt(board, "the primary slot holds no image\n") }
+    if updates == nil, board.traits.layout.hasSlots { halt(board, "the flash has no readable image or boot record\n") }
     FactorySettings(board.flash, board.traits.layout)?.apply(to: device) { BoardCryptography.shared.provision($0) }
     var limits = AppLimits()
     limits.reserveBytes = min(limits.reserveBytes, port_heap_size() / 4)
@@ -49,7 +49,7 @@ private nonisolated(unsafe) var requests: [(address: UInt32, port: UInt16, bytes
       }
       var deadline = UInt64.max
       if hasNetwork {
-        if isListening != (device.setting("smp.udp")?.spells("on") ?? false) {
+        if management != nil, isListening != (device.setting("smp.udp")?.spells("on") ?? false) {
           isListening.toggle()
           management_listen(isListening ? SMPServer.port : 0)
         }

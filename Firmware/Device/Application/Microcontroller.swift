@@ -14,7 +14,7 @@ final class Microcontroller: Board {
   init(hasNetwork: Bool) {
     // The profile of Aetherium Automata for a Cortex-M with scripts.
     var traits = BoardTraits(name: [UInt8](terminated: port_name()), profile: .text("mcxn947_lua_v1"))
-    traits.watchdogInterval = UInt64(port_watchdog_interval() / 4)
+    if port_watchdog_interval() > 0 { traits.watchdogInterval = UInt64(port_watchdog_interval() / 4) }
     traits.layout = .ofPort
     // A full heap resets the board, so no single automaton may come close to that.
     traits.scriptBytesMax = min(traits.scriptBytesMax, port_heap_size() / 8)

@@ -22,7 +22,7 @@ struct SelfTest {
     report("name", layout.board.isEmpty || layout.board == device.board.traits.name)
     report("clock", sleeps())
     report("arithmetic", computes(with: layout.sectorSize))
-    if layout.hasSlots { report("flash", (try? rewritesSpareBlock()) == true) }
+    report("flash", layout.hasSlots ? (try? rewritesSpareBlock()) == true : (try? reusesStorage()) == true)
     report("files", (try? keepsFile()) == true)
     report("noise", noise() != noise())
     if let pin { report("pin", follows(pin)) }
@@ -72,6 +72,14 @@ struct SelfTest {
       guard try flash.read(pattern.count - 3, at: offset + 3) == Array(pattern[3...]) else { return false }
     }
     return try flash.read(64, at: start - 64) == before
+  }
+
+  /// Writes more than the storage holds, so that sectors are erased and written again.
+  private func reusesStorage() throws(StorageError) -> Bool {
+    for _ in 0...layout.storage.size / 1000 {
+      guard try keepsFile() else { return false }
+    }
+    return true
   }
 
   private func keepsFile() throws(StorageError) -> Bool {

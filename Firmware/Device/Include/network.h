@@ -29,6 +29,8 @@ void management_send(uint32_t address, uint16_t port, const uint8_t *bytes, size
 // Defined by the runtime, which only queues the bytes. Call them during `network_poll`.
 void link_received(const uint8_t *bytes, size_t count);
 void management_received(uint32_t address, uint16_t port, const uint8_t *bytes, size_t count);
+// Also defined by the runtime: for ports and sequence numbers.
+uint32_t network_random(void);
 #endif
 
 // Sockets, for apps and the HTTP server. No call waits. A negative result is a Linux error number.

@@ -58,7 +58,7 @@ typedef struct {
   uint32_t refused;
 } port_reset_report;
 
-// The watchdog runs from the reset on. The board is reset if it is not fed for this many milliseconds.
+// The watchdog runs from the reset on. The board is reset if it is not fed for this many milliseconds; 0 if there is none.
 uint32_t port_watchdog_interval(void);
 void port_feed_watchdog(void);
 _Noreturn void port_reset(void);
@@ -122,7 +122,8 @@ bool port_spi_transfer(uint8_t *bytes, size_t count);
 // Whatever the chip has that is hard to predict or differs between boards. It is only added to the seed in flash.
 void port_noise(uint8_t bytes[16]);
 
-// Memory, in bytes. The port gives its free RAM to Firmware/Board/heap.c.
+// Memory, in bytes. A port gives its free RAM to Firmware/Board/heap.c. A program with a heap of its own counts all that
+// uses it.
 
 size_t port_heap_size(void);
 size_t port_stack_peak(void);

@@ -31,7 +31,8 @@ const port_description *port_describe(void) {
   return &layout;
 }
 
-const char *port_name(void) { return BOARD_NAME; }
+// IS_FAULTY brings in mistakes for the self-test to find.
+const char *port_name(void) { return IS_FAULTY ? "another" : "virt"; }
 
 static uint64_t ticks(void) {
   uint32_t high, low;
@@ -52,7 +53,7 @@ void port_sleep(uint64_t until) {
   if (!(UART[UART_STATUS] & HAS_BYTE)) __asm volatile("wfi");
 }
 
-uint32_t port_watchdog_interval(void) { return 8000; }
+uint32_t port_watchdog_interval(void) { return 0; }
 void port_feed_watchdog(void) {}
 port_reset_report port_last_reset(void) { return (port_reset_report){.cause = RESET_POWER}; }
 
@@ -88,7 +89,7 @@ bool port_flash_write(uint32_t offset, const void *bytes, size_t count) {
 }
 
 bool port_flash_erase(uint32_t offset) {
-  memset(FLASH + offset, 0xFF, SECTOR);
+  if (!IS_FAULTY) memset(FLASH + offset, 0xFF, SECTOR);
   return true;
 }
 

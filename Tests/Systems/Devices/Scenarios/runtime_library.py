@@ -15,11 +15,11 @@ LIBRARY = PROJECT + "/.build/library/riscv32"
 MEMORY = {"__flash": "0x80000000", "__flash_size": "2M", "__ram": "0x80200000", "__ram_size": "320K", "__stack_size": "32K"}
 
 
-def link(node, name="virt"):
+def link(node, is_faulty=False):
     symbols = " ".join(f"-Wl,--defsym={symbol}={value}" for symbol, value in MEMORY.items())
     node.sh(
         f"riscv64-unknown-elf-gcc --specs=picolibc.specs -misa-spec=2.2 -march=rv32imc -mabi=ilp32 -Os -Wall -Werror {symbols}"
-        f" -Wl,--fatal-warnings -DBOARD_NAME='\"{name}\"' -I {LIBRARY} {Path(__file__).parent}/library_port.c"
+        f" -Wl,--fatal-warnings -DIS_FAULTY={int(is_faulty)} -I {LIBRARY} {Path(__file__).parent}/library_port.c"
         f" {LIBRARY}/libaether-device.a -lm -o program.elf"
     )
     Path(node.folder, "memory").write_bytes(b"\xff" * (8 << 20))
@@ -47,7 +47,7 @@ def a_program_of_another_system_is_a_device(node):
     link(node)
     emulator, line = power_on(node)
     console = Console(line)
-    same(checks(console), dict.fromkeys(["layout", "name", "clock", "arithmetic", "files", "noise"], "ok"))
+    same(checks(console), dict.fromkeys(["layout", "name", "clock", "arithmetic", "flash", "files", "noise"], "ok"))
     for command in ["board seed " + os.urandom(16).hex(), "settings set token " + fleet.token(name="c3"), "settings set server serial"]:
         console.run(command)
     os.symlink(line, fleet.lines + "/first")
@@ -73,9 +73,10 @@ def a_program_of_another_system_is_a_device(node):
 
 
 @scenario
-def the_self_test_finds_two_names(node):
-    link(node, "another")
-    same(checks(Console(power_on(node)[1]))["name"], "FAILED")
+def the_self_test_finds_two_names_and_a_flash_that_is_not_erased(node):
+    link(node, is_faulty=True)
+    found = checks(Console(power_on(node)[1]))
+    same([found[name] for name in ["layout", "name", "flash"]], ["ok", "FAILED", "FAILED"])
 
 
 main()
