@@ -28,7 +28,7 @@ MODULES = {
     "flash, updates, SMP, HTTP": ["Flash", "Update", "DeviceUpdates", "DeviceHTTP"],
     "board support, main loop": ["application"],
 }
-FOLDERS = {"/network": "network", "libaether-device.a": "cryptography", "/port/": "board support, main loop"}
+FOLDERS = {"/network": "network", "libaether-device.a": "board support, main loop", "/port/": "board support, main loop"}
 SWITCH = """
 config: {name: switch}
 automata:
@@ -60,9 +60,12 @@ def sizes():
     pattern = r"^ *\w+ +\w+ +(\w+) +\d+ +(\S+):\(\.(text|rodata|data|bss)\.?(.*)\)$"
     sections = re.findall(pattern, Path(BUILT, "application.map").read_text(), re.MULTILINE)
     symbols = output(output("scripts/dependencies/find-swift").strip(), "demangle", text="".join(each[3] + "\n" for each in sections))
+    # The library has libsodium in one object with the Swift code.
+    headers = output("arm-none-eabi-objdump", "-h", *PROJECT.glob(".build/board/work/cortex-m4/cryptography*/*.o"))
+    sodium = set(re.findall(r" \.(?:text|rodata|data|bss)\.(?!str|cst)(\S+)", headers))
     text, static = collections.Counter(), collections.Counter()
-    for (size, file, kind, _), symbol in zip(sections, symbols.splitlines(), strict=True):
-        part = part_of(file, symbol)
+    for (size, file, kind, name), symbol in zip(sections, symbols.splitlines(), strict=True):
+        part = "cryptography" if name in sodium else part_of(file, symbol)
         text[part] += int(size, 16) * (kind != "bss")
         static[part] += int(size, 16) * (kind in ["data", "bss"])
     rows = [row(f"{name}: flash", Path(BUILT, name + ".bin").stat().st_size) for name in ["bootloader", "application"]]
