@@ -37,7 +37,8 @@ final class CellResolver: @unchecked Sendable {
     }
 
     """
-  static let configuration = "nameserver 127.0.0.53\n"
+  /// By default glibc asks only twice, 5 s apart. A start of the daemon can take longer, as when it waits for etcd.
+  static let configuration = "nameserver 127.0.0.53\noptions attempts:5\n"
 
   typealias Answer = @Sendable (_ message: [UInt8], _ overTCP: Bool) async -> [UInt8]
 

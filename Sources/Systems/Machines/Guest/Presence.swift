@@ -46,7 +46,7 @@ struct Presence {
     try Files.makeDirectory(InGuest.etc, mode: 0o755)
     // Servers that listen on "localhost" must take 127.0.0.1, where ports of the node lead.
     let hosts = "127.0.0.1 localhost\n::1 ip6-localhost ip6-loopback\n127.0.1.1 \(name)"
-    for (file, text) in zip(InGuest.etcFiles, [name, hosts, "nameserver 127.0.0.53"]) {
+    for (file, text) in zip(InGuest.etcFiles, [name, hosts, "nameserver 127.0.0.53\noptions attempts:5"]) {
       // In place, since they are mounted in the cell.
       try FileDescriptor.open("\(InGuest.etc)/\(file)", O_WRONLY | O_CREAT | O_TRUNC, mode: 0o644).writeAll(
         "\(text)\n".utf8)

@@ -247,6 +247,26 @@ def members_find_each_other_and_outlive_the_daemon(node):
 
 
 @scenario
+def a_lookup_outlasts_a_slow_restart(node):
+    world = World(node)
+    world.apply(cell("db", "shop"))
+    lookups = "while sleep 0.1; do getent ahostsv4 db >/dev/null && echo found || echo lost; done"
+    node.apply("Pod", "web", network={"name": "shop"}, containers=[{"name": "main", "command": ["/bin/sh", "-c", lookups]}])
+
+    def results():
+        return [line.split()[-1] for line in node.sh("aether logs web").splitlines()]
+
+    before = until(lambda: (seen := results())[-1:] == ["found"] and len(seen))
+    node.kill()
+    # By default, the C library gives up after two queries and 10 s.
+    time.sleep(11)
+    node.start(prefix=world.here.enter)
+    count = len(results())
+    until(lambda: len(results()) > count + 1)
+    same(set(results()[before:]), {"found"})
+
+
+@scenario
 def chosen_name_servers_obey_egress(node):
     world = World(node)
     world.apply(
