@@ -55,9 +55,11 @@ public struct Client {
     return true
   }
 
+  /// Retries all calls together and in order, since members refuse a request that comes before an earlier one.
   public mutating func tick(at now: Milliseconds) -> [Effect] {
+    guard calls.contains(where: { $0.retryAt <= now }) else { return [] }
     var effects: [Effect] = []
-    for index in calls.indices where calls[index].retryAt <= now {
+    for index in calls.indices {
       calls[index].retries += 1
       let jitter = Milliseconds(calls[index].request.digest.first.first % UInt64(timeout))
       calls[index].retryAt = now + timeout << min(calls[index].retries, 3) + jitter

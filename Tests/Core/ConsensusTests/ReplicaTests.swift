@@ -22,6 +22,20 @@ import Testing
     }
   }
 
+  /// Each that is executed before an earlier one is refused, and would wait for a later retry.
+  @Test func retriesKeepTheOrderOfRequests() {
+    let swarm = Swarm(checkpointInterval: 128)
+    swarm.call()
+    swarm.tickInterval = 10
+    let begin = swarm.now.monotonic
+    swarm.isLost = { [unowned swarm] from, _, _ in from == Swarm.customer && swarm.now.monotonic < begin + 2000 }
+    #expect(swarm.call(times: 32))
+    let refused = swarm.sent.count {
+      if case .reply(let reply) = $0 { reply.answer.outcome.code == .gap } else { false }
+    }
+    #expect(refused == 0)
+  }
+
   /// The primary ignores one request and orders others, each time hiding the batch from another backup.
   @Test(arguments: [100, 600] as [Milliseconds])
   func censorIsReplacedEvenIfBackupsLagOrStall(tickInterval: Milliseconds) {

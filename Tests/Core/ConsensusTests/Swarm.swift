@@ -174,6 +174,13 @@ final class Swarm {
     return finished.take()
   }
 
+  /// Submits all at once, and returns whether all were answered.
+  func call(times count: Int) -> Bool {
+    for tag in 0..<count { perform(client.submit([1], wantsReceipt: false, tag: UInt64(tag), at: now.monotonic)) }
+    defer { finished = nil }
+    return run { client.isIdle }
+  }
+
   var agrees: Bool { replicas.allSatisfy { $0.mode == .normal && $0.logHash == replicas[0].logHash } }
 
   /// Sends every kind of message: two view changes, repair of a lost proposal, a lost log, a new key, a receipt.
