@@ -23,10 +23,9 @@ public enum AetherSwarmCommands {
     options: [config, name, .value("task", "t", "TEXT", "Propose this as the first initiative")]
   ) { arguments in
     let task = try arguments.value("task").map { text in
-      let title = String(
-        String.UnicodeScalarView((text.split(whereSeparator: \.isNewline).first ?? "").unicodeScalars.prefix(200)))
-      guard !title.isEmpty, text.unicodeScalars.count <= 16384 else {
-        throw UsageError("--task is empty or too long; accepted: 1 to 16384 characters", path: arguments.path)
+      let title = Feed.title(from: String(text.split(whereSeparator: \.isNewline).first ?? ""))
+      guard !title.isEmpty, text.utf8.count <= 16384 else {
+        throw UsageError("--task is empty or too long; accepted: 1 to 16384 bytes", path: arguments.path)
       }
       return JSON.fields(["title": .string(title), "description": title == text ? .none : .string(text)])
     }

@@ -78,6 +78,16 @@ public enum Feed {
     throw .invalid("the response", "is not a known feed", accepted: shapes.map(\.name).joined(separator: ", "))
   }
 
+  /// The whole characters at the start of a text that fit into the title of an initiative.
+  public static func title(from text: String) -> String {
+    var room = 200
+    let fitting = text.unicodeScalars.prefix { scalar in
+      room -= scalar.utf8.count
+      return room >= 0
+    }
+    return String(fitting)
+  }
+
   private static func discovery(
     _ item: JSON, _ shape: Shape, _ source: WebAddress, _ category: String?, _ now: Timestamp
   ) -> Discovery? {

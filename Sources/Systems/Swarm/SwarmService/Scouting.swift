@@ -173,7 +173,8 @@ extension LocalSwarm {
     let url = discovery["url"].text
     if let running = scouting.proposals[url] { return try await running.value }
     let proposal = JSON.fields([
-      "title": discovery["title"], "description": discovery["description"], "category": discovery["category"],
+      "title": .string(Feed.title(from: discovery["title"].text)), "description": discovery["description"],
+      "category": discovery["category"],
       "data": .fields([
         "url": .string(url), "source": discovery["source"], "score": discovery["score"],
         "task": task.map { .string($0) },
@@ -248,14 +249,21 @@ extension LocalSwarm {
     var scout = Caller(user: key.owner, expiresAt: .now())
     // An account of its own, so that a busy feed does not use up the owner's open initiatives.
     scout.account = "scout:\(key.owner)"
+    var refusal: APIError?
     for discovery in state.discoveries.reversed()
     where discovery["propose"] == true && discovery["source"].text == source.name
       && members.contains(discovery["member"].text) && proposed[discovery["url"].text] == nil
       && Timestamp(discovery["createdAt"].text)?.milliseconds ?? 0 > horizon
     {
       try Task.checkCancellation()
-      _ = try await propose(discovery: discovery, by: scout)
+      do { _ = try await propose(discovery: discovery, by: scout) } catch let error as APIError
+        where error.code == .invalid
+      {
+        // It would be refused at every reading, and must not hold up the others.
+        refusal = error
+      }
     }
+    if let refusal { throw refusal }
   }
 }
 

@@ -64,6 +64,16 @@ def set_sources(node, name, sources):
 
 
 @scenario
+def long_titles_are_cut(node):
+    node.start()
+    titles = ["before", "界" * 70, "after"]
+    feeds = serve(plain=[item(f"https://goods.invalid/{index}", title=title) for index, title in enumerate(titles)])
+    node.sh("aether swarm create goods --voter ada")
+    set_sources(node, "goods", [source(feeds, "plain", proposeFrom=0)])
+    until(lambda: sorted(one["title"] for one in report(node, "show goods")["items"]) == ["after", "before", "界" * 66])
+
+
+@scenario
 def sources(node):
     node.start()
     repository = {"full_name": "a/b", "html_url": "https://github.com/a/b", "stargazers_count": 900}
