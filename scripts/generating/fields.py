@@ -77,7 +77,7 @@ def accepted(schema: Schema) -> str:
     if kind == "object" and isinstance(values := schema.get("additionalProperties"), dict):
         return f"map{bounds(schema, 'minProperties', 'maxProperties', ' keys')} of {accepted(values)}"
     if kind == "string":
-        return "string" + bounds(schema, "minLength", "maxLength", " characters")
+        return "string" + bounds(schema, "minLength", "maxLength", " bytes")
     return str(kind) + bounds(schema, "minimum", "maximum")
 
 
