@@ -100,6 +100,23 @@ def agents_stop_at_their_budget_of_turns(node):
 
 
 @scenario
+def a_raised_minimum_wakes_an_agent(node):
+    def pool(minimum):
+        return [{"name": "w", "roles": ["executor"], "template": SMALL, "scale": {"min": minimum, "max": 1, "idle": "1s"}}]
+
+    def phases():
+        return [agent.get("status", {}).get("phase") for agent in node.get("agents")["items"]]
+
+    node.start(agents={"spares": 0})
+    found(node, agents=pool(1))
+    until(lambda: phases() == ["Running"] and agents(node)["w-1"]["state"] == "idle")
+    approve(node, propose(node, agents=pool(0)))
+    until(lambda: phases() == ["Hibernating"])
+    approve(node, propose(node, agents=pool(1)))
+    until(lambda: phases() == ["Running"])
+
+
+@scenario
 def a_tool_call_waits_for_a_vote(node):
     node.start(agents={"spares": 0})
     found(node)

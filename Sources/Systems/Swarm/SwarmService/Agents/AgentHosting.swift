@@ -56,7 +56,10 @@ extension LocalSwarm {
       try await deleteAgents(of: swarm, besides: agents)
       for agent in agents where agent.isAwake || agent.key != nil {
         guard let group = state.charter.group(agent.group) else { continue }
-        do { try await host(agent, from: group.template, of: swarm) } catch {
+        do {
+          try await host(agent, from: group.template, of: swarm)
+          if group.isPool, agent.isAwake { try await wake(agent) }
+        } catch {
           failures[agent.name] = APIError(wrapping: error).message
         }
       }
@@ -120,6 +123,14 @@ extension LocalSwarm {
       let fields: JSON = ["agent": .string(agent.name), "key": .string(try key(of: agent.name).key.hex)]
       try await submit(.enrol, fields, through: member(agent.member))
     }
+  }
+
+  /// For one that is awake only because of `min`; a turn wakes the others.
+  private func wake(_ agent: SwarmAgent) async throws {
+    let name = AgentManifest.resourceName(agent.name, in: key.name)
+    let stored = try await gateway().present(ResourceKey(owner: key.owner, kind: V1.Agent.kind, name: name))
+    guard stored?.agentSpec.state == .hibernated, crew.turns[agent.name] == nil else { return }
+    _ = try await call(.post, "/v1/agents/\(name)/control", ["action": "wake"])
   }
 
   /// An agent must not work with a template that has been voted out, so this waits a while for the new one.
