@@ -10,7 +10,10 @@ import SwarmSchema
 extension LocalSwarm {
   /// Members need a moment to find each other.
   static let connectingTime = Duration.seconds(5)
-  private static let noticesMax = 50
+  /// More than an alert lists.
+  private static let noticesMax = 200
+  /// Further notices have no difference, so that the status stays small.
+  private static let differencesMax = 50
   private static let noticeDifferenceBytesMax = 2000
   /// How long an initiative that has failed or expired is listed, in milliseconds.
   private static let failureNoticePeriod: UInt64 = 10 * 60_000
@@ -74,8 +77,9 @@ extension LocalSwarm {
     }
     let earlier = resource.withLock(\.swarmStatus.initiatives)
     var notices: [V1.InitiativeNotice] = []
-    for initiative in waiting.prefix(Self.noticesMax) + failed.suffix(10) {
+    for (index, initiative) in (waiting.prefix(Self.noticesMax) + failed.suffix(10)).enumerated() {
       var difference = earlier.first { $0.id == initiative.id }?.difference
+      if difference == nil, index >= Self.differencesMax { difference = "! too many wait; read the whole proposal" }
       if difference == nil {
         let owner = Caller(user: key.owner, expiresAt: .now())
         let whole: String

@@ -47,10 +47,26 @@ extension LocalSwarm {
     initiative.isUndecided ? try await difference(of: initiative.proposal, for: caller) : ""
   }
 
-  static func shortened(_ lines: [String], to bytes: Int) -> String {
-    let text = lines.joined(separator: "\n")
+  /// The lines that name resources get their room first, so that a long change does not hide the next one.
+  static func shortened(_ parts: [String], to bytes: Int) -> String {
+    let text = parts.joined(separator: "\n")
     guard text.utf8.count > bytes else { return text }
-    return String(decoding: text.utf8.prefix(bytes - 80), as: UTF8.self) + "\n! there is more; read the whole proposal"
+    func isName(_ line: Substring) -> Bool {
+      line.utf8.count <= 300 && ["~ ", "+ ", "- ", "! ", "task "].contains { line.hasPrefix($0) }
+    }
+    let lines = text.split(separator: "\n")
+    var room = lines.filter(isName).reduce(bytes - 80) { $0 - $1.utf8.count - 1 }
+    var kept: [String] = []
+    for line in lines {
+      if isName(line) {
+        kept.append(String(line))
+      } else if room > 0 {
+        kept.append(String(decoding: line.utf8.prefix(room - 1), as: UTF8.self))
+        room -= line.utf8.count + 1
+      }
+    }
+    let start = kept.joined(separator: "\n").utf8.prefix(bytes - 70)
+    return String(decoding: start, as: UTF8.self) + "\n! there is more; read the whole proposal"
   }
 
   /// Closes this node's initiatives that a later change has overtaken, and calls that no agent waits for.
@@ -120,6 +136,24 @@ extension LocalSwarm {
       notices.append((key: target, notice: "initiative \(now.id) of swarm \(key.name) \(outcome)"))
     }
     return notices
+  }
+
+  /// Approved first, such an initiative would supersede the newer one.
+  ///
+  /// - Returns: a warning about each earlier change of the same resources that the proposer has left undecided.
+  func rivals(of initiative: Initiative, in state: SwarmState) -> [String] {
+    func targets(_ one: Initiative) -> Set<String> {
+      let tasks = V1.Initiative.Spec(one.proposal.fields).tasks
+      let applied = tasks.flatMap(\.apply).map { V1.Manifest($0) }.map { "\($0.kind.lowercased()) \($0.metadata.name)" }
+      return Set(applied + tasks.flatMap(\.delete).map { "\($0.kind.lowercased()) \($0.name)" })
+    }
+    let changed = targets(initiative)
+    return state.open.compactMap { other in
+      guard other.id < initiative.id, other.isUndecided, other.member == initiative.member,
+        other.proposer.isExactly(initiative.proposer), let target = targets(other).intersection(changed).min()
+      else { return nil }
+      return "your earlier change of \(target) still waits (aether swarm withdraw \(key.name) \(other.id))"
+    }
   }
 
   /// Among the resources of this node whose versions it expects.

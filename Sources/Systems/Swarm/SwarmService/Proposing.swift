@@ -20,6 +20,7 @@ extension LocalSwarm {
   package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
     let (proposal, member) = (try Proposal(text), try await member())
     try member.state.check(proposal)
+    try proposal.fields["data"]?.requireExactNumbers(at: "initiative.data")
     if let address = V1.Initiative.Spec(proposal.fields).member?.address {
       try SwarmKind.requireAddress(address, "initiative.member.address")
       try gateway().authorize(SwarmKind.connecting("initiative.member.address"), by: caller)
@@ -75,10 +76,9 @@ extension LocalSwarm {
       }
     let then =
       if case .access = change { "try again when it is approved" } else { "it is carried out when it is approved" }
-    throw APIError(
-      .approvalPending,
+    let waits =
       "this waits for a quorum of swarm \(key.name) as initiative \(initiative.id); \(then): aether swarm show \(key.name) \(initiative.id)"
-    )
+    throw APIError(.approvalPending, (rivals(of: initiative, in: state).suffix(3) + [waits]).joined(separator: "; "))
   }
 
   /// Whether a deletion has nothing left to do, as when it is repeated just after the last vote.
@@ -196,6 +196,21 @@ extension LocalSwarm {
   }
 }
 
+extension JSON {
+  /// Voters would be shown a rounded number, and sign the exact one.
+  fileprivate func requireExactNumbers(at path: String) throws(APIError) {
+    switch self {
+    case .number(let value) where abs(value) >= 0x1p63:
+      throw .invalid(path, "is too large to be kept exactly", accepted: "a number up to \(Int64.max), or a string")
+    case .array(let items):
+      for (index, item) in items.enumerated() { try item.requireExactNumbers(at: "\(path)[\(index)]") }
+    case .object(let object):
+      for member in object.members { try member.value.requireExactNumbers(at: "\(path).\(member.name.prefix(80))") }
+    default: break
+    }
+  }
+}
+
 extension GuardedChange {
   /// Of `expect` in the schema of an initiative.
   private static let versionsMax = 256
@@ -221,7 +236,9 @@ extension GuardedChange {
     }
     guard versions.count <= Self.versionsMax else {
       throw APIError(
-        .tooLarge, "one vote covers up to \(Self.versionsMax) resources, secrets and configs; apply them in parts")
+        .tooLarge,
+        "one vote covers up to \(Self.versionsMax) resources, secrets and configs; apply them in parts without --prune, "
+          + "and after their approval as a whole")
     }
     return .object(versions)
   }

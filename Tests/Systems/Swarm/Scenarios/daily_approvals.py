@@ -79,6 +79,34 @@ def voters_are_told_what_waits(node):
 
 
 @scenario
+def notices_hide_no_change(node):
+    node.start()
+    found(node)
+    padding = "true; " * 60
+    approve(node, held(node, APPLY, cell("shop", padding + "sleep 991", "swarm/s")))
+    hook = Hook(None)
+    webhook = {"url": f"http://127.0.0.1:{hook.port}/", "private": True}
+    node.apply("Alert", "votes", wait="Ready", when={"votes": True}, groupWait="50ms", webhook=webhook)
+
+    def told(number):
+        return until(lambda: [a for a in alerts(hook, "Vote") if a["labels"]["name"] == f"s/{number}"])[0]["annotations"]
+
+    change = cell("shop", padding + "sleep 666", "swarm/s")
+    assert "sleep 666" in told(held(node, APPLY, change))["description"]
+    number = held(node, APPLY, [config("an ordinary line\n" * 3000), *change])
+    for text in told(number)["description"], show(node, number)["difference"]:
+        assert all(part in text for part in ["+ config prod", "~ process shop/main", "there is more"]), text
+    for index in range(50):
+        number = propose(node, title=f"number {index}")
+    assert "number 49" in told(number)["summary"]
+
+    huge = json.dumps({"title": "t", "data": {"ids": [2**63 - 1, 2**63]}})
+    node.refuses("aether swarm propose s -f -", "data.ids[1] is too large", huge)
+    many = [config("1") | {"metadata": {"name": f"c{index}", "approval": "swarm/s"}} for index in range(257)]
+    node.refuses(APPLY, "in parts without --prune", json.dumps(many))
+
+
+@scenario
 def the_first_answer_after_a_crash_has_the_last_change(node):
     node.start()
     found(node)
@@ -98,6 +126,7 @@ def overtaken_changes_close_and_proposers_withdraw(node):
     found(node)
     approve(node, held(node, APPLY, config("1")))
     older, newer = (held(node, APPLY, config("1", tier=tier)) for tier in ["old", "new"])
+    node.refuses(APPLY, f"config prod still waits (aether swarm withdraw s {older})", json.dumps(config("1", tier="new")))
     deletion = held(node, "aether delete config prod")
     unrelated = held(node, APPLY, cell("shop", "sleep 991", "swarm/s"))
     node.sh(f"aether swarm vote s {older} approve --as ada")

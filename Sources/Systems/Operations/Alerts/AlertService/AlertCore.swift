@@ -84,7 +84,7 @@ struct AlertCore: Sendable {
         Problem(
           subject: subject, rule: rule, message: symptom.message.oneLine, since: symptom.since, changedAt: now,
           until: symptom.until,
-          details: symptom.details?.split(separator: "\n").map { String($0).oneLine }.joined(separator: "\n")))
+          details: symptom.details?.split(separator: "\n").map { String($0).printable }.joined(separator: "\n")))
     }
     for channel in spec.channels {
       // The clock was set back.

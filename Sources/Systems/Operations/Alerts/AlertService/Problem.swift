@@ -48,8 +48,11 @@ extension Problem {
 
 extension String {
   /// Without line breaks and other control characters, and no longer than a message may be.
-  var oneLine: String {
-    let scalars = unicodeScalars.prefix(Problem.messageLengthMax).map { scalar -> Unicode.Scalar in
+  var oneLine: String { String(unicodeScalars.prefix(Problem.messageLengthMax)).printable }
+
+  /// With a space for each control character.
+  var printable: String {
+    let scalars = unicodeScalars.map { scalar -> Unicode.Scalar in
       [.control, .format, .lineSeparator, .paragraphSeparator].contains(scalar.properties.generalCategory)
         ? " " : scalar
     }
