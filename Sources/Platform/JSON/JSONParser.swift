@@ -159,7 +159,7 @@ struct JSONParser {
       var byte = try peek()
       guard byte == UInt8(ascii: "\"") else { throw error(.unexpectedByte(byte)) }
       let name = try string()
-      guard names.insert(name).inserted else { throw error(.duplicateName(name)) }
+      guard Self.isNew(name, in: object, &names) else { throw error(.duplicateName(name)) }
       skipSpace()
       byte = try peek()
       guard byte == UInt8(ascii: ":") else { throw error(.unexpectedByte(byte)) }
@@ -174,6 +174,13 @@ struct JSONParser {
         throw error(.unexpectedByte(byte))
       }
     }
+  }
+
+  /// - Parameter names: those of a large object. Comparing with a few is several times cheaper than hashing.
+  private static func isNew(_ name: String, in object: JSONObject, _ names: inout Set<String>) -> Bool {
+    if object.count < 24 { return !object.members.contains { $0.name == name } }
+    if names.isEmpty { names = Set(object.names) }
+    return names.insert(name).inserted
   }
 
   mutating func string() throws(JSONError) -> String {

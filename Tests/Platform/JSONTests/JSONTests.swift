@@ -19,6 +19,16 @@ import Testing
     #expect(throws: JSONError.self) { try JSON.parse(text) }
   }
 
+  @Test(arguments: [1, 23, 24, 25, 60])
+  func findsARepeatedNameAmong(_ count: Int) throws {
+    let members = (0..<count).map { "\"n\($0)\":0" }.joined(separator: ",")
+    #expect(try JSON.parse("{\(members)}").objectValue?.count == count)
+    for name in ["n0", "n\(count - 1)"] {
+      let error = #expect(throws: JSONError.self) { try JSON.parse("{\(members),\"\(name)\":1}") }
+      #expect(error?.reason == .duplicateName(name))
+    }
+  }
+
   @Test func refusesInvalidUTF8() {
     #expect(throws: JSONError(reason: .invalidUTF8, offset: 2)) { try JSON.parse([0x22, 0xFF, 0x22]) }
   }
