@@ -11,16 +11,21 @@ extension ImageCatalog {
   private static let countMax = sizeMax
 
   func encode() throws(ImageError) -> [UInt8] {
+    let images = imageEntries.values.flatMap { $0.values.map(\.bytes) }
+    let layers = layerEntries.values.map(\.bytes)
     var body: [UInt8] = []
+    // Growing it takes longer than hashing and writing it.
+    body.reserveCapacity((images + layers).reduce(stepEntry.bytes.count + 64) { $0 + $1.count + 2 })
+    let separator = Array(",\n".utf8)
     func append(_ start: String, _ entries: [[UInt8]]) {
       body += start.utf8
       for (index, entry) in entries.enumerated() {
-        if index > 0 { body += ",\n".utf8 }
+        if index > 0 { body += separator }
         body += entry
       }
     }
-    append("{\"images\":[\n", imageEntries.values.flatMap { $0.values.map(\.bytes) })
-    append("],\"layers\":[\n", layerEntries.values.map(\.bytes))
+    append("{\"images\":[\n", images)
+    append("],\"layers\":[\n", layers)
     append("],\"steps\":", [stepEntry.bytes])
     body += "}\n".utf8
     let bytes = CheckedDocument.encode(Self.recordKind, body: body)
