@@ -36,6 +36,7 @@ let unimported: [String: [String]] = [
   "COpenSSLShim": ["COpenSSL"],
   "GuestProtocol": ["GRPC"],
   "NodeProtocol": ["GRPC"],
+  "aether": ["CLateLibraries"],
   "ProtobufGenerator": ["protoc-gen-aether"],
   "AppDevicesTests": ["aether-device-check"],
   "AppManagerTests": ["aether-app-torture"],
@@ -101,7 +102,9 @@ func rocksDBLinker() -> [LinkerSetting] {
     if isSanitized { return [program] }
     // At each start, the runtime searches all exported symbols, which took a third of a short command's time.
     let unexported = LinkerSetting.unsafeFlags(["-Xlinker", "--no-export-dynamic"])
-    return [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug)), unexported]
+    let both = [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug)), unexported]
+    guard module.name == "aether" else { return both }
+    return both + [.unsafeFlags(["-Xclang-linker", "--config=\(root)/scripts/building/link-command.cfg"])]
   case "aether-fuzz": return [program, .unsafeFlags(["-sanitize=fuzzer"])]
   default: break
   }

@@ -7,7 +7,7 @@ extension APIClient {
   /// - Parameter word: `NAME`, `KIND/NAME` or `POD/CONTAINER`.
   public func workload(_ word: String, kind: String? = nil, for verb: Verb) async throws -> V1.WorkloadMatch {
     guard !word.isEmpty else { throw APIError.invalid("name", "is empty", accepted: ResourceName.accepted) }
-    let query = "?verb=\(verb)" + (kind.map { "&kind=" + Self.segment($0) } ?? "")
+    let query = "?verb=\(verb.rawValue)" + (kind.map { "&kind=" + Self.segment($0) } ?? "")
     return V1.WorkloadMatch(try await call("GET", "/v1/workloads/" + Self.segment(word) + query))
   }
 

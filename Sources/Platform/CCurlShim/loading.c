@@ -1,11 +1,14 @@
 // libcurl is loaded when it is first needed: with its thirty libraries that takes longer than starting a cell.
 #include <dlfcn.h>
+#include <openssl/crypto.h>
 
 #include "CCurlShim.h"
 
 static void *library;
 
 CURLcode curl_global_init(long flags) {
+  // Must precede libcurl's own calls, also where OpenSSL has not been loaded yet (COpenSSLShim.c).
+  OPENSSL_init_crypto(OPENSSL_INIT_NO_ATEXIT, NULL);
   if (!library && !(library = dlopen("libcurl.so.4", RTLD_LAZY))) return CURLE_FAILED_INIT;
   return CURL_FUNCTION(curl_global_init)(flags);
 }

@@ -1,4 +1,4 @@
-import COpenSSL
+import Bytes
 import COpenSSLShim
 import HTTP
 import HTTPServer
@@ -80,11 +80,11 @@ enum WebSocketHandshake {
     let text = Array("\(key)258EAFA5-E914-47DA-95CA-C5AB0DC85B11".utf8)
     var digest = [UInt8](repeating: 0, count: 20)
     aether_sha1(text, text.count, &digest)
-    return base64(digest)
+    return Base64.encode(digest)
   }
 
   static func newKey() -> String {
-    base64((0..<16).map { _ in UInt8.random(in: 0...255) })
+    Base64.encode((0..<16).map { _ in UInt8.random(in: 0...255) })
   }
 
   /// Sixteen bytes in Base64 are 22 characters followed by two padding characters.
@@ -106,11 +106,5 @@ enum WebSocketHandshake {
     while text.first == " " || text.first == "\t" { text.removeFirst() }
     while text.last == " " || text.last == "\t" { text.removeLast() }
     return String(text)
-  }
-
-  private static func base64(_ bytes: [UInt8]) -> String {
-    var text = [UInt8](repeating: 0, count: (bytes.count + 2) / 3 * 4 + 1)
-    let count = EVP_EncodeBlock(&text, bytes, Int32(bytes.count))
-    return String(decoding: text.prefix(Int(count)), as: UTF8.self)
   }
 }

@@ -3,6 +3,7 @@
 import json
 import os
 import pty
+import re
 import subprocess
 
 from chats import FAST
@@ -110,12 +111,16 @@ def input_typed_ahead_reaches_the_command(node):
 
 
 @scenario
-def short_commands_load_neither_libcurl_nor_schemas(node):
+def short_commands_load_neither_large_libraries_nor_schemas(node):
     node.start(agents={"spares": 0})
     node.apply("Config", "large", wait=None, data={"text": "x" * 500_000})
     loaded = node.result("LD_DEBUG=files aether get config large -o json")
     same(len(json.loads(loaded.stdout)["spec"]["data"]["text"]), 500_000)
     assert "libc.so" in loaded.stderr and "libcurl" not in loaded.stderr
+    # If OpenSSL is loaded, CLateLibraries/functions.h lacks what `nm -D --undefined-only aether` lists for it.
+    node.apply("Cell", "box")
+    for trace in [loaded.stderr, node.result("LD_DEBUG=files aether exec box true").stderr]:
+        assert "libc.so" in trace and not re.search(r"libssl|libcrypto|libmosquitto|libstdc\+\+", trace), trace
     kinds = "curl -s --unix-socket state/run/aetherd.sock localhost/v1/kinds"
     whole = json.loads(node.sh(kinds))["items"]
     minimal = json.loads(node.sh(kinds + " -H 'Prefer: return=minimal'"))["items"]
