@@ -5,7 +5,8 @@ import JSON
 public struct FieldReader {
   private let object: JSONObject
   private let path: String
-  private var known: Set<String> = []
+  /// No set: hashing them took longer than reading the fields.
+  private var known: [String] = []
 
   /// - Parameter path: path of the object; empty for the root.
   public init(_ json: JSON, path: String) throws(APIError) {
@@ -20,7 +21,7 @@ public struct FieldReader {
 
   /// The member, or `nil` when it is absent or `null`.
   public mutating func optional(_ name: String) -> JSON? {
-    known.insert(name)
+    known.append(name)
     guard let value = object[name], !value.isNull else { return nil }
     return value
   }
@@ -91,7 +92,7 @@ public struct FieldReader {
   /// - Throws: an error for the first member that was never read.
   public func refuseUnknown() throws(APIError) {
     for name in object.names where !known.contains(name) {
-      throw .invalid(path(name), "is not a known field", accepted: known.sorted().joined(separator: ", "))
+      throw .invalid(path(name), "is not a known field", accepted: Set(known).sorted().joined(separator: ", "))
     }
   }
 }

@@ -72,9 +72,19 @@ extension JSON {
 
   /// Appends a quoted JSON string.
   public static func writeString(_ value: String, to output: inout [UInt8]) {
-    let hex = Array("0123456789abcdef".utf8)
+    var value = value
     output.append(UInt8(ascii: "\""))
-    for byte in value.utf8 {
+    value.withUTF8 { bytes in
+      let plain = bytes.prefix { $0 >= 0x20 && $0 != 0x7F && $0 != UInt8(ascii: "\"") && $0 != UInt8(ascii: "\\") }
+      output += UnsafeBufferPointer(rebasing: plain)
+      if plain.count < bytes.count { escape(bytes[plain.count...], to: &output) }
+    }
+    output.append(UInt8(ascii: "\""))
+  }
+
+  private static func escape(_ bytes: Slice<UnsafeBufferPointer<UInt8>>, to output: inout [UInt8]) {
+    let hex = Array("0123456789abcdef".utf8)
+    for byte in bytes {
       switch byte {
       case UInt8(ascii: "\""), UInt8(ascii: "\\"):
         output.append(UInt8(ascii: "\\"))
@@ -89,6 +99,5 @@ extension JSON {
       default: output.append(byte)
       }
     }
-    output.append(UInt8(ascii: "\""))
   }
 }
