@@ -27,12 +27,22 @@ public struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertible
     let days = Int64((Double(milliseconds) / 86_400_000).rounded(.down))
     let time = milliseconds - days * 86_400_000
     let date = CivilDate(days: days)
-    func pad(_ value: some BinaryInteger, _ width: Int) -> String {
-      let digits = String(value)
-      return String(repeating: "0", count: max(0, width - digits.count)) + digits
+    var text: [UInt8] = []
+    text.reserveCapacity(24)
+    func put(_ value: Int64, _ width: Int, _ end: Unicode.Scalar) {
+      let digits = String(value).utf8
+      text += repeatElement(UInt8(ascii: "0"), count: max(0, width - digits.count))
+      text += digits
+      text.append(UInt8(ascii: end))
     }
-    return "\(pad(date.year, 4))-\(pad(date.month, 2))-\(pad(date.day, 2))T" + pad(time / 3_600_000, 2) + ":"
-      + pad(time / 60_000 % 60, 2) + ":" + pad(time / 1000 % 60, 2) + "." + pad(time % 1000, 3) + "Z"
+    put(Int64(date.year), 4, "-")
+    put(Int64(date.month), 2, "-")
+    put(Int64(date.day), 2, "T")
+    put(time / 3_600_000, 2, ":")
+    put(time / 60_000 % 60, 2, ":")
+    put(time / 1000 % 60, 2, ".")
+    put(time % 1000, 3, "Z")
+    return String(decoding: text, as: UTF8.self)
   }
 
   /// Parses RFC 3339, with or without a fraction; `nil` for anything else.
