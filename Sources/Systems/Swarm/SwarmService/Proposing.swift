@@ -20,7 +20,7 @@ extension LocalSwarm {
   package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
     let (proposal, member) = (try Proposal(text), try await member())
     try member.state.check(proposal)
-    try proposal.fields["data"]?.requireExactNumbers(at: "initiative.data")
+    try proposal.requireExactIntegers()
     if let address = V1.Initiative.Spec(proposal.fields).member?.address {
       try SwarmKind.requireAddress(address, "initiative.member.address")
       try gateway().authorize(SwarmKind.connecting("initiative.member.address"), by: caller)
@@ -196,17 +196,24 @@ extension LocalSwarm {
   }
 }
 
-extension JSON {
-  /// Voters would be shown a rounded number, and sign the exact one.
-  fileprivate func requireExactNumbers(at path: String) throws(APIError) {
-    switch self {
-    case .number(let value) where abs(value) >= 0x1p63:
-      throw .invalid(path, "is too large to be kept exactly", accepted: "a number up to \(Int64.max), or a string")
-    case .array(let items):
-      for (index, item) in items.enumerated() { try item.requireExactNumbers(at: "\(path)[\(index)]") }
-    case .object(let object):
-      for member in object.members { try member.value.requireExactNumbers(at: "\(path).\(member.name.prefix(80))") }
-    default: break
+extension Proposal {
+  /// Beyond 64 bits, voters would be shown a rounded integer, and sign the exact one.
+  fileprivate func requireExactIntegers() throws(APIError) {
+    var (isQuoted, isEscaped) = (false, false)
+    let words = text.utf8.split { byte in
+      if !isEscaped, byte == UInt8(ascii: "\"") { isQuoted.toggle() }
+      isEscaped = isQuoted && !isEscaped && byte == UInt8(ascii: "\\")
+      return isQuoted || !"0123456789+-.eE".utf8.contains(byte)
+    }
+    func digits(_ number: String) -> String {
+      String(number.prefix { $0 != "e" }.filter(\.isNumber).reversed().drop { $0 == "0" })
+    }
+    for word in words.map({ String(decoding: $0, as: UTF8.self) })
+    where word.dropFirst().allSatisfy(\.isNumber) && Int64(word) == nil {
+      guard let shown = Double(word).map({ String($0) }), digits(shown) != digits(word) else { continue }
+      throw .invalid(
+        "initiative", "has the number \(word.prefix(80)), which would be rounded",
+        accepted: "integers up to \(Int64.max); write larger ones as strings")
     }
   }
 }

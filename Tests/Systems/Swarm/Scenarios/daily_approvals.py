@@ -100,8 +100,14 @@ def notices_hide_no_change(node):
         number = propose(node, title=f"number {index}")
     assert "number 49" in told(number)["summary"]
 
-    huge = json.dumps({"title": "t", "data": {"ids": [2**63 - 1, 2**63]}})
-    node.refuses("aether swarm propose s -f -", "data.ids[1] is too large", huge)
+    def post(*values):
+        body = json.dumps({"initiative": json.dumps({"title": "t", "data": {"values": values}})})
+        url = "--unix-socket state/run/aetherd.sock localhost/v1/swarms/s/initiatives"
+        return json.loads(node.sh(f"curl -s -H content-type:application/json -d @- {url}", body))
+
+    assert "id" in post(2**63 - 1, -(2**63), 10**20, 1.5e300, True, f'\\" {2**64 - 1}')
+    for rounded in 2**64 - 1, -(10**21) - 1:
+        assert f"{rounded}, which would be rounded" in str(post("\\", rounded))
     many = [config("1") | {"metadata": {"name": f"c{index}", "approval": "swarm/s"}} for index in range(257)]
     node.refuses(APPLY, "in parts without --prune", json.dumps(many))
 
