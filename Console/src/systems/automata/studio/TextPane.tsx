@@ -34,12 +34,12 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
       { severity: problem.severity, line: problem.line ?? 1, column: problem.column ?? 1, message: described(problem) }
     )), [problems, file]);
 
-  // The selection follows the cursor as soon as the text has been parsed.
-  const [cursor, setCursor] = useState<number>();
+  // The selection follows the cursor as soon as the text has been parsed. An offset means nothing in another text.
+  const [cursor, setCursor] = useState<{ offset: number; text: string }>();
   useEffect(() => {
-    if (cursor === undefined || tree?.text !== text) return;
+    if (cursor?.text !== text || tree?.text !== text) return;
     setCursor(undefined);
-    const entry = entryAt(tree, cursor);
+    const entry = entryAt(tree, cursor.offset);
     if (entry !== (current && find(tree, current))) {
       editing.select(entry ? [{ kind: entry.kind, name: entry.name }] : []);
     }
@@ -76,8 +76,11 @@ export function TextPane({ bench: { editing, isSystem }, file, tree, problems, o
         problems={own}
         reveal={reveal}
         history={open}
-        onChange={(typed) => open.change({ files: { ...open.current.get().files, [file]: typed } }, file)}
-        onCursor={({ offset }) => setCursor(file === editing.path ? offset : undefined)}
+        onChange={(typed) => {
+          setCursor((moved) => moved && { ...moved, text: typed });
+          open.change({ files: { ...open.current.get().files, [file]: typed } }, file);
+        }}
+        onCursor={({ offset }) => setCursor(file === editing.path ? { offset, text } : undefined)}
         complete={({ offset }, typed) =>
           isScript
             ? scriptProposals(editing, typed.slice(0, offset))

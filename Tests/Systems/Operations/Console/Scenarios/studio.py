@@ -167,6 +167,17 @@ def edit_and_undo(studio):
     expect(page.get_by_role("option", name="on_exit")).to_be_visible()
     studio.keys("Escape", "Control+z")
     studio.valid()
+    # The cursor of a text that is undone before it is parsed selects nothing in the earlier one.
+    page.evaluate("""async () => {
+        const editor = document.querySelector('[data-pane=Text] .CodeMirror').CodeMirror;
+        editor.setCursor(8, 10);
+        editor.replaceSelection(' '.repeat(30));
+        await new Promise((resolve) => setTimeout(resolve));
+        editor.getOption('extraKeys')['Ctrl-Z'](editor);
+    }""")
+    until(lambda: studio.text() == built)
+    studio.valid()
+    expect(studio.part("State dark")).to_have_attribute("aria-selected", "true")
 
     # What has been entered in a property is undone from there too.
     page.get_by_label("Description").fill("no light")
