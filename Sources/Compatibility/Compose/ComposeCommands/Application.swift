@@ -8,6 +8,7 @@ import ContainersSchema
 import HTTPClient
 import JSON
 import Model
+import NodeClient
 
 /// What the daemon has of a project.
 struct Application: ProjectAPI {
@@ -61,11 +62,11 @@ struct Application: ProjectAPI {
     for process in processes {
       _ = try await client.call("POST", Self.path(V1.Process.kind, process.name) + "/control", body: body)
     }
-    func run(_ process: V1.Resource) -> V1.Process.Status { process.processStatus.only(.startedAt, .finishedAt) }
     for process in processes {
       try await Waiting.poll(pod.deadline + Duration.seconds(grace ?? 0)) {
         guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
-        let isDone = action == "stop" ? now.phase == "Stopped" : run(now) != run(process) && now.phase != "Stopped"
+        let hasRun = ProcessRunMark(now) != ProcessRunMark(process)
+        let isDone = action == "stop" ? now.phase == "Stopped" : hasRun && now.phase != "Stopped"
         return (
           now.isObserved && isDone, "process \(process.name) is \(now.phase): \(now.message)"
         )

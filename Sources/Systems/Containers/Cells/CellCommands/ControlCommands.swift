@@ -4,6 +4,7 @@ import CommonSchema
 import ContainersSchema
 import JSON
 import Model
+import NodeClient
 
 /// `aether start`, `stop`, `restart` and `reload`.
 enum ControlCommands {
@@ -132,15 +133,16 @@ enum ControlCommands {
     for action: String, _ process: V1.WorkloadPart, _ before: V1.Resource, _ client: APIClient,
     _ deadline: ContinuousClock.Instant
   ) async throws {
-    func run(_ resource: V1.Resource) -> V1.Process.Status { resource.processStatus.only(.startedAt, .finishedAt) }
-    let keepsRun = action == "start" && before.processStatus.pid != nil
+    // Kubernetes reports no pid.
+    let wasRunning = before.processStatus.pid != nil || ["Running", "Unready"].contains(before.commonStatus.phase)
+    let keepsRun = action == "start" && wasRunning
     try await Waiting.poll(deadline) {
       let now = try await client.resource(process.path)
       let phase = now.commonStatus.phase ?? "Pending"
       let state = "process \(process.name) is \(phase)" + (now.commonStatus.message.map { ": \($0)" } ?? "")
       guard now.isObserved else { return (false, state) }
       if action == "stop" { return (phase == "Stopped", state) }
-      guard keepsRun || run(now) != run(before) else { return (false, state) }
+      guard keepsRun || ProcessRunMark(now) != ProcessRunMark(before) else { return (false, state) }
       if phase == "Failed" || phase == "BackOff" { throw APIError(.failedPrecondition, state) }
       return (phase == "Running" || phase == "Completed", state)
     }

@@ -5,6 +5,8 @@ import contextlib
 import json
 import subprocess
 import urllib.request
+from datetime import UTC, datetime
+from unittest import mock
 
 from chats import User
 from kubernetes_real import image_name
@@ -319,6 +321,30 @@ def commands_and_jobs_run_once(node):
         )
         node.sh("aether delete cell box")
         until(lambda: not status(node, "cell box") and not pods(k8s))
+
+
+@scenario
+def runs_within_one_second_are_told_apart(node):
+    """Kubernetes gives times in whole seconds; here the clock of the kubelet stands still."""
+    moment = datetime.now(UTC)
+    with (
+        mock.patch("kubernetes_kubelet.datetime", now=lambda zone: moment),
+        backend(node) as k8s,
+    ):
+        node.apply("Cell", "box", root={"image": IMAGE})
+        node.apply("Process", "box/main", **serving())
+        node.apply("Cell", "once", root={"image": IMAGE})
+        short = shell("true", restart={"policy": "never"})
+        node.apply("Process", "once/main", wait="Completed", **short)
+
+        def pod_after(action, process):
+            node.sh(f"aether {action} --timeout 60s process {process}")
+            return status(node, f"process {process}")["kubernetes"]["uid"]
+
+        first = pod_of(node, k8s, "box")["metadata"]["uid"]
+        same(pod_after("start", "box/main"), first)
+        same(len({first, *(pod_after("restart", "box/main") for _ in range(3))}), 4)
+        same(len({pod_after("start", "once/main") for _ in range(3)}), 3)
 
 
 def check_rights(node):
