@@ -33,6 +33,38 @@ struct Hold: Sendable, Hashable {
   }
 }
 
+/// All holds, of which there is one for every cell. None of its lookups goes through them all.
+struct Holds: Sendable {
+  private var byHolder: [ExactString: Set<Hold>] = [:]
+  private var byImage: [Image: Set<ExactString>] = [:]
+
+  private struct Image: Hashable {
+    var owner: ExactString
+    var digest: String
+  }
+
+  var holders: some Collection<ExactString> { byHolder.keys }
+
+  func holders(of digest: String, owner: ExactString) -> Set<ExactString> {
+    byImage[Image(owner: owner, digest: digest)] ?? []
+  }
+
+  func holds(of holder: String) -> Set<Hold> { byHolder[ExactString(holder)] ?? [] }
+
+  mutating func insert(_ hold: Hold) {
+    byHolder[hold.holder, default: []].insert(hold)
+    byImage[Image(owner: hold.owner, digest: hold.digest), default: []].insert(hold.holder)
+  }
+
+  mutating func remove(_ hold: Hold) {
+    let image = Image(owner: hold.owner, digest: hold.digest)
+    byHolder[hold.holder]?.remove(hold)
+    byImage[image]?.remove(hold.holder)
+    if byHolder[hold.holder]?.isEmpty == true { byHolder[hold.holder] = nil }
+    if byImage[image]?.isEmpty == true { byImage[image] = nil }
+  }
+}
+
 extension StoreFolder {
   private func file(of hold: Hold) -> String { "\(holders)/\(Hex.encode(Digest.sha256(hold.record.bytes())))" }
 
@@ -45,8 +77,8 @@ extension StoreFolder {
   func remove(_ hold: Hold) { unlink(file(of: hold)) }
 
   /// Those of the last run. Files that were not finished are removed.
-  func holds() throws(SystemError) -> Set<Hold> {
-    var holds: Set<Hold> = []
+  func holds() throws(SystemError) -> Holds {
+    var holds = Holds()
     for name in try Files.names(in: holders) {
       let file = "\(holders)/\(name)"
       let bytes = try Files.read(file)

@@ -150,10 +150,10 @@ struct ImageCatalog: Sendable, Equatable {
   }
 
   /// Removes images without names that nobody holds. Returns their number.
-  mutating func removeUnnamed(except held: [ExactString: Set<String>]) -> Int {
+  mutating func removeUnnamed(isHeld: (_ digest: String, _ owner: ExactString) -> Bool) -> Int {
     var count = 0
     for owner in owners {
-      for image in images(of: owner) where image.names.isEmpty && held[owner]?.contains(image.digest) != true {
+      for image in images(of: owner) where image.names.isEmpty && !isHeld(image.digest, owner) {
         self[owner, image.digest] = nil
         count += 1
       }

@@ -17,7 +17,7 @@ extension ImageStore {
 
   public func heldImage(of holder: String) -> String? { hold(of: holder)?.digest }
 
-  private func hold(of holder: String) -> Hold? { store.state.withLock { $0.holds.first { $0.holder.text == holder } } }
+  private func hold(of holder: String) -> Hold? { store.state.withLock { $0.holds.holds(of: holder).first } }
 
   /// Makes the hold of a holder of one image, and the folder of its snapshot, outlast a power cut. Blocks.
   public func sync(holder: String) throws(SystemError) {
@@ -28,10 +28,10 @@ extension ImageStore {
   /// Whether the image exists only because the trash holds it.
   public func isDeleted(_ image: StoredImage) -> Bool {
     guard image.names.isEmpty else { return false }
-    let holds = store.state.withLock(\.holds).filter {
-      $0.digest == image.digest && $0.owner == ExactString(image.owner)
+    return store.state.withLock {
+      let holders = $0.holds.holders(of: image.digest, owner: ExactString(image.owner))
+      return !holders.isEmpty && holders.allSatisfy { $0.text.hasPrefix(Self.trashPrefix) }
     }
-    return !holds.isEmpty && holds.allSatisfy { $0.holder.text.hasPrefix(Self.trashPrefix) }
   }
 
   /// Gives an image further names, which other images lose.

@@ -58,7 +58,7 @@ public final class ImageStore: Sendable {
     state.catalog = try readCatalog(folder, layersPresent: present)
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
-      let held = Set(state.holds.map { folder.snapshot(of: $0.holder.text) })
+      let held = Set(state.holds.holders.map { folder.snapshot(of: $0.text) })
       for path in try Files.names(in: folder.snapshots).map({ "\(folder.snapshots)/\($0)" })
       where !held.contains(path) && (try? Files.names(in: path))?.contains(snapshotRecord) == false {
         try Files.removeTree(path)
@@ -138,7 +138,7 @@ public final class ImageStore: Sendable {
     }
     guard isThere else { throw ImageError(.notFound, "the image \(image.digest) was removed") }
     do throws(SystemError) { try store.folder.add(hold) } catch {
-      store.state.withLock { _ = $0.holds.remove(hold) }
+      store.state.withLock { $0.holds.remove(hold) }
       throw ImageError(error)
     }
   }
@@ -154,17 +154,16 @@ public final class ImageStore: Sendable {
   public func release(_ holder: String) {
     let unused = store.folder.temporaryName()
     if rename(store.folder.snapshot(of: holder), unused) == 0 { Task { await delete([unused]) } }
-    let holder = ExactString(holder)
     let released = store.state.withLock { state in
-      let released = state.holds.filter { $0.holder == holder }
-      state.holds.subtract(released)
+      let released = state.holds.holds(of: holder)
+      for hold in released { state.holds.remove(hold) }
       return released
     }
     for hold in released { store.folder.remove(hold) }
   }
 
   /// Everybody who holds an image.
-  public var holders: Set<String> { Set(store.state.withLock(\.holds).map(\.holder.text)) }
+  public var holders: Set<String> { Set(store.state.withLock(\.holds).holders.map(\.text)) }
 
   // MARK: Remove
 
@@ -174,9 +173,7 @@ public final class ImageStore: Sendable {
     let owner = ExactString(owner)
     try await writer.remove { state throws(ImageError) in
       let holds = state.holds
-      try state.catalog.remove(name, owner: owner) { digest in
-        holds.contains { $0.digest == digest && $0.owner == owner }
-      }
+      try state.catalog.remove(name, owner: owner) { !holds.holders(of: $0, owner: owner).isEmpty }
     }
     _ = await sweep()
   }
@@ -187,8 +184,8 @@ public final class ImageStore: Sendable {
   public func prune() async throws(ImageError) -> (images: Int, layers: Int, bytes: Int) {
     let images = try await writer.remove { state throws(ImageError) in
       state.catalog.steps = StepCache()
-      return state.catalog.removeUnnamed(
-        except: Dictionary(grouping: state.holds, by: \.owner).mapValues { Set($0.map(\.digest)) })
+      let holds = state.holds
+      return state.catalog.removeUnnamed { !holds.holders(of: $0, owner: $1).isEmpty }
     }
     await removeCacheFolders(owner: nil)
     let layers = await sweep()

@@ -4,7 +4,7 @@ import Model
 struct StoreState: Sendable {
   /// Changed by ``StoreWriter`` only.
   var catalog = ImageCatalog()
-  var holds: Set<Hold> = []
+  var holds = Holds()
   /// Pulls and loads that are running.
   private var imports: [Int: Import] = [:]
   private var importCount = 0

@@ -327,11 +327,8 @@ public actor Trash {
   }
 
   private func measure(_ uids: [String]) async {
-    let deletedImages = uids.compactMap { entries[$0] }.filter(\.isImage)
-    // Finding one image takes about as long as finding all holders.
-    let holders = deletedImages.count > 1 ? images?.store.holders ?? [] : []
-    for entry in deletedImages where claims[entry.uid] == nil {
-      if entry.bytes != nil, holders.contains(TrashedImages.holder(entry)) { continue }
+    for entry in uids.compactMap({ entries[$0] }) where entry.isImage && claims[entry.uid] == nil {
+      if entry.bytes != nil, images?.store.heldImage(of: TrashedImages.holder(entry)) != nil { continue }
       if let image = images?.image(of: entry) {
         entries[entry.uid]?.bytes = Int64(image.byteCount)
       } else if (try? Files.exists(folder(of: entry.resource))) == true {
