@@ -11,6 +11,24 @@ import Testing
     #expect(swarm.sent[before...].map(\.code).sorted() == [1, 2, 2, 2, 3, 3, 3, 3, 8, 8, 8, 8, 10])
   }
 
+  @Test func requestsOfOneEventShareAProposal() {
+    let swarm = Swarm(checkpointInterval: 128)
+    let requests = Party.all[5...].map { (request: $0.request(.register), sender: $0.id) }
+    swarm.step(0, .requests(requests))
+    swarm.run()
+    #expect(swarm.replicas.allSatisfy { $0.executed == 1 && $0.sessionCount == 3 })
+  }
+
+  @Test func forgeryAmongRequestsIsHeldAgainstItsSenderAlone() {
+    let swarm = Swarm(checkpointInterval: 128)
+    var requests = Party.all[5...].map { (request: $0.request(.register), sender: $0.id) }
+    requests[1].request.signature = requests[0].request.signature
+    swarm.step(0, .requests(requests))
+    swarm.run()
+    #expect(swarm.blamed == [Party.all[6].id])
+    #expect(swarm.replicas.allSatisfy { $0.executed == 1 && $0.sessionCount == 2 })
+  }
+
   @Test func isolatedBackupKeepsItsViewAndIsolatedPrimaryIsReplaced() {
     let swarm = Swarm()
     for (loner, view) in [(3, 0), (0, 1)] as [(Int, UInt64)] {

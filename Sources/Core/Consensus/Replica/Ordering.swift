@@ -1,7 +1,7 @@
 /// Normal operation: request, pre-prepare, prepare, commit, execute, reply.
 extension Replica {
   /// Far below what the format allows: a backup must check their signatures well within the request timeout.
-  static let requestsPerProposal = 64
+  public static let requestsPerProposal = 64
   private static let proposalsInFlightMax: UInt64 = 8
   private static let viewsAheadMax: UInt64 = 16
 

@@ -3,6 +3,8 @@ public struct Replica {
   public enum Event {
     /// From a peer or client whom the connection has authenticated.
     case received(Message, from: ID)
+    /// Like ``received(_:from:)`` for each, but a primary sees them all before it proposes.
+    case requests([(request: Request, sender: ID)])
     /// Several times per status interval, or at ``Replica/nextDeadline``.
     case tick
     /// The answer to ``Effect/sync(_:)``.
@@ -106,6 +108,8 @@ public struct Replica {
     guard haltReason == nil else { return outbox.takeEffects() }
     switch event {
     case .received(let message, let sender): receive(message, from: sender)
+    case .requests(let requests):
+      for (request, sender) in requests { receive(Message.request(request), from: sender) }
     case .tick:
       watchPrimary()
       repair()

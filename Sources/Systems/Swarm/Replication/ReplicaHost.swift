@@ -107,7 +107,7 @@ public final class ReplicaHost<App: Application & SendableMetatype>: @unchecked 
       (mesh.admits, mesh.deliver, session.send) = (self.application.admits, receive, sendAsClient)
       mesh.mayDial = setup.mayDial
       mesh.onChange = interruptRest
-      for worker in [workers.primary, workers.others] { worker.deliver = { self.step(.received($0, from: $1)) } }
+      for worker in [workers.primary, workers.others] { worker.deliver = { self.step($0) } }
       tick()
     }
   }

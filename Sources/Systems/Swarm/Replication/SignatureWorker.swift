@@ -10,13 +10,18 @@ final class SignatureWorker: @unchecked Sendable {
 
   /// Of clients; it takes all that replicas have sent.
   private static let messagesPerRound = 256
+  /// Checked requests wait for the next round only while all of them could still share a proposal.
+  private static let gatheredMax = Replica.requestsPerProposal
 
   private let mesh: Mesh
   private let queue = DispatchQueue(label: "swarm-signatures")
   private var waiting: [Link] = []
   private var isBusy = false
+  private var gathered: [(request: Request, sender: ID)] = []
+  /// Since the last delivery. Forgeries count, too, so that they cannot hold back the requests of others.
+  private var checkedCount = 0
   /// `nil` once the replica has stopped.
-  var deliver: ((Message, _ sender: ID) -> Void)?
+  var deliver: ((Replica.Event) -> Void)?
 
   init(_ mesh: Mesh) { self.mesh = mesh }
 
@@ -60,11 +65,25 @@ final class SignatureWorker: @unchecked Sendable {
     for ((link, messages), isForged) in zip(work, forgeries) {
       guard let sender = link.identity?.sender else { continue }
       if isForged { mesh.penalize(sender) }
-      for message in messages where link.connection.isOpen { deliver?(message, sender) }
+      checkedCount += messages.count
+      for message in messages where link.connection.isOpen { pass(message, from: sender) }
       link.isVerifying = false
       if link.connection.isOpen, !link.unverified.messages.isEmpty { enqueue(link) }
     }
+    if waiting.isEmpty || checkedCount + waiting.count > Self.gatheredMax { deliverGathered() }
     round()
+  }
+
+  private func pass(_ message: Message, from sender: ID) {
+    if case .request(let request) = message { return gathered.append((request, sender)) }
+    deliverGathered()
+    deliver?(.received(message, from: sender))
+  }
+
+  private func deliverGathered() {
+    let requests = exchange(&gathered, with: [])
+    checkedCount = 0
+    if !requests.isEmpty { deliver?(.requests(requests)) }
   }
 
   /// The replica judges a proposal itself, since it must also suspect the primary.
