@@ -27,6 +27,7 @@ public struct Client {
   private var isRegistered = false
   private var number: UInt64 = 0
   private var nonce: UInt64
+  /// Of recent calls. It falls gradually: the first of a burst is answered at once, and its next call waits for all others.
   private var latency: Milliseconds = 0
   private var waiting: [(tag: UInt64, kind: Request.Kind, payload: [UInt8])] = []
   private var calls: [Call] = []
@@ -100,7 +101,7 @@ public struct Client {
     guard needsReceipt ? members.isQuorum(weight) : members.isWeak(weight) else { return [] }
 
     let call = calls.remove(at: index)
-    latency = now - call.sentAt
+    latency = max(now - call.sentAt, latency / 2)
     view = max(view, matching.map { $0.reply.epoch == members.epoch ? $0.reply.view : 0 }.min() ?? 0)
     var finished = [call.tag]
     if request.kind == .register {

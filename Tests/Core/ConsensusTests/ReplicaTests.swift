@@ -54,6 +54,22 @@ import Testing
     #expect(refused == 0)
   }
 
+  @Test func oneQuickAnswerDoesNotMakeAClientImpatient() {
+    let swarm = Swarm(checkpointInterval: 128)
+    func call(unheardFor time: Milliseconds) {
+      let end = swarm.now.monotonic + time
+      swarm.isLost = { [unowned swarm] from, _, _ in from == Swarm.customer && swarm.now.monotonic < end }
+      #expect(swarm.call() != nil)
+    }
+    call(unheardFor: 0)
+    call(unheardFor: 2000)
+    call(unheardFor: 0)
+    let before = swarm.sent.count
+    call(unheardFor: 1000)
+    let requests = swarm.sent[before...].filter { $0.code == 10 }
+    #expect(requests.count == 2)
+  }
+
   /// The primary ignores one request and orders others, each time hiding the batch from another backup.
   @Test(arguments: [100, 600] as [Milliseconds])
   func censorIsReplacedEvenIfBackupsLagOrStall(tickInterval: Milliseconds) {
