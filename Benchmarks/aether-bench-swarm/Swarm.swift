@@ -94,4 +94,6 @@ final class Swarm {
   }
 
   func statuses() throws -> [JSON] { try members.map { try $0.ask("status") } }
+
+  func view() throws -> Double { try statuses().map { $0[number: "view"] }.max() ?? 0 }
 }

@@ -65,6 +65,7 @@ struct Benchmark {
   private mutating func throughput(_ loads: [Load]) async throws {
     let swarm = try Swarm(members: loads[0].members, clients: loads.map(\.clients).max() ?? 0, in: folder)
     for load in loads {
+      let firstView = try swarm.view()
       _ = try swarm.run(load, milliseconds: 100)
       for _ in 0..<runs {
         let (limits, before) = (try await limits(), try swarm.statuses())
@@ -86,8 +87,9 @@ struct Benchmark {
         note(load.name + ": p99", "ms", result[number: "p99"] / 1e6)
         guard load.clients > 1 else { continue }
         note(load.name + ": per proposal", "requests", requests / (growth("executed").max() ?? 0))
-        note(load.name + ": view changes", "per run", growth("view").max() ?? 0, aim: "0")
       }
+      // The median of the runs would hide a rare one.
+      note(load.name + ": view changes", "in all", try swarm.view() - firstView, aim: "0")
     }
   }
 
