@@ -79,7 +79,7 @@ public enum GetCommand {
     async throws -> [Section]
   {
     let word = arguments.operand("KIND") ?? ""
-    let kinds = targets.isEmpty ? try await client.kinds() : []
+    let kinds = targets.isEmpty ? try await client.kinds(narrowedTo: word) : []
     if targets.isEmpty, word != "all", (try? KindDescription.find(word, among: kinds)) == nil,
       let target = try await ResourceTarget.resolve(word, kinds, client)
     {

@@ -34,6 +34,14 @@ public struct KindDescription: Sendable {
     for item in try reader.array("columns") { columns.append(try PrinterColumn(json: item)) }
   }
 
+  /// Reads the kind with that plural or singular, or all kinds if there is none.
+  static func read(_ items: [JSON], narrowedTo name: String?) throws -> [KindDescription] {
+    if let name, let item = items.first(where: { $0["plural"].text == name || $0["singular"].text == name }) {
+      return [try KindDescription(item)]
+    }
+    return try items.map { try KindDescription($0) }
+  }
+
   /// Finds a kind by any of its names.
   public static func find(_ name: String, among kinds: [KindDescription]) throws(APIError) -> KindDescription {
     guard let kind = kinds.first(where: { $0.names.contains { $0.lowercased() == name.lowercased() } }) else {
@@ -52,14 +60,16 @@ public struct KindDescription: Sendable {
 }
 
 extension APIClient {
-  /// - Parameter withSchemas: otherwise they may be empty; they take longer to parse than most commands to run.
-  public func kinds(withSchemas: Bool = false) async throws -> [KindDescription] {
+  /// - Parameters:
+  ///   - withSchemas: otherwise they may be empty; they take longer to parse than most commands to run.
+  ///   - name: if it is the plural or singular of a kind, the others are left out.
+  public func kinds(withSchemas: Bool = false, narrowedTo name: String? = nil) async throws -> [KindDescription] {
     let list = try await call("GET", "/v1/kinds", headers: withSchemas ? [:] : ["prefer": "return=minimal"])
-    return try V1.KindList(list).items.map { try KindDescription($0) }
+    return try KindDescription.read(V1.KindList(list).items, narrowedTo: name)
   }
 
   public func kind(_ name: String) async throws -> KindDescription {
-    try KindDescription.find(name, among: try await kinds())
+    try KindDescription.find(name, among: try await kinds(narrowedTo: name))
   }
 
   /// - Parameter path: of one resource.

@@ -58,6 +58,8 @@ public final class Gateway: Sendable {
   let isReady = Atomic<Bool>(false)
   /// Created on first use.
   let contract = Mutex<[UInt8]?>(nil)
+  /// The list of kinds without their schemas, which most commands ask for. Created on first use.
+  let minimalKinds = Mutex<[UInt8]?>(nil)
 
   public init(_ context: ServiceContext, controller: Controller, access: Access, configuration: Configuration) {
     services = context.services

@@ -5,6 +5,7 @@ import HTTPServer
 import JSON
 import Model
 import Store
+import Synchronization
 import System
 
 /// Reading and declaring resources. Every key contains the caller's name as owner, so nobody can access the resources
@@ -31,13 +32,20 @@ extension Gateway {
   @Sendable private func listKinds(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
+    guard request.headers.contains("prefer", token: "return=minimal") else { return .json(kindList(isMinimal: false)) }
+    if let text = minimalKinds.withLock({ $0 }) { return HTTPResponse(contentType: "application/json", text) }
+    let text = kindList(isMinimal: true).bytes()
+    minimalKinds.withLock { $0 = text }
+    return HTTPResponse(contentType: "application/json", text)
+  }
+
+  private func kindList(isMinimal: Bool) -> JSON {
     let verbs = Dictionary(uniqueKeysWithValues: workloads.map { ($0.kind, $0.verbs.map(\.rawValue)) })
-    let isMinimal = request.headers.contains("prefer", token: "return=minimal")
     let items = kinds.kinds.map { kind in
       let json = kind.json.with(["verbs": (verbs[kind.kind] ?? []).json])
       return isMinimal ? json.with(["schema": [:]]) : json
     }
-    return .json(["items": .array(items)])
+    return ["items": .array(items)]
   }
 
   @Sendable private func list(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

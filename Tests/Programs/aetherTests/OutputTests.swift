@@ -111,6 +111,21 @@ import YAML
     }
   }
 
+  @Test func onlyTheKindThatIsNamedIsRead() throws {
+    let kinds: [JSON] = [
+      ["kind": "Cell", "plural": "cells", "singular": "cell", "shortNames": ["c"], "columns": []],
+      ["kind": "Pod", "plural": "pods", "singular": "pod", "shortNames": ["p"], "columns": []],
+    ]
+    for name in ["pods", "pod"] {
+      let read = try KindDescription.read(kinds, narrowedTo: name)
+      #expect(read.map(\.kind) == ["Pod"])
+    }
+    for name in ["all", "cells,pods", "p", "pdos"] {
+      let read = try KindDescription.read(kinds, narrowedTo: name)
+      #expect(read.map(\.kind) == ["Cell", "Pod"])
+    }
+  }
+
   @Test func explainsEveryField() throws {
     var kind = try OutputTests.kind()
     kind.schema = [
