@@ -5,6 +5,11 @@ import System
 
 /// One request to the daemon's Unix socket. It does without libcurl, which takes longer to load than most commands to run.
 final class LocalConnection: Sendable {
+  /// A request of this size fits into the buffer of a new socket, so sending it does not block.
+  private static let shortRequestBytesMax = 4096
+  /// How long the caller's own thread waits. Most responses come sooner, and starting a thread would delay them.
+  private static let shortWaitMilliseconds: Int32 = 5
+
   private let socket: FileDescriptor
 
   init(_ path: String) throws(SystemError) {
@@ -48,14 +53,32 @@ final class LocalConnection: Sendable {
     do throws(SystemError) { connection = try LocalConnection(path) } catch {
       throw HTTPClientError(.connectionFailed, "\(error)")
     }
+    let isShort = message.count <= shortRequestBytesMax && !Task.isCancelled
+    let beginning: [UInt8] = try isShort ? connection.exchangeBriefly(message) : []
+    if let response = wholeResponse(in: beginning), response.body.count <= bodyMax { return response }
     return try await withTaskCancellationHandler {
       try await Thread.attempt(name: "request") {
-        connection.send(message)
-        return try connection.receive(bodyMax: bodyMax)
+        if !isShort { connection.send(message) }
+        return try connection.receive(after: beginning, bodyMax: bodyMax)
       }
     } onCancel: {
       shutdown(connection.socket.raw, Int32(SHUT_RDWR))
     }
+  }
+
+  /// - Returns: what has arrived of the response after a short wait.
+  private func exchangeBriefly(_ message: [UInt8]) throws -> [UInt8] {
+    send(message)
+    var polled = pollfd(fd: socket.raw, events: Int16(POLLIN), revents: 0)
+    guard poll(&polled, 1, LocalConnection.shortWaitMilliseconds) > 0, let bytes = try read() else { return [] }
+    return bytes
+  }
+
+  /// `nil` if it is incomplete or invalid.
+  private static func wholeResponse(in bytes: [UInt8]) -> (status: Int, body: [UInt8])? {
+    let message = HTTP1Message(.responses)
+    guard !bytes.isEmpty, (try? message.feed(bytes)) != nil, message.isComplete else { return nil }
+    return (Int(message.response?.status.code ?? 0), message.takeContent() ?? [])
   }
 
   /// Ends early if the daemon stops reading; its response says why.
@@ -68,11 +91,14 @@ final class LocalConnection: Sendable {
     }
   }
 
-  private func receive(bodyMax: Int) throws(HTTPClientError) -> (status: Int, body: [UInt8]) {
+  private func receive(after beginning: [UInt8], bodyMax: Int) throws(HTTPClientError) -> (status: Int, body: [UInt8]) {
     let message = HTTP1Message(.responses)
     var body: [UInt8] = []
+    var unparsed = beginning
     while !message.isComplete {
-      let bytes = try read()
+      var bytes: [UInt8]? = unparsed
+      if unparsed.isEmpty { bytes = try read() }
+      unparsed = []
       do throws(HTTP1Error) { try message.feed(bytes) } catch {
         guard bytes == nil else { throw HTTPClientError(.protocolViolation, "the response is not HTTP: \(error)") }
         throw HTTPClientError(.connectionLost, "the connection ended before the response did")
