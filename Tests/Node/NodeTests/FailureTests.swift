@@ -30,6 +30,28 @@ import Testing
     }
   }
 
+  @Test func directoriesOfARemovedCellAreClosed() async throws {
+    try await TestNode.with { node, test in
+      func openCount() throws -> Int {
+        let paths = try Files.names(in: "/proc/self/fd").map { name -> String in
+          var bytes = [CChar](repeating: 0, count: 4096)
+          let count = readlink("/proc/self/fd/" + name, &bytes, 4096)
+          return String(decoding: bytes.prefix(max(0, count)).map { UInt8(truncatingIfNeeded: $0) }, as: UTF8.self)
+        }
+        return paths.filter { $0.hasPrefix(test.directory + "/state/cells/") }.count
+      }
+      _ = try await node.createCell(CellConfiguration(id: "c"))
+      try await node.removeCell("c")
+      #expect(test.leftovers() == [])
+      var count = try openCount()
+      for _ in 0..<3000 where count > 0 {
+        try await Task.sleep(for: .milliseconds(10))
+        count = try openCount()
+      }
+      #expect(count == 0)
+    }
+  }
+
   @Test func aTakenPortIsUndone() async throws {
     try await TestNode.with { node, test in
       let (listener, port) = try BoundSocket.open(SOCK_STREAM, "127.0.0.1", 0)
