@@ -4,24 +4,25 @@ import System
 
 /// Serves each connection on a thread of its own, which was started before the connection came.
 ///
-/// Starting a thread runs much code, which a machine that has just woken must first load or translate. So a thread that
-/// is taken is replaced only when its connection has ended, unless it was the last one.
+/// Starting and ending a thread run much code, which a machine that has just woken must first load or translate. So a
+/// thread waits for another connection when its own has ended, and new ones are started only when the last is taken.
 final class Acceptor: Sendable {
-  private static let spareThreads = 2
+  /// A chat may come while the connection that has configured the agent is being closed, and must not take the last.
+  private static let spareThreads = 3
 
   private let listener: Int32
   private let serve: @Sendable (Stream) -> Void
-  private let waitingCount = Atomic(0)
+  private let waitingCount = Mutex(0)
   /// Raised when threads are to be started.
   private let demand: Signal
 
+  /// - Parameter serve: must leave its thread as it was, such as its signal mask and its user.
   init(_ listener: Int32, serve: @escaping @Sendable (Stream) -> Void) throws {
     self.listener = listener
     self.serve = serve
     demand = try Signal()
   }
 
-  /// All threads are started from this one, so none inherits what a connection has done to its thread.
   func run() throws -> Never {
     while true {
       demand.clear()
@@ -32,19 +33,34 @@ final class Acceptor: Sendable {
   }
 
   private func startThreads() throws {
-    while waitingCount.load(ordering: .sequentiallyConsistent) < Self.spareThreads {
-      waitingCount.add(1, ordering: .sequentiallyConsistent)
-      do { try Thread.start(name: "connection", stackBytes: 1 << 20) { self.serveOne() } } catch {
-        waitingCount.subtract(1, ordering: .sequentiallyConsistent)
+    while addWaiting() {
+      do { try Thread.start(name: "connection", stackBytes: 1 << 20) { self.serveWhileNeeded() } } catch {
+        waitingCount.withLock { $0 -= 1 }
         throw error
       }
     }
   }
 
+  /// Counts one more thread as waiting, unless there are enough.
+  private func addWaiting() -> Bool {
+    waitingCount.withLock { count in
+      guard count < Self.spareThreads else { return false }
+      count += 1
+      return true
+    }
+  }
+
+  private func serveWhileNeeded() {
+    repeat { serveOne() } while addWaiting()
+  }
+
   private func serveOne() {
     let stream = Stream.next(from: listener)
-    if waitingCount.subtract(1, ordering: .sequentiallyConsistent).newValue == 0 { demand.raise() }
+    let wasLast = waitingCount.withLock { count in
+      count -= 1
+      return count == 0
+    }
+    if wasLast { demand.raise() }
     serve(stream)
-    demand.raise()
   }
 }
