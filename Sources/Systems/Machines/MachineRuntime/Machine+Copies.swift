@@ -36,11 +36,14 @@ extension Machine {
   private func copyFiles(into target: Folder) async throws -> Wire.Record {
     try await save()
     let changed = (record.state == .stopped ? [] : written) + [folder[Folder.disk(record.topDisk)]]
+    // A machine that stays up discards its pages next, so the copy can have that file.
+    let passesPages = up != nil && record.sharesMemory
     return try await Thread.attempt(name: "machine") { [folder, record] in
       try target.create()
       try target.linkBase(of: folder, record)
       if record.sharesMemory { try SparseFile.link(folder.memory, to: target.memory) }
-      for path in changed {
+      if passesPages { try SparseFile.link(folder.pages, to: target.pages) }
+      for path in changed where !passesPages || path != folder.pages {
         try SparseFile.copy(
           path, to: target.path + path.dropFirst(folder.path.count), mode: SparseFile.status(path).st_mode & 0o666)
       }

@@ -11,7 +11,8 @@ enum SparseFile {
   static func create(_ path: String, bytes: Int64, mode: mode_t) throws -> FileDescriptor {
     unlink(path)
     let file = try FileDescriptor.open(path, O_RDWR | O_CREAT | O_EXCL)
-    guard fchmod(file.raw, mode) == 0, ftruncate(file.raw, Int(bytes)) == 0 else {
+    // ext4 starts to write a file to the disk when it is closed, if it has been truncated to nothing (auto_da_alloc).
+    guard fchmod(file.raw, mode) == 0, bytes == 0 || ftruncate(file.raw, Int(bytes)) == 0 else {
       throw SystemError("create", path, errno: errno)
     }
     return file
