@@ -5,6 +5,9 @@ import System
 
 /// Copies of sandboxes. Unlike a snapshot, a copy has only what the machine has changed since its template.
 extension Machine {
+  /// Most copies are woken within this time, and their saved memory need never reach the disk.
+  private static let copyWakeTime = Duration.milliseconds(250)
+
   /// - Returns: a hibernated machine, or a stopped one if this one is stopped.
   func copy(as id: String) async throws -> Machine {
     let target = fleet.folder(id)
@@ -25,7 +28,7 @@ extension Machine {
         try target.write(copy, isDurable: true)
       }
       let machine = try Machine(id: id, copy, fleet)
-      if copy.state == .hibernated { await machine.syncLater() }
+      if copy.state == .hibernated { await machine.syncLater(after: Self.copyWakeTime) }
       return machine
     } catch {
       try await Thread.attempt(name: "machine") { try target.remove() }

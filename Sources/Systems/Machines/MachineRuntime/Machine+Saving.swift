@@ -68,9 +68,16 @@ extension Machine {
   }
 
   /// Writes the saved memory to the disk and frees it, without holding up a wake.
-  func syncLater() {
+  ///
+  /// - Parameter delay: nothing is written if a wake begins within it and succeeds.
+  func syncLater(after delay: Duration? = nil) {
     syncing = Task { [written, folder, saved = record] in
       do {
+        if let delay {
+          try await Task.sleep(for: delay)
+          let isAsleep = try await enqueue { machine in machine.record.state == .hibernated }.value
+          guard isAsleep else { return }
+        }
         try await Thread.attempt(name: "machine") {
           for path in written + [folder[Folder.disk(saved.topDisk)]] { try SparseFile.sync(path, evicts: true) }
           try Files.sync(directory: folder.saved)
