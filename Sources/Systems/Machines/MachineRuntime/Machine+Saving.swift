@@ -144,6 +144,7 @@ extension Machine {
 
   private func load(_ layout: Layout, on platform: String, onLaunch: () -> Void) async throws {
     let hardware = layout.hardware
+    if record.sharesMemory { prefetchSaved() }
     try await launch(layout, restores: true) { [driver, folder] up in
       onLaunch()
       try await Thread.attempt(name: "machine") {
@@ -156,6 +157,16 @@ extension Machine {
       record.unsyncedIn = ""
       record.platform = platform
       try await proceed(isRestored: true, writingFirst: true, isDurable: !record.workload.isEmpty)
+    }
+  }
+
+  /// Lets the disk work while the jail and the hypervisor start. Failures show when the files are read.
+  private func prefetchSaved() {
+    let paths = written
+    Task.detached {
+      await Thread.run(name: "machine") {
+        for path in paths { try? SparseFile.prefetch(path) }
+      }
     }
   }
 

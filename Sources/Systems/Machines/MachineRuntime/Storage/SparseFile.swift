@@ -56,6 +56,16 @@ enum SparseFile {
     if evicts { posix_fadvise(file.raw, 0, 0, POSIX_FADV_DONTNEED) }
   }
 
+  /// Starts to read a file into the page cache.
+  static func prefetch(_ path: String) throws {
+    let file = try open(path)
+    // One call reads no more than the disk's readahead window, which has this size by default.
+    let stepBytes = 128 << 10
+    for offset in stride(from: 0, to: lseek(file.raw, 0, SEEK_END), by: stepBytes) {
+      posix_fadvise(file.raw, offset, stepBytes, POSIX_FADV_WILLNEED)
+    }
+  }
+
   /// Of the size and of the blocks that are not all zero, so that it is the same wherever a copy has its holes.
   static func digest(_ path: String) throws -> [UInt8] {
     let file = try open(path)
