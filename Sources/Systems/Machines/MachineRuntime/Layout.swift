@@ -96,6 +96,10 @@ struct Layout {
       hardware.kernelArguments +=
         ["quiet", "cryptomgr.notests", "audit=0", "apparmor=0", "iomem=relaxed"] + Self.omissions
         + (boot.usesKvm ? [] : ["mitigations=off"])
+      // Otherwise the guest idles for several ticks whenever a driver, a mount or a control group waits for RCU.
+      hardware.kernelArguments.append("rcupdate.rcu_expedited=1")
+      // With one processor the kernel would patch out 9,000 LOCK prefixes, which the emulator then ignores anyway.
+      if !boot.usesKvm { hardware.kernelArguments.append("noreplace-smp") }
       // Sandboxes are killed and booted again by their system. See guest-init/init.c.
       if record.isSandbox { hardware.kernelArguments.append("aether_journal=data") }
       if record.isGrowing { hardware.kernelArguments.append("aether_grow=yes") }
