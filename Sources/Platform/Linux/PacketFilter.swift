@@ -17,8 +17,19 @@ public enum PacketFilter {
 
   /// A table as JSON, with its elements and their timeouts; nil if it does not exist.
   public static func table(_ name: String) throws(SystemError) -> String? {
+    // nft would load the kernel's modules only to find nothing, which takes long in an emulated machine.
+    let sockets = (try? Files.read("/proc/thread-self/net/netlink")) ?? []
+    if lacksNetfilter(sockets: String(decoding: sockets, as: UTF8.self)) { return nil }
     let (status, output) = try run(["-j", "list", "table", "inet", name], input: "", nil)
     return status == 0 ? output : nil
+  }
+
+  /// Whether the kernel answers netlink for routes (0), but not for netfilter (12).
+  ///
+  /// - Parameter sockets: as in `/proc/net/netlink`.
+  static func lacksNetfilter(sockets: String) -> Bool {
+    let protocols = sockets.split(separator: "\n").compactMap { $0.split(separator: " ").dropFirst().first }
+    return protocols.contains("0") && !protocols.contains("12")
   }
 
   /// All tables of this machine as text, without the elements of sets.
