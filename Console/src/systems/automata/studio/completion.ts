@@ -1,5 +1,7 @@
 import type { Proposal } from "@/parts/CodeEditor";
 import { loadEngine } from "../engine";
+import { outline } from "./edit/outline";
+import { tryParse } from "./edit/tree";
 import type { Editing } from "./editing";
 import { ports } from "./questions";
 
@@ -77,9 +79,13 @@ function automatonOf({ model, path, place }: Editing) {
     ?.automaton;
 }
 
-/** What the compiler knows in scripts, and the variables of the last valid version. */
+/** What the compiler knows in scripts, and the variables of the last valid version and of the text. */
 export async function scriptProposals(editing: Editing, before: string): Promise<Proposal[]> {
   const variables = automatonOf(editing)?.variables ?? [];
+  // A script is rarely valid while it is typed, so a new variable may not have been in any valid version.
+  const tree = tryParse(editing.place.files[editing.path] ?? "");
+  const known = new Set(variables.map(({ name }) => name));
+  const added = tree ? outline(tree, "variable").filter(({ name }) => !known.has(name)) : [];
   const replaces = /(\w+\.)?\w*$/.exec(before.slice(-200))?.[0].length;
   return [
     ...variables.map(({ name, direction, type, description }) => ({
@@ -87,6 +93,7 @@ export async function scriptProposals(editing: Editing, before: string): Promise
       detail: `${direction} ${type}`,
       documentation: description,
     })),
+    ...added.map(({ name }) => ({ text: name, detail: "variable" })),
     ...(await loadEngine()).complete().map(({ name, detail, doc }) => ({ text: name, detail, documentation: doc })),
   ].map((proposal) => ({ ...proposal, replaces }));
 }

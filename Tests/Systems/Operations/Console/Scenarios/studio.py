@@ -161,6 +161,13 @@ def edit_and_undo(studio):
     studio.keys("Control+z", "Control+z")
     expect(studio.part("State warm_2")).to_have_count(0)
     same(studio.text(), built)
+    # A variable is proposed although no valid version has had it.
+    studio.keys("Control+End", ["  level: {type: unknown}"])
+    expect(page.get_by_text("This is the last valid version")).to_be_visible()
+    studio.keys("Control+Home", *["ArrowDown"] * 10, "End", [" lev"], "Control+Space")
+    expect(page.get_by_role("option", name="level")).to_be_visible()
+    studio.keys("Escape", "Control+a", [built])
+    studio.valid()
     studio.keys("Control+Home", *["ArrowDown"] * 8, "End")
     expect(studio.part("State dark")).to_have_attribute("aria-selected", "true")
     studio.keys("ArrowLeft", ["on_ex"], "Control+Space")
