@@ -36,28 +36,23 @@ struct Hold: Sendable, Hashable {
 /// All holds, of which there is one for every cell. None of its lookups goes through them all.
 struct Holds: Sendable {
   private var byHolder: [ExactString: Set<Hold>] = [:]
-  private var byImage: [Image: Set<ExactString>] = [:]
-
-  private struct Image: Hashable {
-    var owner: ExactString
-    var digest: String
-  }
+  private var byImage: [ImageCatalog.Key: Set<ExactString>] = [:]
 
   var holders: some Collection<ExactString> { byHolder.keys }
 
   func holders(of digest: String, owner: ExactString) -> Set<ExactString> {
-    byImage[Image(owner: owner, digest: digest)] ?? []
+    byImage[ImageCatalog.Key(owner: owner, digest: digest)] ?? []
   }
 
   func holds(of holder: String) -> Set<Hold> { byHolder[ExactString(holder)] ?? [] }
 
   mutating func insert(_ hold: Hold) {
     byHolder[hold.holder, default: []].insert(hold)
-    byImage[Image(owner: hold.owner, digest: hold.digest), default: []].insert(hold.holder)
+    byImage[ImageCatalog.Key(owner: hold.owner, digest: hold.digest), default: []].insert(hold.holder)
   }
 
   mutating func remove(_ hold: Hold) {
-    let image = Image(owner: hold.owner, digest: hold.digest)
+    let image = ImageCatalog.Key(owner: hold.owner, digest: hold.digest)
     byHolder[hold.holder]?.remove(hold)
     byImage[image]?.remove(hold.holder)
     if byHolder[hold.holder]?.isEmpty == true { byHolder[hold.holder] = nil }

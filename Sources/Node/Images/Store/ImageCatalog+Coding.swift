@@ -2,20 +2,31 @@ import JSON
 import Model
 import Records
 
-/// The catalog as a file. Configurations, which can be large, have files of their own.
+/// The catalog as JSON. Configurations, which can be large, have files of their own.
 extension ImageCatalog {
-  private static let recordKind = "aether-images"
-  /// What `CheckedDocument` reads again, enough for some thousand images.
-  private static let sizeMax = 16 << 20
   /// No limit of its own.
-  private static let countMax = sizeMax
+  private static let countMax = Int.max
 
-  func encode() throws(ImageError) -> [UInt8] {
+  /// - Parameter generation: `nil`: no file of changes belongs to it.
+  func encode(generation: Int?) -> [UInt8] {
     let images = imageEntries.values.flatMap { $0.values.map(\.bytes) }
-    let layers = layerEntries.values.map(\.bytes)
+    return Self.body(generation, images, layerEntries.values.map(\.bytes), last: "steps", stepEntry.bytes)
+  }
+
+  /// The steps of builds are not among them.
+  func encodeChanges(generation: Int) -> [UInt8] {
+    let images = changes.images.compactMap { imageEntries[$0.owner]?[$0.digest]?.bytes }
+    let keys = JSON.array(changes.images.map { ["owner": .string($0.owner.text), "digest": .string($0.digest)] })
+    return Self.body(
+      generation, images, changes.layers.compactMap { layerEntries[$0]?.bytes }, last: "replaced", keys.bytes())
+  }
+
+  private static func body(
+    _ generation: Int?, _ images: [[UInt8]], _ layers: [[UInt8]], last name: String, _ last: [UInt8]
+  ) -> [UInt8] {
     var body: [UInt8] = []
     // Growing it takes longer than hashing and writing it.
-    body.reserveCapacity((images + layers).reduce(stepEntry.bytes.count + 64) { $0 + $1.count + 2 })
+    body.reserveCapacity((images + layers).reduce(last.count + 96) { $0 + $1.count + 2 })
     let separator = Array(",\n".utf8)
     func append(_ start: String, _ entries: [[UInt8]]) {
       body += start.utf8
@@ -24,27 +35,35 @@ extension ImageCatalog {
         body += entry
       }
     }
-    append("{\"images\":[\n", images)
+    append("{" + (generation.map { "\"generation\":\($0)," } ?? "") + "\"images\":[\n", images)
     append("],\"layers\":[\n", layers)
-    append("],\"steps\":", [stepEntry.bytes])
+    append("],\"\(name)\":", [last])
     body += "}\n".utf8
-    let bytes = CheckedDocument.encode(Self.recordKind, body: body)
-    guard bytes.count < Self.sizeMax else {
-      throw ImageError(.storage, "there are too many images for the index; remove some")
-    }
-    return bytes
+    return body
   }
 
   /// - Parameters:
+  ///   - changes: since `record` was written.
   ///   - layersPresent: names of the layers on the disk; others are forgotten, with the images that need them.
   ///   - configuration: finds a configuration by its digest.
   /// - Returns: also the names of lost images.
   static func decode(
-    _ bytes: [UInt8], layersPresent: Set<String>, configuration: (String) -> ImageConfiguration?
+    _ record: RecordReader, changes: RecordReader?, layersPresent: Set<String>,
+    configuration: (String) -> ImageConfiguration?
   ) throws(RecordError) -> (catalog: ImageCatalog, lost: [String]) {
-    let record = try CheckedDocument.decode(recordKind, bytes)
+    func key(_ entry: RecordReader) throws(RecordError) -> Key {
+      Key(owner: ExactString(try entry.text("owner")), digest: try entry.text("digest"))
+    }
+    func changed(_ list: String) throws(RecordError) -> [RecordReader] {
+      try changes?.readers(list, countMax: countMax) ?? []
+    }
+    let replaced = Set(try changed("replaced").map(key))
+    var images = try changed("images")
+    for image in try record.readers("images", countMax: countMax) where !replaced.contains(try key(image)) {
+      images.append(image)
+    }
     var (catalog, lost) = (ImageCatalog(), [String]())
-    for layer in try record.readers("layers", countMax: countMax) {
+    for layer in try record.readers("layers", countMax: countMax) + changed("layers") {
       let name = try layer.text("name")
       guard layersPresent.contains(name) else { continue }
       catalog.add(
@@ -53,7 +72,7 @@ extension ImageCatalog {
           hidesLower: try layer.bool("hidesLower")), as: name)
     }
     catalog.steps = try StepCache(record, catalog.layer)
-    for image in try record.readers("images", countMax: countMax) {
+    for image in images {
       var names: [String: String] = [:]
       for name in try image.readers("names", countMax: countMax) {
         names[try name.text("name")] = try name.text("digest")

@@ -37,6 +37,19 @@ struct ImageCatalog: Sendable, Equatable {
     static func == (left: Entry, right: Entry) -> Bool { left === right || left.value == right.value }
   }
 
+  struct Key: Sendable, Hashable {
+    var owner: ExactString
+    var digest: String
+  }
+
+  /// What differs from the index.
+  struct Changes: Sendable, Equatable {
+    var images: Set<Key> = []
+    var layers: Set<String> = []
+    var hasSteps = false
+  }
+
+  var changes = Changes()
   /// By owner and digest. Whoever looks for an image sees those of one owner only.
   private(set) var imageEntries: [ExactString: [String: Entry<Image>]] = [:]
   /// By owner and whole reference.
@@ -61,7 +74,10 @@ struct ImageCatalog: Sendable, Equatable {
 
   var steps: StepCache {
     get { stepEntry.value }
-    set { stepEntry = Entry(newValue, newValue.json) }
+    set {
+      changes.hasSteps = changes.hasSteps || newValue != steps
+      stepEntry = Entry(newValue, newValue.json)
+    }
   }
 
   var owners: [ExactString] { Array(imageEntries.keys) }
@@ -79,6 +95,7 @@ struct ImageCatalog: Sendable, Equatable {
         for layer in image.layers { layerUses.count(layer, change) }
         configurationUses.count(image.configurationDigest, change)
       }
+      changes.images.insert(Key(owner: owner, digest: digest))
       imageEntries[owner, default: [:]][digest] = newValue.map { Entry($0, $0.json(owner: owner)) }
     }
   }
@@ -135,6 +152,7 @@ struct ImageCatalog: Sendable, Equatable {
   mutating func add(_ layer: Layer, as name: String) {
     layerEntries[name] = Entry(layer, layer.json(name: name))
     layerUses.count(name, 0)
+    changes.layers.insert(name)
   }
 
   /// Takes away a name, or for a digest all names. The image goes with its last name, unless it is held.

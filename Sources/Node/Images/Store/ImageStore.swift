@@ -38,10 +38,10 @@ public final class ImageStore: Sendable {
   private let lock: FileDescriptor
   static let logger = Logger("images")
 
-  private init(_ store: StoreReader, lock: consuming FileDescriptor) {
+  private init(_ store: StoreReader, _ index: ImageIndex, lock: consuming FileDescriptor) {
     self.store = store
     self.lock = lock
-    writer = StoreWriter(store)
+    writer = StoreWriter(store, index)
   }
 
   /// Opens the store in a folder, which is created if it is missing. What a killed daemon left unfinished is deleted.
@@ -55,7 +55,8 @@ public final class ImageStore: Sendable {
     }
     let present = try withDisk { () throws(SystemError) in Set(try Files.names(in: folder.layers)) }
     var state = StoreState()
-    state.catalog = try readCatalog(folder, layersPresent: present)
+    var index = ImageIndex(folder)
+    state.catalog = try readCatalog(folder, &index, layersPresent: present)
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
       let held = Set(state.holds.holders.map { folder.snapshot(of: $0.text) })
@@ -66,20 +67,20 @@ public final class ImageStore: Sendable {
       _ = state.forgetUnusedLayers()
       for name in present where state.catalog.layer(name) == nil { try Files.removeTree("\(folder.layers)/\(name)") }
     }
-    return ImageStore(StoreReader(folder, state), lock: lock)
+    return ImageStore(StoreReader(folder, state), index, lock: lock)
   }
 
-  private static func readCatalog(_ folder: StoreFolder, layersPresent: Set<String>) throws(ImageError) -> ImageCatalog
-  {
-    let advice = "Put it back, or remove both it and \(folder.layers) to start without images"
+  private static func readCatalog(
+    _ folder: StoreFolder, _ index: inout ImageIndex, layersPresent: Set<String>
+  ) throws(ImageError) -> ImageCatalog {
     guard Files.exists(folder.index) else {
       // Without configurations, the layers are those of a first import that was interrupted.
       guard layersPresent.isEmpty || (try? Files.names(in: folder.configurations)) == [] else {
-        throw ImageError(.storage, "the index of images \(folder.index) is missing. \(advice)")
+        throw folder.indexFailure(folder.index, "is missing")
       }
       return ImageCatalog()
     }
-    let bytes = try withDisk { () throws(SystemError) in try Files.read(folder.index, limit: .max) }
+    let (record, changes) = try index.read()
     // An image whose configuration cannot be read must not count as lost, since its layers would be deleted.
     var configurations: [String: ImageConfiguration] = [:]
     try withDisk { () throws(SystemError) in
@@ -89,14 +90,13 @@ public final class ImageStore: Sendable {
     }
     do throws(RecordError) {
       let (catalog, lost) = try ImageCatalog.decode(
-        bytes, layersPresent: layersPresent, configuration: { configurations[$0] })
+        record, changes: changes, layersPresent: layersPresent, configuration: { configurations[$0] })
       for name in lost {
         logger.error("files of an image are missing; pull or load it again", ["image": .string(name)])
       }
       return catalog
     } catch {
-      throw ImageError(
-        .storage, "the index of images \(folder.index) is damaged: \(error). \(advice)")
+      throw folder.indexFailure(folder.index, "is damaged: \(error)")
     }
   }
 

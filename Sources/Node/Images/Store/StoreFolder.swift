@@ -10,6 +10,7 @@ import System
 /// | path | contents |
 /// |---|---|
 /// | `index` | images, names, layers |
+/// | `changes` | what differs from a large index; see ``ImageIndex`` |
 /// | `configurations/DIGITS` | configurations by their SHA-256 |
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
 /// | `layers/NAME/implied`, `links` | what only the layers below can complete; see ``LayerWriter`` |
@@ -23,6 +24,7 @@ struct StoreFolder: Sendable {
   let path: String
 
   var index: String { "\(path)/index" }
+  var changes: String { "\(path)/changes" }
   var configurations: String { "\(path)/configurations" }
   var layers: String { "\(path)/layers" }
   var holders: String { "\(path)/holders" }

@@ -31,13 +31,17 @@ final class StoreReader: Sendable {
 /// Changes images and layers, one change after the other, on a queue of its own that may wait for the disk.
 actor StoreWriter {
   private let store: StoreReader
+  private var index: ImageIndex
   private nonisolated let executor = QueueExecutor("aether.images")
   nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
   /// Whether the folder may have configurations that the catalog has never known, after a kill or a failed write.
   private var mayHaveStrays = true
 
-  init(_ store: StoreReader) { self.store = store }
+  init(_ store: StoreReader, _ index: ImageIndex) {
+    self.store = store
+    self.index = index
+  }
 
   /// Puts an unpacked layer in place, or removes it if another import was faster.
   ///
@@ -65,13 +69,13 @@ actor StoreWriter {
   ) throws(ImageError) -> ImageCatalog.Image {
     var catalog = store.state.withLock(\.catalog)
     // A configuration without an index means that the index is lost.
-    if !Files.exists(store.folder.index) { try write(catalog) }
+    if !Files.exists(store.folder.index) { try index.write(&catalog) }
     catalog.add(image, owner: owner)
     let hadStrays = exchange(&mayHaveStrays, with: true)
     try withDisk { () throws(SystemError) in
       try store.folder.write(configuration: configuration, image.configurationDigest)
     }
-    try write(catalog)
+    try index.write(&catalog)
     mayHaveStrays = hadStrays
     store.state.withLock { [catalog] in $0.catalog = catalog }
     return try catalog.image(image.digest, owner: owner)
@@ -83,7 +87,7 @@ actor StoreWriter {
   func remember(_ steps: [String: BuiltLayer], owner: ExactString, bytesMax: Int, writes: Bool) throws(ImageError) {
     var catalog = store.state.withLock(\.catalog)
     catalog.steps.use(steps, owner: owner, at: .now(), bytesMax: bytesMax, store.state.withLock(\.catalog).layer)
-    if writes { try write(catalog) }
+    if writes { try index.write(&catalog) }
     store.state.withLock { [catalog] in $0.catalog = catalog }
   }
 
@@ -96,12 +100,13 @@ actor StoreWriter {
       do throws(ImageError) { return .success(try change(&state)) } catch { return .failure(error) }
     }
     let result = try outcome.get()
-    let after = store.state.withLock(\.catalog)
+    var after = store.state.withLock(\.catalog)
     if after == before { return result }
-    do throws(ImageError) { try write(after) } catch {
+    do throws(ImageError) { try index.write(&after) } catch {
       store.state.withLock { $0.catalog = before }
       throw error
     }
+    store.state.withLock { [after] in $0.catalog = after }
     return result
   }
 
@@ -121,13 +126,6 @@ actor StoreWriter {
       // Otherwise the next start deletes it, where no image names it.
       try? store.folder.move("\(store.folder.layers)/\(name)", to: trash)
       return (trash, layer.byteCount)
-    }
-  }
-
-  private func write(_ catalog: ImageCatalog) throws(ImageError) {
-    let bytes = try catalog.encode()
-    try withDisk { () throws(SystemError) in
-      try Files.replace(store.folder.index, with: bytes, mode: 0o600, durable: true)
     }
   }
 }

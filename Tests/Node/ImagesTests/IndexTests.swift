@@ -1,0 +1,65 @@
+import Foundation
+import Testing
+
+@testable import Images
+
+@Suite struct IndexTests {
+  private let scratch = Scratch()
+
+  private func image(_ number: Int) -> [UInt8] {
+    savedImage([TarBytes.make { $0.add("file-\(number)") }], name: "i\(number):1")
+  }
+
+  private func file(_ name: String) -> Data? { FileManager.default.contents(atPath: scratch("store/\(name)")) }
+
+  /// What a daemon finds that starts after a kill at this moment.
+  private func copy(after script: String = "true") throws -> ImageStore {
+    try shell("cd \(scratch.path); rm -rf copy; cp -a store copy; cd copy; \(script)")
+    return try ImageStore.open(scratch("copy"))
+  }
+
+  private func summary(_ store: ImageStore) -> [String] {
+    store.images().map { "\($0.digest) \($0.names) \($0.layers.count) \($0.byteCount)" }
+  }
+
+  @Test func aLargeIndexIsRarelyWrittenAndMissesNoChange() async throws {
+    let store = try ImageStore.open(scratch("store"))
+    for number in 0..<60 { try await store.load(bytes: image(number)) }
+    var indexes: Set<Data?> = []
+    func check() throws {
+      indexes.insert(file("index"))
+      #expect(try summary(copy()) == summary(store))
+    }
+    // It becomes large, small and large again.
+    for _ in 0..<2 {
+      for number in 60..<80 {
+        try await store.load(bytes: image(number))
+        try check()
+      }
+      let owner = try #require(store.images().first?.owner)
+      try await store.name(store.image("i1:1", owner: owner).digest, as: [ImageReference("i2:1")], owner: owner)
+      try check()
+      for number in 60..<80 {
+        try await store.remove("i\(number):1", owner: owner)
+        try check()
+      }
+      _ = try await store.prune()
+      try check()
+    }
+    #expect(indexes.count < 30)
+  }
+
+  @Test func changesThatAreLostOrDoNotFitAreAnError() async throws {
+    let store = try ImageStore.open(scratch("store"))
+    for number in 0..<66 { try await store.load(bytes: image(number)) }
+    try shell("cp \(scratch("store/index")) \(scratch("earlier"))")
+    for number in 66..<80 { try await store.load(bytes: image(number)) }
+    for (script, problem) in [
+      ("rm changes", "changes is missing"), ("printf x >>changes", "changes is damaged"),
+      ("cp ../earlier index", "generation"),
+    ] {
+      #expect(await failure { try copy(after: script) }?.message.contains(problem) == true)
+      #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "80\n")
+    }
+  }
+}
