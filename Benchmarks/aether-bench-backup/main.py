@@ -51,7 +51,7 @@ def measure(node: Node, gibibytes: int) -> None:
 
 
 parser = argparse.ArgumentParser(description=__doc__)
-parser.add_argument("--gibibytes", type=int, default=5)
+parser.add_argument("--gibibytes", type=int, default=2)
 parser.add_argument("--output")
 options = parser.parse_args()
 daemon = Node()

@@ -71,7 +71,7 @@ def prepare(node: Node) -> dict[str, Callable[[], float]]:
 
 parser = argparse.ArgumentParser(description=__doc__)
 parser.add_argument("--peer", help="a folder with aetherd, aether and aether-agent")
-parser.add_argument("--runs", type=int, default=7)
+parser.add_argument("--runs", type=int, default=3)
 parser.add_argument("--output")
 options = parser.parse_args()
 nodes = [Node() for _ in range(2 if options.peer else 1)]

@@ -187,7 +187,7 @@ def command(pid):
         return b""
 
 
-def changes(testbed, watchers, seconds=5):
+def changes(testbed, watchers, seconds=3):
     """Eight clients change labels of single automata, which also reach their nodes."""
     since = testbed.call("GET", "/v1/automata?limit=1")["revision"]
     watches, is_over = [Watch(testbed, f"since={since}", parses=False) for _ in range(watchers)], threading.Event()

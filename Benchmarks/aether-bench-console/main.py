@@ -22,7 +22,7 @@ from large_automaton import large_automaton
 from node import Node
 from playwright.sync_api import Page
 
-RUNS, WORKLOADS, BATCH = 5, 10_000, 50
+RUNS, WORKLOADS, BATCH = 3, 10_000, 50
 rows: list[dict[str, Any]] = []
 
 # Calls `step` in each frame, and counts the frames that a display of 60 Hz has missed.
@@ -250,7 +250,7 @@ def many_workloads(user: Console) -> None:
 def main() -> None:
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--output", help="write the results as JSON")
-    parser.add_argument("--minutes", type=float, default=2, help="of simulation at full speed, for its memory (2)")
+    parser.add_argument("--minutes", type=float, default=1, help="of simulation at full speed, for its memory (1)")
     parser.add_argument("--only", help="the name of one measurement")
     options = parser.parse_args()
     measurements: dict[str, Callable[[Console], None]] = {

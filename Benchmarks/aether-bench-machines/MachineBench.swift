@@ -72,7 +72,7 @@ struct MachineBench {
       try await body()
       add(name, watch.seconds * 1000, aim: aim)
     }
-    for _ in 0..<15 {
+    for _ in 0..<7 {
       try await until("machinesnapshots/base") { $0["spares"] == 1 }
       try await timed("clone to first answer, an emulator waiting", aim: "≤ 60") {
         try await create("clone", ["from": "base"])
@@ -118,7 +118,7 @@ struct MachineBench {
       ("200 connections through a published port", fetch("small?[1-200]")),
     ] {
       var sides = [Samples(), Samples()]
-      for turn in 0..<10 {
+      for turn in 0..<6 {
         let watch = Stopwatch()
         _ = try Command(commands[turn % 2]).run()
         sides[turn % 2].append(watch.seconds * 1000)

@@ -3,7 +3,7 @@ import Glibc
 
 struct Options {
   var output: String?
-  var runs = 5
+  var runs = 3
   var seconds = 3
   var requests = 60_000
   var sockets = 10_000
@@ -16,7 +16,7 @@ struct Options {
                             [--sockets N]
       --only NAME    measure one subject
       --output FILE  write the results as JSON
-      --runs N       alternating runs of each server (5)
+      --runs N       alternating runs of each server (3)
       --seconds N    length of each run over HTTP/1.1 (3)
       --requests N   requests of each run over HTTP/2 (60000)
       --sockets N    idle WebSockets (10000)

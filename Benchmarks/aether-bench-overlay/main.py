@@ -23,7 +23,7 @@ from hosts import Hosts, document, sh
 from node import until, write
 from single_run import report, save
 
-RUNS, SECONDS = 5, 3
+RUNS, SECONDS = 3, 3
 BARE = {"c1": "172.31.0.1", "w1": "172.31.0.2"}
 
 

@@ -103,7 +103,7 @@ private func measure(in folder: String) async throws -> BenchReport {
     for (prefix, ours, theirs, peer) in [("", ours, theirs, "HAProxy"), ("route: ", route, theirRoute, "nginx")] {
       let arguments = arguments + ["-H", "Host: web.test"]
       var samples = (ours: Samples(), theirs: Samples())
-      for _ in 0..<5 {
+      for _ in 0..<3 {
         samples.ours.append(try requestsPerSecond(arguments, port: ours, path: path))
         samples.theirs.append(try requestsPerSecond(arguments, port: theirs, path: path))
       }

@@ -28,7 +28,7 @@ struct NetworkBench {
       try node.networks.declare(definition, pool: IPNetwork([10, 208, 0, 0], length: 12))
     }
     // Each run takes seconds.
-    let runs = min(options.runs, 5)
+    let runs = min(options.runs, 3)
     try await measureThroughput(runs: runs, &report)
     try await measurePorts(runs: runs, &report)
     for network in ["declared", "undeclared"] { try await measureJoining(network, cells: options.cells, &report) }

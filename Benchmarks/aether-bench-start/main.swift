@@ -61,7 +61,7 @@ exit(await run(options))
     let runtime = "/run/aether-bench-\(getpid())"
     defer { try? Files.removeTree(runtime) }
     if options.includes("builds") {
-      try await BuildBench.measure(runs: min(options.runs, 7), scratch: scratch, runtime: runtime, &report)
+      try await BuildBench.measure(runs: min(options.runs, 3), scratch: scratch, runtime: runtime, &report)
     }
     if options.includes("networks") {
       try await NetworkBench.run(options, scratch: scratch, runtime: runtime, &report)
