@@ -35,6 +35,11 @@ extension ResourceStore {
       } catch {
         switch error {
         case EtcdError.unavailable, StoreError.unavailable: break
+        case EtcdError.refused(let reason) where reason.contains("permission denied"):
+          throw APIError(
+            .forbidden,
+            "the etcd user of store.etcd.certificate may not use \(settings.prefix); grant it that prefix. After the "
+              + "removal of this control plane, run `aetherd end-work` and delete its state directory, which has keys")
         default: throw error
         }
         guard name != nil, try await store.hasResources() else { throw error }

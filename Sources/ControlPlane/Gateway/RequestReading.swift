@@ -61,7 +61,7 @@ extension HTTPRequest {
   }
 
   /// The revision in `If-Match`: `nil` without the header, 0 for `*`.
-  func expectedRevision() throws(APIError) -> Int64? {
+  public func expectedRevision() throws(APIError) -> Int64? {
     guard let text = headers["if-match"] else { return nil }
     if text == "*" { return 0 }
     let digits = text.hasPrefix("\"") && text.hasSuffix("\"") && text.count > 2 ? text.dropFirst().dropLast() : ""

@@ -139,6 +139,9 @@ public final class EtcdClient: Sendable {
   /// Calls that are under way finish; the connection closes after them.
   func leave(_ link: Link) { state.withLock { if $0.number == link.number { $0 = (link.number + 1, nil) } } }
 
+  /// Later calls use a new connection, with the certificate that the files have now.
+  public func reconnect() { state.withLock { $0 = ($0.number + 1, nil) } }
+
   private func connect(to member: EtcdConfiguration.Member) -> GRPCClient {
     var options = GRPCClientConfiguration()
     options.limits.receivedMessageBytes = Self.responseBytesMax

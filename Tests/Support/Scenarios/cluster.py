@@ -32,6 +32,11 @@ class Member(Node):
         write(self.folder + "/aetherd.yaml", json.dumps(self.configuration))
         super().start(prefix or self.prefix)
 
+    def use(self, programs):
+        """A directory with another version, for the next start and for commands."""
+        if programs:
+            self.environment["PATH"] = f"{Path(programs).resolve()}:{self.environment['PATH']}"
+
     def restart(self, **changes):
         self.kill()
         self.start(**changes)
@@ -165,10 +170,11 @@ class Cluster:
         return self.relays[-1]
 
     def worker(
-        self, name, prefix="", labels="", relayed=False, wait=True, **configuration
+        self, name, prefix="", labels="", relayed=False, wait=True, programs=None, **configuration
     ):
         """Joins a new daemon. `labels`: "zone=a disk=ssd". With `relayed` it reaches the leader through its `relay`."""
         member = self.machine(name, prefix, **configuration)
+        member.use(programs)
         member.start()
         options = "".join(f" --label {label}" for label in labels.split())
         if relayed:

@@ -28,7 +28,7 @@ class Etcd:
         self.endpoints = [
             f"{'https' if tls else 'http'}://{host}:{port}" for port in self.ports
         ]
-        self.files = self.certificates() if tls else {}
+        self.files = self.certificates(host) if tls else {}
         self.processes = {}
         try:
             self.start()
@@ -240,13 +240,13 @@ class Etcd:
         assert result.returncode == 0, result
         return result.stdout.strip()
 
-    def certificates(self):
+    def certificates(self, host):
         """One certificate for the members and their clients."""
         new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2"
         for options in [
             "-subj /CN=authority -keyout ca.key -out ca.pem",
             "-subj /CN=etcd -keyout key.pem -out certificate.pem -CA ca.pem -CAkey ca.key"
-            + " -addext subjectAltName=IP:127.0.0.1 -addext basicConstraints=CA:FALSE",
+            + f" -addext subjectAltName=IP:127.0.0.1,IP:{host} -addext basicConstraints=CA:FALSE",
         ]:
             subprocess.run(
                 f"{new} {options}".split(),
@@ -257,6 +257,21 @@ class Etcd:
         return {
             name: f"{self.folder}/{name}.pem" for name in ["ca", "certificate", "key"]
         }
+
+    def user(self, name, role="root"):
+        """Adds a user, and gives the files of its certificate."""
+        new = "openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -days 2 -addext basicConstraints=CA:FALSE"
+        options = f"-subj /CN={name} -keyout {name}.key -out {name}.pem -CA ca.pem -CAkey ca.key"
+        subprocess.run(f"{new} {options}".split(), cwd=self.folder, capture_output=True, check=True)
+        self.ctl("user", "add", name, "--no-password")
+        self.ctl("user", "grant-role", name, role)
+        return {"certificate": f"{self.folder}/{name}.pem", "key": f"{self.folder}/{name}.key"}
+
+    def admits(self, files):
+        options = f"--endpoints {self.endpoints[0]} --cacert {self.files['ca']} --cert {files['certificate']} --key {files['key']}"
+        result = subprocess.run(f"etcdctl {options} get /aether/leader".split(), capture_output=True, text=True, check=False)
+        assert result.returncode == 0 or "permission denied" in result.stderr, result
+        return result.returncode == 0
 
 
 def serve(arguments):

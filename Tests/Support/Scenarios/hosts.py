@@ -50,13 +50,14 @@ class Hosts(Cluster):
         self.addresses[name] = f"{LAN}.{number}"
         sh(f"{self.enter(name)} sh -ec 'ip address flush dev eth0; ip address add {LAN}.{number}/24 dev eth0'")
 
-    def plane(self, name, etcd=None, cluster=None, **configuration):
+    def plane(self, name, etcd=None, cluster=None, user=None, programs=None, **configuration):
         if etcd:
-            configuration["store"] = etcd.store(insecure=True, timeoutSeconds=3)
+            configuration["store"] = etcd.store(insecure=True, timeoutSeconds=3, **user or {})
         member = self.control_plane(name, self.boot(name), "0.0.0.0", False, cluster=cluster or {}, **{"routes": ROUTES} | configuration)
         if etcd:
             member.configuration["cluster"]["keyFile"] = write(member.folder + "/cluster.key", self.key)
             os.chmod(member.folder + "/cluster.key", 0o600)
+        member.use(programs)
         member.start()
         self.wait_connected(name)
         return member
@@ -111,16 +112,16 @@ class Hosts(Cluster):
         finally:
             connection.close()
 
-    def load(self, *names):
-        return Load(self, names)
+    def load(self, *names, path="/"):
+        return Load(self, names, path)
 
 
 class Load:
     """Runs wrk against the route on these nodes, and expects every request to succeed."""
 
-    def __init__(self, hosts, names):
+    def __init__(self, hosts, names, path):
         options = "-t1 -c4 -d1h --timeout 9s -H 'Host: web.localhost'"
-        self.runs = [hosts[name].spawn(f"nice wrk {options} http://{hosts.addresses[name]}:7080/", stdout=subprocess.PIPE) for name in names]
+        self.runs = [hosts.leader.spawn(f"nice wrk {options} http://{hosts.addresses[name]}:7080{path}", stdout=subprocess.PIPE) for name in names]
 
     def __enter__(self):
         return self

@@ -132,8 +132,8 @@ enum JoinCommands {
       Run `aether node drain` first to move workloads with their data. Otherwise, workloads with
       onNodeLoss: move start on other nodes without their data. Those with onNodeLoss: wait, the default
       for resources with data, stay Unknown until you delete them or set move.
-      A removed control plane erases its keys and no longer starts, so its data cannot move afterwards.
-      One that still has data is removed only with --force.
+      A removed control plane loses its etcd user and no longer starts, so its data cannot move afterwards.
+      One that still has data is removed only with --force. If its daemon runs, it erases its keys.
       """,
     options: [.flag("force", nil, "Remove a control plane even if it has data"), timeout],
     operands: [Operand("NAME", "node name", completion: .dynamic("kind:nodes"))]
@@ -142,11 +142,14 @@ enum JoinCommands {
     let name = arguments.operand("NAME") ?? ""
     let path = "/v1/nodes/" + APIClient.segment(name)
     let query = arguments.flag("force") ? "?purge=true" : ""
-    let uid = V1.Resource(try await client.call("DELETE", path + query)).metadata.uid
+    let removed = V1.Resource(try await client.call("DELETE", path + query)).metadata
+    if let cause = removed.annotations["aether/etcd-access"] {
+      Output.error("warning: \(name) can still read and write etcd, since \(cause); revoke its access there")
+    }
     try await Waiting.poll(deadline) {
       do {
         let node = try await client.resource(path)
-        return (node.metadata.uid != uid, "node \(name) is revoked; \(node.commonStatus.message ?? "")")
+        return (node.metadata.uid != removed.uid, "node \(name) is revoked; \(node.commonStatus.message ?? "")")
       } catch let error as APIError where error.code == .notFound { return (true, "") }
     }
     try Output.write("node \(name) removed\n")

@@ -38,6 +38,7 @@ struct ClusterRoutes: Sendable {
     else { return route }
     var route = route
     route.handler = route.handler.wrapped { request, context, next in
+      var request = request
       guard node.plane != nil else {
         throw APIError(
           .failedPrecondition,
@@ -53,6 +54,11 @@ struct ClusterRoutes: Sendable {
         }
         if removed.nodeStatus.role == .follower, !removed.isDeleting, try !request.queryFlag("purge") {
           try await requireNoData(on: removed.metadata.name)
+        }
+        // Preparing the removal changes the revision.
+        if let expected = try request.expectedRevision(), expected != 0 {
+          guard expected == removed.metadata.revision else { return try await next(request, context) }
+          request.head.headers.remove("if-match")
         }
         do { try await planes?.recordRemoval(of: removed) } catch {
           throw APIError(.unavailable, "cannot record the removal in etcd: \(error)")

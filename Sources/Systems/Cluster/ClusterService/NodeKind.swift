@@ -6,6 +6,9 @@ import Model
 
 /// A machine of the cluster.
 enum NodeKind {
+  /// On a removed control plane: why it can still use etcd.
+  static let etcdAccessAnnotation = "aether/etcd-access"
+
   static let definition: KindDefinition = {
     var definition = KindDefinition.embedded(
       NodeRecord.kind, plural: "nodes", singular: "node", shortNames: ["no"],

@@ -5,6 +5,7 @@ import itertools
 import json
 import os
 import shutil
+import signal
 import threading
 import time
 
@@ -28,7 +29,7 @@ class Handler(http.server.BaseHTTPRequestHandler):
     protocol_version, wbufsize = "HTTP/1.1", -1
     def do_GET(self):
         status, text = 200, socket.gethostname().encode()
-        time.sleep(0.01)
+        time.sleep(0.3 if self.path == "/slow" else 0.01)
         if self.path.startswith("/add/"):
             insert = f"insert into rows values ({int(self.path[5:])}) on conflict do nothing"
             status = 500 if subprocess.call(["psql", "host=db-1 user=postgres connect_timeout=5", "-qc", insert]) else 200
@@ -357,7 +358,8 @@ def a_removed_control_plane_stays_out(_):
         hosts.stop("c3")
         for command in ["node remove", "delete node"]:
             hosts.leader.refuses(f"aether {command} c3", "such as volume data")
-        hosts.leader.sh("aether node remove c2; aether node remove c3 --force")
+        removal = hosts.leader.sh("aether node remove c2 2>&1; aether node remove c3 --force 2>&1")
+        same(removal.count("can still read and write etcd, since it uses no client certificate"), 2)
         until(lambda: hosts["c2"].daemon.poll() is not None)
         assert "c2 was removed from its cluster" in hosts["c2"].log()
         for name in ["c2", "c3", "c3"]:
@@ -367,4 +369,48 @@ def a_removed_control_plane_stays_out(_):
         same(hosts.leader.sh("aether get nodes -o name | wc -l"), "1")
 
 
-main()
+@scenario
+def a_removed_control_plane_loses_its_etcd_user(_):
+    with Hosts() as hosts, Etcd(tls=True, host=f"{LAN}.254") as etcd:
+        etcd.ctl("role", "add", "root")
+        etcd.ctl("user", "add", "etcd", "--no-password")
+        etcd.ctl("user", "grant-role", "etcd", "root")
+        users = {name: etcd.user(name) for name in ["root", "c1", "c2", "c3", "c4", "c5"]}
+        for name, user in [("c1", "c1"), ("c2", "c2"), ("c3", "c3"), ("c4", "c4"), ("c5", "c5"), ("twin", "c1")]:
+            hosts.plane(name, etcd, user=users[user])
+        until(lambda: etcd.ctl("get", "--prefix", "--keys-only", "/aether/users/").count("/users/") == 6)
+
+        def remove(name):
+            return hosts.leader.sh(f"aether node remove {name} 2>&1")
+
+        assert "since authentication is not enabled" in remove("c5")
+        etcd.ctl("auth", "enable")
+        assert '"c1" is also that of c1' in remove("twin")
+
+        same(remove("c2"), "node c2 removed")
+        assert not etcd.admits(users["c2"])
+        hosts["c2"].holds_nowhere(read(f"{hosts.leader.root}/pki/ca.key").splitlines()[-2])
+
+        hosts.stop("c3")
+        hosts.wait_connected("c3", False)
+        delete = "curl -s -o /dev/null -w '%{http_code}' --unix-socket state/run/aetherd.sock -X DELETE localhost/v1/nodes/c3"
+        same(hosts.leader.sh(delete + "?force=true"), "400")
+        assert etcd.admits(users["c3"])
+        same(remove("c3"), "node c3 removed")
+        assert not etcd.admits(users["c3"])
+        hosts["c3"].refuses(f"{hosts['c3'].prefix} aetherd run --root {hosts['c3'].root} -c aetherd.yaml", "delete its state directory")
+
+        # One that ignores its removal, while the leader changes.
+        hosts.plane("c6", etcd, user=etcd.user("c6"))
+        until(lambda: etcd.ctl("get", "--print-value-only", "/aether/users/c6") == "c6")
+        hosts["c4"].daemon.send_signal(signal.SIGSTOP)
+        hosts.leader.sh("aether delete node c4 --no-wait")
+        hosts.stop("c1")
+        elect(hosts, "c6")
+        until(lambda: not etcd.admits(users["c4"]))
+        until(lambda: hosts.status("c4") == {})
+        assert etcd.admits(users["c1"])
+
+
+if __name__ == "__main__":
+    main()

@@ -70,6 +70,7 @@ final class Planes: Sendable {
     let tasks = [
       Task { await campaign(won) }, Task { await exchangeFiles() },
       Task { await Removal(context: context, etcd: etcd).follow() },
+      Task { await access.keepRecorded() }, Task { await access.finishRemovals() },
       Task { for await leader in election.observe().dropFirst() where leader != nil { redial() } },
     ]
     return { [self] in
@@ -128,6 +129,7 @@ final class Planes: Sendable {
     }
   }
 
+  private var access: EtcdAccess { EtcdAccess(context: context, etcd: etcd) }
   private var leaseFile: String { context.folders.state + "/cluster/lease" }
 
   /// The daemon that had this state is gone, so nobody needs to wait for its lease. If this fails, that expires.
@@ -181,7 +183,10 @@ final class Planes: Sendable {
   }
 
   /// Before the Node of a control plane is deleted.
-  func recordRemoval(of node: Resource) async throws { try await Removal(context: context, etcd: etcd).record(node) }
+  func recordRemoval(of node: Resource) async throws {
+    try await Removal(context: context, etcd: etcd).record(node)
+    if node.isControlPlane, !node.isDeleting { try await access.prepareRemoval(of: node) }
+  }
 
   /// What a request has changed in the shared files is in the store before it is answered.
   func publishing(_ route: Route) -> Route {

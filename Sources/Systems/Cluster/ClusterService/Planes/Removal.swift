@@ -13,7 +13,7 @@ import System
 /// so removals are recorded in etcd.
 struct Removal: Sendable {
   /// For its workloads to move, and to stop.
-  private static let leaveTime = Duration.seconds(30)
+  static let leaveTime = Duration.seconds(30)
 
   let context: ServiceContext
   let etcd: EtcdStore
@@ -30,7 +30,7 @@ struct Removal: Sendable {
 
   /// Does nothing for a worker.
   func record(_ node: Resource) async throws {
-    guard [.leader, .follower].contains(node.nodeStatus.role) else { return }
+    guard node.isControlPlane else { return }
     try await etcd.client.txn(then: [.put(key(node.metadata.uid), [])])
   }
 
@@ -51,6 +51,7 @@ struct Removal: Sendable {
     OverlayNode.removeTunnel(state: state)
     saved.isRemoved = true
     try await saved.write(in: state)
+    if let uid = saved.uid { await EtcdAccess(context: context, etcd: etcd).noteDeparture(of: uid) }
     throw Self.refusal(of: saved.name)
   }
 

@@ -1,0 +1,133 @@
+import ClusterAPI
+import ClusterSchema
+import Crypto
+import Etcd
+import EtcdStore
+import Gateway
+import Logging
+import Model
+import Store
+import System
+
+/// Deletes the etcd user of a removed control plane. Each control plane records its user in etcd.
+struct EtcdAccess: Sendable {
+  /// On the Node of a removed control plane, until its user is deleted.
+  private static let finalizer = "aether/etcd-user"
+  /// For a running control plane to stop its workloads and erase its keys, for which it needs etcd.
+  private static let leaveTime = Removal.leaveTime + .seconds(15)
+  /// A renewed certificate may have another name.
+  private static let recordInterval = Duration.seconds(10)
+
+  let context: ServiceContext
+  let etcd: EtcdStore
+  private let logger = Logger("cluster")
+
+  init(context: ServiceContext, etcd: EtcdStore) {
+    self.context = context
+    self.etcd = etcd
+  }
+
+  private func key(ofUser node: String) -> [UInt8] { Array("\(etcd.prefix)users/\(node)".utf8) }
+  private func key(ofDeparture uid: String) -> [UInt8] { Array("\(etcd.prefix)left/\(uid)".utf8) }
+
+  /// Empty for a control plane without a certificate; `nil` for one of version 0.1.0.
+  private func user(of node: String) async throws -> String? {
+    try await etcd.client.get(key(ofUser: node)).map { String(decoding: $0.value, as: UTF8.self) }
+  }
+
+  // MARK: On each control plane
+
+  /// Until the task is cancelled.
+  func keepRecorded() async {
+    var recorded: String?
+    repeat {
+      // The store reports an etcd that is down, and a certificate that cannot be read.
+      guard let user = try? ownUser(), user != recorded else { continue }
+      // The open connection has the earlier certificate.
+      if recorded != nil { etcd.client.reconnect() }
+      let record = EtcdV3.RequestOp.put(key(ofUser: context.membership.node ?? ""), Array(user.utf8))
+      if (try? await etcd.client.txn(then: [record])) != nil { recorded = user }
+    } while (try? await Task.sleep(for: Self.recordInterval)) != nil
+  }
+
+  private func ownUser() throws -> String {
+    guard let path = etcd.client.configuration.certificate else { return "" }
+    return try Certificate.bundle(pem: Files.text(path)).first?.subject.commonName ?? ""
+  }
+
+  /// The last call of a removed control plane. If it fails, the leader goes on after ``leaveTime``.
+  func noteDeparture(of uid: String) async {
+    _ = try? await etcd.client.txn(then: [.put(key(ofDeparture: uid), [])])
+  }
+
+  // MARK: On the leader
+
+  /// Before a control plane's Node is deleted: it stays until its user is gone, or says why that cannot be.
+  func prepareRemoval(of node: Resource) async throws {
+    let obstacle = try await obstacle(to: try await user(of: node.metadata.name), of: node.metadata.name)
+    var marked = try await context.store.get(node.key)
+    marked.metadata.annotations[NodeKind.etcdAccessAnnotation] = obstacle
+    if !marked.metadata.finalizers.contains(Self.finalizer) { marked.metadata.finalizers.append(Self.finalizer) }
+    try await context.store.update(marked, expected: nil)
+  }
+
+  /// - Returns: why its user cannot be deleted, or why that would not keep it out.
+  private func obstacle(to user: String?, of name: String) async throws -> String? {
+    guard let user else { return "it has not recorded its etcd user" }
+    guard !user.isEmpty else { return "it uses no client certificate" }
+    let quoted = "its etcd user \"\(user.prefix(80))\""
+    switch try await etcd.client.state(ofUser: user) {
+    case .authenticationDisabled: return "authentication is not enabled in etcd"
+    case .forbidden: return "only a user with the role root may delete \(quoted)"
+    case .absent: return nil
+    case .present: break
+    }
+    guard user != "root" else { return "\(quoted) cannot be deleted" }
+    for other in try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    where other.isControlPlane && other.metadata.name != name && !other.isDeleting {
+      let theirs = try await self.user(of: other.metadata.name)
+      if theirs == user { return "\(quoted) is also that of \(other.metadata.name)" }
+      if theirs == nil { return "\(quoted) may also be that of \(other.metadata.name), which has not recorded one" }
+    }
+    return nil
+  }
+
+  /// Until the task is cancelled. A new leader finishes what the last one has begun.
+  func finishRemovals() async {
+    guard await context.membership.leadership() else { return }
+    await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
+      for node in try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner) { try await finish(node) }
+    } take: { changes in
+      for change in changes { try await finish(change.resource) }
+    }
+  }
+
+  /// - Parameter node: as it was when it was deleted, which says whether its daemon runs.
+  private func finish(_ node: Resource) async throws {
+    let name = node.metadata.name
+    let uid = node.metadata.uid
+    guard node.isDeleting, let present = try await context.store.find(node.key)?.metadata, present.uid == uid,
+      present.finalizers.contains(Self.finalizer)
+    else { return }
+    let user = try await user(of: name)
+    if node.nodeStatus.connected == true, try await obstacle(to: user, of: name) == nil {
+      let deadline = ContinuousClock.now + Self.leaveTime
+      while try await etcd.client.get(key(ofDeparture: uid)) == nil, .now < deadline {
+        try await Task.sleep(for: .milliseconds(200))
+      }
+    }
+    // Again, since its successor may have joined with the same certificate.
+    if let obstacle = try await obstacle(to: user, of: name) {
+      logger.warning("a removed control plane can still use etcd", ["node": .string(name), "cause": .string(obstacle)])
+    } else if let user {
+      try await etcd.client.deleteUser(user)
+      logger.info("deleted the etcd user of a removed control plane", ["node": .string(name), "user": .string(user)])
+    }
+    try await context.store.removeFinalizer(node.key, Self.finalizer, uid: uid)
+  }
+}
+
+extension Resource {
+  /// Of a Node.
+  var isControlPlane: Bool { [.leader, .follower].contains(nodeStatus.role) }
+}
