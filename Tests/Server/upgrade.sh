@@ -4,6 +4,7 @@ cd "$(dirname "$0")" || exit 1
 . ./check.sh
 export DEBIAN_FRONTEND=noninteractive
 pid() { aether get processes | awk '$1 == "hello/web" && $2 == "Running" {print $3}'; }
+visit="curl -fsS -H 'Host: hello.localhost' http://127.0.0.1:7080/ | grep 'hello from'"
 
 check "version 0.1.0 is installed, and runs a cell, an automaton and a volume" '
   dpkg -i released.deb
@@ -18,6 +19,9 @@ check "version 0.1.0 is installed, and runs a cell, an automaton and a volume" '
 {kind: Pod, metadata: {name: shop}, spec: {containers: [{name: db, command: [sleep, infinity], mounts: [{volume: data, target: /data}]}]}}
 END
   aether exec shop/db -- sh -c "echo order >/data/orders"'
+check "it serves a route" '
+  aether apply --wait -f - <<<"{kind: Route, metadata: {name: hello}, spec: {host: hello.localhost, paths: [{cell: hello, port: 8080}]}}"
+  eventually 60 "$visit"'
 check "it has a machine that runs, a snapshot and a hibernated machine" '
   aether machine run -d --name dev -m 256Mi -p 8080:80 -- httpd -f -h /tmp
   aether machine exec dev -- sh -c "echo in-memory >/dev/shm/note; echo served >/tmp/page"
@@ -29,10 +33,18 @@ check "it has a machine that runs, a snapshot and a hibernated machine" '
 web=$(pid)
 guest=$(aether machine exec dev -- cat /proc/sys/kernel/random/boot_id)
 
+for _ in $(seq 9000); do
+  if (: </dev/tcp/127.0.0.1/7080) 2>/dev/null; then echo accepted; else echo refused; fi
+  sleep 0.2
+done >connections &
+connecting=$!
 check "the package is upgraded, and the new daemon runs" '
   dpkg -i aether_*.deb
   cmp "/proc/$(systemctl show -p MainPID --value aetherd)/exe" /usr/bin/aetherd
   aetherd version | grep -vF 0.1.0'
+check "the route is served again" 'eventually 60 "$visit"'
+kill "$connecting"
+check "its port has refused no connection" '[ "$(sort -u connections)" = accepted ]'
 check "the cell has kept running" '[ -n "$web" ] && [ "$(pid)" = "$web" ] && curl -sS http://127.0.0.1:8088/ | grep hello'
 check "the automaton and the volume have their data" '
   aether automaton state thermostat | grep 17.5

@@ -24,6 +24,8 @@ public protocol Service: Sendable {
   static func features() -> [ServiceFeature]
   /// Stops workloads that an earlier daemon left running.
   static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws
+  /// Takes over what a running daemon of an earlier version would close when it stops.
+  static func prepareRestart(of daemon: Int32, _ settings: Settings, _ folders: ServiceFolders) async throws
 
   /// Reserves the ports that the service has chosen before a restart. Called before any service starts, since adopted
   /// workloads open their ports at once.
@@ -78,6 +80,7 @@ extension Service {
   public static var administratorKinds: [String] { [] }
   public static func features() -> [ServiceFeature] { [] }
   public static func endWork(_ settings: Settings, _ folders: ServiceFolders) async throws {}
+  public static func prepareRestart(of daemon: Int32, _ settings: Settings, _ folders: ServiceFolders) async throws {}
   public static func reservePorts(_ settings: Settings, _ context: ServiceContext) async throws {}
   public var driver: (any Driver)? { nil }
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource { resource }
@@ -240,6 +243,7 @@ public protocol ServicePlan: Sendable {
   func reservePorts(_ context: ServiceContext) async throws
   func start(_ context: ServiceContext) async throws -> any Service
   func endWork(_ folders: ServiceFolders) async throws
+  func prepareRestart(of daemon: Int32, _ folders: ServiceFolders) async throws
 }
 
 public struct Planned<S: Service>: ServicePlan {
@@ -266,4 +270,8 @@ public struct Planned<S: Service>: ServicePlan {
   public func reservePorts(_ context: ServiceContext) async throws { try await S.reservePorts(settings, context) }
   public func start(_ context: ServiceContext) async throws -> any Service { try await S(settings, context) }
   public func endWork(_ folders: ServiceFolders) async throws { try await S.endWork(settings, folders) }
+
+  public func prepareRestart(of daemon: Int32, _ folders: ServiceFolders) async throws {
+    try await S.prepareRestart(of: daemon, settings, folders)
+  }
 }

@@ -40,6 +40,8 @@ int clinux_pidfd_signal(int pidfd, int signal) {
   return result(syscall(SYS_pidfd_send_signal, pidfd, signal, NULL, 0));
 }
 
+int clinux_pidfd_getfd(int pidfd, int descriptor) { return result(syscall(SYS_pidfd_getfd, pidfd, descriptor, 0)); }
+
 // struct pidfd_info of Linux 6.13 and its ioctl, which are missing in older headers.
 struct pidfd_info_v0 {
   uint64_t mask, cgroup_id;

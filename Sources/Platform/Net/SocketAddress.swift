@@ -208,7 +208,7 @@ extension SocketAddress {
     return status == 0 ? SocketAddress(&storage, length: length) : nil
   }
 
-  static func local(of descriptor: Int32) -> SocketAddress? {
+  public static func local(of descriptor: Int32) -> SocketAddress? {
     ofSocket(descriptor) { getsockname($0, $1, $2) }
   }
 

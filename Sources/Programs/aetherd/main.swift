@@ -114,6 +114,24 @@ enum Program {
         try await Daemon.endWork(try Configuration(arguments))
         return 0
       },
+      Command(
+        "prepare-restart", "Keep the ports of routes open while a daemon of version 0.1.0 is upgraded",
+        discussion: """
+          Run it just before you stop that daemon; the systemd unit does so. New clients then wait for the next
+          daemon, for up to a minute. For later versions it does nothing, since their routes keep serving.
+          """
+      ) { arguments in
+        let configuration = try Configuration(arguments)
+        switch ControlSocket.daemon(in: configuration.paths.runtime) {
+        case .none: break
+        case .hidden: throw APIError(.forbidden, "only the daemon's own user can prepare its restart")
+        case .running(let pid):
+          for service in configuration.services {
+            try await service.prepareRestart(of: pid, configuration.paths.services)
+          }
+        }
+        return 0
+      },
       SpawnCommand.command, Doctor.command, DataCommands.command,
       Command("version", "Print the version") { _ in
         printOut("aetherd \(Version.current)")

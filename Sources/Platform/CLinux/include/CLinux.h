@@ -28,6 +28,8 @@ int clinux_clock_is_synchronized(void);
 
 int clinux_pidfd_open(pid_t pid);
 int clinux_pidfd_signal(int pidfd, int signal);
+// A copy of a descriptor of that process.
+int clinux_pidfd_getfd(int pidfd, int descriptor);
 // The pid of a pidfd in the caller's pid namespace; 0 when the process has ended, -errno when the kernel does not
 // report it (before 6.13).
 int clinux_pidfd_pid(int pidfd);

@@ -16,7 +16,7 @@ struct ListenerProblems: Sendable, Equatable {
 /// Keeps a proxy of this version running while there are routes. The listening sockets pass from each to the next, so that
 /// no client is refused in between.
 actor ProxyKeeper {
-  private static let socketName = "routes.sock"
+  static let socketName = "routes.sock"
 
   private let link: ProxyLink
   private var settings: RouteSettings
@@ -32,6 +32,8 @@ actor ProxyKeeper {
   private var sockets: [RoutePort: [Descriptor]] = [:]
   /// What ``proxy`` has; the routes by uid.
   private var sent: (ports: Set<RoutePort>, routes: [String: SitePlan]) = ([], [:])
+  /// Set while `sockets` are ``HeldPorts`` that no proxy serves yet.
+  private var holdsUntil: ContinuousClock.Instant?
   private var hasWarned = false
   private var sentPeers: PeerPlan?
   /// The dialer that ``proxy`` has, and a copy of the proxy's end of their socket, which shows whether it still runs.
@@ -81,10 +83,11 @@ actor ProxyKeeper {
       }
       link.use(found.channel, serving: greeting.serving)
       if greeting.stamp == stamp { proxy = found } else { predecessor = found }
+      if greeting.stamp == HeldPorts.stamp { holdsUntil = .now + HeldPorts.readyTime }
       guardedByPredecessor = greeting.guarded ?? []
       await link.forgetEndedCells()
       // Another listener of the daemon may have got the port.
-      closeAll(except: ports(https: true) + relayPorts)
+      closeAll(except: settings.ports(https: true) + relayPorts)
     } catch { found.kill() }
   }
 
@@ -134,6 +137,10 @@ actor ProxyKeeper {
 
   /// Returns when they are in effect.
   func serve(_ routes: [String: SitePlan], peers plan: PeerPlan = PeerPlan()) async -> ListenerProblems {
+    if keepsHolding(for: routes) {
+      let message = "clients wait for ready targets after the upgrade"
+      return ListenerProblems(http: message, https: message)
+    }
     let peers = networks.hasTunnel ? plan : PeerPlan()
     guard !routes.isEmpty || !peers.own.isEmpty else {
       dismiss()
@@ -144,7 +151,7 @@ actor ProxyKeeper {
       predecessor.take()?.kill()
     }
     let wanted =
-      (routes.isEmpty ? [] : ports(https: routes.values.contains { $0.spec.certificate != nil }))
+      (routes.isEmpty ? [] : settings.ports(https: routes.values.contains { $0.spec.certificate != nil }))
       + (peers.origins.isEmpty ? [] : relayPorts)
     closeAll(except: wanted)
     let problems = open(wanted)
@@ -177,9 +184,21 @@ actor ProxyKeeper {
     }
   }
 
-  private func ports(https: Bool) -> [RoutePort] {
-    settings.http.map { RoutePort(address: $0, isSecure: false) }
-      + (https ? settings.https : []).map { RoutePort(address: $0, isSecure: true) }
+  /// Whether the clients at held ports have to wait longer, since they would be refused now.
+  private func keepsHolding(for routes: [String: SitePlan]) -> Bool {
+    guard let deadline = holdsUntil else { return false }
+    let endpoints = routes.values.flatMap(\.cells)
+    guard .now < deadline,
+      routes.isEmpty || endpoints.contains(where: { !$0.isEmpty && !$0.contains(where: link.isServing) })
+    else {
+      holdsUntil = nil
+      return false
+    }
+    Task { [wake] in
+      try await Task.sleep(for: .milliseconds(100))
+      wake()
+    }
+    return true
   }
 
   private var relayPorts: [RoutePort] {
@@ -233,6 +252,13 @@ actor ProxyKeeper {
     for child in [proxy.take(), predecessor.take()] { child?.leave() }
     sockets = [:]
     dialer = nil
+  }
+}
+
+extension RouteSettings {
+  func ports(https hasHTTPS: Bool) -> [RoutePort] {
+    http.map { RoutePort(address: $0, isSecure: false) }
+      + (hasHTTPS ? https : []).map { RoutePort(address: $0, isSecure: true) }
   }
 }
 

@@ -45,6 +45,11 @@ public struct RouteService: Service {
     await ProxyKeeper.end(in: folders.runtime)
   }
 
+  public static func prepareRestart(of daemon: Int32, _ settings: RouteSettings, _ folders: ServiceFolders) async throws
+  {
+    try await HeldPorts.hold(settings, of: daemon, in: folders.runtime)
+  }
+
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     resource.kind == V1.Route.kind ? RouteKind.accesses(resource.spec) : []
   }

@@ -24,6 +24,8 @@ enum ProxyMessage: Codable, Sendable {
   case count(cell: String)
   /// Answered with ``Traffic``.
   case traffic
+  /// Keep these sockets for the next daemon, without accepting; see ``HeldPorts``.
+  case hold(RoutePort, [Descriptor])
 }
 
 /// From the proxy to the daemon; both are answered with a socket.

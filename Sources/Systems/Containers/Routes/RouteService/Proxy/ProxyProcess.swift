@@ -34,6 +34,7 @@ final class ProxyProcess {
   private var listeners: [RoutePort: (close: Closing, sockets: [Descriptor])] = [:]
   private let closing = DispatchGroup()
   private var isRetired = false
+  private var holdsUntil = ContinuousClock.now
 
   fileprivate init() throws {
     group = try EventLoopGroup(count: Self.threadCount, name: "routes")
@@ -56,7 +57,7 @@ final class ProxyProcess {
   }
 
   private func nextDaemon() -> Channel? {
-    while let daemons = setup?.daemons, !isRetired, targets.hasConnectors {
+    while let daemons = setup?.daemons, !isRetired, targets.hasConnectors || .now < holdsUntil {
       daemons.wait(for: POLLIN, milliseconds: 500)
       if case let socket = clinux_accept(daemons.raw), socket >= 0 { return Channel(Descriptor(owning: socket)) }
     }
@@ -80,6 +81,9 @@ final class ProxyProcess {
     case .listen(let port, let sockets):
       guard listeners[port] == nil else { break }
       listeners[port] = (try port.isRelay == true ? relay(port, sockets) : serve(port, sockets, proxy), sockets)
+    case .hold(let port, let sockets):
+      listeners[port] = ({ _ in }, sockets)
+      holdsUntil = .now + HeldPorts.holdTime
     case .close(let port): close(port, grace: Self.grace)
     case .routes(let changed, let all, let securePort):
       sites = sites.filter { all.contains($0.key) }
