@@ -64,7 +64,7 @@ def prepare(node: Node) -> dict[str, Callable[[], float]]:
         "1,000 requests of an agent, one after the other": lambda: timed(f"{curl} 127.0.0.1:{port}/[1-1000]"),
         "the same with POST, which connects each time": lambda: timed(f"{curl} -d x 127.0.0.1:{port}/[1-1000]"),
         "an agent downloads 512 MiB": lambda: timed(f"{curl} 127.0.0.1:{files}/large"),
-        "import of Debian's image": lambda: timed(f"aether image import {image} --name debian", "aether image remove debian; sync"),
+        "import of Debian's image": lambda: timed(f"aether image import {image} --name debian", "aether image remove --purge debian; sync"),
         "an app starts, makes 10 million calls and ends": lambda: timed("timeout 60 sh -ec 'aether app start calls; until aether get app calls | grep -q Completed; do sleep 0.01; done'"),
     }
 

@@ -1,5 +1,6 @@
 """Each part fills a daemon to a size, and measures whole jobs and single operations."""
 
+import json
 import os
 import socket
 from collections.abc import Callable
@@ -142,6 +143,22 @@ def conversation(meter: Meter, size: int) -> None:
     meter.job("fork", "aether --owner ada agent fork scout twin")
 
 
+def swarm_history(meter: Meter, size: int) -> None:
+    def decide(number: int) -> None:
+        sh("aether swarm propose grants -f -", json.dumps({"title": f"Grant {number}", "category": "climate", "amount": 100}))
+        for voter in ["ada", "bob"]:
+            sh(f"aether swarm vote grants {number} reject --as {voter}")
+
+    sh = meter.node.sh
+    swarm = {"kind": "Swarm", "metadata": {"name": "grants"}, "spec": {"voters": [{"name": name} for name in ["ada", "bob", "cy"]]}}
+    sh("aether swarm create -f - --members 4", json.dumps(swarm))
+    meter.job("decide all", lambda: [decide(number + 1) for number in range(size)])
+    meter.idle()
+    meter.single("decide one more", lambda number: decide(size + number + 1))
+    meter.single("show one", lambda _: sh("aether swarm show grants 1"))
+    meter.job("audit", "aether swarm audit grants -o json")
+
+
 def back_up(meter: Meter) -> None:
     declare_backup(meter.node)
     meter.job("first backup", "aether backup run all")
@@ -172,6 +189,7 @@ PARTS: dict[str, tuple[Callable[[Meter, int], None], int, str]] = {
     "image-files": (image_files, 1000, "files in an image"),
     "wires": (wires, 100, "wires"),
     "conversation": (conversation, 50, "turns of a conversation"),
+    "swarm": (swarm_history, 50, "initiatives of a swarm"),
     "backup-volumes": (backup_volumes, 50, "volumes in a backup"),
     "backup-files": (backup_files, 1000, "files in a backup"),
 }

@@ -126,7 +126,7 @@ struct ImageBench {
         (Double(try Command(["du", "-sb", unpacked + "/rootfs"]).run().prefix { $0.isNumber }) ?? 0) / 1e6
       peer.append(megabytes / theirs)
       ours.append(megabytes / (try seconds(daemon.aether + ["image", "import", image, "--name", "large"])))
-      _ = try Command(daemon.aether + ["image", "remove", "large"]).run()
+      _ = try Command(daemon.aether + ["image", "remove", "--purge", "large"]).run()
       try Files.removeTree(unpacked)
     }
     report.add("unpacking Debian with Redis (gzip)", unit: "MB/s", ours: ours, peer: peer, peerName: "umoci unpack")

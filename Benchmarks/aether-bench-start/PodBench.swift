@@ -31,7 +31,7 @@ struct PodBench {
     podman =
       ["env", "CONTAINERS_CONF=\(directory)/containers.conf"]
       + ImageBench.podman(root: directory + "/podman", runRoot: runtime + "/podman-pods")
-    daemon = try await BenchDaemon(directory)
+    daemon = try await BenchDaemon(directory, settings: "rate: {requestsPerSecond: 100000, burst: 100000}\n")
   }
 
   func measure(count: Int, _ report: inout BenchReport) async throws {

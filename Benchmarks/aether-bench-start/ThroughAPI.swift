@@ -15,7 +15,7 @@ struct ThroughAPI {
 
   /// Starts `aetherd` with its files below `directory`.
   init(_ directory: String) async throws {
-    daemon = try await BenchDaemon(directory)
+    daemon = try await BenchDaemon(directory, settings: "rate: {requestsPerSecond: 100000, burst: 100000}\n")
     // The cells have a root file system of their own, which only administrators may choose.
     user = try await daemon.user("bench", isAdministrator: true)
     group = try EventLoopGroup(count: 1)
