@@ -149,10 +149,14 @@ def swarm_history(meter: Meter, size: int) -> None:
         for voter in ["ada", "bob"]:
             sh(f"aether swarm vote grants {number} reject --as {voter}")
 
+    def decide_all() -> None:
+        for number in range(size):
+            decide(number + 1)
+
     sh = meter.node.sh
     swarm = {"kind": "Swarm", "metadata": {"name": "grants"}, "spec": {"voters": [{"name": name} for name in ["ada", "bob", "cy"]]}}
     sh("aether swarm create -f - --members 4", json.dumps(swarm))
-    meter.job("decide all", lambda: [decide(number + 1) for number in range(size)])
+    meter.job("decide all", decide_all)
     meter.idle()
     meter.single("decide one more", lambda number: decide(size + number + 1))
     meter.single("show one", lambda _: sh("aether swarm show grants 1"))
