@@ -56,10 +56,35 @@ import Testing
     for number in 66..<80 { try await store.load(bytes: image(number)) }
     for (script, problem) in [
       ("rm changes", "changes is missing"), ("printf x >>changes", "changes is damaged"),
-      ("cp ../earlier index", "generation"),
+      ("cp ../earlier index", "index is of an earlier generation"),
     ] {
       #expect(await failure { try copy(after: script) }?.message.contains(problem) == true)
       #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "80\n")
     }
+  }
+
+  @Test(arguments: [
+    (3, 5, "index"), (60, 70, "index"), (66, 68, "changes"), (66, 84, "changes"), (66, 84, "index changes"),
+  ])
+  func anOlderCopyOfTheIndexDeletesNoLayers(before: Int, after: Int, files: String) async throws {
+    let store = try ImageStore.open(scratch("store"))
+    for number in 0..<before { try await store.load(bytes: image(number)) }
+    try shell("cp -a \(scratch("store")) \(scratch("earlier"))")
+    for number in before..<after { try await store.load(bytes: image(number)) }
+    let restore = "for file in \(files); do cp ../earlier/$file .; done"
+    #expect(await failure { try copy(after: restore) }?.message.contains("is an older copy") == true)
+    #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "\(after)\n")
+
+    let accepted = try copy(after: restore + "; rm revision").images().count
+    #expect((before..<after).contains(accepted))
+    #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "\(accepted)\n")
+  }
+
+  @Test(arguments: ["true", "printf 1 >revision", ": >revision", "rm revision"])
+  func whatACrashLeavesIsNotTakenForAnOlderCopy(revision: String) async throws {
+    let store = try ImageStore.open(scratch("store"))
+    for number in 0..<3 { try await store.load(bytes: image(number)) }
+    #expect(try summary(copy(after: "mkdir layers/unfinished; " + revision)) == summary(store))
+    #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "3\n")
   }
 }

@@ -8,25 +8,26 @@ extension ImageCatalog {
   private static let countMax = Int.max
 
   /// - Parameter generation: `nil`: no file of changes belongs to it.
-  func encode(generation: Int?) -> [UInt8] {
+  func encode(generation: Int?, revision: Int) -> [UInt8] {
     let images = imageEntries.values.flatMap { $0.values.map(\.bytes) }
-    return Self.body(generation, images, layerEntries.values.map(\.bytes), last: "steps", stepEntry.bytes)
+    return Self.body(generation, revision, images, layerEntries.values.map(\.bytes), last: "steps", stepEntry.bytes)
   }
 
   /// The steps of builds are not among them.
-  func encodeChanges(generation: Int) -> [UInt8] {
+  func encodeChanges(generation: Int, revision: Int) -> [UInt8] {
     let images = changes.images.compactMap { imageEntries[$0.owner]?[$0.digest]?.bytes }
     let keys = JSON.array(changes.images.map { ["owner": .string($0.owner.text), "digest": .string($0.digest)] })
     return Self.body(
-      generation, images, changes.layers.compactMap { layerEntries[$0]?.bytes }, last: "replaced", keys.bytes())
+      generation, revision, images, changes.layers.compactMap { layerEntries[$0]?.bytes }, last: "replaced",
+      keys.bytes())
   }
 
   private static func body(
-    _ generation: Int?, _ images: [[UInt8]], _ layers: [[UInt8]], last name: String, _ last: [UInt8]
+    _ generation: Int?, _ revision: Int, _ images: [[UInt8]], _ layers: [[UInt8]], last name: String, _ last: [UInt8]
   ) -> [UInt8] {
     var body: [UInt8] = []
     // Growing it takes longer than hashing and writing it.
-    body.reserveCapacity((images + layers).reduce(last.count + 96) { $0 + $1.count + 2 })
+    body.reserveCapacity((images + layers).reduce(last.count + 128) { $0 + $1.count + 2 })
     let separator = Array(",\n".utf8)
     func append(_ start: String, _ entries: [[UInt8]]) {
       body += start.utf8
@@ -35,7 +36,7 @@ extension ImageCatalog {
         body += entry
       }
     }
-    append("{" + (generation.map { "\"generation\":\($0)," } ?? "") + "\"images\":[\n", images)
+    append("{" + (generation.map { "\"generation\":\($0)," } ?? "") + "\"revision\":\(revision),\"images\":[\n", images)
     append("],\"layers\":[\n", layers)
     append("],\"\(name)\":", [last])
     body += "}\n".utf8

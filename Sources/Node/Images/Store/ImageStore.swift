@@ -57,6 +57,7 @@ public final class ImageStore: Sendable {
     var state = StoreState()
     var index = ImageIndex(folder)
     state.catalog = try readCatalog(folder, &index, layersPresent: present)
+    try index.refuseOlderCopy(unknownLayers: present.count { state.catalog.layer($0) == nil })
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
       let held = Set(state.holds.holders.map { folder.snapshot(of: $0.text) })

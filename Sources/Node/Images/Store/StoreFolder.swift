@@ -11,6 +11,7 @@ import System
 /// |---|---|
 /// | `index` | images, names, layers |
 /// | `changes` | what differs from a large index; see ``ImageIndex`` |
+/// | `revision` | that of the latest write to those two |
 /// | `configurations/DIGITS` | configurations by their SHA-256 |
 /// | `layers/NAME/files` | the files of a layer, as overlayfs reads them |
 /// | `layers/NAME/implied`, `links` | what only the layers below can complete; see ``LayerWriter`` |
@@ -25,6 +26,7 @@ struct StoreFolder: Sendable {
 
   var index: String { "\(path)/index" }
   var changes: String { "\(path)/changes" }
+  var revision: String { "\(path)/revision" }
   var configurations: String { "\(path)/configurations" }
   var layers: String { "\(path)/layers" }
   var holders: String { "\(path)/holders" }
