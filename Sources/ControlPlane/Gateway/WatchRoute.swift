@@ -40,9 +40,10 @@ extension Gateway {
         try await withExpiry(of: caller, socket) { [self] in
           var position = since ?? 0
           if since == nil { position = try await sendPresent(names, owner, selector, socket) }
-          for try await change in try store.changes(since: position, filter: filter) {
-            guard wanted.isEmpty || wanted.contains(change.resource.kind) else { continue }
-            try await socket.send(change.event(shown(change.resource)).text())
+          var feed = try store.changes(since: position, filter: filter).makeAsyncIterator()
+          while case let batch = try await feed.nextBatch(), !batch.isEmpty {
+            let changes = batch.filter { wanted.isEmpty || wanted.contains($0.resource.kind) }
+            try await socket.send(eventsOf: changes) { $0.event(shown($0.resource)) }
           }
         }
       } catch let error as StoreError {
@@ -67,11 +68,8 @@ extension Gateway {
         let page = try await store.list(
           kind: kind, owner: owner, selector: selector, limit: Int(Gateway.pageSizeMax), continue: next)
         revision = revision ?? page.revision
-        for item in page.items {
-          let event: JSON = [
-            "type": "created", "revision": .integer(item.metadata.revision), "resource": shown(item).json,
-          ]
-          try await socket.send(event.text())
+        try await socket.send(eventsOf: page.items) {
+          ["type": "created", "revision": .integer($0.metadata.revision), "resource": shown($0).json]
         }
         next = page.continue
       } while next != nil
@@ -98,6 +96,26 @@ extension Gateway {
           .policyViolation, reason: hasExpired ? "the token has expired" : "the token is no longer valid")
       },
     ])
+  }
+}
+
+extension WebSocket {
+  /// About as much is encoded ahead of a watcher that does not read.
+  private static let groupBytes = 128 << 10
+
+  /// Sends in groups. With a turn for each event, a watcher would fall behind writers, which write many in one turn.
+  fileprivate func send<Item>(eventsOf items: [Item], _ event: (Item) -> JSON) async throws {
+    var rest = items[...]
+    while !rest.isEmpty {
+      var group: [WebSocketMessage] = []
+      var bytes = 0
+      while bytes < Self.groupBytes, let item = rest.popFirst() {
+        let text = event(item).text()
+        bytes += text.utf8.count
+        group.append(.text(text))
+      }
+      try await send(all: group)
+    }
   }
 }
 

@@ -30,10 +30,13 @@ public final class WebSocket: WebSocketHandler, AsyncSequence, @unchecked Sendab
   // MARK: Sending
 
   /// Returns when there is room for more. Throws if the socket is closed.
-  public func send(_ message: WebSocketMessage) async throws {
+  public func send(_ message: WebSocketMessage) async throws { try await send(all: CollectionOfOne(message)) }
+
+  /// Sends them in one turn of the loop, which in a busy process is much faster than a turn for each.
+  public func send(all messages: some Sequence<WebSocketMessage> & Sendable) async throws {
     let hasRoom = try await onLoop { () throws(WebSocketError) -> Bool in
       try self.checkOpen()
-      self.connection.send(message)
+      for message in messages { self.connection.send(message) }
       return self.connection.isWritable
     }
     if hasRoom { return }

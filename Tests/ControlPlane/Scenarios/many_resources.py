@@ -1,8 +1,9 @@
 """Thousands of resources in one apply."""
 
 import json
+import subprocess
 
-from node import Node, main, same, scenario
+from node import Collected, Node, main, same, scenario
 
 COUNT = 5000
 
@@ -63,6 +64,28 @@ def the_output_of_get_is_applied_again(node):
         actions(node, "--set many --prune -f -", json.dumps(kept)),
         ["unchanged"] * len(kept) + ["pruned"] * 1000,
     )
+
+
+@scenario
+def a_watcher_gets_each_of_them_once_and_in_order(node):
+    def names_seen(options):
+        watcher = node.spawn(f"aether watch configs secrets -o json {options}", stdout=subprocess.PIPE)
+        lines = Collected(watcher.stdout)
+        lines.until(lambda line: '"the-last"' in line)
+        watcher.kill()
+        events = map(json.loads, lines.seen)
+        return [event["resource"]["metadata"]["name"] for event in events if "resource" in event]
+
+    node.start(agents={"spares": 0})
+    large = {"kind": "Config", "metadata": {"name": "large"}, "spec": {"data": {"text": "x" * 500_000}}}
+    last = {"kind": "Config", "metadata": {"name": "the-last"}, "spec": {"data": {}}}
+    documents = [each for each in map(document, range(COUNT)) if each["kind"] != "Secret"]
+    documents.insert(1000, large)
+    node.sh("aether apply -f -", json.dumps(documents))
+    node.sh("aether apply -f -", json.dumps(last))
+    names = [each["metadata"]["name"] for each in documents if each["kind"] == "Config"]
+    same(names_seen("--since 0"), [*names, "the-last"])
+    same(names_seen(""), [*sorted(names), "the-last"])
 
 
 if __name__ == "__main__":

@@ -100,7 +100,7 @@ struct AutomatonRoutes: Sendable {
       try await gateway.withExpiry(of: caller, socket) {
         try await socket.send((["kind": "state", "state": state] as JSON).text())
         for await part in lines {
-          for line in part.split(separator: 10) { try await socket.send(String(decoding: line, as: UTF8.self)) }
+          try await socket.send(all: part.split(separator: 10).map { .text(String(decoding: $0, as: UTF8.self)) })
         }
       }
     }
