@@ -231,7 +231,7 @@ def bounds(size):
         for first, end in [(0, size), (size, 10 * size)]:
             watch, before, begin = Watch(testbed), testbed.processor_seconds("n1"), time.monotonic()
             testbed.apply(automata(first, end))
-            wait("all run", lambda w=watch, n=end: sum(state[1] == "Running" for state in w.states.copy().values()) == n)
+            wait("all run", lambda w=watch, n=end: sum(state[1] == "Running" for state in w.of("Automaton").values()) == n)
             report(f"{end} objects: declared, placed and running", "1/s", (end - first) / (time.monotonic() - begin))
             spent = testbed.processor_seconds("n1") - before
             report("  processor time of the leader for each", "ms", 1000 * spent / (end - first))
@@ -246,7 +246,7 @@ def bounds(size):
                 changes(testbed, watchers)
 
             def restart(number=end):
-                testbed.leader.restart()
+                timed("  kill -9 of the leader, until it answers", testbed.leader.restart)
                 testbed.leader.apply("Automaton", f"probe{number}", source=COUNTER)
                 testbed.leader.sh(f"aether delete automaton probe{number}")
 

@@ -154,6 +154,7 @@ class Watch:
 
     def __init__(self, testbed, query="", parses=True):
         self.socket, self.parses, self.count, self.states = testbed.connect(), parses, 0, {}
+        self.end = None
         self.socket.sendall(
             f"GET /v1/watch?{query} HTTP/1.1\r\nHost: localhost\r\nConnection: upgrade\r\nUpgrade: websocket\r\n"
             "Sec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n\r\n".encode()
@@ -171,6 +172,8 @@ class Watch:
             payload = self.stream.read(size)
             if head[0] & 15 == 9:
                 self.socket.sendall(bytes([0x8A, 0x80 | size, 0, 0, 0, 0]) + payload)
+            elif head[0] & 15 == 8:
+                self.end = payload[2:].decode()
             elif head[0] & 15 == 1 and (resource := (event := json.loads(payload)).get("resource")):
                 key, self.count = (resource["kind"], resource["metadata"]["name"]), self.count + 1
                 node = resource["metadata"].get("labels", {}).get("aether/node")
@@ -180,4 +183,6 @@ class Watch:
                     self.states[key] = (node, resource["status"].get("phase"))
 
     def of(self, kind):
+        if self.end is not None:
+            sys.exit(f"the daemon has ended the watch: {self.end}")
         return {name: state for (each, name), state in self.states.copy().items() if each == kind}

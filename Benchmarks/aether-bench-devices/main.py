@@ -109,12 +109,16 @@ class Benchmark:
         write(f"{self.node.folder}/{name}", code + os.urandom(4096).hex())
         self.node.sh(f"aether firmware sign {name} --key key.pem --release {version} -o {name}.img")
         self.node.sh(f"aether rollout start {name}.img --name {name} --stages 1%,10%,100% {options}")
+        return self.reached(name, "Withdrawing")
 
-        def ended():
-            status = self.fleet.call("GET", "/v1/rollouts/" + name).get("status", {})
-            return status.get("phase") in ["Completed", "Withdrawn", "Failed"] and status
+    def reached(self, name, *phases):
+        """The status of a rollout, once it has ended or is in one of those phases."""
 
-        return wait("the rollout " + name, ended)
+        def status():
+            found = self.fleet.call("GET", "/v1/rollouts/" + name).get("status", {})
+            return found.get("phase") in ["Completed", "Withdrawn", "Failed", *phases] and found
+
+        return wait("the rollout " + name, status)
 
     def honest_devices(self):
         """Those of the first simulation end with the Byzantine ones."""
@@ -124,14 +128,6 @@ class Benchmark:
 
     def bad_release(self):
         """It passes its trial on the device, so only the server can bring the devices back."""
-        options = "--soak 10s --deadline 1m"
-        status = self.timed(
-            "a release that fails after its trial: until it is withdrawn",
-            lambda: self.roll_out("bad", "2.0.0", "simulate:fails-later", options),
-        )
-        assert status["phase"] == "Withdrawn" and status["stage"] == 1, status
-        report("  devices that failed", "devices", status["devices"]["failed"])
-        report("  devices that were brought back", "devices", sum(stage["reverted"] for stage in status["stages"]))
 
         def are_back():
             return all(
@@ -139,6 +135,19 @@ class Benchmark:
                 for each in self.honest_devices()
             )
 
+        options, begin = "--soak 10s --deadline 1m", time.monotonic()
+        self.timed(
+            "a release that fails after its trial: until no more devices get it",
+            lambda: self.roll_out("bad", "2.0.0", "simulate:fails-later", options),
+        )
+        wait("all honest devices online and healthy with the first release", are_back)
+        report("  until all honest devices run the first release", "s", time.monotonic() - begin)
+        # A device that does not follow its orders holds this up until the deadline.
+        status = self.reached("bad")
+        report("  until it is withdrawn", "s", time.monotonic() - begin)
+        assert status["phase"] == "Withdrawn" and status["stage"] == 1, status
+        report("  devices that failed", "devices", status["devices"]["failed"])
+        report("  devices that were brought back", "devices", sum(stage["reverted"] for stage in status["stages"]))
         wait("all honest devices online and healthy with the first release", are_back)
 
     def good_release(self):

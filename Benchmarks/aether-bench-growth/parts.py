@@ -118,7 +118,7 @@ def wires(meter: Meter, size: int) -> None:
     meter.declare(*(document("Automaton", f"a{n}", source=source, tick="1m") for n in range(size)))
     meter.settle()
     meter.job("create all", lambda: meter.declare(*(wire(f"w{n}", f"a{n}") for n in range(size))))
-    meter.job("list all", "aether get wires")
+    meter.job("list all, ten times", "for _ in {1..10}; do aether get wires; done")
     meter.idle()
     meter.job("500 values through one", publish, scales=False)
     meter.single("create one", lambda n: meter.declare(wire(f"extra{n}", f"a{n}")))
