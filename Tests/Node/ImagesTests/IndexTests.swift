@@ -80,6 +80,25 @@ import Testing
     #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "\(accepted)\n")
   }
 
+  @Test func anOlderCopyKeepsALayerThatItKnowsOnlyFromARemovedImage() async throws {
+    let store = try ImageStore.open(scratch("store"))
+    try await store.load(bytes: image(0))
+    try shell("cp \(scratch("store/index")) \(scratch("earlier"))")
+    try await store.name(
+      store.images()[0].digest, as: [ImageReference("later:1")], owner: store.images()[0].owner)
+    let restore = "cp ../earlier index; rm configurations/*"
+    #expect(await failure { try copy(after: restore) }?.message.contains("is an older copy") == true)
+    #expect(try shell("ls \(scratch("copy/layers")) | wc -l") == "1\n")
+  }
+
+  @Test func aCopyFromBeforeAStartWithoutImagesIsOlder() async throws {
+    let store = try ImageStore.open(scratch("store"))
+    for number in 0..<5 { try await store.load(bytes: image(number)) }
+    try await copy(after: "rm -r index layers").load(bytes: image(5))
+    try shell("cd \(scratch.path); cp -a copy again; cp store/index again")
+    #expect(await failure { try ImageStore.open(scratch("again")) }?.message.contains("is an older copy") == true)
+  }
+
   @Test(arguments: ["true", "printf 1 >revision", ": >revision", "rm revision"])
   func whatACrashLeavesIsNotTakenForAnOlderCopy(revision: String) async throws {
     let store = try ImageStore.open(scratch("store"))

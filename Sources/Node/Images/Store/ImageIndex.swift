@@ -65,7 +65,7 @@ struct ImageIndex {
   /// Layers that the catalog does not name are left over from interrupted work, unless the catalog is an older copy.
   ///
   /// - Parameter unknownLayers: how many are about to be deleted for that reason.
-  func refuseOlderCopy(unknownLayers: Int) throws(ImageError) {
+  mutating func refuseOlderCopy(_ catalog: inout ImageCatalog, unknownLayers: Int) throws(ImageError) {
     let bytes = try withDisk { () throws(SystemError) in try Files.readIfPresent(folder.revision) }
     guard let latest = Int(String(decoding: bytes ?? [], as: UTF8.self)), latest > revision else { return }
     guard unknownLayers == 0 else {
@@ -75,7 +75,9 @@ struct ImageIndex {
         "the index of images \(files) is an older copy, which does not know \(unknownLayers) of the layers. Put the "
           + "latest back, or remove \(folder.revision) to delete those layers and the images that came later")
     }
-    noteRevision()
+    // Nothing is lost by it, so it becomes the latest. With a full disk, the next write does that.
+    revision = latest
+    try? write(&catalog)
   }
 
   mutating func write(_ catalog: inout ImageCatalog) throws(ImageError) {
@@ -84,7 +86,7 @@ struct ImageIndex {
     noteRevision()
   }
 
-  /// If this fails or is lost, an older copy of the catalog may go unnoticed, but the latest is never refused.
+  /// If this fails or is lost, an older copy of the catalog may go unnoticed.
   private func noteRevision() {
     try? Files.replace(folder.revision, with: Array(String(revision).utf8), mode: 0o600, durable: false)
   }

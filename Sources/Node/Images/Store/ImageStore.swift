@@ -57,7 +57,12 @@ public final class ImageStore: Sendable {
     var state = StoreState()
     var index = ImageIndex(folder)
     state.catalog = try readCatalog(folder, &index, layersPresent: present)
-    try index.refuseOlderCopy(unknownLayers: present.count { state.catalog.layer($0) == nil })
+    _ = state.forgetUnusedLayers()
+    let unknown = present.filter { state.catalog.layer($0) == nil }
+    try index.refuseOlderCopy(&state.catalog, unknownLayers: unknown.count)
+    if !unknown.isEmpty {
+      logger.warning("deleting layers that no image of the index needs", ["layers": .init(unknown.count)])
+    }
     try withDisk { () throws(SystemError) in
       state.holds = try folder.holds()
       let held = Set(state.holds.holders.map { folder.snapshot(of: $0.text) })
@@ -65,8 +70,7 @@ public final class ImageStore: Sendable {
       where !held.contains(path) && (try? Files.names(in: path))?.contains(snapshotRecord) == false {
         try Files.removeTree(path)
       }
-      _ = state.forgetUnusedLayers()
-      for name in present where state.catalog.layer(name) == nil { try Files.removeTree("\(folder.layers)/\(name)") }
+      for name in unknown { try Files.removeTree("\(folder.layers)/\(name)") }
     }
     return ImageStore(StoreReader(folder, state), index, lock: lock)
   }
