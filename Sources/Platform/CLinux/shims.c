@@ -270,6 +270,8 @@ void clinux_limit_heaps(void) {
   mallopt(M_MMAP_THRESHOLD, 256 << 10);
 }
 
+void clinux_trim_heaps(void) { malloc_trim(0); }
+
 uid_t clinux_file_user(void) { return (uid_t)syscall(SYS_setfsuid, -1); }
 
 int clinux_is_in_memory(const char *path) {

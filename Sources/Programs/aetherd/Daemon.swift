@@ -38,6 +38,8 @@ enum Daemon {
     try StateRestore.refuseUnfinished(in: configuration.paths.state)
     let watching = FullDisk.watch(configuration)
     defer { watching?.cancel() }
+    let trimming = FreeMemory.giveBackAfterWork()
+    defer { trimming.cancel() }
 
     try configuration.outbound.apply(runtime: configuration.paths.runtime)
     for listener in configuration.listeners {

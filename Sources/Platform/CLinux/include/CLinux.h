@@ -112,6 +112,8 @@ uid_t clinux_file_user(void);  // who owns new files; a confined child has anoth
 uint64_t clinux_effective_capabilities(void);
 // Makes malloc give freed memory back. Call it before threads are started.
 void clinux_limit_heaps(void);
+// Gives the free pages of all heaps back to the kernel.
+void clinux_trim_heaps(void);
 int clinux_terminal_size(int fd, unsigned short rows, unsigned short columns);
 
 struct clinux_syscall {
