@@ -1,4 +1,5 @@
 @preconcurrency import Dispatch
+import Async
 import System
 import Bytes
 import Crypto
@@ -302,7 +303,7 @@ public actor ArtifactStore {
     guard let next else { return }
     let wait = max(1, next - Int64(time(nil)))
     idleTimer = Task { [weak self] in
-      do { try await Task.sleep(for: .seconds(wait)) } catch { return }
+      do { try await Task.sleep(long: .seconds(wait)) } catch { return }
       await self?.watchUploads()
     }
   }

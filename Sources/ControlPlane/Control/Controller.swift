@@ -364,7 +364,7 @@ public actor Controller {
     timers[key] = nil
     guard let time else { return }
     timers[key] = Task { [weak self] in
-      guard (try? await Task.sleep(for: max(.zero, time - .now()))) != nil else { return }
+      guard (try? await Task.sleep(long: max(.zero, time - .now()))) != nil else { return }
       await self?.fire(key)
     }
   }

@@ -81,7 +81,7 @@ extension Gateway {
   /// In the body of a WebSocket: returns shortly before the gateway closes it, so that it can say why. That
   /// also happens when the token expires.
   public static func untilCallerIsRefused() async throws {
-    guard let request = Share.current?.request else { return try await Task.sleep(for: Access.localLifetime) }
+    guard let request = Share.current?.request else { return try await untilCancelled() }
     try await request.untilEnded(atExpiry: true)
   }
 

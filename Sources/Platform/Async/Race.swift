@@ -32,7 +32,7 @@ public func atMost<Value: Sendable>(
 ) async throws -> Value? {
   let finished: @Sendable () async throws -> Value? = { .some(try await work()) }
   return try await race(finished) {
-    try await Task.sleep(for: time, clock: .suspending)
+    try await Task.sleep(long: time, clock: .suspending)
     return .none
   }
 }

@@ -34,7 +34,7 @@ public final class WorkQueue<Key: Hashable & Sendable>: Sendable {
       let due = keys.withLock { exchange(&$0, with: []) }
       timer = await round(due).map { delay in
         Task {
-          try await Task.sleep(for: delay)
+          try await Task.sleep(long: delay)
           self.wake()
         }
       }

@@ -1,3 +1,4 @@
+import Async
 import AutomataSchema
 import DeviceModel
 import DevicesSchema
@@ -201,7 +202,7 @@ actor Workspace {
     }
     commandCount += 1
     let timer = Task {
-      guard (try? await Task.sleep(for: envelope.deadline - .now())) != nil else { return false }
+      guard (try? await Task.sleep(long: envelope.deadline - .now())) != nil else { return false }
       tell(envelope.event(.late))
       return true
     }

@@ -1,3 +1,4 @@
+import Async
 import AgentsSchema
 import Gateway
 import Net
@@ -88,7 +89,7 @@ final class ChatRelay: Sendable {
       if left <= .zero, await !lease.agent.facts.work.contains("turn") {
         return (StreamEnd(code: 1000, reason: "idle"), true)
       }
-      try await Task.sleep(for: left > .zero ? left : idleTime)
+      try await Task.sleep(long: left > .zero ? left : idleTime)
     }
   }
 }

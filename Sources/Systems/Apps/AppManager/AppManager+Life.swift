@@ -1,3 +1,4 @@
+import Async
 import System
 import AppFormat
 import Crypto
@@ -210,7 +211,7 @@ extension AppManager {
     let key = entry.key
     let wait = deadline - now.elapsed
     entry.timer = Task { [weak self] in
-      do { try await Task.sleep(for: max(.zero, wait)) } catch { return }
+      do { try await Task.sleep(long: max(.zero, wait)) } catch { return }
       await self?.fire(key, deadline)
     }
   }

@@ -1,3 +1,4 @@
+import Async
 import Automata
 import AutomataSchema
 import Bytes
@@ -145,7 +146,7 @@ extension Placer {
       }
     }
     let timer = Task {
-      try? await Task.sleep(for: timeout)
+      try? await Task.sleep(long: timeout)
       result.finish()
     }
     defer { timer.cancel() }

@@ -1,3 +1,4 @@
+import Async
 import Glibc
 import GuestProtocol
 import Hypervisors
@@ -74,7 +75,7 @@ extension Machine {
     syncing = Task { [written, folder, saved = record] in
       do {
         if let delay {
-          try await Task.sleep(for: delay)
+          try await Task.sleep(long: delay)
           let isAsleep = try await enqueue { machine in machine.record.state == .hibernated }.value
           guard isAsleep else { return }
         }

@@ -1,3 +1,4 @@
+import Async
 import System
 import Bytes
 import Crypto
@@ -102,7 +103,7 @@ public actor Snapshots {
     earlier?.cancel()
     entries[id]?.keeper = Task {
       await earlier?.value
-      guard (try? await Task.sleep(for: delay)) != nil else { return }
+      guard (try? await Task.sleep(long: delay)) != nil else { return }
       do {
         while !Task.isCancelled, spareCount(id) < fleet.options.spares,
           entries.values.reduce(0, { $0 + $1.spares.count }) < Self.sparesMax
@@ -111,7 +112,7 @@ public actor Snapshots {
           try await Task { try await addSpare(id, fleet) }.value
         }
       } catch { Logger("machines").warning("cannot prepare a clone", ["error": .string("\(error)")]) }
-      guard (try? await Task.sleep(for: Self.spareTime)) != nil else { return }
+      guard (try? await Task.sleep(long: Self.spareTime)) != nil else { return }
       let unused = entries[id]?.spares ?? []
       entries[id]?.spares = []
       await discard(unused)

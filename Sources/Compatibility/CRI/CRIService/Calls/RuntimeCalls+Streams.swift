@@ -1,3 +1,4 @@
+import Async
 import CRIStreams
 import GRPC
 import Net
@@ -25,7 +26,7 @@ extension RuntimeCalls {
     return try await withThrowingTaskGroup(of: CRI.ExecSyncResponse?.self) { group in
       group.addTask { await collecting.value }
       group.addTask {
-        try? await Task.sleep(for: Duration(timeout: request.timeout > 0 ? request.timeout : .max))
+        try? await Task.sleep(long: Duration(timeout: request.timeout > 0 ? request.timeout : .max))
         return nil
       }
       defer { group.cancelAll() }

@@ -128,7 +128,7 @@ package actor Templates {
         try await Task.sleep(for: .seconds(1))
         id = try await copy(template, origin, rehearses: true)
         spares[template] = id
-        try await Task.sleep(for: Self.spareTime)
+        try await Task.sleep(long: Self.spareTime)
       } catch {
         if !Task.isCancelled { Logger("agents").warning("cannot prepare a spare", ["error": .string(error.reason)]) }
       }

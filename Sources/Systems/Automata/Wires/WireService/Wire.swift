@@ -250,7 +250,7 @@ final class Wire: Sendable {
       Task {
         while (try? await isOverwritten.when { exchange(&$0, with: false) ? true : nil }) != nil { add(.again) }
       },
-      Task { while let every = spec.every, (try? await Task.sleep(for: every)) != nil { add(.again) } },
+      Task { while let every = spec.every, (try? await Task.sleep(long: every)) != nil { add(.again) } },
     ]
     defer { for task in tasks { task.cancel() } }
 
