@@ -156,6 +156,12 @@ void continue_log(struct process *process, int fd) {
   log->size_max = 0;
 }
 
+// Whether the record that continues a line would fit after `count` bytes. Asks only once the disk has been full.
+static int has_room_for_rest(struct log *log, size_t count) {
+  if (!log->dropped || !fallocate(log->fd, FALLOC_FL_KEEP_SIZE, (off_t)log->size, (off_t)(count + RECORD_MAX))) return 1;
+  return errno != ENOSPC && errno != EDQUOT;
+}
+
 // Writes as many whole records as fit. -1: some were not written; the next call repairs the file first.
 static int append(struct process *process, const char *bytes, size_t count, size_t of_which_text) {
   struct log *log = &process->log;
@@ -168,8 +174,11 @@ static int append(struct process *process, const char *bytes, size_t count, size
   }
   for (int i = 0; is_full && i < 2; i++)
     if (log->is_open[i]) write_empty(log, bytes, i, 'P');
-  while (done < count) {
-    ssize_t written = write(log->fd, bytes + done, count - done);
+  // The start of a line may fit into the file's last block where its end does not.
+  const char *before = memrchr(bytes, '\n', count - 1), *last = before ? before + 1 : bytes;
+  size_t wanted = last[HEAD_SIZE - 2] == 'P' && !has_room_for_rest(log, count) ? (size_t)(last - bytes) : count;
+  while (done < wanted) {
+    ssize_t written = write(log->fd, bytes + done, wanted - done);
     if (written < 0 && errno == EINTR) continue;
     if (written <= 0) break;
     done += (size_t)written;

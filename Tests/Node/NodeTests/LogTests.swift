@@ -94,7 +94,13 @@ import Testing
     let block = [UInt8](repeating: 0, count: 4096)
     while Glibc.write(raw, block, block.count) > 0 {}
     close(raw)
-    try await write(10..<100)
+    try await write(10..<11)
+    // The pauses give each piece a read of its own. The first would fit into the last block of the file.
+    for piece in [Array("11 ".utf8), [UInt8](repeating: 0x78, count: 3000) + [0x0A]] {
+      try await Task.sleep(for: .milliseconds(100))
+      try await node.write(cell: "c", process: "cat", piece)
+    }
+    try await write(12..<100)
     // A pipe holds less than that: output that did not fit on the disk has been dropped.
     unlink(filler)
     try await write(100..<200)
