@@ -67,3 +67,15 @@ public enum WebSocketError: Error, Sendable, Equatable {
   case refused(status: Int)
   case invalidHandshake(String)
 }
+
+extension WebSocketError: CustomStringConvertible {
+  public var description: String {
+    switch self {
+    case .closed(.abnormal, reason: ""): "the WebSocket ended unexpectedly"
+    case .closed(let code, reason: ""): "the WebSocket was closed with code \(code.rawValue)"
+    case .closed(let code, let reason): "the WebSocket was closed with code \(code.rawValue): \(reason)"
+    case .refused(let status): "the WebSocket was refused with HTTP status \(status)"
+    case .invalidHandshake(let problem): "the WebSocket handshake failed: \(problem)"
+    }
+  }
+}

@@ -88,5 +88,19 @@ def a_watcher_gets_each_of_them_once_and_in_order(node):
     same(names_seen(""), [*sorted(names), "the-last"])
 
 
+@scenario
+def a_watcher_says_why_it_waits_and_resumes(node):
+    node.start(agents={"spares": 0})
+    node.sh("aether apply -f -", json.dumps({"kind": "Config", "metadata": {"name": "before"}, "spec": {"data": {}}}))
+    watcher = node.spawn("aether watch configs 2>&1", stdout=subprocess.PIPE)
+    lines = Collected(watcher.stdout)
+    lines.until(lambda line: "before" in line)
+    node.kill()
+    lines.until(lambda line: "connection lost: the WebSocket ended unexpectedly; retrying" in line)
+    node.start(agents={"spares": 0})
+    node.sh("aether apply -f -", json.dumps({"kind": "Config", "metadata": {"name": "after"}, "spec": {"data": {}}}))
+    lines.until(lambda line: "after" in line)
+
+
 if __name__ == "__main__":
     main()
