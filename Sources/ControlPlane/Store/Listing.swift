@@ -125,6 +125,18 @@ struct ListQuery: Sendable {
     var cursor = try stored { () throws(RocksError) in
       try Cursor(engine.database, family, from: lower, to: StoreKeys.end(ofPrefix: prefix), at: snapshot)
     }
+    // The index of kinds has an owner's resources in their stored order, and a step costs far less than a lookup.
+    let isInStoredOrder = family == engine.keys.kinds
+    var neighbours: Cursor?
+    func walk(to key: ResourceKey) throws(RocksError) -> [UInt8]? {
+      let wanted = StoreKeys.resource(key)
+      if neighbours?.next() == true, neighbours?.key == wanted { return neighbours?.value }
+      let end = StoreKeys.end(ofPrefix: StoreKeys.tuple(key.owner, kind))
+      neighbours = try Cursor(engine.database, engine.keys.resources, from: wanted, to: end, at: snapshot)
+      if neighbours?.next() == true, neighbours?.key == wanted { return neighbours?.value }
+      try neighbours?.check()
+      return nil
+    }
     var page = ResourcePage(items: [], revision: revision, continue: nil)
     var last: ResourceKey?
     var readBytes = 0
@@ -139,9 +151,10 @@ struct ListQuery: Sendable {
       if isIndex {
         guard let parts = StoreKeys.parts(cursor.key), parts.count >= 3 else { throw .corrupted("a key of an index") }
         let key = ResourceKey(owner: parts[parts.count - 2], kind: kind, name: parts[parts.count - 1])
-        guard let found = try engine.bytes(of: key, at: snapshot) else {
-          throw .corrupted("an index refers to \(key), which does not exist")
-        }
+        let found =
+          try isInStoredOrder
+          ? stored { () throws(RocksError) in try walk(to: key) } : engine.bytes(of: key, at: snapshot)
+        guard let found else { throw .corrupted("an index refers to \(key), which does not exist") }
         bytes = found
       } else {
         bytes = cursor.value

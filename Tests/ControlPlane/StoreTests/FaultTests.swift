@@ -144,6 +144,21 @@ private final class Child {
     try await ResourceStore(path: partly).create(resource("a"))
   }
 
+  /// Before, between and after the resources of an owner, and of an owner without any.
+  @Test(arguments: [("ada", "a"), ("ada", "c"), ("ada", "e"), ("bob", "b")])
+  func aListReportsAnIndexEntryWithoutItsResource(owner: String, name: String) async throws {
+    let store = try ResourceStore(path: path)
+    for present in ["b", "d"] { try await store.create(resource(present)) }
+    let engine = store.engine
+    try engine.database.put(engine.keys.kinds, StoreKeys.tuple("Cell", owner, name), [], synced: true)
+    do {
+      _ = try await store.list(kind: "Cell")
+      Issue.record("listed")
+    } catch {
+      guard case .corrupted = error else { throw error }
+    }
+  }
+
   @Test func reportsDamage() async throws {
     let store = try ResourceStore(path: path)
     for index in 0..<50 { try await store.create(resource("n\(index)", labels: ["a": "b"])) }
