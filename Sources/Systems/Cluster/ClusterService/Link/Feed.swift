@@ -163,8 +163,12 @@ extension Gateway {
   }
 
   /// What is copied to the node of a resource.
-  @Sendable func references(of resource: Resource) -> Set<ResourceKey> {
-    related(to: resource).filter { if case .withUsers = kinds[$0.kind]?.site { true } else { false } }
-      .union(services.flatMap { ($0 as? any ImplicitSecrets)?.implicitSecrets(of: resource) ?? [] })
+  var references: @Sendable (Resource) -> Set<ResourceKey> {
+    // Casting for each resource would take longer than all the rest.
+    let withSecrets = services.compactMap { $0 as? any ImplicitSecrets }
+    return { [self] resource in
+      related(to: resource).filter { if case .withUsers = kinds[$0.kind]?.site { true } else { false } }
+        .union(withSecrets.flatMap { $0.implicitSecrets(of: resource) })
+    }
   }
 }
