@@ -56,8 +56,11 @@ public actor DataRecords {
   public func review(_ store: ResourceStore) async throws {
     for folder in [declared, orphaned] { try Files.makeDirectories(folder, mode: 0o700) }
     var unknown = Set(try uids(in: declared))
+    let recorded = unknown.union(try uids(in: orphaned))
     for kind in kinds.keys {
       for resource in try await store.all(kind: kind) {
+        // A leader has many of these, and each would cost system calls.
+        if isElsewhere(resource), !recorded.contains(resource.metadata.uid) { continue }
         unknown.remove(resource.metadata.uid)
         try Files.removeTree("\(orphaned)/\(resource.metadata.uid)")
         try take(resource, isDeleted: false)
@@ -83,12 +86,13 @@ public actor DataRecords {
     }
   }
 
+  private func isElsewhere(_ resource: Resource) -> Bool { node != nil && resource.metadata.node ?? node != node }
+
   private func take(_ resource: Resource, isDeleted: Bool) throws {
     guard let kind = kinds[resource.kind] else { return }
     let uid = resource.metadata.uid
     let path = "\(declared)/\(uid)"
-    let isElsewhere = node != nil && resource.metadata.node ?? node != node
-    if isDeleted || resource.isDeleting || !kind.hasData(resource) || isElsewhere {
+    if isDeleted || resource.isDeleting || !kind.hasData(resource) || isElsewhere(resource) {
       // Data that is missing cannot be erased, and its disk may come back.
       try forget(uid, asOrphan: resource.commonStatus.reason ?? "" == DataLocation.missingReason)
     } else {
