@@ -21,8 +21,9 @@ class Renode:
             raise Skipped("Renode comes from conda-forge")
         self.node, self.count, self.sensors = node, 0, {}
         environment = f"env HOME={node.folder} CONDA_PREFIX={RENODE} DOTNET_ROOT={RENODE}/lib/dotnet DOTNET_LTTNG=0"
+        # The log has a thread of its own, which writes into the middle of the console's lines.
         self.process = node.spawn(
-            f"{environment} {RENODE}/bin/renode --disable-gui --console --plain",
+            f"{environment} {RENODE}/bin/renode --disable-gui --console --plain --hide-log",
             stdin=subprocess.PIPE,
             stdout=subprocess.PIPE,
             stderr=subprocess.STDOUT,
@@ -43,7 +44,7 @@ class Renode:
             self.process.stdin.write(f"{command}\npython \"print '{mark}'\"\n")
             self.process.stdin.flush()
             self.output.until(lambda line, mark=mark: line.strip() == mark)
-            lines = [line.strip() for line in self.output.seen[begin:-1] if not re.match(r"\(\S+\) |\d\d:\d\d:|python ", line)]
+            lines = [line.strip() for line in self.output.seen[begin:-1] if not re.match(r"\(\S+\) |python ", line)]
             answer = "\n".join(line for line in lines if line and line != command)
             assert not re.search("error|Error|No such", answer), (command, answer)
         return answer
