@@ -2,6 +2,7 @@
 # Kubernetes as kubeadm installs it, under systemd, with Aether as its runtime. scripts/testing/test-kubeadm runs it.
 cd "$(dirname "$0")" || exit
 export KUBECONFIG=/etc/kubernetes/admin.conf
+busiest() { echo "note  seconds of CPU after $SECONDS s: $(ps -eo comm=,times= --sort=-times | head -n 12 | xargs)"; }
 step() {
   if bash -eo pipefail -c "$2" >output 2>&1; then echo "ok    $1 (at $SECONDS s)"; else
     echo "FAIL  $1"
@@ -9,6 +10,7 @@ step() {
     for unit in aetherd kubelet; do journalctl -u $unit -n 25 --no-pager -o cat; done
     tail -n 8 /var/log/pods/*/*/*.log
     kubectl get pods -A -o wide
+    busiest
     exit 1
   fi
 }
@@ -57,7 +59,8 @@ YAML
 # Without a network, kubeadm cannot look up the latest version.
 VERSION=$(kubeadm version -o short)
 export VERSION
-# An emulated API server takes about as long to start as kubeadm waits by default.
+# An emulated API server takes about as long to start as kubeadm waits by default. It can also take longer to answer than
+# the 10 seconds after which an elected controller exits, and a single control plane needs no election.
 cat >kubeadm.yaml <<YAML
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: InitConfiguration
@@ -67,6 +70,8 @@ timeouts: {controlPlaneComponentHealthCheck: 15m, kubernetesAPICall: 5m}
 apiVersion: kubeadm.k8s.io/v1beta4
 kind: ClusterConfiguration
 kubernetesVersion: $VERSION
+controllerManager: {extraArgs: [{name: leader-elect, value: "false"}]}
+scheduler: {extraArgs: [{name: leader-elect, value: "false"}]}
 YAML
 
 step "the runtime has the images" 'dpkg -i ./*.deb
@@ -91,6 +96,7 @@ step "a pod with SELinux options has its limit" 'kubectl apply -f web.yaml
   kubectl exec web -- busybox cat /sys/fs/cgroup/memory.max | grep -x 67108864'
 step "a service answers by its name" 'kubectl expose pod web --port 80 --target-port 8000
   eventually "kubectl exec web -- busybox wget -qO- http://web.default.svc.cluster.local/hostname | grep -x web"'
+busiest
 step "pods outlive restarts of the runtime, the kubelet and systemd" 'before=$(pgrep "^(etcd|kube-apiserver|coredns|busybox)$")
   systemctl daemon-reexec
   systemctl restart aetherd kubelet
