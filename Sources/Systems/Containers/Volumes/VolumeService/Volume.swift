@@ -227,7 +227,10 @@ actor Volume {
   /// Why no backup or restore can begin.
   nonisolated func checkTransfer(_ access: VolumeAccess) throws(APIError) {
     let state = state
-    guard state.isReady else { throw APIError(.failedPrecondition, "volume \(key.name) is not ready") }
+    // A daemon that starts does not prepare a volume that is being deleted, but its cells may still use it.
+    guard state.isReady || state.isClosed && state.hasData else {
+      throw APIError(.failedPrecondition, "volume \(key.name) is not ready")
+    }
     if state.isHalted { throw APIError(.unavailable, "volume \(key.name) is moving to another node") }
     if state.transfer != nil { throw APIError(.conflict, "a backup or restore of volume \(key.name) is running") }
     if state.isClosed, state.users.isEmpty {
@@ -240,6 +243,9 @@ actor Volume {
 
   func beginTransfer(_ access: VolumeAccess) throws(APIError) {
     try checkTransfer(access)
+    do throws(SystemError) {
+      if !state.isReady { try open(sizeBytes: nil) }
+    } catch { throw APIError(.failedPrecondition, "volume \(key.name) cannot be opened: \(error)") }
     change { ($0.transfer, $0.access) = (String(UInt64.random(in: 0 ... .max), radix: 16), access) }
   }
 
