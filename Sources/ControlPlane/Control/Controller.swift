@@ -329,9 +329,7 @@ public actor Controller {
 
   /// - Returns: why the command must not be carried out.
   private func saveData(before command: any NodeCommand) async -> NodeFailure? {
-    guard command.isRemoval, let resource = core.entries[command.workload]?.resource, resource.isDeleting else {
-      return nil
-    }
+    guard command.isRemoval, let resource = core.entries[command.workload]?.deletion else { return nil }
     do {
       if try await trash?.take(resource) == true { hold([command.workload: .trash]) }
       return nil

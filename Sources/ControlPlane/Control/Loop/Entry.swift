@@ -29,6 +29,10 @@ struct Entry: Sendable {
   var summary: WorkloadSummary?
   var dataLocation: DataLocation?
   var orphanhood = Orphanhood.unknown
+  private var forgotten: Resource?
+
+  /// The resource, if it is being deleted, or has left the store before this node could finish that.
+  var deletion: Resource? { (resource ?? forgotten).flatMap { $0.isDeleting ? $0 : nil } }
 
   private(set) var observation: (any WorkloadObservation)?
   /// The number of the latest node listing when this workload was last reported on or commanded; -1: list it again.
@@ -61,6 +65,7 @@ struct Entry: Sendable {
 
   mutating func forgetResource() {
     if resource?.isDeleting == true { orphanhood = .dismissed }
+    forgotten = deletion
     resource = nil
     core = nil
     parentKey = nil

@@ -83,6 +83,7 @@ public struct ClusterService: Service, RelayProvider {
 
     let endForwarding = forwarding.serve(gateway, on: group, isControlPlane: settings.role == .controlPlane)
     if settings.role == .worker { Recovery.answer(over: links, gateway) }
+    if let roster = node.plane?.roster { MissedDeletions.answer(over: links, gateway, roster) }
     let spanning = node.spanNetworks(over: forwarding)
     // Handlers of streams are registered above this line.
     let endNode = try node.serve(gateway, on: group) { await lead(gateway) }

@@ -642,4 +642,5 @@ def a_machine_moves_with_its_disk(cluster):
     until(lambda: not os.listdir(worker.root + "/machines/machines"))
 
 
-main()
+if __name__ == "__main__":
+    main()

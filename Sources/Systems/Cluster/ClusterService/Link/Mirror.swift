@@ -11,6 +11,7 @@ final class Mirror: Sendable {
   private let store: ResourceStore
   private let kinds: KindRegistry
   private let content: Content
+  private let links: any Links
   private let start: Int64
   /// What the full list has had so far; `nil` after its end.
   private let listed = Monitor<Set<ResourceKey>?>([])
@@ -19,7 +20,8 @@ final class Mirror: Sendable {
   private let lacksRoom = Monitor(false)
   private let logger = Logger("cluster")
 
-  init(_ store: ResourceStore, _ kinds: KindRegistry, _ content: Content) {
+  init(_ store: ResourceStore, _ kinds: KindRegistry, _ content: Content, _ links: any Links) {
+    self.links = links
     (self.store, self.kinds, self.content, start) = (store, kinds, content, store.revision)
   }
 
@@ -33,6 +35,7 @@ final class Mirror: Sendable {
     }
     let gone = Set(removed)
     var differing: [ResourceKey] = []
+    var replaced: [Resource] = []
     for sent in changes.resources {
       let key = ResourceKey(sent.key)
       // A newer leader may know further kinds.
@@ -40,6 +43,7 @@ final class Mirror: Sendable {
       var local = gone.contains(key) ? nil : try await store.find(key)
       if let earlier = local, earlier.metadata.uid != sent.uid {
         writes.append(.discard(key, uid: earlier.metadata.uid))
+        replaced.append(earlier)
         local = nil
       }
       do throws(APIError) {
@@ -49,6 +53,7 @@ final class Mirror: Sendable {
         if kind.site.isNode, let local, local.status != resource.status { differing.append(key) }
       } catch { skip(key, error) }
     }
+    try await catchUp(withDeletionsOf: replaced)
     for (write, error) in try await store.writeEach(writes, despiteFullDisk: true) {
       if case .mirror = write { skip(write.key, error) }
       if case .storageFull = error { lacksRoom.update { $0 = true } }
@@ -56,7 +61,28 @@ final class Mirror: Sendable {
     unreported.update { for key in differing where $0[key] == nil { $0[key] = .some(nil) } }
     listed.update { $0?.formUnion(changes.resources.map { ResourceKey($0.key) }) }
     guard changes.endsList, let wanted = listed.update({ $0.take() }) else { return }
-    try await Self.discard(in: store, kinds) { !wanted.contains($0.key) }
+    let stale = try await Self.all(in: store, kinds) { !wanted.contains($0.key) }
+    let deleted = try await catchUp(withDeletionsOf: stale)
+    try await Self.discard(stale.filter { !deleted.contains($0.metadata.uid) }, in: store)
+  }
+
+  /// Deletes those with data that were deleted in this node's absence, so that their data reaches the trash.
+  ///
+  /// - Returns: their uids.
+  @discardableResult
+  private func catchUp(withDeletionsOf resources: [Resource]) async throws -> Set<String> {
+    let withData = resources.filter { kinds[$0.kind]?.needs(of: $0).keepsData == true }
+    guard !withData.isEmpty else { return [] }
+    let deleted = try await MissedDeletions.among(withData, over: links)
+    var marks: [Write] = []
+    for var resource in withData where deleted.contains(resource.metadata.uid) && !resource.isDeleting {
+      resource.metadata.deletedAt = .now()
+      resource.metadata.generation += 1
+      // A worker's store would pass a deletion on to the leader.
+      marks.append(.mirror(resource))
+    }
+    try await store.writeEach(marks)
+    return deleted
   }
 
   /// With a full disk the session goes on for a while, since deletions make room. The next one brings what was left out.
@@ -72,12 +98,19 @@ final class Mirror: Sendable {
 
   /// The control loop then removes their work.
   static func discard(in store: ResourceStore, _ kinds: KindRegistry, where isStale: (Resource) -> Bool) async throws {
-    var uids: [ResourceKey: String] = [:]
-    for kind in kinds.mirrored {
-      for resource in try await store.all(kind: kind.kind) where isStale(resource) {
-        uids[resource.key] = resource.metadata.uid
-      }
-    }
+    try await discard(all(in: store, kinds, where: isStale), in: store)
+  }
+
+  private static func all(
+    in store: ResourceStore, _ kinds: KindRegistry, where isStale: (Resource) -> Bool
+  ) async throws -> [Resource] {
+    var stale: [Resource] = []
+    for kind in kinds.mirrored { stale += try await store.all(kind: kind.kind).filter(isStale) }
+    return stale
+  }
+
+  private static func discard(_ resources: [Resource], in store: ResourceStore) async throws {
+    let uids = Dictionary(resources.map { ($0.key, $0.metadata.uid) }) { $1 }
     try await store.writeEach(Selection.outerFirst(uids.keys).reversed().map { .discard($0, uid: uids[$0] ?? "") })
   }
 

@@ -96,6 +96,7 @@ struct Recovery: Sendable {
       if let refused = try await gateway.store.writeEach(strays.filter(\.isKept).flatMap(\.writes)).first {
         throw refused.error
       }
+      roster.discarded.update { $0.formUnion(strays.filter { !$0.isKept }.map(\.resource.metadata.uid)) }
       for session in waiting {
         try await gateway.store.report(.init(epoch: session.hello.epoch), ofNode: session.name)
         session.end(APIError(.unavailable, "the node has been recovered"))

@@ -20,6 +20,8 @@ final class Roster: Sendable {
 
   /// Of all control planes, the leader's first; `nil` until the statuses have been written once.
   let addresses = Monitor<[String]?>(nil)
+  /// The uids whose data an administrator has given up in a recovery.
+  let discarded = Monitor<Set<String>>([])
   private let state = Monitor(State())
   private let name: String
   private let store: ResourceStore

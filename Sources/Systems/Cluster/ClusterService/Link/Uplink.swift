@@ -155,7 +155,7 @@ final class Uplink: Sendable {
     try await Dialler(address: address, group: group).withClient(tls()) { client in
       let call = try await client.session()
       let (heartbeats, outbox) = (Heartbeats(timeout: settings.timeout), session.outbox)
-      let mirror = authority == nil ? Mirror(context.store, kinds, content) : nil
+      let mirror = authority == nil ? Mirror(context.store, kinds, content, links) : nil
       var hello = hello
       hello.epoch = state.value.saved.worker?.epoch ?? 0
       outbox.post(Link.Up(body: .hello(hello)))

@@ -1,0 +1,182 @@
+"""What becomes of the data of resources that are deleted while their worker is away."""
+
+import base64
+import json
+
+import wasmtime
+from cluster import Cluster
+from cluster_content import (
+    BOX,
+    COUNTER,
+    STARTS,
+    UNSIGNED,
+    add,
+    arrived,
+    declare,
+    document,
+    inside,
+    load,
+    total,
+)
+from node import main, same, scenario, scenarios, until
+
+scenarios.clear()
+
+
+def soon_lost(kind, name, **spec):
+    declared = document(kind, name, "w1", **spec)
+    declared["metadata"]["placement"]["moveAfter"] = "1s"
+    return declared
+
+
+def fill(cluster, *volumes):
+    declare(cluster.leader, [soon_lost("Volume", name) for name in volumes])
+    for name in volumes:
+        arrived(cluster, f"volume {name}", "w1", "Ready")
+        cluster.leader.sh(
+            f"echo precious-{name} >f; tar cf f.tar f; aether volume restore {name} f.tar"
+        )
+
+
+def trash(leader):
+    items = json.loads(leader.sh("aether trash list -o json"))["items"]
+    return sorted(f"{item['kind']}/{item['name']}" for item in items)
+
+
+def content(cluster, volume):
+    until(
+        lambda: cluster.leader.get(f"volume {volume}")["status"].get("phase") == "Ready"
+    )
+    return cluster.leader.sh(f"aether volume backup {volume} - | tar xO")
+
+
+def deleted_meanwhile(cluster, worker, leave, come_back):
+    leader = cluster.leader
+    load(leader, "first")
+    fill(cluster, "plain", "mounted", "again", "purged", "moved")
+    source = {"data": base64.b64encode(wasmtime.wat2wasm(STARTS)).decode()}
+    mounts = [{"volume": "mounted", "target": "/data"}]
+    declare(
+        leader,
+        [
+            soon_lost("Cell", "db", root=BOX, mounts=mounts),
+            soon_lost("Automaton", "sum", source=COUNTER),
+            soon_lost(
+                "App",
+                "starts",
+                source=source,
+                capabilities=["storage.write"],
+                autostart=True,
+            ),
+        ],
+    )
+    for what in ["cell db", "automaton sum", "app starts"]:
+        arrived(cluster, what, "w1")
+    inside(worker, "db", "echo written >/data/f")
+    add(worker, "sum", 3)
+    # A crash may lose an automaton's last changes, but an orderly stop does not.
+    worker.daemon.terminate()
+    worker.daemon.wait()
+    worker.start()
+    until(lambda: worker.result("aether get nodes").returncode == 0)
+
+    leave()
+    cluster.wait_connected("w1", False)
+    moved = document("Volume", "moved")
+    moved["metadata"]["placement"] = {"onNodeLoss": "move", "moveAfter": "1s"}
+    declare(leader, [moved])
+    leader.sh("""aether delete cell/db automaton/sum app/starts --no-wait
+        aether delete volume plain mounted again --no-wait
+        aether delete volume purged --purge --no-wait""")
+    listing = "aether get volumes,cells,automata,apps -o name"
+    until(lambda: leader.sh(listing) == "volume moved")
+    arrived(cluster, "volume moved", "c1", "Ready")
+    declare(leader, [soon_lost("Volume", "again")])
+    come_back()
+
+    cluster.wait_connected("w1")
+    kept = [
+        "App/starts",
+        "Automaton/sum",
+        "Volume/again",
+        "Volume/mounted",
+        "Volume/plain",
+    ]
+    until(lambda: [each for each in trash(leader) if each != "Cell/db"] == kept)
+    search = f"grep -rlE 'precious-(purged|moved)' {worker.root}/volumes"
+    until(lambda: worker.result(search).stdout == "")
+    same(content(cluster, "again"), "")
+    leader.sh("""aether trash restore volume/again --as earlier
+        for what in volume/plain volume/mounted automaton/sum app/starts; do aether trash restore $what; done""")
+    same(
+        [content(cluster, name) for name in ["plain", "mounted", "earlier"]],
+        ["precious-plain", "written", "precious-again"],
+    )
+    arrived(cluster, "app starts", "w1")
+    same(total(arrived(cluster, "automaton sum", "w1"), "sum"), 3)
+
+
+@scenario
+def data_reaches_the_trash_of_a_worker_that_was_down(_):
+    with Cluster() as cluster:
+        cluster.control_plane(**UNSIGNED)
+        worker = cluster.worker("w1", **UNSIGNED)
+        deleted_meanwhile(cluster, worker, worker.kill, worker.start)
+
+
+@scenario
+def data_reaches_the_trash_of_a_worker_that_was_cut_off(_):
+    with Cluster() as cluster:
+        cluster.control_plane(**UNSIGNED)
+        worker = cluster.worker("w1", relayed=True, **UNSIGNED)
+        deleted_meanwhile(cluster, worker, worker.relay.cut, worker.relay.heal)
+
+
+@scenario
+def a_volume_that_waited_for_its_cell_is_kept(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane()
+        worker = cluster.worker("w1")
+        load(leader, "first")
+        fill(cluster, "data")
+        mounts = [{"volume": "data", "target": "/data"}]
+        declare(leader, [soon_lost("Cell", "db", root=BOX, mounts=mounts)])
+        arrived(cluster, "cell db", "w1")
+        leader.sh("aether delete volume data --no-wait")
+        arrived(cluster, "volume data", "w1", "Terminating")
+        worker.restart()
+        cluster.wait_connected("w1")
+        same(leader.sh("aether volume backup data - | tar xO"), "precious-data")
+
+        worker.kill()
+        leader.sh("aether delete cell db --no-wait")
+        until(lambda: leader.sh("aether get volumes,cells -o name") == "")
+        worker.start()
+        until(lambda: "Volume/data" in trash(leader))
+        leader.sh("aether trash restore volume/data")
+        same(content(cluster, "data"), "precious-data")
+
+
+@scenario
+def a_volume_that_is_replaced_under_its_cell_is_kept(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane()
+        worker = cluster.worker("w1", relayed=True)
+        load(leader, "first")
+        fill(cluster, "data")
+        mounts = [{"volume": "data", "target": "/data"}]
+        declare(leader, [soon_lost("Cell", "db", root=BOX, mounts=mounts)])
+        arrived(cluster, "cell db", "w1")
+        worker.relay.cut()
+        cluster.wait_connected("w1", False)
+        leader.sh("aether delete volume data")
+        declare(leader, [soon_lost("Volume", "data")])
+        worker.relay.heal()
+        same(content(cluster, "data"), "")
+        leader.sh("aether delete cell db")
+        until(lambda: "Volume/data" in trash(leader))
+        leader.sh("aether trash restore volume/data --as earlier")
+        same(content(cluster, "earlier"), "precious-data")
+
+
+main()
