@@ -81,7 +81,7 @@ final class Mirror: Sendable {
       // A worker's store would pass a deletion on to the leader.
       marks.append(.mirror(resource))
     }
-    try await store.writeEach(marks)
+    if let refused = try await store.writeEach(marks).first { throw refused.error }
     return deleted
   }
 
