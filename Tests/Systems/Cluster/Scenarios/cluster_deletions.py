@@ -179,4 +179,38 @@ def a_volume_that_is_replaced_under_its_cell_is_kept(_):
         same(content(cluster, "earlier"), "precious-data")
 
 
+@scenario
+def the_copy_that_a_recovery_has_kept_reaches_the_trash(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane()
+        worker = cluster.worker("w1")
+        leader.sh("aether node cordon c1")
+        fill(cluster, "data")
+        cluster.worker("w2")
+        leader.sh(f"aetherd backup backup --root {leader.root}")
+        worker.kill()
+        cluster.wait_connected("w1", False)
+        moved = document("Volume", "data")
+        moved["metadata"]["placement"] = {"onNodeLoss": "move", "moveAfter": "1s"}
+        declare(leader, [moved])
+        arrived(cluster, "volume data", "w2", "Ready")
+        leader.kill()
+        leader.sh(
+            f"rm -r {leader.root}/store; aetherd restore backup --root {leader.root}"
+        )
+        leader.start()
+        worker.start()
+        until(lambda: cluster.status("w2").get("phase") == "Cordoned")
+        assert leader.sh("aether node recover --prefer w1").endswith("0 of 1 kept")
+        until(lambda: worker.result("aether get nodes").returncode == 0)
+        same(content(cluster, "data"), "precious-data")
+
+        worker.kill()
+        leader.sh("aether delete volume data")
+        worker.start()
+        until(lambda: trash(leader) == ["Volume/data"])
+        leader.sh("aether trash restore volume/data")
+        same(content(cluster, "data"), "precious-data")
+
+
 main()

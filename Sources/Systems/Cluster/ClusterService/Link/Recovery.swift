@@ -96,7 +96,9 @@ struct Recovery: Sendable {
       if let refused = try await gateway.store.writeEach(strays.filter(\.isKept).flatMap(\.writes)).first {
         throw refused.error
       }
-      roster.discarded.update { $0.formUnion(strays.filter { !$0.isKept }.map(\.resource.metadata.uid)) }
+      // A copy that is given up can have the uid of the one that stays.
+      let staying = strays.compactMap { ($0.isKept ? $0.resource : $0.stored)?.metadata.uid }
+      roster.discarded.update { $0.formUnion(Set(strays.map(\.resource.metadata.uid)).subtracting(staying)) }
       for session in waiting {
         try await gateway.store.report(.init(epoch: session.hello.epoch), ofNode: session.name)
         session.end(APIError(.unavailable, "the node has been recovered"))
