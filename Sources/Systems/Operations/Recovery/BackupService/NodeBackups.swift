@@ -222,6 +222,7 @@ actor NodeBackups {
       var resource = owner.copy(of: held.resource)
       resource.metadata.uid = StoreOptions.randomUID()
       resource.metadata.createdAt = .now()
+      if resource.metadata.deletedAt.take() != nil { resource.metadata.skipsTrash = false }
       var copy = resource
       copy.metadata.name = request["as"].text
       try await owner.reassign(work + "/data", to: copy)

@@ -82,8 +82,9 @@ struct StateLayout: Sendable {
     var held: [Held] = []
     var missing: [String] = []
     for (kind, owner) in owners.sorted(by: { $0.key < $1.key }) {
+      // Also those that are being deleted: a volume stays in use until its cells have ended.
       for var resource in try await context.store.all(kind: kind)
-      where !resource.isDeleting && context.membership.hosts(resource) && !context.membership.wouldRepresent(resource) {
+      where context.membership.hosts(resource) && !context.membership.wouldRepresent(resource) {
         let files = try? await owner.files(of: resource).filter { Files.exists($0.value) }
         let hadData = resource.status[DataLocation.statusField] != nil && DataLocation.isHere(resource)
         if files == nil || files == [:] && hadData, try await context.store.find(resource.key)?.isDeleting == false {

@@ -154,6 +154,27 @@ def files_are_exact_and_of_one_moment(node):
 
 
 @scenario
+def a_deleted_volume_that_is_still_in_use_is_backed_up(node):
+    node.start()
+    node.sh("aether volume create tables; aether volume create log --size 64Mi")
+    write(node.folder + "/counter.py", COUNTER)
+    node.sh('aether run -d --name db -v tables:/srv -v log:/mnt -- python3 -c "$(cat counter.py)"')
+    until(lambda: node.succeeds("aether exec db -- test -s /mnt/count"))
+    declare_backup(node)
+    node.sh("aether delete volume tables --no-wait; aether delete volume log --purge --no-wait")
+    node.kill()
+    node.start()
+    node.sh(RUN)
+    for name in ["tables", "log"]:
+        node.sh(f"aether backup restore all volume/{name} --as {name}-2; aether wait volume/{name}-2 --for ready")
+    counts = node.sh("aether run --rm -v tables-2:/srv -v log-2:/mnt -- cat /srv/count /mnt/count")
+    first, second = (int(count) for count in counts.split())
+    assert first >= second >= first - 1, counts
+    # The purge was meant for the original.
+    node.sh("aether delete volume log-2; aether trash restore volume/log-2")
+
+
+@scenario
 def hooks_schedule_and_alerts(node):
     node.start()
     hook = Hook(None)
