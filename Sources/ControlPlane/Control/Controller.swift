@@ -280,15 +280,19 @@ public actor Controller {
     }
   }
 
-  /// An earlier daemon may have ended before it had erased the data of what was taken from this node.
+  /// What was deleted or taken from this node may still have its data here, if no daemon ran then or it ended too soon.
   private func finishRemovals() async {
     let orphans = core.entries.filter { $0.value.resource == nil && $0.value.observation is any DataObservation }
     guard !orphans.isEmpty else { return }
     do {
-      // A deletion waits for the erasure. If it has left data, that was missing then, and is kept.
       for (uid, resource) in try await store.lastRemovals(of: Set(orphans.keys))
-      where !resource.isDeleting && core.entries[uid]?.resource == nil {
-        step(.resourceRemoved(resource.key, uid: uid))
+      where core.entries[uid]?.resource == nil {
+        // A deletion that this node has finished leaves only data that was missing then. That is kept.
+        if !resource.isDeleting {
+          step(.resourceRemoved(resource.key, uid: uid))
+        } else if resource.hasUnfinishedDeletion, membership.hosts(resource) {
+          step(.deletionMissed(resource))
+        }
       }
     } catch { logger.warning("cannot read the log of changes; unknown data is kept", ["error": .init(error)]) }
   }

@@ -6,6 +6,10 @@ public protocol DataTrash: Sendable {
   ///
   /// - Returns: whether the trash has its data. If it throws, nothing may be erased.
   func take(_ deleted: Resource) async throws -> Bool
+  /// Deals with the data of a deleted resource, unless its driver lists that data and so the control loop does.
+  ///
+  /// - Returns: `false` if that has failed.
+  func finishDeletion(of deleted: Resource) async -> Bool
   /// Moves the files away, unless the trash is turned off. If it throws, nothing may be erased.
   func keep(_ remains: Remains) async throws
 }

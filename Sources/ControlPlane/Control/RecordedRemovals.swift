@@ -20,3 +20,8 @@ extension ResourceStore {
     return removed
   }
 }
+
+extension Resource {
+  /// It is deleted, and its node has not confirmed that. The store removes it anyway once that node is lost.
+  public var hasUnfinishedDeletion: Bool { isDeleting && metadata.finalizers.contains(KindDefinition.nodeFinalizer) }
+}

@@ -53,7 +53,9 @@ public actor DataRecords {
   }
 
   /// Compares all records with the store.
-  public func review(_ store: ResourceStore) async throws {
+  ///
+  /// - Parameter trash: finishes the deletions that this node has missed. Without it, their records stay.
+  public func review(_ store: ResourceStore, trash: (any DataTrash)? = nil) async throws {
     for folder in [declared, orphaned] { try Files.makeDirectories(folder, mode: 0o700) }
     var unknown = Set(try uids(in: declared))
     let recorded = unknown.union(try uids(in: orphaned))
@@ -69,13 +71,21 @@ public actor DataRecords {
     guard !unknown.isEmpty else { return }
     // A daemon may have been killed between a deletion and the removal of its record.
     let deleted = try await store.lastRemovals(of: unknown)
-    for uid in unknown { try forget(uid, asOrphan: deleted[uid] == nil) }
+    for uid in unknown {
+      guard let last = deleted[uid], last.hasUnfinishedDeletion, !isElsewhere(last) else {
+        // What has moved and was then deleted, both in this daemon's absence, has left its old copy here.
+        try forget(uid, asOrphan: deleted[uid].map { $0.isDeleting && isElsewhere($0) } ?? true)
+        continue
+      }
+      guard let trash else { continue }
+      try forget(uid, asOrphan: await !trash.finishDeletion(of: last))
+    }
   }
 
   /// Keeps the records up to date until the task is cancelled.
-  public func follow(_ store: ResourceStore) async {
+  public func follow(_ store: ResourceStore, trash: (any DataTrash)?) async {
     await store.follow(logger: logger) {
-      try await review(store)
+      try await review(store, trash: trash)
       for orphan in try orphans() {
         logger.warning(
           "the store does not know this data; it is kept, see `aetherd data list`",

@@ -72,8 +72,6 @@ enum Daemon {
     try await configuration.refuseNewStore(beside: records)
     guard let store = try await openStore(configuration, options, signals, logger) else { return }
     defer { store.close() }
-    let recording = Task { await records.follow(store) }
-    defer { recording.cancel() }
     if let log = store.repairedLog {
       logger.warning(
         "removed an incomplete write after a power failure; it had not been acknowledged",
@@ -92,9 +90,11 @@ enum Daemon {
     access.share(by: context.membership.files)
     for service in configuration.services { try await service.reservePorts(context) }
     for service in configuration.services { context.services.append(try await service.start(context)) }
+    let trash = context.service((any DataTrash).self)
+    let recording = Task { await records.follow(store, trash: trash) }
+    defer { recording.cancel() }
     let controller = Controller(
-      store: store, drivers: context.services.compactMap(\.driver), membership: context.membership,
-      trash: context.service((any DataTrash).self))
+      store: store, drivers: context.services.compactMap(\.driver), membership: context.membership, trash: trash)
     try await controller.start()
     Task {
       do { try await controller.untilListed() } catch {

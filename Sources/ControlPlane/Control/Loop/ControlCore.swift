@@ -21,6 +21,8 @@ public struct ControlCore: Sendable {
     case resource(Resource)
     /// The store has recorded that it is deleted, or belongs to another node.
     case resourceRemoved(ResourceKey, uid: String)
+    /// The store has removed this deleted resource without waiting for this node.
+    case deletionMissed(Resource)
     /// All resources of the handled kinds.
     case resourcesListed([Resource])
     case observed(any WorkloadObservation)
@@ -129,6 +131,9 @@ public struct ControlCore: Sendable {
       forgetResource(key, uid)
       entries[uid, default: Entry()].orphanhood = .dismissed
       queue.push(uid)
+    case .deletionMissed(let resource):
+      entries[resource.metadata.uid]?.forgotten = resource
+      take(.resourceRemoved(resource.key, uid: resource.metadata.uid), now, &effects)
     case .resourcesListed(let resources):
       areResourcesKnown = true
       let listed = Set(resources.map(\.metadata.uid))

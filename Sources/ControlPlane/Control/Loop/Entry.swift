@@ -29,7 +29,7 @@ struct Entry: Sendable {
   var summary: WorkloadSummary?
   var dataLocation: DataLocation?
   var orphanhood = Orphanhood.unknown
-  private var forgotten: Resource?
+  var forgotten: Resource?
 
   /// The resource, if it is being deleted, or has left the store before this node could finish that.
   var deletion: Resource? { (resource ?? forgotten).flatMap { $0.isDeleting ? $0 : nil } }

@@ -1,4 +1,4 @@
-"""What becomes of the data of resources that are deleted while their worker is away."""
+"""What becomes of the data of resources that are deleted while their node is away."""
 
 import base64
 import json
@@ -18,6 +18,8 @@ from cluster_content import (
     load,
     total,
 )
+from cluster_planes import Planes
+from etcd_servers import Etcd
 from node import main, same, scenario, scenarios, until
 
 scenarios.clear()
@@ -130,6 +132,36 @@ def data_reaches_the_trash_of_a_worker_that_was_cut_off(_):
         cluster.control_plane(**UNSIGNED)
         worker = cluster.worker("w1", relayed=True, **UNSIGNED)
         deleted_meanwhile(cluster, worker, worker.relay.cut, worker.relay.heal)
+
+
+@scenario
+def data_reaches_the_trash_of_a_control_plane_that_was_down(_):
+    with Etcd() as etcd, Planes(etcd) as cluster:
+        cluster.plane("c1", **UNSIGNED)
+        cluster.elected()
+        follower = cluster.plane("w1", **UNSIGNED)
+        cluster.elected()
+        cluster.wait_connected("w1")
+        deleted_meanwhile(cluster, follower, follower.kill, follower.start)
+
+
+@scenario
+def a_control_plane_lists_its_copy_of_what_has_moved_and_is_deleted(_):
+    with Etcd() as etcd, Planes(etcd) as cluster:
+        leader = cluster.plane("c1")
+        cluster.elected()
+        follower = cluster.plane("w1")
+        cluster.elected()
+        cluster.wait_connected("w1")
+        fill(cluster, "data")
+        follower.kill()
+        moved = document("Volume", "data")
+        moved["metadata"]["placement"] = {"onNodeLoss": "move", "moveAfter": "1s"}
+        declare(leader, [moved])
+        arrived(cluster, "volume data", "c1", "Ready")
+        leader.sh("aether delete volume data")
+        follower.start()
+        until(lambda: "volume/data" in follower.sh(f"aetherd data list --root {follower.root}"))
 
 
 @scenario

@@ -33,6 +33,8 @@ public actor Trash {
   private let membership: Membership
   private let owners: [String: any DataOwner]
   private let kinds: KindRegistry
+  /// The kinds whose drivers may not list their data.
+  private let unlisted: Set<String>
   private let images: TrashedImages?
   private let logger = Logger("trash")
   private var controller: Controller?
@@ -54,7 +56,9 @@ public actor Trash {
     store = context.store
     membership = context.membership
     owners = context.dataOwners
-    kinds = KindRegistry(context.services.flatMap { type(of: $0).kinds.map(\.definition) })
+    let controlled = context.services.flatMap { type(of: $0).kinds }
+    kinds = KindRegistry(controlled.map(\.definition))
+    unlisted = Set(controlled.filter { !$0.listsData }.map(\.definition.kind))
     var found: [String: TrashEntry] = [:]
     let uids = Files.exists(directory) ? try Files.names(in: directory) : []
     let images = context.service((any ImageLibrary).self).map { TrashedImages(store: $0.store) }
@@ -121,17 +125,28 @@ public actor Trash {
   }
 
   /// Before the control loop starts, which sends no removal for data that a driver does not list.
-  func finishDeletions(of kinds: [ControlledKind]) async {
-    for kind in kinds.map(\.definition.kind) {
-      guard let owner = owners[kind] else { continue }
+  func finishDeletions() async {
+    for kind in unlisted where owners[kind] != nil {
       await attempt("finish a deletion") {
-        for resource in try await store.all(kind: kind, passing: .deleting) {
-          let uid = resource.metadata.uid
-          if try await take(resource) { membership.initialHolds.withLock { $0[uid] = .trash } }
-          try await owner.release(uid, hasLeft: true)
-        }
+        for resource in try await store.all(kind: kind, passing: .deleting) { await finishDeletion(of: resource) }
       }
     }
+  }
+
+  @discardableResult
+  func finishDeletion(of resource: Resource) async -> Bool {
+    guard unlisted.contains(resource.kind), let owner = owners[resource.kind] else { return true }
+    let uid = resource.metadata.uid
+    var isFinished = false
+    await attempt("finish a deletion") {
+      if try await take(resource) {
+        membership.initialHolds.withLock { $0[uid] = .trash }
+        await controller?.hold([uid: .trash])
+      }
+      try await owner.release(uid, hasLeft: true)
+      isFinished = true
+    }
+    return isFinished
   }
 
   /// A file stays in its place too, for the driver that removes it.

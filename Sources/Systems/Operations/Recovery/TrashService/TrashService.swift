@@ -25,7 +25,7 @@ public final class TrashService: Service, DataTrash {
   public init(_ settings: TrashSettings, _ context: ServiceContext) async throws {
     let trash = try Trash(settings, context)
     self.trash = trash
-    await trash.finishDeletions(of: context.services.flatMap { type(of: $0).kinds }.filter { !$0.listsData })
+    await trash.finishDeletions()
     listing = NodeCall("trash-list") { request, _ in
       .array(await trash.list(owner: request["owner"]?.stringValue, uid: request["id"]?.stringValue))
     }
@@ -43,6 +43,7 @@ public final class TrashService: Service, DataTrash {
 
   public func keep(_ remains: Remains) async throws { try await trash.keep(remains) }
   public func take(_ deleted: Resource) async throws -> Bool { try await trash.take(deleted) }
+  public func finishDeletion(of deleted: Resource) async -> Bool { await trash.finishDeletion(of: deleted) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
     let task = Task { await trash.run(gateway.controller) }
