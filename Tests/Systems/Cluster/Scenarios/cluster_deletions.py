@@ -172,7 +172,8 @@ def a_volume_that_waited_for_its_cell_is_kept(_):
         load(leader, "first")
         fill(cluster, "data")
         mounts = [{"volume": "data", "target": "/data"}]
-        declare(leader, [soon_lost("Cell", "db", root=BOX, mounts=mounts)])
+        # The longest moveAfter of a group applies, and a restart can take more than a second.
+        declare(leader, [document("Cell", "db", "w1", root=BOX, mounts=mounts)])
         arrived(cluster, "cell db", "w1")
         leader.sh("aether delete volume data --no-wait")
         arrived(cluster, "volume data", "w1", "Terminating")
@@ -180,6 +181,7 @@ def a_volume_that_waited_for_its_cell_is_kept(_):
         cluster.wait_connected("w1")
         same(leader.sh("aether volume backup data - | tar xO"), "precious-data")
 
+        declare(leader, [soon_lost("Cell", "db", root=BOX, mounts=mounts)])
         worker.kill()
         leader.sh("aether delete cell db --no-wait")
         until(lambda: leader.sh("aether get volumes,cells -o name") == "")
