@@ -137,6 +137,8 @@ public actor Trash {
   func finishDeletion(of resource: Resource) async -> Bool {
     guard unlisted.contains(resource.kind), let owner = owners[resource.kind] else { return true }
     let uid = resource.metadata.uid
+    // The control loop also finds some of these, such as snapshots, and tries until it succeeds.
+    guard !busy.contains(uid) else { return true }
     var isFinished = false
     await attempt("finish a deletion") {
       if try await take(resource) {
