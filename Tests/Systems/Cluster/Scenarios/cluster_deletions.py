@@ -165,6 +165,22 @@ def a_control_plane_lists_its_copy_of_what_has_moved_and_is_deleted(_):
 
 
 @scenario
+def emptying_the_trash_fails_while_a_node_is_away(_):
+    with Cluster() as cluster:
+        leader = cluster.control_plane()
+        worker = cluster.worker("w1")
+        fill(cluster, "data")
+        leader.sh("aether delete volume data")
+        until(lambda: trash(leader) == ["Volume/data"])
+        worker.kill()
+        cluster.wait_connected("w1", False)
+        leader.refuses("aether trash purge --all", "not all of the trash is erased")
+        worker.start()
+        until(lambda: trash(leader) == ["Volume/data"])
+        same(leader.sh("aether trash purge --all"), "volume/data erased")
+
+
+@scenario
 def a_volume_that_waited_for_its_cell_is_kept(_):
     with Cluster() as cluster:
         leader = cluster.control_plane()

@@ -14,10 +14,10 @@ enum TrashCommands {
       """,
     subcommands: [list, restore, purge])
 
-  private static func items(_ client: APIClient) async throws -> [V1.Trash.Item] {
+  private static func contents(_ client: APIClient) async throws -> V1.Trash {
     let answer = V1.Trash(try await client.call("GET", "/v1/trash"))
     for node in answer.unreachable { Output.error("node \(node) does not answer; its trash is left out") }
-    return answer.items
+    return answer
   }
 
   private static func title(_ item: V1.Trash.Item) -> String { Readable.line("\(item.kind.lowercased())/\(item.name)") }
@@ -42,7 +42,7 @@ enum TrashCommands {
 
   private static let list = Command("list", "List the contents of the trash", options: [.json]) {
     arguments in
-    let items = try await items(APIClient(arguments))
+    let items = try await contents(APIClient(arguments)).items
     var table = Table(["ID", "RESOURCE", "SIZE", "DELETED", "EXPIRES", "NODE"])
     let now = Timestamp.now()
     for item in items {
@@ -62,7 +62,7 @@ enum TrashCommands {
     operands: [Operand("WHICH", "KIND/NAME, or an ID")]
   ) { arguments in
     let client = try APIClient(arguments)
-    let item = try await find(arguments.operand("WHICH") ?? "", among: items(client), client)
+    let item = try await find(arguments.operand("WHICH") ?? "", among: contents(client).items, client)
     let query = arguments.value("as").map { "?name=" + APIClient.segment($0) } ?? ""
     try await RecoveryCommands.announce(client.call("POST", path(item) + "/restore" + query), client)
     return 0
@@ -77,13 +77,15 @@ enum TrashCommands {
       throw UsageError("either WHICH or --all", path: arguments.path)
     }
     let client = try APIClient(arguments)
-    let items = try await items(client)
+    let trash = try await contents(client)
+    let items = trash.items
     var chosen: [V1.Trash.Item] = []
     for word in words { chosen.append(try await find(word, among: items, client)) }
     for item in items where words.isEmpty || chosen.contains(item) {
       _ = try await client.call("DELETE", path(item))
       try Output.write("\(title(item)) erased\n")
     }
-    return 0
+    guard words.isEmpty, !trash.unreachable.isEmpty else { return 0 }
+    throw APIError(.unavailable, "not all of the trash is erased; run this again when every node answers")
   }
 }
