@@ -1,3 +1,4 @@
+import Logging
 import Records
 import System
 
@@ -88,7 +89,11 @@ struct ImageIndex {
 
   /// If this fails or is lost, an older copy of the catalog may go unnoticed.
   private func noteRevision() {
-    try? Files.replace(folder.revision, with: Array(String(revision).utf8), mode: 0o600, durable: false)
+    do {
+      try Files.replace(folder.revision, with: Array(String(revision).utf8), mode: 0o600, durable: false)
+    } catch {
+      ImageStore.logger.warning("cannot record the revision of the index of images", ["error": LogValue(error)])
+    }
   }
 
   private mutating func store(_ catalog: inout ImageCatalog) throws(ImageError) {
