@@ -19,10 +19,10 @@ struct ManifestFile {
   var variables: [String: String?]?
   var includes: [YAMLNode] = []
 
-  init(_ path: String) throws(APIError) {
+  init(_ path: String, roundsIntegers: Bool) throws(APIError) {
     self.path = path
     bytes = try File.read(path, sizeMax: ManifestFile.sizeMax) ?? []
-    do { documents = try ManifestFile.parse(bytes) } catch {
+    do { documents = try ManifestFile.parse(bytes, roundsIntegers: roundsIntegers) } catch {
       let lines = bytes.split(separator: 0x0A, omittingEmptySubsequences: false)
       let line = String(decoding: lines.dropFirst(max(0, error.position.line - 1)).first ?? [], as: UTF8.self)
       let advice = line.contains("${") ? "; inside [ ] and { }, a value with ${NAME} needs quotes" : ""
@@ -46,10 +46,11 @@ struct ManifestFile {
   }
 
   /// Without empty documents.
-  private static func parse(_ bytes: [UInt8]) throws(YAMLError) -> [YAMLDocument] {
+  private static func parse(_ bytes: [UInt8], roundsIntegers: Bool) throws(YAMLError) -> [YAMLDocument] {
     // More generous than the daemon, since a short list with merge keys can declare thousands of resources.
-    let limits = YAMLLimits(forByteCount: max(bytes.count, 8 << 20))
-    guard let json = try? JSON.parse(bytes, limits: JSONLimits(sizeMax: sizeMax)), !json.isNull else {
+    let limits = YAMLLimits(forByteCount: max(bytes.count, 8 << 20), roundsIntegers: roundsIntegers)
+    let jsonLimits = JSONLimits(sizeMax: sizeMax, roundsIntegers: roundsIntegers)
+    guard let json = try? JSON.parse(bytes, limits: jsonLimits), !json.isNull else {
       return try YAML.parse(bytes, limits: limits).filter { !$0.value.isNull }
     }
     // Only the YAML parser has positions, but it refuses or changes some JSON, such as U+007F and U+0085 in a string.
@@ -109,14 +110,15 @@ struct ManifestFiles {
   }
 
   private let variables: Variables
+  private let roundsIntegers: Bool
   /// By real path.
   private var entries: [String: Entry] = [:]
   private var order: [String] = []
   private var used: Set<String> = []
 
   /// Each file once, after those that it includes.
-  static func read(_ paths: [String], _ variables: Variables) throws(APIError) -> [ManifestFile] {
-    var reader = ManifestFiles(variables: variables)
+  static func read(_ paths: [String], _ variables: Variables, roundsIntegers: Bool) throws(APIError) -> [ManifestFile] {
+    var reader = ManifestFiles(variables: variables, roundsIntegers: roundsIntegers)
     for path in paths {
       for file in try files(in: path) { try reader.visit(file, inherited: [:], chain: []) }
     }
@@ -160,7 +162,10 @@ struct ManifestFiles {
   /// - Parameter chain: the files that include it, the outermost first.
   private mutating func visit(_ path: String, inherited: [String: String?], chain: [String]) throws(APIError) {
     let real = ManifestFiles.real(path)
-    var entry = if let known = entries[real] { known } else { Entry(file: try ManifestFile(path)) }
+    var entry =
+      if let known = entries[real] { known } else {
+        Entry(file: try ManifestFile(path, roundsIntegers: roundsIntegers))
+      }
     // A file that is named, such as by its folder, and included as well gets the variables of the including file.
     guard chain.count > entry.depth else { return }
     let isNew = entry.depth < 0

@@ -46,11 +46,13 @@ public struct Manifest: Sendable {
   /// and the files that they include.
   ///
   /// - Parameter readsSources: whether to read also the source files that manifests refer to.
+  /// - Parameter roundsIntegers: `false`: an integer that would lose digits is an error.
   public static func load(
-    _ paths: [String], _ readers: [any ManifestReader], readsSources: Bool = true, variables: Variables = Variables()
+    _ paths: [String], _ readers: [any ManifestReader], readsSources: Bool = true, variables: Variables = Variables(),
+    roundsIntegers: Bool = true
   ) throws -> [Manifest] {
     var manifests: [Manifest] = []
-    for file in try ManifestFiles.read(paths, variables) {
+    for file in try ManifestFiles.read(paths, variables, roundsIntegers: roundsIntegers) {
       let first = manifests.count
       do {
         for document in file.documents {

@@ -122,7 +122,11 @@ extension HTTPRequest {
 
   /// Parses the documents of the body: one JSON value, or YAML documents. Large bodies are processed outside of the
   /// event loop, in the owner's turn, so `body` should contain all work that grows with their size.
-  public func withDocuments<Value: Sendable>(_ body: @Sendable ([JSON]) async throws -> Value) async throws -> Value {
+  ///
+  /// - Parameter roundsIntegers: `false`: an integer that would lose digits is an error.
+  public func withDocuments<Value: Sendable>(
+    roundsIntegers: Bool = true, _ body: @Sendable ([JSON]) async throws -> Value
+  ) async throws -> Value {
     let isYAML: Bool
     switch mediaType {
     case "application/json": isYAML = false
@@ -133,7 +137,9 @@ extension HTTPRequest {
         accepted: "application/json, application/yaml")
     }
     let content = try await content()
-    return try await Share.work(on: content.count) { try await body(HTTPRequest.parse(content, isYAML: isYAML)) }
+    return try await Share.work(on: content.count) {
+      try await body(HTTPRequest.parse(content, isYAML: isYAML, roundsIntegers: roundsIntegers))
+    }
   }
 
   var documentBytesMax: Int { path == "/v1/apply" ? Gateway.applyBytesMax : Gateway.bodyBytesMax }
@@ -150,25 +156,29 @@ extension HTTPRequest {
     return content
   }
 
-  private static func parse(_ content: [UInt8], isYAML: Bool) throws(APIError) -> [JSON] {
+  private static func parse(_ content: [UInt8], isYAML: Bool, roundsIntegers: Bool) throws(APIError) -> [JSON] {
     if isYAML {
       do {
-        let limits = YAMLLimits(forByteCount: content.count)
+        let limits = YAMLLimits(forByteCount: content.count, roundsIntegers: roundsIntegers)
         return try YAML.parse(content, limits: limits).map(\.value).filter { !$0.isNull }
       } catch {
+        if case .roundedInteger(let text) = error.reason { throw .roundedInteger(text, in: "body") }
         throw APIError(.invalid, "the body is not valid YAML: \(error)", field: "body")
       }
     }
     do {
-      return [try JSON.parse(content)]
+      return [try JSON.parse(content, limits: JSONLimits(roundsIntegers: roundsIntegers))]
     } catch {
+      if case .roundedInteger(let text) = error.reason { throw .roundedInteger(text, in: "body") }
       throw APIError(.invalid, "the body is not valid JSON: \(error)", field: "body")
     }
   }
 
   /// Parses a body with exactly one document.
-  public func withDocument<Value: Sendable>(_ body: @Sendable (JSON) async throws -> Value) async throws -> Value {
-    try await withDocuments { documents in
+  public func withDocument<Value: Sendable>(
+    roundsIntegers: Bool = true, _ body: @Sendable (JSON) async throws -> Value
+  ) async throws -> Value {
+    try await withDocuments(roundsIntegers: roundsIntegers) { documents in
       guard documents.count == 1, let document = documents.first else {
         throw APIError.invalid("body", "has \(documents.count) documents", accepted: "one document")
       }

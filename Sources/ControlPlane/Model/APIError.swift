@@ -58,6 +58,13 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
     self.cause = cause
   }
 
+  /// An integer that would lose digits.
+  public static func roundedInteger(_ text: String, in field: String) -> APIError {
+    .invalid(
+      field, "has the number \(text.prefix(80)), which would be rounded",
+      accepted: "integers up to \(Int64.max); write larger ones as strings")
+  }
+
   /// An invalid field. The message reads `FIELD PROBLEM; accepted: ACCEPTED`.
   public static func invalid(_ field: String, _ problem: String, accepted: String? = nil) -> APIError {
     let tail = accepted.map { "; accepted: \($0)" } ?? ""

@@ -4,10 +4,13 @@ public struct JSONLimits: Sendable {
   public var depthMax: Int
   /// Maximum input length in bytes.
   public var sizeMax: Int
+  /// Whether an integer beyond 64 bits may lose digits; otherwise that is an error.
+  public var roundsIntegers: Bool
 
-  public init(depthMax: Int = 64, sizeMax: Int = 16 << 20) {
+  public init(depthMax: Int = 64, sizeMax: Int = 16 << 20, roundsIntegers: Bool = true) {
     self.depthMax = depthMax
     self.sizeMax = sizeMax
+    self.roundsIntegers = roundsIntegers
   }
 }
 
@@ -21,6 +24,7 @@ public struct JSONError: Error, Equatable, Sendable, CustomStringConvertible {
     case invalidEscape
     case controlCharacter
     case invalidNumber
+    case roundedInteger(String)
     case duplicateName(String)
     case tooDeep(Int)
     case tooLarge(Int)
@@ -45,6 +49,7 @@ public struct JSONError: Error, Equatable, Sendable, CustomStringConvertible {
       case .invalidEscape: "invalid escape in a string"
       case .controlCharacter: "unescaped control character in a string"
       case .invalidNumber: "invalid number"
+      case .roundedInteger(let text): "the integer \(text.prefix(80)) would be rounded"
       case .duplicateName(let name): "the name \"\(name)\" appears twice in one object"
       case .tooDeep(let max): "nested deeper than \(max) levels"
       case .tooLarge(let max): "longer than \(max) bytes"
@@ -64,22 +69,34 @@ extension JSON {
     guard bytes.count <= limits.sizeMax else {
       throw JSONError(reason: .tooLarge(limits.sizeMax), offset: limits.sizeMax)
     }
-    var parser = JSONParser(bytes: bytes, depthMax: limits.depthMax)
+    var parser = JSONParser(bytes: bytes, depthMax: limits.depthMax, roundsIntegers: limits.roundsIntegers)
     let value = try parser.value(depth: 0)
     parser.skipSpace()
     guard parser.position == bytes.count else { throw parser.error(.trailingBytes) }
     return value
+  }
+
+  /// Whether a decimal integer has other digits once it is read as a double and written again.
+  public static func losesDigits(_ integer: String) -> Bool {
+    let zero = UInt8(ascii: "0")
+    func digits(_ number: String) -> [UInt8] {
+      let all = number.utf8.prefix { $0 != UInt8(ascii: "e") }.filter { $0 >= zero }
+      return Array(all.drop { $0 == zero }.reversed().drop { $0 == zero })
+    }
+    return Double(integer).map { digits(String($0)) } != digits(integer)
   }
 }
 
 struct JSONParser {
   let bytes: [UInt8]
   let depthMax: Int
+  let roundsIntegers: Bool
   var position = 0
 
-  init(bytes: [UInt8], depthMax: Int) {
+  init(bytes: [UInt8], depthMax: Int, roundsIntegers: Bool) {
     self.bytes = bytes
     self.depthMax = depthMax
+    self.roundsIntegers = roundsIntegers
   }
 
   func error(_ reason: JSONError.Reason) -> JSONError { JSONError(reason: reason, offset: position) }
@@ -291,6 +308,9 @@ struct JSONParser {
     let text = String(decoding: bytes[start..<position], as: UTF8.self)
     if isInteger, let value = Int64(text) { return .integer(value) }
     guard let value = Double(text), value.isFinite else { throw error(.invalidNumber) }
+    if isInteger, !roundsIntegers, JSON.losesDigits(text) {
+      throw JSONError(reason: .roundedInteger(text), offset: start)
+    }
     return .number(value)
   }
 }

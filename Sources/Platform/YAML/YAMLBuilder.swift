@@ -129,6 +129,9 @@ struct YAMLBuilder {
       value = tagged
     } else if isPlain {
       guard case .value(let resolved) = CoreSchema.resolve(text) else { throw .numberNotFinite(text) }
+      if !limits.roundsIntegers, case .number = resolved, CoreSchema.isRoundedInteger(text) {
+        throw .roundedInteger(text)
+      }
       value = resolved
     } else {
       value = .string(text)

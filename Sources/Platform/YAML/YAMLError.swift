@@ -10,6 +10,8 @@ public struct YAMLLimits: Sendable {
   public var membersMax: Int
   /// Maximum number of documents in one stream.
   public var documentsMax: Int
+  /// Whether an integer beyond 64 bits may lose digits; otherwise that is an error.
+  public var roundsIntegers = true
 
   public init(
     depthMax: Int = 64, sizeMax: Int = 4 << 20, nodesMax: Int = 100_000, membersMax: Int = 4096,
@@ -23,8 +25,9 @@ public struct YAMLLimits: Sendable {
   }
 
   /// The default limits, raised for a long text. What aliases can make of a short one stays small.
-  public init(forByteCount count: Int) {
+  public init(forByteCount count: Int, roundsIntegers: Bool = true) {
     self.init()
+    self.roundsIntegers = roundsIntegers
     sizeMax = max(sizeMax, count)
     nodesMax += count / 8
     membersMax += count / 256
@@ -58,6 +61,7 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
     case valueDoesNotFitTag(String)
     /// Infinity, NaN, or a number outside of the range of a double.
     case numberNotFinite(String)
+    case roundedInteger(String)
     case outOfMemory
     /// Exactly one document was expected.
     case documentCount(Int)
@@ -93,6 +97,7 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
       "the tag \"\(tag)\" is not supported; accepted are !!str !!int !!float !!bool !!null !!seq !!map"
     case .valueDoesNotFitTag(let tag): "the value does not fit its tag \"\(tag)\""
     case .numberNotFinite(let text): "the number \(text) has no finite value"
+    case .roundedInteger(let text): "the integer \(text.prefix(80)) would be rounded; put it in quotes"
     case .outOfMemory: "out of memory"
     case .documentCount(let count): "one document expected, found \(count)"
     }

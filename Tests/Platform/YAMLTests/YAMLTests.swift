@@ -3,6 +3,24 @@ import Testing
 import YAML
 
 @Suite struct YAMLTests {
+  @Test(arguments: [
+    ("9223372036854775807", false), ("-9223372036854775808", false), ("100000000000000000000", false),
+    ("+00100000000000000000000", false), ("0x7fffffffffffffff", false), ("1.5e300", false),
+    (".12345678901234567890123", false), ("'18446744073709551615'", false), ("!!float 18446744073709551615", false),
+    ("9223372036854775809", true), ("-1000000000000000000001", true), ("+18446744073709551615", true),
+    ("0xffffffffffffffff", true), ("0o7777777777777777777777", true),
+  ])
+  func integersThatWouldBeRounded(_ text: String, _ isRounded: Bool) throws {
+    let value = try YAML.parseOne(text).value
+    let limits = YAMLLimits(forByteCount: 0, roundsIntegers: false)
+    if isRounded {
+      let error = #expect(throws: YAMLError.self) { try YAML.parse(text, limits: limits) }
+      #expect(error?.reason == .roundedInteger(text))
+    } else {
+      #expect(try YAML.parseOne(text, limits: limits).value == value)
+    }
+  }
+
   /// Files as saved by editors, PowerShell and `json.dumps`.
   @Test func filesOfOthers() throws {
     let text = "name: \u{1F6D2} shop\n"

@@ -3,6 +3,7 @@ import { useSignal } from "@/data/signal";
 import { changes as publications, resourceOf } from "@/data/store";
 import { manifestOf } from "@/parts/apply/applying";
 import { Changes as Fields, changesBetween } from "@/parts/Diff";
+import { hasRounded } from "@/systems/resources/text";
 import { Badge, Notice, Section } from "@/ui";
 import { type Initiative, isLocal, type SwarmState } from "./types";
 
@@ -96,6 +97,9 @@ function Change({ target }: { target: Target }) {
       </div>
       {isStale(target) && (
         <Notice tone="warn">On this node it has changed since this was proposed, so the task would fail here.</Notice>
+      )}
+      {hasRounded([wanted, current?.spec]) && (
+        <Notice tone="warn">Whole numbers above 2⁵³ are rounded in this comparison. See the proposal below.</Notice>
       )}
       {changes.length > 0 && <Fields changes={changes} />}
     </div>

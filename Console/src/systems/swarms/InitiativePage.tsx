@@ -8,6 +8,7 @@ import { latestBallots } from "./ballots";
 import { Cast } from "./Cast";
 import { Changes, type TaskSpec } from "./Changes";
 import { Difference } from "./Difference";
+import { parseForShowing } from "./integers";
 import { Cut, Pending, ruleText, taskColumns, VoterName, Votes, Word } from "./pieces";
 import { ReceiptDialog } from "./Receipts";
 import { type Ballot, type Count, type Initiative, isLocal, versionOf } from "./types";
@@ -24,7 +25,8 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
 
   const path = `${swarm.path}/${part}`;
   const { phase, tally, voting, deposit } = initiative;
-  const { title: _, ...proposal } = JSON.parse(initiative.proposal) as { title: string; tasks?: TaskSpec[] };
+  const { title: _, ...proposal } = parseForShowing(initiative.proposal);
+  const { tasks = [] } = JSON.parse(initiative.proposal) as { tasks?: TaskSpec[] };
   const isUndecided = phase === "validating" || phase === "voting";
   const needsPerson = state.validators.some((one) => one.key && initiative.validators.includes(one.name));
   const isOwn = initiative.proposer === session.name && isLocal(state, initiative.member);
@@ -105,9 +107,7 @@ export function InitiativePage({ resource, swarm, id }: { resource: Resource; sw
         </Section>
       )}
       <Difference initiative={initiative} state={state} />
-      {(isUndecided || phase === "approved") && (
-        <Changes tasks={proposal.tasks ?? []} initiative={initiative} state={state} />
-      )}
+      {(isUndecided || phase === "approved") && <Changes tasks={tasks} initiative={initiative} state={state} />}
       {Object.keys(proposal).length > 0 && (
         <Section title="Proposal">
           <pre className="swarm-text">{stringify(proposal)}</pre>

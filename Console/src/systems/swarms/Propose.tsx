@@ -1,9 +1,9 @@
 import { useState } from "react";
-import { parse } from "yaml";
 import { go } from "@/data/route";
 import { CodeEditor } from "@/parts/CodeEditor";
 import type { ResourceProps } from "@/shell/registry";
 import { Field, FileButton, FormDialog, readText, report } from "@/ui";
+import { parseUnrounded } from "./integers";
 import { useProposing } from "./proposing";
 import { useSwarm } from "./useSwarm";
 
@@ -18,7 +18,7 @@ const example = `# A title is enough for a plain question. Otherwise, for exampl
 `;
 
 function fieldsOf(text: string): object {
-  const document = parse(text) ?? {};
+  const document = parseUnrounded(text) ?? {};
   const fields = document.kind === "Initiative" ? document.spec ?? {} : document;
   if (typeof fields === "object" && !Array.isArray(fields)) return fields;
   throw new Error("The initiative is not a mapping; accepted: fields such as description: and tasks:");

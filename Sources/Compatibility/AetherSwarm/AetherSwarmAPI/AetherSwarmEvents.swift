@@ -52,10 +52,20 @@ extension SwarmRoutes {
     }
   }
 
-  private func answer(_ message: WebSocketMessage, _ follower: SwarmFollower, _ caller: Caller) async throws -> [JSON] {
-    guard case .text(let text) = message, let json = try? JSON.parse(text) else {
-      throw APIError.invalid("the message", "is not JSON text", accepted: "{type, payload}")
+  /// It may be a proposal, so its integers have to stay as they are.
+  private func parse(_ message: WebSocketMessage) throws(APIError) -> JSON {
+    let malformed = APIError.invalid("the message", "is not JSON text", accepted: "{type, payload}")
+    guard case .text(let text) = message else { throw malformed }
+    do {
+      return try JSON.parse(text, limits: JSONLimits(roundsIntegers: false))
+    } catch {
+      guard case .roundedInteger(let number) = error.reason else { throw malformed }
+      throw .roundedInteger(number, in: "the message")
     }
+  }
+
+  private func answer(_ message: WebSocketMessage, _ follower: SwarmFollower, _ caller: Caller) async throws -> [JSON] {
+    let json = try parse(message)
     let payload = json["payload"]?.objectValue == nil ? json : json["payload"] ?? json
     let name = payload["swarm_id"] ?? payload["swarmId"]
     switch json["type"] {

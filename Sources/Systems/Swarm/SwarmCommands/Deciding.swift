@@ -20,7 +20,7 @@ package enum Deciding {
       .value("title", nil, "TEXT", "Title of the initiative; enough for a simple yes/no question"), SwarmClient.output,
     ] + Keyring.options, operands: [SwarmClient.operand]
   ) { arguments in
-    var manifests = try arguments.value("file").map { try Manifest.load([$0], []) } ?? []
+    var manifests = try arguments.value("file").map { try Manifest.load([$0], [], roundsIntegers: false) } ?? []
     guard manifests.count == 1 || manifests.isEmpty && arguments.isGiven("title") else {
       throw UsageError("one initiative is needed: -f FILE with one document, or --title TEXT", path: arguments.path)
     }

@@ -199,21 +199,11 @@ extension LocalSwarm {
 extension Proposal {
   /// Beyond 64 bits, voters would be shown a rounded integer, and sign the exact one.
   fileprivate func requireExactIntegers() throws(APIError) {
-    var (isQuoted, isEscaped) = (false, false)
-    let words = text.utf8.split { byte in
-      if !isEscaped, byte == UInt8(ascii: "\"") { isQuoted.toggle() }
-      isEscaped = isQuoted && !isEscaped && byte == UInt8(ascii: "\\")
-      return isQuoted || !"0123456789+-.eE".utf8.contains(byte)
-    }
-    func digits(_ number: String) -> String {
-      String(number.prefix { $0 != "e" }.filter(\.isNumber).reversed().drop { $0 == "0" })
-    }
-    for word in words.map({ String(decoding: $0, as: UTF8.self) })
-    where word.dropFirst().allSatisfy(\.isNumber) && Int64(word) == nil {
-      guard let shown = Double(word).map({ String($0) }), digits(shown) != digits(word) else { continue }
-      throw .invalid(
-        "initiative", "has the number \(word.prefix(80)), which would be rounded",
-        accepted: "integers up to \(Int64.max); write larger ones as strings")
+    do {
+      _ = try JSON.parse(text, limits: JSONLimits(roundsIntegers: false))
+    } catch {
+      guard case .roundedInteger(let number) = error.reason else { throw .invalid("initiative", "is not valid JSON") }
+      throw .roundedInteger(number, in: "initiative")
     }
   }
 }

@@ -88,7 +88,7 @@ package struct SwarmRoutes: Sendable {
   }
 
   @Sendable private func propose(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    var reader = try FieldReader(await request.document(), path: "")
+    var reader = try FieldReader(await request.withDocument(roundsIntegers: false) { $0 }, path: "")
     let (proposal, ballot) = (try reader.required("initiative"), try reader.optionalObject("ballot"))
     try reader.refuseUnknown()
     let swarm = try await find(request, context)

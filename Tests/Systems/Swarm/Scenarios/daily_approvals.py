@@ -100,14 +100,21 @@ def notices_hide_no_change(node):
         number = propose(node, title=f"number {index}")
     assert "number 49" in told(number)["summary"]
 
-    def post(*values):
-        body = json.dumps({"initiative": json.dumps({"title": "t", "data": {"values": values}})})
+    def post(*values, form=json.dumps, media="json"):
+        body = json.dumps({"initiative": form({"title": "t", "data": {"values": values}})})
         url = "--unix-socket state/run/aetherd.sock localhost/v1/swarms/s/initiatives"
-        return json.loads(node.sh(f"curl -s -H content-type:application/json -d @- {url}", body))
+        return json.loads(node.sh(f"curl -s -H content-type:application/{media} -d @- {url}", body))
 
     assert "id" in post(2**63 - 1, -(2**63), 10**20, 1.5e300, True, f'\\" {2**64 - 1}')
     for rounded in 2**64 - 1, -(10**21) - 1:
         assert f"{rounded}, which would be rounded" in str(post("\\", rounded))
+        for media in "json", "yaml":
+            assert f"{rounded}, which would be rounded" in str(post(rounded, form=dict, media=media))
+        for text in f"title: t\ndata: {{n: {rounded}}}", json.dumps({"title": "t", "data": {"n": rounded}}):
+            node.refuses("aether swarm propose s -f -", f"the integer {rounded} would be rounded", text)
+    exact = [2**63 - 1, 10**20, 0.1, str(2**64 - 1)]
+    shown = json.loads(node.sh(f"aether swarm show s {propose(node, data={'n': exact})} -o json"))
+    same(json.loads(shown["proposal"])["data"]["n"], exact)
     many = [config("1") | {"metadata": {"name": f"c{index}", "approval": "swarm/s"}} for index in range(257)]
     node.refuses(APPLY, "in parts without --prune", json.dumps(many))
 

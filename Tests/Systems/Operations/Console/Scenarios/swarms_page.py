@@ -273,6 +273,21 @@ def attest_with_a_deposit(user):
     expect(page.locator(".page-head").get_by_text("Degraded")).to_have_class("badge warn")
 
 
+def keep_long_integers(user):
+    node, page = user.node, user.go("swarms/grants")
+    seed = 2**53 + 1
+    text = f"title: Sow\ndata: {{seed: {seed}}}\n"
+    propose(user)
+    choose_files(user, "Open file", {"name": "sow.yaml", "mimeType": "text/yaml", "buffer": text.encode()})
+    expect(page.get_by_role("dialog")).to_contain_text(str(seed))
+    user.press("Propose")
+    expect(page.get_by_role("alert")).to_contain_text(f"such as {seed}")
+    page.keyboard.press("Escape")
+    number = json.loads(node.sh("aether swarm propose grants -f - -o json", text))["id"]
+    user.go(f"swarms/grants/initiatives/{number}")
+    expect(page.get_by_role("main")).to_contain_text(f"seed: {seed}")
+
+
 def only_view(user):
     node = user.node
     owner = node.get("swarm club")["metadata"]["owner"]
@@ -296,7 +311,9 @@ def only_view(user):
 @scenario
 def swarms(node):
     with console(node) as user:
-        for step in [found, decide, look_back, verify_receipts, convert_templates, attest_with_a_deposit, only_view]:
+        for step in [
+            found, decide, look_back, verify_receipts, convert_templates, keep_long_integers, attest_with_a_deposit, only_view,
+        ]:  # fmt: skip
             step(user)
 
 
