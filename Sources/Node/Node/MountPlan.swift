@@ -102,6 +102,8 @@ struct MountPlan {
     let isHost = cell.root.layers.contains("/")
     let isReadOnly = cell.root.mode == .readOnly
     var steps = rootSteps(cell.root)
+    // The root of a jail is empty, so it can do without idmapped mounts.
+    for index in steps.indices where cell.role == .jail { steps[index].attributes.remove(.owners) }
     for index in steps.indices where !cell.root.isImage && steps[index].operation != AI_MOUNT_ROOT_OVERLAY {
       steps[index].options += MountStep.noSymlinks
     }

@@ -6,7 +6,7 @@ import random
 import subprocess
 
 from guests import inside, nothing_is_left, status
-from node import Collected, main, read, same, scenario, until
+from node import Collected, main, read, same, scenario, until, write
 
 
 def check_jail(node, name):
@@ -32,6 +32,21 @@ def on_console(node, name, script, sign):
     console.stdin.write(script + "\n")
     Collected(console.stdout).until(lambda line: line.strip() == sign)
     console.kill()
+
+
+@scenario
+def a_jail_needs_no_idmapped_mounts(node):
+    """As in a container. Overlays have such mounts on some kernels, and ramfs on none."""
+    mounts = """mkdir -p lower upper work state/machines
+        mount -t overlay -o lowerdir=lower,upperdir=upper,workdir=work none state/machines
+        mkdir state/machines/empty; mount -t ramfs none state/machines/empty; exec "$@" """
+    write(node.folder + "/mounted", mounts)
+    node.start(prefix="unshare --mount sh -e mounted", machines={"spares": 0})
+    node.sh("""aether machine run --name dev -m 192Mi -- sh -c 'echo kept >/file'
+        aether machine hibernate dev; aether machine wake dev
+        aether machine snapshot dev base; aether machine run --name copy --from base""")
+    same(inside(node, "copy", "cat /file"), "kept")
+    check_jail(node, "copy")
 
 
 @scenario
