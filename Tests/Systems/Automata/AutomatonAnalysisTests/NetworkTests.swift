@@ -174,8 +174,11 @@ import Testing
       let statement = try? InvariantExpression(String(scalars)) { name in names.firstIndex(of: name).map { [$0] } }
       if let statement {
         understood += 1
-        _ = statement.holds([1, 0, 0])
-        _ = statement.holds([.max, .max, .max])
+        var marking = PetriNet.Marking()
+        marking[0] = 1
+        _ = statement.holds(marking)
+        for place in 0..<3 { marking[place] = .max }
+        _ = statement.holds(marking)
       }
     }
     #expect(understood > 0)

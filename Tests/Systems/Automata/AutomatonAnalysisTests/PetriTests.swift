@@ -62,6 +62,21 @@ import Testing
     #expect(invariants.transitions.map { $0.terms.map(\.factor) } == [[1, 1]])
   }
 
+  /// A count for each of its places in each marking would take 1.6 GB.
+  @Test func aLongRingHasOneTokenInEachMarking() {
+    let size = 20_000
+    var net = PetriNet()
+    for index in 0..<size {
+      net.addPlace("s\(index)", initial: index == 0 ? 1 : 0)
+      net.addTransition("t\(index)", takes: [index: 1], puts: [(index + 1) % size: 1])
+    }
+    let exploration = Exploration(net, limit: 100_000)
+    #expect(exploration.count == size)
+    #expect(exploration.isReversible)
+    #expect((0..<size).allSatisfy { exploration.marking($0).marked == [PetriNet.Arc($0)] })
+    #expect(exploration.peaks.map(\.marking) == Array(0..<size))
+  }
+
   @Test func fallsBackToABasis() throws {
     let matrix: [[Int64]] = [[1, 0], [-1, 2], [0, -2], [2, -4]]
     func sparse(_ row: [Int64]) -> SparseVector {
@@ -110,6 +125,10 @@ import Testing
         }
       }
       let invariants = NetInvariants(net)
+      for solutions in [invariants.places, invariants.transitions] {
+        let supports = solutions.map { Set($0.terms.map(\.index)) }
+        #expect(supports.allSatisfy { support in supports.filter(support.isSuperset).count == 1 })
+      }
       for solution in invariants.places {
         for index in 0..<exploration.count where index % 7 == 0 {
           let marking = exploration.marking(index)
@@ -159,7 +178,7 @@ import Testing
       .array(arcs.map { [.integer(Int64($0.place)), .integer(Int64($0.count))] })
     }
     return [
-      "initial": .array(net.initialMarking.map { .integer(Int64($0)) }),
+      "initial": .array(net.places.indices.map { .integer(Int64(net.initialMarking[$0])) }),
       "saturation": .array(net.places.map { $0.saturation.map { .integer(Int64($0)) } ?? .null }),
       "transitions": .array(net.transitions.map { ["takes": arcs($0.takes), "puts": arcs($0.puts)] }),
     ]

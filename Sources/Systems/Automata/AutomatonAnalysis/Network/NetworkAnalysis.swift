@@ -121,14 +121,13 @@ public struct NetworkAnalysis: Sendable {
     for invariant in invariants { properties.append(examiner.always(invariant, solutions)) }
     for goal in goals { properties.append(examiner.sometimes(goal)) }
     contentions = examiner.contentions()
-    let most = exploration.mostTokens
+    let peaks = exploration.peaks
     for (place, meaning) in lift.places.enumerated() {
       if case .state = meaning {
-        if most[place] == 0 { unreached.append(lift.net.places[place].name) }
+        if peaks[place].tokens == 0 { unreached.append(lift.net.places[place].name) }
       } else {
-        bounds.append((lift.net.places[place].name, growing.contains(place) ? nil : most[place]))
-        let fullest = (0..<exploration.count).first { exploration.markings.tokens($0, place) == most[place] }
-        boundPaths.append(exploration.path(to: fullest ?? 0))
+        bounds.append((lift.net.places[place].name, growing.contains(place) ? nil : peaks[place].tokens))
+        boundPaths.append(exploration.path(to: peaks[place].marking))
       }
     }
     neverTaken = examiner.neverTaken()

@@ -43,8 +43,7 @@ struct NetworkExaminer {
 
   /// The active leaf states of an automaton.
   private func active(_ member: Int, _ marking: PetriNet.Marking) -> [StateIndex] {
-    lift.statePlaces[member].enumerated().filter { $0.element.map { marking[$0] > 0 } ?? false }
-      .map { StateIndex($0.offset) }
+    marking.marked.compactMap { if case .state(member, let leaf) = lift.places[$0.place] { leaf } else { nil } }
   }
 
   private func hasEnded(_ member: Int, _ marking: PetriNet.Marking) -> Bool {

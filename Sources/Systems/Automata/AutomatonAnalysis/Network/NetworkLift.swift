@@ -40,6 +40,8 @@ struct NetworkLift {
   private(set) var configurations: [Configurations] = []
   private(set) var flows: [TransitionFlow] = []
   private var scripts: [ModelScripts] = []
+  /// By member: the states from which an enabled transition starts.
+  private var sources: [Set<Int>] = []
 
   init(_ network: AnalyzedNetwork) throws(Failure) {
     self.network = network
@@ -50,6 +52,7 @@ struct NetworkLift {
       scripts.append(own)
       flows.append(TransitionFlow(member.automaton, own, member.automaton.semantics ?? .strict))
       configurations.append(Configurations(member.automaton))
+      sources.append(Set(member.automaton.transitions.filter { $0.isEnabled }.map { $0.from.index }))
     }
     addStates()
     try addResources()
@@ -66,8 +69,7 @@ struct NetworkLift {
   }
 
   func isFinal(_ member: Int, _ leaf: StateIndex) -> Bool {
-    let line = configurations[member].line(to: leaf)
-    return !network.members[member].automaton.transitions.contains { $0.isEnabled && line.contains($0.from) }
+    !configurations[member].line(to: leaf).contains { sources[member].contains($0.index) }
   }
 
   // MARK: Places
@@ -190,13 +192,20 @@ struct NetworkLift {
     _ name: String, takes: [Int: UInt32], puts: [Int: UInt32], _ meaning: StepMeaning, isBackground: Bool = false
   ) {
     net.addTransition(name, takes: takes, puts: puts, isBackground: isBackground)
-    // Merges transitions with the same effect.
-    if let added = net.transitions.last, let twin = net.transitions.dropLast().firstIndex(of: added),
-      steps[twin] == meaning
-    {
-      net.transitions.removeLast()
-    } else {
-      steps.append(meaning)
+    steps.append(meaning)
+  }
+
+  /// Removes the last step if the same transition of the automaton already has one with that effect.
+  private mutating func mergeLastStep() {
+    let last = steps.count - 1
+    var earlier = last - 1
+    while earlier >= 0, steps[earlier] == steps[last] {
+      if net.transitions[earlier] == net.transitions[last] {
+        net.transitions.removeLast()
+        steps.removeLast()
+        return
+      }
+      earlier -= 1
     }
   }
 
@@ -209,6 +218,7 @@ struct NetworkLift {
         for entered in targets {
           for channels in awaited(member, transition.trigger) {
             addStep(member, index, transition, left, entered, channels)
+            mergeLastStep()
           }
         }
       }
@@ -311,14 +321,15 @@ struct NetworkLift {
       add(name, takes: [place: 1], puts: [:], .unnoticed(channel: channel), isBackground: true)
       return
     }
+    var waiting: Set<Int> = []
+    for (index, transition) in automaton.transitions.enumerated()
+    where flows[member].isPossible(index) && isSurelyTaken(transition, signal) {
+      waiting.insert(transition.from.index)
+    }
     for (index, leaf) in statePlaces[member].enumerated() {
       guard let leaf else { continue }
       let line = configurations[member].line(to: StateIndex(index))
-      let isAwaited = automaton.transitions.indices.contains { transition in
-        line.contains(automaton.transitions[transition].from) && flows[member].isPossible(transition)
-          && isSurelyTaken(automaton.transitions[transition], signal)
-      }
-      if !isAwaited {
+      if !line.contains(where: { waiting.contains($0.index) }) {
         add(
           name, takes: [place: 1, leaf: 1], puts: [leaf: 1], .unnoticed(channel: channel), isBackground: true)
       }

@@ -25,12 +25,13 @@ public struct Coverability: Sendable {
   /// - Parameter limit: maximum number of explored markings.
   public init(_ net: PetriNet, limit: Int) {
     var nodes = [Node(marking: net.initialMarking, parent: -1, transition: -1)]
-    var seen = MarkingSet(width: net.places.count)
+    var seen = MarkingSet()
     _ = seen.insert(net.initialMarking)
+    let enabling = EnablingIndex(net)
     var next = 0
     while next < nodes.count {
       let marking = nodes[next].marking
-      for transition in net.transitions.indices where net.isEnabled(transition, marking) {
+      for transition in enabling.enabled(in: marking) {
         guard var successor = net.fire(transition, marking) else {
           isComplete = false
           continue
@@ -58,26 +59,26 @@ public struct Coverability: Sendable {
     while isChanged {
       isChanged = false
       var ancestor = from
-      var loop = [transition]
+      var backwards = [transition]
       while ancestor >= 0 {
         let earlier = nodes[ancestor].marking
-        if zip(earlier, marking).allSatisfy({ $0 <= $1 }) {
-          for place in marking.indices
+        if marking.covers(earlier) {
+          for place in marking.marked.map({ $0.place })
           where earlier[place] < marking[place] && marking[place] != PetriNet.unlimited
             && net.places[place].saturation == nil
           {
             marking[place] = PetriNet.unlimited
             isChanged = true
             // Whether the loop can be repeated on its own, or needs tokens from other loops.
-            let isFree = !plain.contains(PetriNet.unlimited) && zip(earlier, plain).allSatisfy { $0 <= $1 }
+            let isFree = !plain.marked.contains { $0.count == PetriNet.unlimited } && plain.covers(earlier)
             guard !growths.contains(where: { $0.place == place }) else { continue }
             growths.append(
               Growth(
-                place: place, prefix: path(to: ancestor, nodes), loop: loop,
+                place: place, prefix: path(to: ancestor, nodes), loop: backwards.reversed(),
                 needsEarlierGrowth: !isFree))
           }
         }
-        loop.insert(nodes[ancestor].transition, at: 0)
+        backwards.append(nodes[ancestor].transition)
         ancestor = nodes[ancestor].parent
       }
     }

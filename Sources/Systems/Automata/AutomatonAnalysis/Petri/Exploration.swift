@@ -11,10 +11,13 @@ public struct Exploration: Sendable {
   public let limit: Int
   /// Whether all reachable markings were explored.
   public private(set) var isExhaustive = true
-  private(set) var markings: MarkingSet
+  private(set) var markings = MarkingSet()
   /// The step by which each marking was first reached; unused for the initial one.
   private(set) var origins: [Step] = []
-  private(set) var steps: [Step] = []
+  /// All steps, grouped by the marking that they lead to.
+  private var steps: [Step] = []
+  /// By marking: where its group begins in `steps`; then where the last one ends.
+  private var starts: [Int32] = []
   /// Number of markings whose outgoing steps are all known.
   private(set) var expanded = 0
 
@@ -22,8 +25,8 @@ public struct Exploration: Sendable {
   public init(_ net: PetriNet, limit: Int) {
     self.net = net
     self.limit = max(1, min(limit, Int(Int32.max) - 1))
-    markings = MarkingSet(width: net.places.count)
     explore()
+    groupSteps()
   }
 
   public var count: Int { markings.count }
@@ -31,9 +34,10 @@ public struct Exploration: Sendable {
   private mutating func explore() {
     _ = markings.insert(net.initialMarking)
     origins.append(Step(from: -1, to: 0, transition: -1))
+    let enabling = EnablingIndex(net)
     while expanded < markings.count {
       let marking = markings[expanded]
-      for transition in net.transitions.indices where net.isEnabled(transition, marking) {
+      for transition in enabling.enabled(in: marking) {
         guard let next = net.fire(transition, marking) else {
           isExhaustive = false
           continue
@@ -49,6 +53,19 @@ public struct Exploration: Sendable {
       }
       expanded += 1
     }
+  }
+
+  private mutating func groupSteps() {
+    starts = Array(repeating: 0, count: markings.count + 1)
+    for step in steps { starts[Int(step.to) + 1] += 1 }
+    for index in 1..<starts.count { starts[index] += starts[index - 1] }
+    var next = starts
+    var grouped = steps
+    for step in steps {
+      grouped[Int(next[Int(step.to)])] = step
+      next[Int(step.to)] += 1
+    }
+    steps = grouped
   }
 
   public func marking(_ index: Int) -> PetriNet.Marking { markings[index] }
@@ -70,12 +87,17 @@ public struct Exploration: Sendable {
   }
 
   /// Maximum number of tokens in each place.
-  public var mostTokens: [UInt32] {
-    var most = [UInt32](repeating: 0, count: net.places.count)
+  public var mostTokens: [UInt32] { peaks.map { $0.tokens } }
+
+  /// By place: its maximum number of tokens, and the first marking that has them.
+  var peaks: [(tokens: UInt32, marking: Int)] {
+    var peaks = [(tokens: UInt32, marking: Int)](repeating: (0, 0), count: net.places.count)
     for index in 0..<markings.count {
-      for place in most.indices { most[place] = max(most[place], markings.tokens(index, place)) }
+      for arc in markings[index].marked where arc.count > peaks[arc.place].tokens {
+        peaks[arc.place] = (arc.count, index)
+      }
     }
-    return most
+    return peaks
   }
 
   /// Whether each transition has fired.
@@ -88,29 +110,23 @@ public struct Exploration: Sendable {
   /// For every marking, whether a chosen transition can still fire, after any number of allowed ones. Markings that
   /// were not expanded count as yes.
   func canReach(_ isChosen: (Int) -> Bool, over isAllowed: (Int) -> Bool) -> [Bool] {
-    var reaches = [Bool](repeating: false, count: markings.count)
-    var pending: [Int32] = []
-    func mark(_ index: Int32) {
-      guard !reaches[Int(index)] else { return }
-      reaches[Int(index)] = true
-      pending.append(index)
-    }
-    for index in expanded..<max(expanded, markings.count) { mark(Int32(index)) }
-    for step in steps where isChosen(Int(step.transition)) { mark(step.from) }
-    // Steps grouped by target marking, in a single array.
-    var starts = [Int32](repeating: 0, count: markings.count + 1)
-    for step in steps { starts[Int(step.to) + 1] += 1 }
-    for index in 1..<starts.count { starts[index] += starts[index - 1] }
-    var next = starts
-    var sources = [Step](repeating: Step(from: 0, to: 0, transition: 0), count: steps.count)
-    for step in steps {
-      sources[Int(next[Int(step.to)])] = step
-      next[Int(step.to)] += 1
-    }
+    let chosen = net.transitions.indices.map(isChosen)
+    var goals = [Bool](repeating: false, count: markings.count)
+    for index in expanded..<max(expanded, markings.count) { goals[index] = true }
+    for step in steps where chosen[Int(step.transition)] { goals[Int(step.from)] = true }
+    return leads(to: goals, over: net.transitions.indices.map(isAllowed))
+  }
+
+  /// For every marking, whether allowed transitions lead from it to one of the goals.
+  private func leads(to goals: [Bool], over allowed: [Bool]) -> [Bool] {
+    var reaches = goals
+    var pending = goals.indices.filter { goals[$0] }
     while let index = pending.popLast() {
-      for place in starts[Int(index)]..<starts[Int(index) + 1] {
-        let step = sources[Int(place)]
-        if isAllowed(Int(step.transition)) { mark(step.from) }
+      for place in starts[index]..<starts[index + 1] {
+        let step = steps[Int(place)]
+        guard allowed[Int(step.transition)], !reaches[Int(step.from)] else { continue }
+        reaches[Int(step.from)] = true
+        pending.append(Int(step.from))
       }
     }
     return reaches
@@ -125,18 +141,7 @@ public struct Exploration: Sendable {
   /// Whether the initial marking can be reached from every other one.
   public var isReversible: Bool {
     guard isExhaustive else { return false }
-    var reaches = [Bool](repeating: false, count: markings.count)
-    reaches[0] = true
-    // Backward search from the initial marking.
-    var sources: [[Int32]] = Array(repeating: [], count: markings.count)
-    for step in steps { sources[Int(step.to)].append(step.from) }
-    var pending: [Int32] = [0]
-    while let index = pending.popLast() {
-      for source in sources[Int(index)] where !reaches[Int(source)] {
-        reaches[Int(source)] = true
-        pending.append(source)
-      }
-    }
-    return reaches.allSatisfy { $0 }
+    let initial = (0..<markings.count).map { $0 == 0 }
+    return leads(to: initial, over: net.transitions.map { _ in true }).allSatisfy { $0 }
   }
 }

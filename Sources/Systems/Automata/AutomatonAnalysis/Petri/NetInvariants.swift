@@ -81,59 +81,95 @@ public struct NetInvariants: Sendable, Equatable {
     }
   }
 
-  /// Columns are eliminated in order, so a row that is nonzero in a column begins there.
+  /// Numbered rows. Columns are eliminated in order, so a row that is nonzero in a column begins there.
+  private struct Rows {
+    /// `nil` for those that were taken.
+    private(set) var all: [Row?] = []
+    private(set) var count = 0
+    private var byColumn: [Int: [Int]] = [:]
+
+    init(_ matrix: [SparseVector]) {
+      for (number, rest) in matrix.enumerated() { put(Row(number, rest), at: number) }
+    }
+
+    /// - Parameter number: that of a row that was taken, or the next one.
+    mutating func put(_ row: Row, at number: Int) {
+      if number == all.count { all.append(row) } else { all[number] = row }
+      count += 1
+      if let first = row.rest.terms.first { byColumn[first.index, default: []].append(number) }
+    }
+
+    /// Removes the rows that begin in a column, and returns them in order.
+    mutating func take(_ column: Int) -> [(number: Int, row: Row)] {
+      let numbers = (byColumn.removeValue(forKey: column) ?? []).sorted()
+      let taken = numbers.compactMap { number in all[number].map { (number: number, row: $0) } }
+      for number in numbers { all[number] = nil }
+      count -= numbers.count
+      return taken
+    }
+
+    var combinations: [SparseVector] { all.compactMap { $0?.combination } }
+  }
+
   private static func columns(of rows: [SparseVector]) -> [Int] {
     Set(rows.lazy.flatMap { $0.terms.lazy.map { $0.index } }).sorted()
   }
 
   /// Nonnegative solutions with minimal support; `nil` if there are too many intermediate rows.
   private static func semiflows(_ matrix: [SparseVector]) -> [SparseVector]? {
-    var rows = matrix.enumerated().map { Row($0.offset, $0.element) }
+    var rows = Rows(matrix)
+    // The rows by the first index of their support.
+    var byFirst = matrix.indices.map { [$0] }
     for column in columns(of: matrix) {
-      let concerned = rows.filter { $0.rest.terms.first?.index == column }
-      if concerned.isEmpty { continue }
-      rows.removeAll { $0.rest.terms.first?.index == column }
-      let positive = concerned.filter { $0.rest.terms[0].value > 0 }
-      let negative = concerned.filter { $0.rest.terms[0].value < 0 }
+      let taken = rows.take(column)
+      if taken.isEmpty { continue }
+      for (number, row) in taken { byFirst[row.combination.terms[0].index].removeAll { $0 == number } }
+      let positive = taken.map { $0.row }.filter { $0.rest.terms[0].value > 0 }
+      let negative = taken.map { $0.row }.filter { $0.rest.terms[0].value < 0 }
       guard rows.count + positive.count * negative.count <= rowsMax else { return nil }
-      let old = rows.count
+      var sums: [Row] = []
       for up in positive {
         for down in negative {
           guard let row = Row(up, -down.rest.terms[0].value, down, up.rest.terms[0].value) else { return nil }
-          rows.append(row)
+          sums.append(row)
         }
       }
-      keepMinimal(&rows, new: old)
-    }
-    return rows.map { $0.combination }
-  }
-
-  /// Removes rows whose support contains that of another row. The rows before the new ones are already minimal.
-  private static func keepMinimal(_ rows: inout [Row], new: Int) {
-    let combinations = rows.map { $0.combination }
-    let isLeftOut = combinations.indices.map { index in
-      (index < new ? new..<combinations.count : 0..<combinations.count).contains { other in
-        let (mine, theirs) = (combinations[index].terms.count, combinations[other].terms.count)
-        return other != index && (theirs < mine || theirs == mine && other < index)
-          && combinations[other].isWithin(combinations[index])
+      // The other rows stay minimal: whatever contains a sum contains the rows that were added, too.
+      let minimal = withMinimalSupport(sums).filter { sum in
+        !sum.combination.terms.contains { term in
+          byFirst[term.index].contains { rows.all[$0]?.combination.isWithin(sum.combination) == true }
+        }
+      }
+      for row in minimal {
+        byFirst[row.combination.terms[0].index].append(rows.all.count)
+        rows.put(row, at: rows.all.count)
       }
     }
-    rows = rows.indices.filter { !isLeftOut[$0] }.map { rows[$0] }
+    return rows.combinations
+  }
+
+  /// The rows whose support does not contain that of another one; of several with the same support, the first.
+  private static func withMinimalSupport(_ rows: [Row]) -> [Row] {
+    rows.indices.filter { index in
+      let mine = rows[index].combination
+      return !rows.indices.contains { other in
+        let theirs = rows[other].combination
+        return (theirs.terms.count, other) < (mine.terms.count, index) && theirs.isWithin(mine)
+      }
+    }.map { rows[$0] }
   }
 
   /// A basis of all solutions, by fraction-free Gaussian elimination; `nil` on overflow.
   static func basis(_ matrix: [SparseVector]) -> [SparseVector]? {
-    var rows = matrix.enumerated().map { Row($0.offset, $0.element) }
+    var rows = Rows(matrix)
     for column in columns(of: matrix) {
-      guard let pivotIndex = rows.firstIndex(where: { $0.rest.terms.first?.index == column }) else { continue }
-      let pivot = rows.remove(at: pivotIndex)
-      for index in rows.indices where rows[index].rest.terms.first?.index == column {
-        guard let row = Row(rows[index], pivot.rest.terms[0].value, pivot, -rows[index].rest.terms[0].value) else {
-          return nil
-        }
-        rows[index] = row
+      let taken = rows.take(column)
+      guard let pivot = taken.first?.row else { continue }
+      for (number, row) in taken.dropFirst() {
+        guard let sum = Row(row, pivot.rest.terms[0].value, pivot, -row.rest.terms[0].value) else { return nil }
+        rows.put(sum, at: number)
       }
     }
-    return rows.map { $0.combination.terms.first?.value ?? 0 < 0 ? $0.combination.negated : $0.combination }
+    return rows.combinations.map { $0.terms.first?.value ?? 0 < 0 ? $0.negated : $0 }
   }
 }

@@ -16,7 +16,7 @@ public struct PetriNet: Sendable, Equatable {
   }
 
   /// An arc: a place and a number of tokens.
-  public struct Arc: Sendable, Equatable {
+  public struct Arc: Sendable, Hashable {
     public var place: Int
     public var count: UInt32
 
@@ -64,13 +64,14 @@ public struct PetriNet: Sendable, Equatable {
     transitions.append(Transition(name, takes: arcs(takes), puts: arcs(puts), isBackground: isBackground))
   }
 
-  /// Number of tokens in each place.
-  public typealias Marking = [UInt32]
-
   /// Stands for any number of tokens (ω) in markings of `Coverability`.
   public static let unlimited = UInt32.max
 
-  public var initialMarking: Marking { places.map { min($0.initial, $0.saturation ?? .max) } }
+  public var initialMarking: Marking {
+    var marking = Marking()
+    for (index, place) in places.enumerated() { marking[index] = min(place.initial, place.saturation ?? .max) }
+    return marking
+  }
 
   public func isEnabled(_ transition: Int, _ marking: Marking) -> Bool {
     transitions[transition].takes.allSatisfy { marking[$0.place] >= $0.count }
@@ -95,71 +96,5 @@ public struct PetriNet: Sendable, Equatable {
     let put = transitions[transition].puts.first { $0.place == place }?.count ?? 0
     let taken = transitions[transition].takes.first { $0.place == place }?.count ?? 0
     return Int64(put) - Int64(taken)
-  }
-}
-
-/// A set of markings, numbered in order of insertion.
-struct MarkingSet {
-  let width: Int
-  private(set) var count = 0
-  private var tokens: [UInt32] = []
-  /// Open-addressing hash table with the number of each marking plus one; 0 means free.
-  private var slots: [Int32]
-
-  init(width: Int) {
-    self.width = width
-    slots = Array(repeating: 0, count: 1 << 10)
-  }
-
-  subscript(index: Int) -> PetriNet.Marking { Array(tokens[index * width..<(index + 1) * width]) }
-
-  func tokens(_ index: Int, _ place: Int) -> UInt32 { tokens[index * width + place] }
-
-  func contains(_ marking: PetriNet.Marking) -> Bool {
-    var slot = Self.hash(marking[...]) & (slots.count - 1)
-    while slots[slot] != 0 {
-      if isEqual(Int(slots[slot]) - 1, marking) { return true }
-      slot = (slot + 1) & (slots.count - 1)
-    }
-    return false
-  }
-
-  /// - Returns: the number of the marking, and whether it is new.
-  mutating func insert(_ marking: PetriNet.Marking) -> (index: Int, isNew: Bool) {
-    if (count + 1) * 2 > slots.count { grow() }
-    var slot = Self.hash(marking[...]) & (slots.count - 1)
-    while slots[slot] != 0 {
-      let index = Int(slots[slot]) - 1
-      if isEqual(index, marking) { return (index, false) }
-      slot = (slot + 1) & (slots.count - 1)
-    }
-    slots[slot] = Int32(count + 1)
-    tokens += marking
-    count += 1
-    return (count - 1, true)
-  }
-
-  private func isEqual(_ index: Int, _ marking: PetriNet.Marking) -> Bool {
-    let start = index * width
-    for place in 0..<width where tokens[start + place] != marking[place] { return false }
-    return true
-  }
-
-  private mutating func grow() {
-    var larger = [Int32](repeating: 0, count: slots.count * 2)
-    for index in 0..<count {
-      var slot = Self.hash(tokens[index * width..<(index + 1) * width]) & (larger.count - 1)
-      while larger[slot] != 0 { slot = (slot + 1) & (larger.count - 1) }
-      larger[slot] = Int32(index + 1)
-    }
-    slots = larger
-  }
-
-  private static func hash(_ marking: ArraySlice<UInt32>) -> Int {
-    var hash: UInt64 = 0xCBF2_9CE4_8422_2325
-    for count in marking { hash = (hash ^ UInt64(count)) &* 0x0000_0100_0000_01B3 }
-    hash ^= hash >> 29
-    hash = hash &* 0xBF58_476D_1CE4_E5B9
-    return Int(truncatingIfNeeded: hash ^ (hash >> 32))
   }
 }

@@ -14,30 +14,30 @@ struct SparseVector: Hashable, Comparable {
 
   /// `left * a + right * b`; `nil` on overflow.
   init?(_ left: SparseVector, _ a: Int64, _ right: SparseVector, _ b: Int64) {
-    terms = []
-    terms.reserveCapacity(left.terms.count + right.terms.count)
-    var (i, j) = (0, 0)
+    var sums: [Term] = []
+    sums.reserveCapacity(left.terms.count + right.terms.count)
+    var i = 0
+    var j = 0
     while i < left.terms.count || j < right.terms.count {
-      let (first, second) = (i < left.terms.count ? left.terms[i] : nil, j < right.terms.count ? right.terms[j] : nil)
-      let index = min(first?.index ?? .max, second?.index ?? .max)
-      var sum: Int64 = 0
-      for (term, factor) in [(first, a), (second, b)] {
-        guard let term, term.index == index else { continue }
-        let (product, productOverflow) = term.value.multipliedReportingOverflow(by: factor)
-        let (total, sumOverflow) = sum.addingReportingOverflow(product)
-        guard !productOverflow, !sumOverflow, total != .min else { return nil }
-        sum = total
-      }
-      if first?.index == index { i += 1 }
-      if second?.index == index { j += 1 }
-      if sum != 0 { terms.append(Term(index: index, value: sum)) }
+      let first = i < left.terms.count ? left.terms[i] : Term(index: .max, value: 0)
+      let second = j < right.terms.count ? right.terms[j] : Term(index: .max, value: 0)
+      let index = min(first.index, second.index)
+      let x = (first.index == index ? first.value : 0).multipliedReportingOverflow(by: a)
+      let y = (second.index == index ? second.value : 0).multipliedReportingOverflow(by: b)
+      let (sum, overflow) = x.partialValue.addingReportingOverflow(y.partialValue)
+      guard !x.overflow, !y.overflow, !overflow, sum != .min else { return nil }
+      if first.index == index { i += 1 }
+      if second.index == index { j += 1 }
+      if sum != 0 { sums.append(Term(index: index, value: sum)) }
     }
+    terms = sums
   }
 
   /// The greatest common divisor of all terms and `other`.
   func divisor(_ other: Int64) -> Int64 {
     var result = abs(other)
-    for term in terms where result != 1 {
+    for term in terms {
+      if result == 1 { break }
       var rest = abs(term.value)
       while rest != 0 { (result, rest) = (rest, result % rest) }
     }
