@@ -62,7 +62,7 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
   public static func roundedInteger(_ text: String, in field: String) -> APIError {
     .invalid(
       field, "has the number \(text.prefix(80)), which would be rounded",
-      accepted: "integers up to \(Int64.max); write larger ones as strings")
+      accepted: "integers up to \(Int64.max) in digits alone; write other long numbers as strings")
   }
 
   /// An invalid field. The message reads `FIELD PROBLEM; accepted: ACCEPTED`.

@@ -4,7 +4,7 @@ public struct JSONLimits: Sendable {
   public var depthMax: Int
   /// Maximum input length in bytes.
   public var sizeMax: Int
-  /// Whether an integer beyond 64 bits may lose digits; otherwise that is an error.
+  /// Whether a number may be rounded to another integer (``JSON/losesDigits(_:)``); otherwise that is an error.
   public var roundsIntegers: Bool
 
   public init(depthMax: Int = 64, sizeMax: Int = 16 << 20, roundsIntegers: Bool = true) {
@@ -49,7 +49,7 @@ public struct JSONError: Error, Equatable, Sendable, CustomStringConvertible {
       case .invalidEscape: "invalid escape in a string"
       case .controlCharacter: "unescaped control character in a string"
       case .invalidNumber: "invalid number"
-      case .roundedInteger(let text): "the integer \(text.prefix(80)) would be rounded"
+      case .roundedInteger(let text): "the number \(text.prefix(80)) would be rounded"
       case .duplicateName(let name): "the name \"\(name)\" appears twice in one object"
       case .tooDeep(let max): "nested deeper than \(max) levels"
       case .tooLarge(let max): "longer than \(max) bytes"
@@ -76,14 +76,18 @@ extension JSON {
     return value
   }
 
-  /// Whether a decimal integer has other digits once it is read as a double and written again.
-  public static func losesDigits(_ integer: String) -> Bool {
+  /// Whether a decimal number from 2^53 on spells out its whole part, and has other digits once it is read as a double
+  /// and written again. A short form such as `9.9999999999999992e22` does not claim to be exact.
+  public static func losesDigits(_ number: String) -> Bool {
     let zero = UInt8(ascii: "0")
     func digits(_ number: String) -> [UInt8] {
-      let all = number.utf8.prefix { $0 != UInt8(ascii: "e") }.filter { $0 >= zero }
-      return Array(all.drop { $0 == zero }.reversed().drop { $0 == zero })
+      let significand = number.utf8.prefix { $0 | 0x20 != UInt8(ascii: "e") }
+      return Array(significand.filter { (zero...zero + 9).contains($0) }.drop { $0 == zero })
     }
-    return Double(integer).map { digits(String($0)) } != digits(integer)
+    guard let value = Double(number), abs(value) >= 0x1p53 else { return false }
+    let written = digits(number)
+    guard abs(value) <= Double("1e\(written.count)") ?? .infinity else { return false }
+    return !written.reversed().drop { $0 == zero }.elementsEqual(digits(String(value)).reversed().drop { $0 == zero })
   }
 }
 
@@ -307,10 +311,8 @@ struct JSONParser {
     }
     let text = String(decoding: bytes[start..<position], as: UTF8.self)
     if isInteger, let value = Int64(text) { return .integer(value) }
+    if !roundsIntegers, JSON.losesDigits(text) { throw JSONError(reason: .roundedInteger(text), offset: start) }
     guard let value = Double(text), value.isFinite else { throw error(.invalidNumber) }
-    if isInteger, !roundsIntegers, JSON.losesDigits(text) {
-      throw JSONError(reason: .roundedInteger(text), offset: start)
-    }
     return .number(value)
   }
 }

@@ -62,10 +62,9 @@ enum CoreSchema {
     return .value(.number(value))
   }
 
-  /// Whether a scalar that has resolved to a double is written as an integer, and would be written as another one.
+  /// Whether a scalar that has resolved to a double would be written as another integer.
   static func isRoundedInteger(_ text: String) -> Bool {
-    if text.hasPrefix("0x") || text.hasPrefix("0o") { return true }
-    return text.utf8.dropFirst().allSatisfy(isDigit) && !text.hasPrefix(".") && JSON.losesDigits(text)
+    text.hasPrefix("0x") || text.hasPrefix("0o") || JSON.losesDigits(text)
   }
 
   private static let plus = UInt8(ascii: "+")

@@ -10,7 +10,7 @@ public struct YAMLLimits: Sendable {
   public var membersMax: Int
   /// Maximum number of documents in one stream.
   public var documentsMax: Int
-  /// Whether an integer beyond 64 bits may lose digits; otherwise that is an error.
+  /// Whether a number may be rounded to another integer; otherwise that is an error.
   public var roundsIntegers = true
 
   public init(
@@ -97,7 +97,7 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
       "the tag \"\(tag)\" is not supported; accepted are !!str !!int !!float !!bool !!null !!seq !!map"
     case .valueDoesNotFitTag(let tag): "the value does not fit its tag \"\(tag)\""
     case .numberNotFinite(let text): "the number \(text) has no finite value"
-    case .roundedInteger(let text): "the integer \(text.prefix(80)) would be rounded; put it in quotes"
+    case .roundedInteger(let text): "the number \(text.prefix(80)) would be rounded; put it in quotes"
     case .outOfMemory: "out of memory"
     case .documentCount(let count): "one document expected, found \(count)"
     }

@@ -2,6 +2,23 @@ import JSON
 import Testing
 
 @Suite struct JSONTests {
+  @Test(arguments: [
+    "9223372036854775809", "9007199254740993.0", "-9007199254740993.000", "9007199254740993e0", "9.007199254740993E+15",
+    "0.9007199254740993e16", "9007199254740992.5", "99999999999999999999", String(repeating: "1", count: 400),
+  ])
+  func numbersThatWouldBecomeAnotherInteger(_ text: String) {
+    let error = #expect(throws: JSONError.self) { try JSON.parse(text, limits: JSONLimits(roundsIntegers: false)) }
+    #expect(error?.reason == .roundedInteger(text))
+  }
+
+  @Test(arguments: [
+    "9007199254740993", "9007199254740992.0", "100000000000000000000.0", "1E20", "9.9999999999999992e+22",
+    "1.7976931348623157e308", "0.10000000000000001", "3.14159265358979323846", "1e-400", "0.0",
+  ])
+  func doublesAsOtherProgramsWriteThem(_ text: String) throws {
+    #expect(try JSON.parse(text, limits: JSONLimits(roundsIntegers: false)) == JSON.parse(text))
+  }
+
   @Test func parsesEveryKind() throws {
     let text = #"{"a":[1,-2.5,1e3,true,false,null,"x\n\u00e9\ud83d\ude00"],"b":{}}"#
     let value = try JSON.parse(text)

@@ -8,7 +8,8 @@ import YAML
     ("+00100000000000000000000", false), ("0x7fffffffffffffff", false), ("1.5e300", false),
     (".12345678901234567890123", false), ("'18446744073709551615'", false), ("!!float 18446744073709551615", false),
     ("9223372036854775809", true), ("-1000000000000000000001", true), ("+18446744073709551615", true),
-    ("0xffffffffffffffff", true), ("0o7777777777777777777777", true),
+    ("0xffffffffffffffff", true), ("0o7777777777777777777777", true), ("9007199254740993.0", true),
+    ("9007199254740993.", true), ("9.007199254740993E15", true), ("9007199254740992.0", false),
   ])
   func integersThatWouldBeRounded(_ text: String, _ isRounded: Bool) throws {
     let value = try YAML.parseOne(text).value

@@ -251,6 +251,8 @@ def dashboard(node):
             assert "accepted" in receive("error")["message"]
         send("swarm_command", swarm_id="goods", command="propose", params={"title": "Pay", "data": {"n": 2**64 - 1}})
         assert f"{2**64 - 1}, which would be rounded" in receive("error")["message"]
+        send("swarm_command", swarm_id="goods", command="propose", params={"title": "Pay", "data": {"n": 10**400}})
+        assert "which would be rounded" in receive("error")["message"]
 
         bob.call("POST", path, task | {"swarm_id": "goods"}, 404)
         other.send(json.dumps({"type": "swarm_command", "payload": {"swarm_id": "goods", "command": "stop"}}))

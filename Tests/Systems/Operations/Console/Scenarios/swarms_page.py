@@ -277,12 +277,14 @@ def keep_long_integers(user):
     node, page = user.node, user.go("swarms/grants")
     seed = 2**53 + 1
     text = f"title: Sow\ndata: {{seed: {seed}}}\n"
-    propose(user)
-    choose_files(user, "Open file", {"name": "sow.yaml", "mimeType": "text/yaml", "buffer": text.encode()})
-    expect(page.get_by_role("dialog")).to_contain_text(str(seed))
-    user.press("Propose")
-    expect(page.get_by_role("alert")).to_contain_text(f"such as {seed}")
-    page.keyboard.press("Escape")
+    for written in str(seed), f"{seed}.0":
+        propose(user)
+        content = text.replace(str(seed), written).encode()
+        choose_files(user, "Open file", {"name": "sow.yaml", "mimeType": "text/yaml", "buffer": content})
+        expect(page.get_by_role("dialog")).to_contain_text(written)
+        user.press("Propose")
+        expect(page.get_by_role("alert")).to_contain_text(f"such as {written}. Put")
+        page.keyboard.press("Escape")
     number = json.loads(node.sh("aether swarm propose grants -f - -o json", text))["id"]
     user.go(f"swarms/grants/initiatives/{number}")
     expect(page.get_by_role("main")).to_contain_text(f"seed: {seed}")
