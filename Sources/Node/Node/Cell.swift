@@ -150,7 +150,10 @@ actor Cell {
     case AI_FAILED.rawValue:
       event.closeDescriptors()
       let failure = event.reply.failure
-      finishStart(NodeError(step: failure?.step ?? 0, subject: failure?.detail ?? "", errno: failure?.errno ?? EIO))
+      finishStart(
+        NodeError(
+          step: failure?.step ?? 0, subject: failure?.detail ?? "", errno: failure?.errno ?? EIO,
+          role: configuration.role))
     case AI_EXITED.rawValue:
       event.closeDescriptors()
       if let process = event.reply.id, let state = event.reply.state { processExited(process, state) }

@@ -80,16 +80,22 @@ extension NodeError: CustomStringConvertible {
 
 extension NodeError {
   /// Converts a failure reported by a supervisor.
-  init(step: UInt32, subject: String, errno: Int32) {
+  init(step: UInt32, subject: String, errno: Int32, role: CellConfiguration.Role) {
     guard step == AI_STEP_OWNERS.rawValue else {
       self = .failed(step: stepName(step), subject: subject, errno: errno)
       return
     }
+    let alternative =
+      switch role {
+      case .declared: ", or set namespaces.user: false for a cell"
+      case .jail: ", or set keepOwners: false for a mount with a source"
+      default: ""
+      }
     self = .unavailable(
       feature: "\(subject) with mapped owners",
       reason:
         "its file system does not support idmapped mounts (\(SystemError.message(errno: errno))); "
-        + "set namespaces.user: false for the cell, or keepOwners: false for a mount")
+        + "put that directory on ext4, XFS or Btrfs\(alternative)")
   }
 }
 

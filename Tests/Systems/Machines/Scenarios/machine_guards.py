@@ -50,6 +50,22 @@ def a_jail_needs_no_idmapped_mounts(node):
 
 
 @scenario
+def a_mount_without_mapped_owners_is_refused_with_advice_that_works(node):
+    write(node.folder + "/mounted", 'mkdir shared; mount -t ramfs none shared; chmod 777 shared; exec "$@"')
+    node.start(prefix="unshare --mount sh -e mounted", machines={"spares": 0})
+
+    def machine(name, **fields):
+        mount = {"source": node.folder + "/shared", "target": "/shared", "mode": "readWrite"} | fields
+        return json.dumps({"kind": "Machine", "metadata": {"name": name}, "spec": {"memory": "192Mi", "mounts": [mount]}})
+
+    advice = "put that directory on ext4, XFS or Btrfs, or set keepOwners: false"
+    node.sh("aether apply -f -", machine("mapped"))
+    until(lambda: advice in status(node, "mapped").get("message", ""))
+    node.sh("aether apply --wait --timeout 170s -f -", machine("plain", keepOwners=False))
+    same(inside(node, "plain", "echo kept >/shared/file; cat /shared/file"), "kept")
+
+
+@scenario
 def guests_that_misbehave(node):
     seed = int(os.environ.get("AETHER_SEED", random.randrange(1 << 30)))
     print("AETHER_SEED", seed)
