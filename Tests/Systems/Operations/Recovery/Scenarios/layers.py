@@ -24,6 +24,16 @@ def has(node, name, text):
 
 
 @scenario
+def an_unrecorded_revision_of_the_images_is_reported(node):
+    node.start()
+    node.sh("rm -f state/images/revision; mkdir -p state/images/revision/occupied")
+    import_box(node, "one")
+    until(lambda: node.succeeds("grep 'cannot record the revision of the index of images' log"))
+    apply_pod(node)
+    put(node, "db", "rows")
+
+
+@scenario
 def a_pod_keeps_its_files_while_it_is_stopped(node):
     node.start()
     import_box(node, "one")
