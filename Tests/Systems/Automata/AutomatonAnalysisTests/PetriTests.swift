@@ -77,6 +77,20 @@ import Testing
     #expect(exploration.peaks.map(\.marking) == Array(0..<size))
   }
 
+  @Test func eachRayOfAStarIsATransitionInvariant() {
+    var net = PetriNet()
+    let centre = net.addPlace("centre", initial: 1)
+    for index in 0..<300 {
+      let tip = net.addPlace("tip \(index)")
+      net.addTransition("out \(index)", takes: [centre: 1], puts: [tip: 1])
+      net.addTransition("back \(index)", takes: [tip: 1], puts: [centre: 1])
+    }
+    let invariants = NetInvariants(net)
+    #expect(!invariants.areTransitionsMinimal)
+    #expect(invariants.transitions.map { $0.terms.map(\.index) } == (0..<300).map { [2 * $0, 2 * $0 + 1] })
+    #expect(invariants.transitions.allSatisfy { $0.terms.map(\.factor) == [1, 1] })
+  }
+
   @Test func fallsBackToABasis() throws {
     let matrix: [[Int64]] = [[1, 0], [-1, 2], [0, -2], [2, -4]]
     func sparse(_ row: [Int64]) -> SparseVector {

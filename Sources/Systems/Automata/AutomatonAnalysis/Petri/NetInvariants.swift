@@ -43,21 +43,22 @@ public struct NetInvariants: Sendable, Equatable {
     for (column, effect) in Set(effects).sorted(by: <).enumerated() {
       for term in effect.terms { byPlace[term.index][column] = term.value }
     }
-    (places, arePlacesMinimal) = Self.solutions(byPlace.map(SparseVector.init), names: plain)
+    (places, arePlacesMinimal) = Self.solutions(byPlace.map(SparseVector.init), names: plain, pivot: .first)
 
     // Among transitions with the same effect, only the first one is used.
     var seen: Set<SparseVector> = []
     let distinct = effects.indices.filter { seen.insert(effects[$0]).inserted }
-    (transitions, areTransitionsMinimal) = Self.solutions(distinct.map { effects[$0] }, names: distinct)
+    (transitions, areTransitionsMinimal) = Self.solutions(
+      distinct.map { effects[$0] }, names: distinct, pivot: .farthest)
   }
 
   /// Linear combinations of the rows that are zero in every column.
-  private static func solutions(_ rows: [SparseVector], names: [Int]) -> ([Solution], Bool) {
+  private static func solutions(_ rows: [SparseVector], names: [Int], pivot: Pivot) -> ([Solution], Bool) {
     func named(_ combinations: [SparseVector]) -> [Solution] {
       combinations.map { Solution(terms: $0.terms.map { (names[$0.index], $0.value) }) }
     }
     if let minimal = semiflows(rows) { return (named(minimal), true) }
-    return (named(basis(rows) ?? []), false)
+    return (named(basis(rows, pivot: pivot) ?? []), false)
   }
 
   /// A row of the system with its combination of original rows.
@@ -159,13 +160,24 @@ public struct NetInvariants: Sendable, Equatable {
     }.map { rows[$0] }
   }
 
+  /// Which of the rows that begin in a column is subtracted from the others.
+  enum Pivot {
+    case first
+    /// The one that ends in the highest column. Otherwise all transitions of a state with many of them would move on
+    /// to the next column together, again and again.
+    case farthest
+  }
+
   /// A basis of all solutions, by fraction-free Gaussian elimination; `nil` on overflow.
-  static func basis(_ matrix: [SparseVector]) -> [SparseVector]? {
+  static func basis(_ matrix: [SparseVector], pivot choice: Pivot = .first) -> [SparseVector]? {
     var rows = Rows(matrix)
     for column in columns(of: matrix) {
-      let taken = rows.take(column)
-      guard let pivot = taken.first?.row else { continue }
-      for (number, row) in taken.dropFirst() {
+      var taken = rows.take(column)
+      guard !taken.isEmpty else { continue }
+      let ends = taken.map { $0.row.rest.terms.last?.index ?? column }
+      let farthest = ends.indices.max { ends[$0] < ends[$1] } ?? 0
+      let pivot = taken.remove(at: choice == .first ? 0 : farthest).row
+      for (number, row) in taken {
         guard let sum = Row(row, pivot.rest.terms[0].value, pivot, -row.rest.terms[0].value) else { return nil }
         rows.put(sum, at: number)
       }
