@@ -87,7 +87,7 @@ extension NodeError {
     }
     let alternative =
       switch role {
-      case .declared: ", or set namespaces.user: false for a cell"
+      case .declared: ", or set namespaces.user: false for a cell (--userns host)"
       case .jail: ", or set keepOwners: false for a mount with a source"
       default: ""
       }
@@ -95,7 +95,7 @@ extension NodeError {
       feature: "\(subject) with mapped owners",
       reason:
         "its file system does not support idmapped mounts (\(SystemError.message(errno: errno))); "
-        + "put that directory on ext4, XFS or Btrfs\(alternative)")
+        + "use ext4, XFS or Btrfs, or give a volume a size\(alternative)")
   }
 }
 

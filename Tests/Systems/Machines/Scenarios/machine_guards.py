@@ -58,7 +58,7 @@ def a_mount_without_mapped_owners_is_refused_with_advice_that_works(node):
         mount = {"source": node.folder + "/shared", "target": "/shared", "mode": "readWrite"} | fields
         return json.dumps({"kind": "Machine", "metadata": {"name": name}, "spec": {"memory": "192Mi", "mounts": [mount]}})
 
-    advice = "put that directory on ext4, XFS or Btrfs, or set keepOwners: false"
+    advice = "use ext4, XFS or Btrfs, or give a volume a size, or set keepOwners: false"
     node.sh("aether apply -f -", machine("mapped"))
     until(lambda: advice in status(node, "mapped").get("message", ""))
     node.sh("aether apply --wait --timeout 170s -f -", machine("plain", keepOwners=False))
