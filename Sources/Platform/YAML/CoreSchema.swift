@@ -62,9 +62,10 @@ enum CoreSchema {
     return .value(.number(value))
   }
 
-  /// Whether a scalar that has resolved to a double would be written as another integer.
-  static func isRoundedInteger(_ text: String) -> Bool {
-    text.hasPrefix("0x") || text.hasPrefix("0o") || JSON.losesDigits(text)
+  /// Whether a scalar has resolved to a double that would be written as another integer.
+  static func isRoundedInteger(_ text: String, _ value: JSON) -> Bool {
+    guard case .number(let number) = value, abs(number) >= 0x1p53 else { return false }
+    return text.hasPrefix("0x") || text.hasPrefix("0o") || JSON.losesDigits(text)
   }
 
   private static let plus = UInt8(ascii: "+")

@@ -129,13 +129,11 @@ struct YAMLBuilder {
       value = tagged
     } else if isPlain {
       guard case .value(let resolved) = CoreSchema.resolve(text) else { throw .numberNotFinite(text) }
-      if !limits.roundsIntegers, case .number = resolved, CoreSchema.isRoundedInteger(text) {
-        throw .roundedInteger(text)
-      }
       value = resolved
     } else {
       value = .string(text)
     }
+    if !limits.roundsIntegers, CoreSchema.isRoundedInteger(text, value) { throw .roundedInteger(text) }
     let size = Size(text: text.utf8.count)
     let node = YAMLNode(.scalar(value), position, tag: resolves ? nil : tag ?? (isPlain ? "?" : nil))
     if let anchor { anchors[anchor] = .built(Built(node: node, size: size, height: 0)) }

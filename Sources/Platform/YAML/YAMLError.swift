@@ -96,7 +96,7 @@ public struct YAMLError: Error, Equatable, Sendable, CustomStringConvertible {
     case .unsupportedTag(let tag):
       "the tag \"\(tag)\" is not supported; accepted are !!str !!int !!float !!bool !!null !!seq !!map"
     case .valueDoesNotFitTag(let tag): "the value does not fit its tag \"\(tag)\""
-    case .numberNotFinite(let text): "the number \(text) has no finite value"
+    case .numberNotFinite(let text): "the number \(text.prefix(80)) has no finite value"
     case .roundedInteger(let text): "the number \(text.prefix(80)) would be rounded; put it in quotes"
     case .outOfMemory: "out of memory"
     case .documentCount(let count): "one document expected, found \(count)"

@@ -6,7 +6,8 @@ import YAML
   @Test(arguments: [
     ("9223372036854775807", false), ("-9223372036854775808", false), ("100000000000000000000", false),
     ("+00100000000000000000000", false), ("0x7fffffffffffffff", false), ("1.5e300", false),
-    (".12345678901234567890123", false), ("'18446744073709551615'", false), ("!!float 18446744073709551615", false),
+    (".12345678901234567890123", false), ("'18446744073709551615'", false), ("!!float 0x10", false),
+    ("!!float 18446744073709551615", true), ("!!float 9007199254740993", true),
     ("9223372036854775809", true), ("-1000000000000000000001", true), ("+18446744073709551615", true),
     ("0xffffffffffffffff", true), ("0o7777777777777777777777", true), ("9007199254740993.0", true),
     ("9007199254740993.", true), ("9.007199254740993E15", true), ("9007199254740992.0", false),
@@ -16,7 +17,7 @@ import YAML
     let limits = YAMLLimits(forByteCount: 0, roundsIntegers: false)
     if isRounded {
       let error = #expect(throws: YAMLError.self) { try YAML.parse(text, limits: limits) }
-      #expect(error?.reason == .roundedInteger(text))
+      #expect(error?.reason == .roundedInteger(String(text.trimmingPrefix("!!float "))))
     } else {
       #expect(try YAML.parseOne(text, limits: limits).value == value)
     }

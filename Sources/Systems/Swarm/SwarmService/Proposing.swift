@@ -18,9 +18,9 @@ extension LocalSwarm {
 
   /// - Parameter ballot: for the deposit.
   package func propose(_ text: String, ballot: JSON? = nil, by caller: Caller) async throws -> Initiative {
+    try Proposal.requireExactIntegers(text)
     let (proposal, member) = (try Proposal(text), try await member())
     try member.state.check(proposal)
-    try proposal.requireExactIntegers()
     if let address = V1.Initiative.Spec(proposal.fields).member?.address {
       try SwarmKind.requireAddress(address, "initiative.member.address")
       try gateway().authorize(SwarmKind.connecting("initiative.member.address"), by: caller)
@@ -197,13 +197,12 @@ extension LocalSwarm {
 }
 
 extension Proposal {
-  /// Beyond 64 bits, voters would be shown a rounded integer, and sign the exact one.
-  fileprivate func requireExactIntegers() throws(APIError) {
+  /// Beyond 64 bits, voters would be shown a rounded integer, and sign the exact one. Other errors are left to `init`.
+  fileprivate static func requireExactIntegers(_ text: String) throws(APIError) {
     do {
       _ = try JSON.parse(text, limits: JSONLimits(roundsIntegers: false))
     } catch {
-      guard case .roundedInteger(let number) = error.reason else { throw .invalid("initiative", "is not valid JSON") }
-      throw .roundedInteger(number, in: "initiative")
+      if case .roundedInteger(let number) = error.reason { throw .roundedInteger(number, in: "initiative") }
     }
   }
 }

@@ -113,6 +113,7 @@ def notices_hide_no_change(node):
         for text in f"title: t\ndata: {{n: {rounded}}}", json.dumps({"title": "t", "data": {"n": rounded}}):
             node.refuses("aether swarm propose s -f -", f"the number {rounded} would be rounded", text)
     node.refuses("aether swarm propose s -f -", "9007199254740993.0 would be rounded", "title: t\ndata: {n: 9007199254740993.0}")
+    assert "which would be rounded" in str(post(10**400))
     exact = [2**63 - 1, 10**20, 0.1, str(2**64 - 1)]
     shown = json.loads(node.sh(f"aether swarm show s {propose(node, data={'n': exact})} -o json"))
     same(json.loads(shown["proposal"])["data"]["n"], exact)
