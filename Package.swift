@@ -49,19 +49,22 @@ let unimported: [String: [String]] = [
 let unlinked = ["ReplicationTests": ["aether-replica"]]
 
 /// Modules that every request, tick or packet passes through. Debug builds, which `make run` and the tests use, optimise
-/// them too, and keep their assertions.
+/// them too, and keep their assertions. An optimised module takes about five times as long to compile.
 let optimisedInDebug: Set = [
-  "Bytes", "System", "Async", "JSON", "YAML", "Arguments", "Logging", "Linux", "Crypto", "Net", "HTTP", "HTTPServer",
-  "WebSocket", "Confinement",
-  "RocksDB", "Model", "Store", "Telemetry", "RouteService", "Script", "Automata", "MicroWasm", "Consensus", "Flash",
+  "Bytes", "System", "Async", "JSON", "YAML", "Crypto", "Net", "HTTP", "HTTPServer",
+  "Script", "Automata", "MicroWasm", "Consensus", "Flash",
 ]
 
 let root = Context.packageDirectory
+/// The versions of the libraries outside this folder, from scripts/swift-build.
+let libraryVersions = Context.environment["AETHER_LIBRARIES"] ?? ""
 let only = Context.environment["AETHER_ONLY"] ?? ""
 /// Sanitizers need the dynamic loader.
 let isSanitized = Context.environment["AETHER_TEST_FLAGS"]?.contains("--sanitize") == true
 
 // MARK: Linking
+
+let commandLinkerOptions = "scripts/building/link-command.cfg"
 
 func hasArchive(_ name: String) -> Bool {
   ["x86_64", "aarch64"].contains { FileManager.default.fileExists(atPath: "/usr/lib/\($0)-linux-gnu/lib\(name).a") }
@@ -104,7 +107,7 @@ func rocksDBLinker() -> [LinkerSetting] {
     let unexported = LinkerSetting.unsafeFlags(["-Xlinker", "--no-export-dynamic"])
     let both = [program, .unsafeFlags(["-static-stdlib"], .when(configuration: .debug)), unexported]
     guard module.name == "aether" else { return both }
-    return both + [.unsafeFlags(["-Xclang-linker", "--config=\(root)/scripts/building/link-command.cfg"])]
+    return both + [.unsafeFlags(["-Xclang-linker", "--config=\(root)/\(commandLinkerOptions)"])]
   case "aether-fuzz": return [program, .unsafeFlags(["-sanitize=fuzzer"])]
   default: break
   }
@@ -149,6 +152,8 @@ func imports(ofFile path: String) -> [String] {
 
   /// Folders of a test module that hold data.
   static let data = ["Corpus", "Programs", "Releases", "Scenarios", "Systems"]
+  /// Folders whose files Plugins/FileEmbedder compiles into the module.
+  static let embedded = ["Contract", "Embedded"]
 
   var name: String
   var path: String
@@ -185,8 +190,19 @@ func imports(ofFile path: String) -> [String] {
     }
   }
 
-  var excluded: [String] { kind == .test ? Self.data.filter(entries.contains) : [] }
-  var plugins: [String] { entries.contains("protobuf.conf") ? ["ProtobufGenerator"] : [] }
+  var excluded: [String] { (kind == .test ? Self.data : Self.embedded).filter(entries.contains) }
+  var hasSchemas: Bool { entries.contains("protobuf.conf") }
+  var embedsFiles: Bool { name == "AppSDK" || Self.embedded.contains(where: entries.contains) }
+  var plugins: [String] { (hasSchemas ? ["ProtobufGenerator"] : []) + (embedsFiles ? ["FileEmbedder"] : []) }
+
+  /// The files that the module's dependents read, and that SwiftPM does not watch for them.
+  var headers: [String] {
+    switch kind {
+    case .system: entries.map { "\(path)/\($0)" }
+    case .c: names(in: "\(path)/include").map { "\(path)/include/\($0)" }
+    default: []
+    }
+  }
 
   /// Also those of the toolchain.
   var imported: Set<String> {
@@ -200,13 +216,13 @@ func imports(ofFile path: String) -> [String] {
       }
     }
     // Generated code imports it.
-    return found.union(plugins.isEmpty ? [] : ["Protobuf"])
+    return found.union(hasSchemas ? ["Protobuf"] : [])
   }
 
   func target(needing names: [String]) -> Target {
     let dependencies = names.map { Target.Dependency(stringLiteral: $0) }
     let plugins = plugins.map { Target.PluginUsage(stringLiteral: $0) }
-    var swift: [SwiftSetting] = [.treatAllWarnings(as: .error)]
+    var swift: [SwiftSetting] = [.treatAllWarnings(as: .error), .define(unwatchedInputs(of: self, needing: names))]
     let isHot = path.hasPrefix("Sources/Core/") || path.hasPrefix("Sources/Platform/")
     if isHot || ["AppFormat", "AppABI", "AutomatonFiles", "AutomatonRuns"].contains(name) {
       // Dynamic checks of exclusive access cost an eighth of a request; debug builds and all tests keep them.
@@ -217,17 +233,12 @@ func imports(ofFile path: String) -> [String] {
     }
     switch kind {
     case .library where name == "AppSDK":
-      let embedded = [
-        "c/aether_guest.c", "c/aether_guest.h", "c/aether_heap.c", "rust/src/lib.rs", "swift/Guest.swift",
-      ]
       return .target(
-        name: name, dependencies: dependencies, path: path,
-        exclude: ["c/aether_app.h", "rust/Cargo.toml", "rust/src/functions.rs", "swift/AetherApp.swift"],
-        sources: ["AppSDK.swift"], resources: embedded.map { .embedInCode($0) }, swiftSettings: swift)
+        name: name, dependencies: dependencies, path: path, exclude: ["c", "rust", "swift"], swiftSettings: swift,
+        plugins: plugins)
     case .library:
       return .target(
-        name: name, dependencies: dependencies, path: path,
-        resources: ["Contract", "Embedded"].filter(entries.contains).map { .embedInCode($0) }, swiftSettings: swift,
+        name: name, dependencies: dependencies, path: path, exclude: excluded, swiftSettings: swift,
         linkerSettings: linker(of: self), plugins: plugins)
     case .executable:
       return .executableTarget(
@@ -253,7 +264,7 @@ func imports(ofFile path: String) -> [String] {
   }
 }
 
-// MARK: The package
+// MARK: The modules
 
 var modules: [String: Module] = [:]
 for module in ["Sources", "Plugins", "Tests", "Benchmarks"].flatMap(Module.all(in:)) {
@@ -269,11 +280,51 @@ if var sdk = Module("SDK/apps") {
 // Only scripts/testing/fuzz links libFuzzer.
 if only != "aether-fuzz" { modules["aether-fuzz"] = nil }
 
+// MARK: What a module depends on
+
+var knownDependencies: [String: Set<String>] = [:]
+
+/// Returns the direct and the indirect dependencies of a module. SwiftPM compiles a module again only if one that it
+/// lists has changed, but its code also has the layout and the inlined functions of types that it never imported.
+@MainActor func allDependencies(of name: String, importedBy importers: [String] = []) -> Set<String> {
+  if let known = knownDependencies[name] { return known }
+  if importers.contains(name) { fatalError("modules import each other: \(importers + [name])") }
+  let direct = (modules[name]?.imported ?? []).filter { $0 != name && modules[$0] != nil }
+  var all = direct
+  // A program that a test or a plugin runs is not compiled into it.
+  for dependency in direct where modules[dependency]?.kind != .executable {
+    all.formUnion(allDependencies(of: dependency, importedBy: importers + [name]))
+  }
+  knownDependencies[name] = all
+  return all
+}
+
+/// Returns the FNV-1a hash of the bytes.
+func checksum(_ bytes: some Sequence<UInt8>) -> UInt64 {
+  bytes.reduce(0xcbf2_9ce4_8422_2325) { hash, byte in (hash ^ UInt64(byte)) &* 0x100_0000_01b3 }
+}
+
+@MainActor func checksum(ofFiles paths: [String]) -> UInt64 {
+  checksum(paths.flatMap { FileManager.default.contents(atPath: "\(root)/\($0)") ?? Data() })
+}
+
+let headerChecksums = modules.mapValues(\.headers).filter { !$0.value.isEmpty }.mapValues { checksum(ofFiles: $0) }
+
+/// Returns a name that changes with the inputs of a module that SwiftPM does not watch: C headers, the libraries of the
+/// system, and options of the linker that are in a file. As a part of the compiler's command line, it causes a rebuild.
+@MainActor func unwatchedInputs(of module: Module, needing dependencies: [String]) -> String {
+  let headers = dependencies.compactMap { headerChecksums[$0] }
+  let linkerOptions = checksum(ofFiles: module.name == "aether" ? [commandLinkerOptions] : [])
+  return "INPUTS_\(checksum("\(libraryVersions) \(headers) \(linkerOptions)".utf8))"
+}
+
+// MARK: The package
+
 var targets: [String: Target] = [:]
 var pending = only.isEmpty ? Array(modules.keys) : only.split(separator: ",").flatMap { [String($0), "\($0)Tests"] }
 while let name = pending.popLast() {
   guard let module = modules[name], targets[name] == nil else { continue }
-  let dependencies = module.imported.filter { $0 != name && modules[$0] != nil }.sorted()
+  let dependencies = allDependencies(of: name).sorted()
   targets[name] = module.target(needing: dependencies)
   pending += dependencies + module.plugins + (unlinked[name] ?? [])
 }

@@ -35,7 +35,7 @@ import Testing
     var passed = 0
     for _ in 0..<3000 {
       let path = "/" + (0..<next(8)).map { _ in pieces[next(pieces.count)] }.joined()
-      #expect(Forwarding.host(of: String(path.dropFirst()))?.name.contains { "/%\\;é:".contains($0) } != true)
+      #expect(HTTPAuthority.host(of: String(path.dropFirst()))?.name.contains { "/%\\;é:".contains($0) } != true)
       guard case .rule(let index) = table.match(path) else { continue }
       passed += 1
       let decoded = String(decoding: try #require(PercentCoding.bytes(of: path.utf8)), as: UTF8.self)

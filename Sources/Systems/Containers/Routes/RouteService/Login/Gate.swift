@@ -22,7 +22,7 @@ enum Gate {
     }
     // Auth services choose their rules by the host, so it must be the one that was routed by, in its usual spelling.
     request.authority = Forwarding.normalized(request.authority)
-    let isSameHost = Forwarding.host(of: origin.authority)?.name == Forwarding.host(of: request.authority)?.name
+    let isSameHost = HTTPAuthority.host(of: origin.authority)?.name == HTTPAuthority.host(of: request.authority)?.name
     origin.authority = isSameHost ? Forwarding.normalized(origin.authority) : request.authority
     let credentials = request.headers.values(of: "authorization")
     Self.remove(Self.overrides + (login.service?.headers ?? []), from: &request.headers)

@@ -2,35 +2,9 @@ import HTTP
 
 /// What becomes of the heads of messages on their way through the proxy. No I/O.
 enum Forwarding {
-  /// The host of an authority, in lower case and without a final dot; `nil` if it is none.
-  static func host(of authority: String) -> (name: String, hasPort: Bool)? {
-    var authority = authority
-    return authority.withUTF8(host(in:))
-  }
-
-  private static func host(in authority: UnsafeBufferPointer<UInt8>) -> (name: String, hasPort: Bool)? {
-    let colon = authority.firstIndex(of: UInt8(ascii: ":")) ?? authority.endIndex
-    var name = authority[..<colon]
-    let port = authority[colon...].dropFirst()
-    if name.last == UInt8(ascii: ".") { name = name.dropLast() }
-    guard (1...253).contains(name.count), port.count <= 5, port.allSatisfy({ (0x30...0x39).contains($0) }) else {
-      return nil
-    }
-    var isLowercase = true
-    for byte in name {
-      switch byte {
-      case 0x61...0x7A, 0x30...0x39, UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: "_"): break
-      case 0x41...0x5A: isLowercase = false
-      default: return nil
-      }
-    }
-    let text = String(decoding: UnsafeBufferPointer(rebasing: name), as: UTF8.self)
-    return (isLowercase ? text : text.lowercased(), !port.isEmpty)
-  }
-
   /// In lower case and without a final dot.
   static func normalized(_ authority: String) -> String {
-    guard let (name, hasPort) = host(of: authority) else { return authority }
+    guard let (name, hasPort) = HTTPAuthority.host(of: authority) else { return authority }
     return hasPort ? name + authority.drop { $0 != ":" } : name
   }
 

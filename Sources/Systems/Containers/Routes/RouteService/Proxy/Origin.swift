@@ -41,7 +41,7 @@ struct Origin: Equatable {
     case "http", "ws": isSecure = false
     default: break
     }
-    if let host = outermost(hosts), Forwarding.host(of: host) != nil { authority = host }
+    if let host = outermost(hosts), HTTPAuthority.host(of: host) != nil { authority = host }
   }
 
   /// With or without a port, and IPv6 with or without brackets.

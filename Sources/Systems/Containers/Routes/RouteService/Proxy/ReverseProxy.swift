@@ -37,7 +37,7 @@ final class ReverseProxy: Sendable {
   }
 
   func context(for name: String?, onlyProtocol: String?) -> TLSContext? {
-    guard let host = name.flatMap(Forwarding.host)?.name else { return nil }
+    guard let host = name.flatMap(HTTPAuthority.host)?.name else { return nil }
     return onlyProtocol == ChallengeAnswer.protocolName
       ? challenges.withLock { $0[host] }?.context : site(of: host)?.context
   }
@@ -47,7 +47,7 @@ final class ReverseProxy: Sendable {
     var request = stream.request
     // HTTP/2 allows this field instead of `:authority`.
     if request.authority.isEmpty, let host = request.headers["host"] { request.authority = host }
-    guard let host = Forwarding.host(of: request.authority), let site = site(of: host.name) else {
+    guard let host = HTTPAuthority.host(of: request.authority), let site = site(of: host.name) else {
       unrouted.add(1, ordering: .relaxed)
       return stream.fail(HTTPFailure(.notFound, "no route has this host name"))
     }
@@ -72,7 +72,7 @@ final class ReverseProxy: Sendable {
       // A client that names no port, yet arrives at another one than 80, came through a translation of ports.
       let isDirect = !origin.isForwarded && (host.hasPort || port == 80)
       let secure = isDirect ? securePort.load(ordering: .relaxed) : 443
-      let name = Forwarding.host(of: origin.authority)?.name ?? host.name
+      let name = HTTPAuthority.host(of: origin.authority)?.name ?? host.name
       let location = "https://\(name)\(secure == 443 ? "" : ":\(secure)")\(request.target)"
       return refuse(HTTPFailure(.permanentRedirect, "use HTTPS", headers: ["location": location]))
     }
