@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Testing
 
@@ -6,7 +7,7 @@ import Testing
 /// Each file in Scenarios/ contains events and their expected effects. `AETHER_UPDATE_SCENARIOS=1` updates the files
 /// with the actual effects, to be reviewed like code.
 @Suite struct ScenarioTests {
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Scenarios")
+  static let folder = sourceFolder().appendingPathComponent("Scenarios")
   static let names = ((try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? [])
     .filter { $0.hasSuffix(".txt") }.sorted()
 

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import MicroWasm
 import PythonPeer
@@ -7,7 +8,7 @@ struct MicroWasmTests {
   /// Results, traps and memory of random modules; the verdict on damaged copies, which are also run.
   @Test func agreesWithWasmtime() throws {
     var numbers = SeededNumbers.forTest("modules")
-    let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path
+    let folder = sourceFolder().path
     let count = ProcessInfo.processInfo.environment["AETHER_SEEDS"] ?? "12"
     let program = try String(contentsOfFile: folder + "/Programs/generate.py", encoding: .utf8)
     var script = Script(fuel: .random(in: 0...300, using: &numbers))

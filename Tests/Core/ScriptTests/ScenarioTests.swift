@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import Testing
 
@@ -5,7 +6,7 @@ import Testing
 
 /// The output of the programs in `Scenarios` equals that of `lua5.4`.
 @Suite struct ScenarioTests {
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Scenarios")
+  static let folder = sourceFolder().appendingPathComponent("Scenarios")
 
   static var names: [String] {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: folder.path)) ?? []

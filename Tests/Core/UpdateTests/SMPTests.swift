@@ -1,4 +1,5 @@
 import Bytes
+import Checkout
 import Crypto
 import DataItems
 import DeviceUpdates
@@ -43,7 +44,7 @@ extension SMPServer {
 @Suite struct SMPTests {
   /// `smp_client.py` writes lines of hexadecimal bytes for the console, and reads what the device answers.
   @Test func smpclientUsesEveryCommand() throws {
-    let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/Programs/smp_client.py"
+    let path = sourceFolder().path + "/Programs/smp_client.py"
     let images = [image(2), image(3, key: otherKey), image(1)].map { Hex.encode($0.bytes) }
     let peer = try PythonPeer(try String(contentsOfFile: path, encoding: .utf8), images)
     let board = try TestDevice()

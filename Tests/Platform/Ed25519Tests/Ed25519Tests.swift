@@ -1,4 +1,5 @@
 import Bytes
+import Checkout
 import Crypto
 import Foundation
 import PythonPeer
@@ -26,7 +27,7 @@ import Testing
 
   /// Every pair of key and commitment of small, mixed and prime order, in every encoding, and scalars from L on.
   @Test func judgesCraftedSignaturesAsOpenSSLDoes() throws {
-    let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/Programs/crafted.py"
+    let path = sourceFolder().path + "/Programs/crafted.py"
     var seen: Set<String> = []
     for line in try PythonPeer.run(String(contentsOfFile: path, encoding: .utf8)).split(separator: "\n") {
       let words = line.split(separator: " ").map(String.init)

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 
 /// The Python programs of the interoperability tests.
@@ -240,5 +241,5 @@ enum PythonPrograms {
       """
 
   /// The directory that contains `schemas`.
-  static var folder: String { URL(fileURLWithPath: #filePath).deletingLastPathComponent().path }
+  static var folder: String { sourceFolder().path }
 }

@@ -1,4 +1,5 @@
 import Bytes
+import Checkout
 import Foundation
 import Protobuf
 import PythonPeer
@@ -134,7 +135,7 @@ import Testing
         print('bad', bad)
       """
 
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path
+  static let folder = sourceFolder().path
 
   struct Sample {
     var type: any ProtobufMessage.Type

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import JSON
 import Testing
@@ -20,7 +21,7 @@ import Testing
 
     var testDescription: String { name }
     var file: String {
-      URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Releases/\(name)").path
+      sourceFolder().appendingPathComponent("Releases/\(name)").path
     }
   }
 

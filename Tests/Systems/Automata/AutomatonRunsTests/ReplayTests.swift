@@ -1,4 +1,5 @@
 import Automata
+import Checkout
 import Foundation
 import Testing
 
@@ -44,8 +45,7 @@ import Testing
 
   /// A trace written by a node of the first release.
   @Test func tracesOfTheFirstReleaseAreReproduced() throws {
-    let file = URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-      .appendingPathComponent("Corpus/first-release.jsonl")
+    let file = sourceFolder().appendingPathComponent("Corpus/first-release.jsonl")
     let recorded = Array(try Data(contentsOf: file))
     #expect(TraceComparison.firstDifference(recorded, try Replay.run(TraceFile(recorded)).bytes) == nil)
   }

@@ -1,6 +1,7 @@
 import Automata
 import AutomatonFiles
 import AutomatonRuns
+import Checkout
 import Foundation
 import Runner
 
@@ -8,7 +9,7 @@ import Runner
 struct CorpusEntry {
   struct Failure: Error, CustomStringConvertible { var description: String }
 
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Corpus")
+  static let folder = sourceFolder().appendingPathComponent("Corpus")
 
   var name: String
   var automaton: Automaton

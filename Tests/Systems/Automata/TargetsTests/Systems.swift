@@ -1,12 +1,13 @@
 import Automata
 import AutomatonFiles
 import AutomatonRuns
+import Checkout
 import Foundation
 import Runner
 
 /// A system in the folder `Systems` and the steps to execute. Its automata are in `parts`.
 struct SystemEntry {
-  static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("Systems")
+  static let folder = sourceFolder().appendingPathComponent("Systems")
 
   var name: String
   var request: SystemRequest

@@ -1,3 +1,4 @@
+import Checkout
 import Foundation
 import PythonPeer
 import Testing
@@ -16,7 +17,7 @@ import Testing
   }
 
   private func run(_ prefix: [String], _ file: String, _ arguments: String...) throws -> Int32 {
-    let path = URL(fileURLWithPath: #filePath).deletingLastPathComponent().path + "/Programs/" + file
+    let path = sourceFolder().path + "/Programs/" + file
     let process = try Process.run(
       URL(fileURLWithPath: "/usr/bin/env"),
       arguments: ["AETHER_REPLICA=" + BuiltProgram.path("aether-replica")] + prefix
