@@ -8,6 +8,8 @@ CONFIGURATION ?= release
 ROOT ?=
 # Modules or systems that `make test` is limited to, such as "Apps" or "Store Net"; empty: everything.
 MODULES ?=
+# TIER=2 limits `make test-all` to what `make test` leaves out.
+TIER ?=
 # Further flags for the build of all tests.
 TEST_BUILD_FLAGS ?=
 # Installation prefix of `make install`, and the staging directory in front of it (for packages).
@@ -22,7 +24,7 @@ export AETHER_INIT := $(CURDIR)/$(HELPER)
 export TEST_BUILD_FLAGS
 
 .DEFAULT_GOAL := help
-.PHONY: help setup setup-test programs board build run test test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware firmware-library sdk package package-arm64 test-arm64 install uninstall
+.PHONY: help setup setup-test programs board build run test test-all test-release fuzz soak simulate simulate-defects test-wasm test-e2b test-kubernetes test-server test-server-machines check test-sanitize bench generate docs fmt clean helper console screenshots guest-image firmware firmware-library sdk package package-arm64 test-arm64 install uninstall
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z0-9%-]+:.*## /{printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -30,8 +32,8 @@ help: ## List the targets
 setup: ## Install what is needed to build and run; does nothing if it is complete
 	@scripts/setup
 
-setup-test: ## Also install what the tests need: browsers, emulators, brokers, other compilers
-	@scripts/setup test
+setup-test: ## Also install what all tests need: browsers, emulators, brokers, other compilers
+	@scripts/setup test-all
 	@scripts/dependencies/setup-python
 	@scripts/dependencies/setup-helm
 
@@ -79,9 +81,12 @@ run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start a
 	@AETHER_ROOT="$(ROOT)" scripts/building/run .build/$(RUN_CONFIGURATION)
 
 sdk: ## Write the packages of the TypeScript and Python SDKs to .build/sdk; without Swift they lack the engine
-	@if scripts/dependencies/find-swift >/dev/null 2>&1; then scripts/setup test && scripts/building/build-toolchain; fi
+	@if scripts/dependencies/find-swift >/dev/null 2>&1; then scripts/setup && scripts/building/build-toolchain; fi
 	@scripts/dependencies/setup-python packages.sdk.pip
 	@scripts/building/build-sdk
+
+# What is shipped, and the tests of it, take nothing from the build cache.
+package package-arm64 test-release: export AETHER_CACHE := off
 
 package: export BOARD := all
 package: guest-image board ## Write the .deb, and the .tar.gz for other distributions, to .build/package
@@ -111,17 +116,23 @@ install: ## Build what is out of date, and install to PREFIX (/usr/local); for p
 uninstall: ## Remove what make install installed; state and configuration stay
 	@scripts/release/install --uninstall "$(PREFIX)" "$(DESTDIR)"
 
-test: ## Run the checks, the unit tests, the scenarios and the short server test; MODULES=Apps: the tests of one system or module
-	@scripts/setup test
+# Without root, scripts/test runs what it can with the packages that are installed.
+if_root = $(if $(filter 0,$(shell id -u)),$(1))
+test: ## Run the checks, the unit tests and the scenarios with one daemon; MODULES=Apps: all tests of one system or module
+	@scripts/setup $(call if_root,test)
 	@$(AETHER_PYTHON) -B scripts/test --build $(MODULES)
 
+test-all: ## Also run the scenarios with machines, browsers, clusters, boards and a server; TIER=2: only those
+	@scripts/setup $(call if_root,test-all)
+	@$(AETHER_PYTHON) -B scripts/test --build --tier $(or $(TIER),all)
+
 test-release: ## Test what is shipped, on bare systems and servers; PARTS="server upgrade": only those
-	@scripts/setup test
+	@scripts/setup test-all
 	@$(AETHER_PYTHON) scripts/testing/test-release $(PARTS)
 
 soak: ## Run the random tests with new seeds and more operations, then an hour of mixed use; about three hours
-	@scripts/setup test
-	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build
+	@scripts/setup test-all
+	AETHER_SEED=$$SRANDOM $(AETHER_PYTHON) -B scripts/test --build --tier all
 	AETHER_SEED=$$SRANDOM AETHER_SEEDS=500 AETHER_OPERATIONS=2000 $(AETHER_PYTHON) -B scripts/test --build Control EndToEnd.KillTests
 	AETHER_OPERATIONS=1000 scripts/scenario database.py
 	$(MAKE) --no-print-directory build
@@ -156,7 +167,9 @@ test-server: setup-test programs ## Install a package of the debug programs on a
 test-server-machines: setup-test guest-image ## The same for machines, with KVM on the emulated processor
 	KVM=yes LIMIT=3600 scripts/testing/server-machine Tests/Server/machines.sh "$$(scripts/release/package $(BIN) -Znone)"
 
-check: setup-test ## Formatting, linters, type checkers, the rule of layers and the links of the manual
+check: ## Formatting, linters, type checkers, the rule of layers and the links of the manual
+	@scripts/setup $(call if_root,test)
+	@scripts/dependencies/setup-python packages.pip
 	scripts/check
 
 test-sanitize: setup-test helper console ## Run the tests under ThreadSanitizer and AddressSanitizer
@@ -170,7 +183,7 @@ screenshots: setup-test build ## Take the pictures of the console in docs/images
 bench: setup-test helper console ## Run all benchmarks; prints tables and writes results to Benchmarks/results/
 	scripts/bench all
 
-bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-firmware, bench-growth, bench-idle, bench-machines, bench-net, bench-restart, bench-routes, bench-start, bench-store
+bench-%: setup-test helper console ## Run one benchmark: bench-agents, bench-cluster, bench-debug, bench-firmware, bench-growth, bench-idle, bench-machines, bench-net, bench-restart, bench-routes, bench-start, bench-store
 	scripts/bench $*
 
 generate: setup ## Write the types of Swift and of the SDKs, and the pages of fields and settings, from schemas/; also the blocking Python client and the modules of AuraeScript

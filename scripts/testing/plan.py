@@ -1,6 +1,7 @@
 """Turns Tests/plan.toml and the names that the user has given into jobs."""
 
 import os
+import platform
 import re
 import shlex
 import sys
@@ -8,6 +9,7 @@ import tomllib
 from pathlib import Path
 
 from jobs import Job
+from progress import expected_cpu_seconds, expected_seconds
 
 PLAN = tomllib.loads(Path("Tests/plan.toml").read_text())
 SCENARIOS: dict[str, list[str]] = PLAN["scenarios"]
@@ -18,7 +20,12 @@ FILES = {file.name: file for file in Path("Tests").glob("**/Scenarios/*.py")}
 GROUPS = {readme.parent.name: readme.parent for readme in Path("Sources").rglob("README.md")}
 UNITS = [module for module in MODULES if module not in LISTED and module != "EndToEnd"]
 # The build folder of scripts/testing/test-sanitize, or the usual one.
-BUILD = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0]) / "debug"
+SCRATCH = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0])
+# Not the link .build/debug, which each build removes and creates again, also while scenarios run.
+BUILD = SCRATCH / f"{platform.machine()}-unknown-linux-gnu/debug"
+SECOND_TIER: list[str] = PLAN["order"]["second-tier"]
+# Of the tests that take this much CPU time, at most one for each processor runs at a time.
+HEAVY_CPU_SECONDS = 20
 FORMER_NAMES = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines", "Base": "Platform", "Fleet": "ControlPlane", "Resources": "Node"}
 PROGRAMS = "aetherd,aether,aether-agent"
 # A network of its own, without a route out, so that no test takes another's port or sees its firewall rules.
@@ -32,7 +39,8 @@ def problems() -> list[str]:
         found += ["EndToEnd." + name for name in re.findall(r"^@Suite.* (?:struct|class) (\w+)", file.read_text(), re.MULTILINE)]
     files = [file.name for file in Path("Tests").glob("**/Scenarios/*.py")]
     twice = [f"two files of scenarios are called {name}; they share one search path" for name in FILES if files.count(name) > 1]
-    return twice + [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
+    unknown = [f"Tests/plan.toml has {name} in second-tier, but in no system" for name in SECOND_TIER if name not in LISTED]
+    return twice + unknown + [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
 
 
 def select(name: str) -> list[str]:
@@ -57,7 +65,8 @@ def is_swift(entry: str) -> bool:
 
 def test_job(entry: str, logs: Path) -> Job:
     systems = [system for system, entries in SCENARIOS.items() if entry in entries]
-    needs = [step for name in [entry, *systems] for step in PLAN["needs"].get(name, [])] + ["python"]
+    needs_of_systems = [step for system in systems for step in PLAN["needs"].get(system, [])]
+    needs = [*PLAN["needs"].get(entry, needs_of_systems), "python"]
     if entry == "server":
         return Job(entry, ["scripts/testing/test-server", "--short", str(BUILD)], [*needs, "programs"])
     if not is_swift(entry):
@@ -76,22 +85,38 @@ def test_job(entry: str, logs: Path) -> Job:
 
 def modules(entries: list[str]) -> str:
     """What has to be built for them, as $AETHER_ONLY."""
-    names = {entry.partition(".")[0] for entry in entries if is_swift(entry)}
-    return ",".join(sorted(names) + [PROGRAMS] * ("EndToEnd" in names or not all(map(is_swift, entries))))
+    needs_programs = any(entry.startswith("EndToEnd") or not is_swift(entry) for entry in entries)
+    return ",".join(test_modules(entries) + [PROGRAMS] * needs_programs)
 
 
-def steps(entries: list[str], is_whole: bool) -> list[Job]:
+def test_modules(entries: list[str]) -> list[str]:
+    return sorted({entry.partition(".")[0] for entry in entries if is_swift(entry)})
+
+
+def tier_entries(tier: str) -> list[str]:
+    """The tests of `make test` (1), those that `make test-all` adds (2), or both (all)."""
+    first = UNITS + [entry for entry in LISTED if entry not in SECOND_TIER + PLAN["order"]["release"]]
+    return {"1": first, "2": SECOND_TIER, "all": first + SECOND_TIER}[tier]
+
+
+def is_first_tier(entries: list[str]) -> bool:
+    return set(entries) <= set(tier_entries("1"))
+
+
+def steps(entries: list[str], builds_apps: bool, is_whole: bool) -> list[Job]:
     """What is built for tests; each does nothing if its result is up to date."""
-    only = modules([entry for entry in entries if is_swift(entry)]) + ",aether-build-apps" * is_whole
-    tests = ["scripts/swift-build", "debug", "--build-tests", *shlex.split(os.environ.get("TEST_BUILD_FLAGS", ""))]
+    # The programs are not among these modules, so that they are not linked again while scenarios run them.
+    only = ",".join(test_modules(entries) + ["aether-build-apps"] * builds_apps)
+    tests = ["scripts/swift-build", "debug", *["--build-tests"] * bool(test_modules(entries))]
+    tests += shlex.split(os.environ.get("TEST_BUILD_FLAGS", ""))
     programs = ["scripts/testing/only-setup"] * (is_whole and os.geteuid() == 0) + ["make", "--silent", "programs"]
-    built = [Job("programs", programs, lock="swift"), Job("tests", tests, ["helper"], {"AETHER_ONLY": only}, "swift")]
+    python_lists = ["packages.pip"] + ["packages.test-all.pip"] * (not is_first_tier(entries))
     return [
-        Job("python", ["scripts/dependencies/setup-python"]),
-        Job("check", ["scripts/check"], ["python"]),
-        Job("helper", ["scripts/building/build-init"], ["programs"] * is_whole),
-        *(built if is_whole else reversed(built)),
-        Job("apps", ["scripts/build-apps"], ["tests"] * is_whole, lock="swift"),
+        Job("programs", programs, lock="swift"),
+        Job("helper", ["scripts/building/build-init"], ["programs"]),
+        Job("tests", tests, ["helper"], {"AETHER_ONLY": only}, "swift"),
+        Job("python", ["scripts/dependencies/setup-python", *python_lists]),
+        Job("apps", ["scripts/build-apps", "--keep-builder"], ["tests"], lock="swift"),
         Job("engine", ["scripts/building/build-toolchain"]),
         Job("board", ["scripts/building/build-board"]),
         Job("ports", ["scripts/building/build-board"], ["board"], {"BOARD": "all", "CORPUS": "yes"}),
@@ -112,28 +137,34 @@ def steps(entries: list[str], is_whole: bool) -> list[Job]:
         Job("compose", ["scripts/dependencies/setup-compose"]),
         Job("rclone", ["scripts/dependencies/setup-rclone"]),
         Job("guest", ["scripts/building/guest-image", str(BUILD)], ["programs"]),
+        Job("check", ["scripts/check"], ["python"]),
     ]
 
 
-def jobs(names: list[str], builds: bool, logs: Path) -> tuple[list[Job], list[str]]:
-    """All jobs in their order, and the names of those that are tests. Without names, everything but the release's."""
-    everything = UNITS + [entry for entry in LISTED if entry not in PLAN["order"]["release"]]
-    entries = list(dict.fromkeys(entry for name in names for entry in select(name))) or everything
-    is_whole = builds and not names
-    first = PLAN["order"]["first"]
-    entries.sort(key=lambda entry: (entry not in UNITS, first.index(entry) if entry in first else len(first)))
+def jobs(names: list[str], tier: str, builds: bool, logs: Path) -> tuple[list[Job], list[str]]:
+    """All jobs in their order, and the names of those that are tests. Without names, those of the tier."""
+    entries = list(dict.fromkeys(entry for name in names for entry in select(name))) or tier_entries(tier)
+    # The longest start first, so that none of them runs alone at the end.
+    entries = sorted(entries, key=expected_seconds, reverse=True)
     tests = [test_job(entry, logs) for entry in entries]
     for job in tests:
         job.is_gate = False
-        job.is_heavy = job.name in first and job.name not in UNITS
-        job.needs += ["check"] * is_whole + [entry for entry in entries if entry in UNITS and job.name not in UNITS]
+        job.is_heavy = expected_cpu_seconds(job.name) >= HEAVY_CPU_SECONDS
 
-    available = steps(entries, is_whole)
-    wanted = {need for job in tests for need in job.needs} | ({"embedded"} if is_whole else set())
+    is_whole = builds and not names
+    wanted = {need for job in tests for need in job.needs}
+    if is_whole:
+        wanted |= {"1": {"check"}, "2": {"embedded"}, "all": {"check", "embedded"}}[tier]
+    needs_programs = "programs" in wanted
+    available = steps(entries, "apps" in wanted, is_whole)
     for step in reversed(available):
         if step.name in wanted:
             wanted.update(step.needs)
-    wanted -= set() if builds else {"programs", "tests"}
+    # Unit tests need only the helper, which waits for the programs because their build writes it too.
+    if not (builds and needs_programs):
+        wanted.discard("programs")
+    if not builds:
+        wanted.discard("tests")
     chosen = [step for step in available if step.name in wanted] + tests
     for job in chosen:
         job.needs = [need for need in job.needs if need in wanted]

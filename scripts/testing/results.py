@@ -1,5 +1,6 @@
 """Reads what jobs have printed, and reports it."""
 
+import os
 import re
 import shutil
 from dataclasses import dataclass, field
@@ -7,6 +8,7 @@ from xml.etree import ElementTree
 
 from jobs import Ended, Job
 from plan import PLAN, is_swift
+from progress import Progress
 
 
 @dataclass
@@ -29,7 +31,7 @@ def swift_outcome(ended: Ended, text: str) -> Outcome:
             outcome.failed.append(f"{case.get('classname')}/{case.get('name')}")
         elif case.find("skipped") is None:
             outcome.passed += 1
-    skips = re.findall(r'^\S+ +(Test|Suite) (\w+)\S* skipped(?:: "(.*)"|\.)', text, re.MULTILINE)
+    skips = re.findall(r'^\S+ +(Test|Suite) (\w+)\S* (?:skipped|was cancelled after [\d.]+ seconds)(?:: "([^"\n]*)|\.)', text, re.MULTILINE)
     suites = tuple("." + name for kind, name, _ in skips if kind == "Suite")
     # A suite that is skipped stands for its tests.
     inside = {case.get("name", "").partition("(")[0] for case in cases if case.get("classname", "").endswith(suites)}
@@ -47,8 +49,9 @@ def lines_outcome(text: str) -> Outcome:
 
 
 class Report:
-    def __init__(self, tests: list[str]) -> None:
+    def __init__(self, tests: list[str], progress: Progress | None = None) -> None:
         self.tests = tests
+        self.progress = progress
         self.passed = 0
         self.failed: list[str] = []
         self.skipped: list[str] = []
@@ -64,6 +67,8 @@ class Report:
             expected = PLAN["skips"].get(f"{name}.{test}")
             if expected and not ("unless" in expected and shutil.which(expected["unless"])):
                 self.skipped.append(f"{name}.{test}: {expected['reason']}")
+            elif reason.startswith("needs root") and os.geteuid() != 0:
+                self.skipped.append(f"{name}.{test}: {reason}")
             else:
                 outcome.failed.append(f"{test} was skipped unexpectedly: {reason or 'no reason given'}")
         if ended.status != 0 and not outcome.failed:
@@ -76,7 +81,8 @@ class Report:
         self.passed += outcome.passed
         self.failed += [f"{name}: {failure}" for failure in outcome.failed]
         count = f"{outcome.passed} passed, " if name in self.tests else ""
-        print(f"{'FAIL' if outcome.failed else 'ok':6}{name}: {count}{ended.seconds:.0f} s", flush=True)
+        position = f"{self.progress.count(ended.job)} " if self.progress else ""
+        print(f"{position}{'FAIL' if outcome.failed else 'ok':6}{name}: {count}{ended.seconds:.0f} s", flush=True)
         if outcome.failed:
             lines = [line[:2000] for line in text.splitlines() if not line.startswith(("✔ ", "◇ ", "ok    "))]
             started = re.findall(r"^◇ Test (?!run ).* started", text, re.MULTILINE)[-1:]

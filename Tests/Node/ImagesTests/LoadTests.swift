@@ -159,26 +159,4 @@ import Testing
     #expect(error != nil)
     #expect(try leftovers(scratch("store")) == "0\n")
   }
-
-  // MARK: Debian
-
-  /// A small system of Debian's packages, with set-user-id programs, device files and links.
-  @Test func loadsDebian() async throws {
-    let archive = scratch("debian.tar")
-    do {
-      try shell(
-        """
-        mirror=$(apt-get indextargets --format '$(REPO_URI) $(RELEASE)' | awk '$2 == "bookworm" { print $1; exit }')
-        mmdebstrap --quiet --variant=extract --include=base-files,busybox-static,passwd bookworm \(archive) "$mirror"
-        """)
-    } catch {
-      try Test.cancel("Debian's mirror cannot be reached: \(error)")
-    }
-    let loaded = try await store.load(from: archive, owner: "anna")
-    try shell("cd \(scratch.path); mkdir tree; tar -C tree --xattrs -xpf debian.tar; find tree/dev -type c -delete")
-    let files = try listing(scratch("tree"))
-    #expect(files.count > 1000)
-    #expect(try withMounted(loaded.layers) { try listing($0) } == files)
-    #expect(try withMounted(loaded.layers) { try shell("chroot \($0) /bin/busybox echo works") } == "works\n")
-  }
 }

@@ -28,7 +28,7 @@ import Testing
     }
   }
 
-  @Test(.enabled(if: geteuid() == 0)) func stopsAtAMountOfTheSameFileSystem() throws {
+  @Test(.enabled(if: geteuid() == 0, "needs root")) func stopsAtAMountOfTheSameFileSystem() throws {
     try inScratch { folder in
       try Files.makeDirectory(folder + "/tree/mounted")
       try #require(try runProgram(["mount", "--bind", folder + "/outside", folder + "/tree/mounted"]) == 0)
