@@ -19,7 +19,8 @@ const cases = {
   },
 
   async silence() {
-    const { value } = await swarm.follow({ after: 0, onState: (connected) => console.log(connected ? "up" : "down") }).next();
+    const { value } = await swarm.follow({ after: 0, onState: (connected) => console.log(connected ? "up" : "down") })
+      .next();
     assert.equal(value.number, 1);
   },
 
