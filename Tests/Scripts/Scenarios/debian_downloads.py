@@ -156,7 +156,9 @@ def a_missing_suite_and_an_unreachable_server_have_their_own_errors(node):
     debian.refuses("debian-download debs base", f"{missing}, and missing in the archive {debian.archive.address}")
 
     debian.archive.stop()
-    debian.refuses("debian-download debs base", f"{missing}, and the archive {debian.archive.address} cannot be reached")
+    debian.refuses(
+        "debian-download debs base", f"{missing}, and the archive {debian.archive.address} cannot be reached"
+    )
 
     archive = Server(node, "second-archive")
     debian.publish_bookworm(archive)
@@ -217,7 +219,10 @@ def a_new_system_is_bootstrapped_from_either_server(node):
         debian.run(f"debian-bootstrap {suite} {suite} --variant=extract --include=base")
         same(node.sh(f"cat {suite}/origin"), f"{server.name} {suite}")
     same(node.sh("cat trixie/etc/apt/sources.list"), f"deb {debian.mirror.address} trixie main")
-    same(node.sh("cat bookworm/etc/apt/sources.list"), f"deb [check-valid-until=no] {debian.archive.address} bookworm main")
+    same(
+        node.sh("cat bookworm/etc/apt/sources.list"),
+        f"deb [check-valid-until=no] {debian.archive.address} bookworm main",
+    )
 
 
 @scenario

@@ -1,0 +1,106 @@
+"""Finds the files of the project, and the language of each."""
+
+import os
+import re
+import subprocess
+import tempfile
+from collections.abc import Iterator
+from contextlib import contextmanager
+from dataclasses import dataclass
+from enum import Enum, auto
+from fnmatch import fnmatchcase
+from pathlib import Path
+
+
+class Language(Enum):
+    C = auto()
+    CSS = auto()
+    JAVASCRIPT = auto()
+    PYTHON = auto()
+    SHELL = auto()
+    SWIFT = auto()
+    TYPESCRIPT = auto()
+
+
+EXTENSIONS = {
+    Language.C: [".c", ".h"],
+    Language.CSS: [".css"],
+    Language.JAVASCRIPT: [".js", ".cjs", ".mjs", ".jsx"],
+    Language.PYTHON: [".py", ".pyi"],
+    Language.SHELL: [".sh", ".bash"],
+    Language.SWIFT: [".swift"],
+    Language.TYPESCRIPT: [".ts", ".cts", ".mts", ".tsx"],
+}
+FIRST_LINES = {
+    Language.PYTHON: re.compile(r"#!.*\bpython[\d.]*\b"),
+    Language.SHELL: re.compile(r"#!.*\b(ba|da)?sh\b|# Sourced\b|# shellcheck "),
+}
+# Its group is the name of the file, without folders.
+SOURCE_COMMAND = re.compile(r"""(?:^|&&|\|\||;)\s*(?:source|\.) +(?:.*/)?["']?([\w.-]+)["']?(?:\s|;|$)""", re.MULTILINE)
+
+
+@dataclass
+class ProjectFile:
+    # Relative to the project's root, which is the working directory.
+    path: str
+    language: Language | None
+
+    def matches(self, *patterns: str) -> bool:
+        """In a pattern, `*` also matches slashes."""
+        return any(fnmatchcase(self.path, pattern) for pattern in patterns)
+
+    def text(self) -> str:
+        return Path(self.path).read_text(errors="replace")
+
+
+@contextmanager
+def git_repository() -> Iterator[None]:
+    """Gives a source archive an empty repository, in which git lists the files that .gitignore does not exclude."""
+    if Path(".git").exists():
+        yield
+        return
+    with tempfile.TemporaryDirectory() as repository:
+        subprocess.run(["git", "init", "--quiet", "--bare", repository], check=True)
+        # The manual's build lists files with git too, and inherits these.
+        os.environ.update(GIT_DIR=repository, GIT_WORK_TREE=os.getcwd())
+        yield
+
+
+def list_paths() -> list[str]:
+    """The files that are tracked, or untracked and not ignored."""
+    listing = subprocess.check_output(
+        ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], text=True
+    )
+    paths = sorted(set(listing.split("\0")))
+    # Git also lists links, and tracked files that have been deleted.
+    return [path for path in paths if Path(path).is_file() and not Path(path).is_symlink()]
+
+
+def language_of(path: Path) -> Language | None:
+    for language, extensions in EXTENSIONS.items():
+        if path.suffix in extensions:
+            return language
+    with path.open(errors="replace") as file:
+        first_line = file.readline(200)
+    for language, pattern in FIRST_LINES.items():
+        if pattern.match(first_line):
+            return language
+    return None
+
+
+def mark_sourced_files(files: list[ProjectFile]) -> None:
+    """A file without an extension or a shebang is a shell file if another one sources a file of its name."""
+    unknown = [file for file in files if file.language is None and not Path(file.path).suffix]
+    unread = [file for file in files if file.language is Language.SHELL]
+    while unread:
+        sourced_names = SOURCE_COMMAND.findall(unread.pop().text())
+        for file in unknown:
+            if file.language is None and Path(file.path).name in sourced_names:
+                file.language = Language.SHELL
+                unread.append(file)
+
+
+def find_files() -> list[ProjectFile]:
+    files = [ProjectFile(path, language_of(Path(path))) for path in list_paths()]
+    mark_sourced_files(files)
+    return files
