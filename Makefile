@@ -195,10 +195,8 @@ docs: programs ## Write the pages of commands from their help, and build the man
 	.build/venv/bin/python3 scripts/building/build-docs
 	@echo "To read it: python3 -m http.server --bind 127.0.0.1 --directory .build/site"
 
-fmt: ## Format all Swift and TypeScript sources
-	$(SWIFT) format format --in-place --parallel --recursive Package.swift Sources Tests Benchmarks Firmware SDK/wasm \
-		SDK/apps/AppSDK.swift SDK/apps/swift/Guest.swift Examples/apps
-	.build/venv/bin/deno fmt --quiet --config Console/deno.json Console/src SDK/typescript/src
+fmt: ## Format Swift, TypeScript, JavaScript, CSS and Python; files that are exempt from a formatter stay as they are
+	scripts/check --fix
 
 clean: ## Remove all build products
 	rm -rf .build
