@@ -12,7 +12,7 @@ data:
       - Wire
       listen: 0.0.0.0:7444
     kubernetes:
-      image: registry.example.com/aether:0.2.0
+      image: registry.example.com/aether:0.3.0
       namespace: aether-work
       podSecurity: restricted
       runtimeClass: kata-fc
@@ -92,7 +92,7 @@ spec:
                     app.kubernetes.io/instance: aether
       containers:
         - name: aetherd
-          image: registry.example.com/aether:0.2.0
+          image: registry.example.com/aether:0.3.0
           command: [aetherd, run, --root, /var/lib/aether/state, --config, /etc/aether/aetherd.yaml]
           env:
             - {name: AETHER_SERVER, value: "unix:///var/lib/aether/state/run/aetherd.sock"}

@@ -30,7 +30,7 @@ public enum HostCommands {
       },
       Command(
         "apply", "Download an update, verify it, and prepare it for the next start",
-        discussion: "example:  aether host update apply https://updates.example.com/aether-0.2.0.aehost",
+        discussion: "example:  aether host update apply https://updates.example.com/aether-0.3.0.aehost",
         options: [
           .value("timeout", nil, "TIME", "How long to wait; 0s returns immediately", default: "30m"), .json,
         ],
@@ -67,7 +67,7 @@ public enum HostCommands {
       accept the package if the public key is among host/keys/*.pem in their state directory; `aether app keygen`
       creates keys.
 
-      example:  aether host pack build/host --key release.pem --release 0.2.0
+      example:  aether host pack build/host --key release.pem --release 0.3.0
       """,
     options: [
       .value("key", "k", "FILE", "Private key, Ed25519 or RSA with 2048 bits, to sign the package", completion: .files),

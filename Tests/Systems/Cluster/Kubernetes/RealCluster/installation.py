@@ -7,7 +7,7 @@ import shutil
 from kubernetes_real import load_image, needs_our_kubelet
 from node import PROGRAMS, PROJECT, Skipped, free_port, main, same, scenario, until
 
-IMAGE, BOX = "registry.example.com/aether:0.2.0", "aether.test/installation-box:1"
+IMAGE, BOX = "registry.example.com/aether:0.3.0", "aether.test/installation-box:1"
 
 
 def prepare(node):
