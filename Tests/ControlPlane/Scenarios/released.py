@@ -1,6 +1,9 @@
-"""The state that version 0.1.0 (f7e59d1) wrote opens whole, and goes on working."""
+"""The states that versions 0.1.0 (f7e59d1) and 0.2.0 (cbaa45e) wrote open whole, and go on working."""
 
-from node import PROJECT, free_port, main, scenario, until
+import time
+from datetime import datetime
+
+from node import PROJECT, free_port, main, same, scenario, until
 
 STORED = {
     "aether exec shop/api -- cat /data/orders": "order-4711",
@@ -15,6 +18,18 @@ STORED = {
     "aether agent exec scout -- cat notes.txt": "second-4711",
     "aether agent record scout": "first-4711",
 }
+# libfaketime cannot be used: with it, Swift finds no arguments and Task.sleep never returns.
+SHIFTED_CLOCK = """
+#include <sys/syscall.h>
+#include <time.h>
+#include <unistd.h>
+
+int clock_gettime(clockid_t clock, struct timespec *now) {
+  int result = syscall(SYS_clock_gettime, clock, now);
+  if (result == 0 && clock == CLOCK_REALTIME) now->tv_sec += OFFSET_SECONDS;
+  return result;
+}
+"""
 
 
 def prints(node, command, text):
@@ -24,13 +39,25 @@ def prints(node, command, text):
         raise AssertionError(f"{text!r} is missing: {node.result(command)}") from None
 
 
-@scenario
-def everything_that_f7e59d1_stored_is_there(node):
-    node.sh(f"tar -xzpf {PROJECT}/Tests/Programs/EndToEndTests/Releases/f7e59d1.tgz --numeric-owner --xattrs")
+def unpack(node, release):
+    node.sh(f"tar -xzpf {PROJECT}/Tests/Programs/EndToEndTests/Releases/{release}.tgz --numeric-owner --xattrs")
     node.environment |= {"HOME": node.folder + "/home", "HTTPS": str(free_port())}
-    node.start(routes={"https": "127.0.0.1:" + node.environment["HTTPS"]})
+
+
+def start_as_owner(node, prefix="", **configuration):
+    node.start(prefix, routes={"https": "127.0.0.1:" + node.environment["HTTPS"]}, **configuration)
     # Everything belongs to this user.
     node.environment["AETHER_TOKEN"] = node.sh("aether user add tester --role admin >&2; aether user token tester")
+
+
+def clock_at(node, moment):
+    """The prefix for a daemon whose clock starts at that moment."""
+    offset = int(datetime.fromisoformat(moment).timestamp() - time.time())
+    node.sh(f"gcc -shared -fPIC -DOFFSET_SECONDS={offset}L -o clock.so -x c -", SHIFTED_CLOCK)
+    return f"env LD_PRELOAD={node.folder}/clock.so"
+
+
+def finds_what_both_releases_stored(node):
     for command, text in STORED.items():
         prints(node, command, text)
     # The archive has the user, but her token was not saved with it.
@@ -39,8 +66,6 @@ def everything_that_f7e59d1_stored_is_there(node):
     node.sh("aether agent rollback scout one")
     prints(node, "aether agent exec scout -- cat notes.txt", "first-4711")
     until(lambda: node.succeeds("aether swarm status grants"))
-    # Its stored initiative had a day for its votes.
-    prints(node, "aether swarm show grants 1", "is expired")
     prints(node, "aether swarm show grants 1", "ada    4000   approve")
     task = "{name: note, apply: [{kind: Config, metadata: {name: granted}, spec: {data: {}}}]}"
     node.sh("aether swarm propose grants -f -", f"{{title: Another, category: climate, amount: 10, tasks: [{task}]}}")
@@ -49,6 +74,43 @@ def everything_that_f7e59d1_stored_is_there(node):
     prints(node, "aether swarm show grants 2", "executed")
     node.spawn("aether device run --state home/device >device.log 2>&1")
     prints(node, "aether get devices", "Online")
+
+
+@scenario
+def everything_that_f7e59d1_stored_is_there(node):
+    unpack(node, "f7e59d1")
+    start_as_owner(node)
+    finds_what_both_releases_stored(node)
+    # Its stored initiative had a day for its votes.
+    prints(node, "aether swarm show grants 1", "is expired")
+
+
+@scenario
+def everything_that_cbaa45e_stored_is_there(node):
+    unpack(node, "cbaa45e")
+    start_as_owner(node)
+    finds_what_both_releases_stored(node)
+    # From 64 images on, their index has another format.
+    same(node.sh("aether image list | grep -c ^many"), "70")
+    node.sh("aether start layer")
+    prints(node, "aether exec layer -- /busybox cat /note", "layer-4711")
+
+
+@scenario
+def the_trash_of_cbaa45e_can_be_restored(node):
+    unpack(node, "cbaa45e")
+    # The volume was deleted on 2027-01-04, and the trash keeps it for a year at most.
+    start_as_owner(node, clock_at(node, "2027-01-04T20:00:00Z"), trash={"keep": "365d"})
+    node.sh("aether trash restore volume/old")
+    prints(node, "aether volume backup old - | tar -xO note", "trash-4711")
+
+
+@scenario
+def a_backup_of_cbaa45e_can_be_restored(node):
+    unpack(node, "cbaa45e")
+    node.sh(f"rm -r state; RESTIC_PASSWORD=throwaway-4711 aetherd restore --root {node.root} {node.folder}/repository")
+    start_as_owner(node)
+    prints(node, "aether exec shop/api -- cat /data/orders", "order-4711")
 
 
 @scenario
