@@ -75,7 +75,8 @@ def wrk(text: str) -> float:
 def streams(hosts: Hosts) -> None:
     def pod(name: str, node: str, *command: str) -> dict[str, object]:
         containers = [{"name": "main", "command": command, "stop": {"signal": "SIGKILL"}}]
-        return document("Pod", name, {"node": node}, containers=containers, network={"name": "bench"})
+        manifest: dict[str, object] = document("Pod", name, {"node": node}, containers=containers, network={"name": "bench"})
+        return manifest
 
     def rate(prefix: str, address: str) -> float:
         command = f"{prefix} iperf3 -J -t {SECONDS} -c {address} | jq -e .end.sum_received.bits_per_second"
