@@ -15,6 +15,14 @@ public enum PacketFilter {
     if status != 0 { throw SystemError("nft", String(output.prefix(500)), errno: EINVAL) }
   }
 
+  /// Has nft and the kernel process commands as ``apply(_:namespace:)`` does, but without committing them.
+  ///
+  /// - Returns: the error that nft prints, or `nil` if both accept the commands.
+  public static func refusal(of commands: String) throws(SystemError) -> String? {
+    let (status, output) = try run(["--check", "-f", "-"], input: commands, nil)
+    return status == 0 ? nil : output
+  }
+
   /// A table as JSON, with its elements and their timeouts; nil if it does not exist.
   public static func table(_ name: String) throws(SystemError) -> String? {
     // nft would load the kernel's modules only to find nothing, which takes long in an emulated machine.

@@ -2,6 +2,7 @@ import Arguments
 import CLinux
 import Gateway
 import Glibc
+import HostPrograms
 import JSON
 import Linux
 import Net
@@ -12,9 +13,9 @@ struct Doctor {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
     discussion: """
-      Checks the kernel, cgroups, firewall, AppArmor, the programs that microVMs need, disk, clock and
-      ports. It changes nothing and needs no running daemon. Exits with status 1 if a check fails;
-      warnings do not count.
+      Checks the kernel, cgroups, firewall, the rules for nftables, AppArmor, the programs that Aether
+      calls, disk, clock and ports. It changes nothing and needs no running daemon. Exits with status 1
+      if a check fails; warnings do not count.
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])]
   ) { arguments in
@@ -30,7 +31,9 @@ struct Doctor {
 
   let configuration: Configuration
 
-  private var diagnoses: [Diagnosis] { configuration.services.flatMap(\.diagnoses) + [disk] + folder + [clock] + ports }
+  private var diagnoses: [Diagnosis] {
+    configuration.services.flatMap(\.diagnoses) + versions + [disk] + folder + [clock] + ports
+  }
 
   private static func text(_ found: [Diagnosis]) -> String {
     func padded(_ text: String, _ width: Int) -> String { text + String(repeating: " ", count: width - text.count) }
@@ -46,6 +49,27 @@ struct Doctor {
   private static func quoted(_ path: String) -> String {
     let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
     return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"
+  }
+
+  /// Judges the programs that are installed. The systems that cannot do without a program report that it is missing.
+  private var versions: [Diagnosis] {
+    var problems: [Diagnosis] = []
+    var others: [String] = []
+    for program in HostProgram.all {
+      guard let path = program.path else { continue }
+      guard let version = program.version(at: path) else {
+        others.append("\(program.name) (unknown version)")
+        continue
+      }
+      if program.accepts(version) {
+        others.append("\(program.name) \(version)")
+        continue
+      }
+      let message =
+        "\(path) has version \(version), but \(program.purpose) need \(program.acceptedVersions): \(program.reason)"
+      problems.append(Diagnosis("versions", message, .warning(fix: program.upgradeCommand(on: .current))))
+    }
+    return problems + (others.isEmpty ? [] : [Diagnosis("versions", others.joined(separator: ", "))])
   }
 
   /// The daemon may not have made its folder yet.

@@ -1,6 +1,6 @@
 import JSON
 
-/// Cloud Hypervisor 52 or newer.
+/// Cloud Hypervisor, controlled through its HTTP API.
 ///
 /// The process ends when the guest powers off, but not when it reboots. The console takes no input from a pipe.
 public struct CloudHypervisor: Hypervisor {
@@ -16,10 +16,6 @@ public struct CloudHypervisor: Hypervisor {
   private let savedURL = JSON.string("file://" + Jailed.saved)
 
   public init() {}
-
-  public func versions(insteadOf version: HypervisorVersion) -> String? {
-    version.isBefore(52) ? "52 or later" : nil
-  }
 
   public func arguments(_ hardware: Hardware, restores: Bool) -> [String] {
     ["--api-socket", "path=" + HTTPAPI.socketPath]

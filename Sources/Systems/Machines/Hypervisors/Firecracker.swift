@@ -1,6 +1,6 @@
 import JSON
 
-/// Firecracker 1.14 or newer, except 1.16.0 and 1.16.1, whose vsock hangs after a pause.
+/// Firecracker, controlled through its HTTP API.
 ///
 /// The process ends when the guest reboots, but not when it powers off. Saving closes the guest's channels.
 public struct Firecracker: Hypervisor {
@@ -14,11 +14,6 @@ public struct Firecracker: Hypervisor {
   private let pages = JSON.string(Jailed.saved + "/pages")
 
   public init() {}
-
-  public func versions(insteadOf version: HypervisorVersion) -> String? {
-    let isBroken = version.isBefore(1, 14) || (!version.isBefore(1, 16) && version.isBefore(1, 16, 2))
-    return isBroken ? "1.14 or later, except 1.16.0 and 1.16.1" : nil
-  }
 
   public func arguments(_ hardware: Hardware, restores: Bool) -> [String] {
     // Its log shares the standard output with the console.

@@ -12,8 +12,6 @@ public protocol Hypervisor: Sendable {
   /// The files that ``save(_:)`` creates in ``Jailed/saved``.
   var stateFiles: [String] { get }
 
-  /// The versions that work, if this is not one of them.
-  func versions(insteadOf version: HypervisorVersion) -> String?
   /// The words after the program.
   func arguments(_ hardware: Hardware, restores: Bool) -> [String]
   func environment(_ hardware: Hardware) -> [String: String]

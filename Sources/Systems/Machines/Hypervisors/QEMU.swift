@@ -11,10 +11,6 @@ public struct QEMU: Hypervisor {
 
   public init() {}
 
-  public func versions(insteadOf version: HypervisorVersion) -> String? {
-    version.isBefore(7, 2) ? "7.2 or later" : nil
-  }
-
   public func arguments(_ hardware: Hardware, restores: Bool) -> [String] {
     var options = board(hardware) + devices(hardware)
     if restores {

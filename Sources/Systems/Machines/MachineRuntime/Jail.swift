@@ -1,5 +1,6 @@
 import Glibc
 import GuestProtocol
+import HostPrograms
 import Hypervisors
 import Linux
 import Node
@@ -10,7 +11,7 @@ import System
 final class Jail: Sendable {
   static let hypervisor = "hypervisor"
   private static let nobody = GuestLink.user
-  static let fileServers = ["/usr/libexec/virtiofsd", "/usr/lib/qemu/virtiofsd"]
+  static let fileServers = HostProgram.virtiofsd.possiblePaths
 
   let supervisorPid: Int32
   let pid: Int32

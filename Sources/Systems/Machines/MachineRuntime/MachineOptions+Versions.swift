@@ -1,5 +1,5 @@
-import CLinux
 import Glibc
+import HostPrograms
 import Hypervisors
 import Synchronization
 import System
@@ -7,7 +7,7 @@ import System
 /// The version of the installed hypervisor, which may change while the daemon runs.
 extension MachineOptions {
   /// By the file of the program.
-  private static let versions = Mutex<[String: HypervisorVersion]>([:])
+  private static let versions = Mutex<[String: ProgramVersion]>([:])
 
   private static let processor: String = {
     let lines = ((try? Files.read("/proc/cpuinfo", limit: 8192)) ?? []).split(separator: 10)
@@ -16,18 +16,12 @@ extension MachineOptions {
   }()
 
   /// `nil` if the program does not tell.
-  static func version(of driver: any Hypervisor) -> HypervisorVersion? {
-    guard let path = driver.path else { return nil }
+  static func version(of driver: any Hypervisor) -> ProgramVersion? {
+    guard let path = driver.path, let program = HostProgram.named(driver.program) else { return nil }
     let status = SparseFile.status(path)
     let file = "\(path) \(status.st_ino) \(status.st_mtim.tv_sec)"
     if let known = versions.withLock({ $0[file] }) { return known }
-    let words = [path, "--version"].map { (word: String) in strdup(word) } + [nil]
-    defer { for word in words { free(word) } }
-    var output: Int32 = -1
-    guard let input = try? FileDescriptor.open("/dev/null"), clinux_run_in(-1, path, words, input.raw, &output) >= 0,
-      let bytes = try? FileDescriptor(owning: output).readAll(limit: 1000)
-    else { return nil }
-    let version = HypervisorVersion(String(decoding: bytes, as: UTF8.self))
+    let version = program.version(at: path)
     versions.withLock { $0[file] = version }
     return version
   }
@@ -35,9 +29,9 @@ extension MachineOptions {
   /// Why the installed version of the hypervisor is refused.
   public static func versionProblem(of name: String) -> String? {
     guard let driver = try? hypervisor(name), let version = version(of: driver),
-      let accepted = driver.versions(insteadOf: version)
+      let program = HostProgram.named(driver.program), !program.accepts(version)
     else { return nil }
-    return "\(driver.program) has version \(version), which cannot run machines; accepted: \(accepted)"
+    return "\(driver.program) has version \(version), which cannot run machines; accepted: \(program.acceptedVersions)"
   }
 
   /// All that decides whether saved memory can be loaded.

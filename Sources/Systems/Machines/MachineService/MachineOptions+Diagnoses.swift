@@ -1,5 +1,6 @@
 import Gateway
 import Glibc
+import HostPrograms
 import Hypervisors
 import Linux
 import MachineRuntime
@@ -17,8 +18,10 @@ extension MachineOptions {
       let fix = Distribution.current.install(missing.map(\.package))
       return [Diagnosis("machines", "missing: " + missing.map(\.name).joined(separator: ", "), .warning(fix: fix))]
     }
-    if let problem = Self.versionProblem(of: driver) {
-      return [Diagnosis("machines", problem, .warning(fix: "install another version"))]
+    if let problem = Self.versionProblem(of: driver), let hypervisor = hypervisors.first(where: { $0.name == driver }),
+      let program = HostProgram.named(hypervisor.program)
+    {
+      return [Diagnosis("machines", problem, .warning(fix: program.upgradeCommand(on: .current)))]
     }
     do { _ = try guestFolder() } catch {
       return [Diagnosis("machines", "\(error)", .warning(fix: "make guest-image"))]

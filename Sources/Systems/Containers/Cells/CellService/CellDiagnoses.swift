@@ -1,20 +1,23 @@
 import Dialer
 import Gateway
 import Glibc
+import HostPrograms
 import Linux
 import Node
 import System
 
 /// What cells need of the host.
 struct CellDiagnoses {
+  let network: NetworkOptions
   let pools: [IPNetwork]
   private let distribution = Distribution.current
 
-  init(pools: [IPNetwork]) {
-    self.pools = pools
+  init(_ network: NetworkOptions) {
+    self.network = network
+    pools = [network.pool, network.pool6]
   }
 
-  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + addresses + [appArmor] + supervisor }
+  var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + rules + addresses + [appArmor] + supervisor }
 
   private func setting(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
 
@@ -108,6 +111,21 @@ struct CellDiagnoses {
     }
     if found.isEmpty { found = [Diagnosis("firewall", "nothing blocks the traffic of cells")] }
     return found + ForeignFilter.blocks(rules, hook: "input", pools: pools).prefix(1).map(incoming)
+  }
+
+  /// Whether nft and the kernel accept the daemon's own rules. ``firewall`` reports a missing nft or permission.
+  private var rules: [Diagnosis] {
+    guard let path = PacketFilter.program, geteuid() == 0 else { return [] }
+    let upgradeOfProgram = HostProgram.nft.upgradeCommand(on: distribution)
+    let refusal: RuleTrial.Refusal?
+    do { refusal = try RuleTrial(network).firstRefusal() } catch {
+      return [Diagnosis("rules", "they cannot be tried: \(error)", .failed(fix: upgradeOfProgram))]
+    }
+    guard let refusal else { return [Diagnosis("rules", "nft and the kernel accept all rules for cells")] }
+    let program = HostProgram.nft.version(at: path).map { "nft \($0)" } ?? "nft"
+    let message = "\(refusal.isFromKernel ? "the kernel" : program) refuses the rules for \(refusal.feature)"
+    let fix = refusal.isFromKernel ? distribution.kernelUpgrade : upgradeOfProgram
+    return [Diagnosis("rules", "\(message): \(refusal.reason)", .failed(fix: fix))]
   }
 
   /// No fault: that is what a firewall is for.

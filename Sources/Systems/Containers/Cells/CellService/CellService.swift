@@ -25,7 +25,7 @@ public struct CellService: Service, NodeProvider {
     var network = NetworkOptions()
 
     public init() {}
-    public var diagnoses: [Diagnosis] { CellDiagnoses(pools: [network.pool, network.pool6]).all }
+    public var diagnoses: [Diagnosis] { CellDiagnoses(network).all }
 
     public mutating func read(_ section: JSON) throws(APIError) {
       network = try NetworkOptions(section, path: Settings.section)

@@ -8,9 +8,9 @@ enum DoctorCommand {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
     discussion: """
-      Checks this host's kernel, cgroups, firewall, AppArmor, the programs that microVMs need, disk, clock
-      and ports. It changes nothing and needs no running daemon. Exits with status 1 if a check fails;
-      warnings do not count.
+      Checks this host's kernel, cgroups, firewall, the rules for nftables, AppArmor, the programs that
+      Aether calls, disk, clock and ports. It changes nothing and needs no running daemon. Exits with
+      status 1 if a check fails; warnings do not count.
       """,
     options: [
       .value("root", nil, "DIR", "The daemon's --root directory", completion: .directories),

@@ -2,11 +2,13 @@
 
 import json
 import os
+import re
 import shlex
+import shutil
 import socket
 import sys
 
-from node import PROGRAMS, PROJECT, main, same, scenario, until, write
+from node import PROGRAMS, PROJECT, main, read, same, scenario, until, write
 
 # The scenarios change the rules of the network that they run in.
 if "OWN_NETWORK" not in os.environ:
@@ -26,15 +28,25 @@ FIREWALLD = """nft 'add table inet firewalld
 PAST = "int clock_gettime(int clock, long *time) { return time[0] = time[1] = 0; }"
 
 
-def doctor(node, subject, faults="true", prefix=""):
-    """The first finding on a subject, after commands in a mount namespace of its own."""
+def findings(node, subject, faults="true", prefix=""):
+    """The findings on a subject, after commands in a mount namespace of its own."""
     script = f"{faults}; {prefix} aether doctor --root {node.root} -c aetherd.yaml -o json"
     result = node.result(f"unshare --mount bash -ec {shlex.quote(script)}")
     assert result.stdout, result
     found = json.loads(result.stdout)
     same(result.returncode, int(any(each["status"] == "failed" for each in found)))
     assert all(("fix" in each) == (each["status"] != "ok") for each in found), found
-    return next(each for each in found if each["subject"] == subject)
+    return [each for each in found if each["subject"] == subject]
+
+
+def doctor(node, subject, faults="true", prefix=""):
+    return findings(node, subject, faults, prefix)[0]
+
+
+def write_program(path, script):
+    os.makedirs(os.path.dirname(path), exist_ok=True)
+    os.chmod(write(path, f"#!/bin/sh\n{script}\n"), 0o755)
+    return path
 
 
 def showing(path, text):
@@ -49,7 +61,7 @@ def fails(found, message, fix, status="failed"):
 def each_fault_of_the_host_comes_with_its_fix(node):
     node.sh("ip link set lo up")
     text = node.sh(f"aether doctor --root {node.root}")
-    for subject in ["kernel", "cgroups", "firewall", "apparmor", "disk", "clock", "ports"]:
+    for subject in ["kernel", "cgroups", "firewall", "rules", "apparmor", "versions", "disk", "clock", "ports"]:
         assert f" {subject} " in text, text
     assert not os.path.exists(node.root)
     node.refuses("aether --server https://127.0.0.1:1 doctor", "on the host to be checked")
@@ -118,9 +130,13 @@ def cells_say_which_firewall_blocks_them_and_the_fix_works(node):
     for name, rules in [*firewalls.items(), ("Docker", f"{DOCKER}; {PLAIN}"), ("firewalld", FIREWALLD), ("Docker", LEGACY)]:
         own = "unshare --mount bash -ec " + shlex.quote('mount --bind ufw /etc/ufw; eval "$0"')
         node.sh(f"{own} {shlex.quote(rules)}")
-        until(lambda name=name: f"firewall of the node ({name}," in status())
+        blocks = [each for each in findings(node, "firewall") if each["status"] == "failed"]
+        # The daemon may have looked while only some of the rules existed, and then it looks again.
+        advice = "allow it with: " + "; ".join(each["fix"] for each in blocks)
+        until(lambda advice=advice: node.get("cell web")["status"].get("message", "").endswith(advice))
+        assert f"firewall of the node ({name}," in status()
         assert not reaches() and "firewall" not in status("alone")
-        found = doctor(node, "firewall")
+        found = blocks[0]
         fails(found, name + " blocks", "ae")
         if name == "firewalld":
             assert "firewall-cmd --permanent" in found["fix"] and found["fix"] in status(), found
@@ -148,6 +164,69 @@ def replies_and_addresses_are_checked_against_the_routes_of_the_host(node):
     same(on_host("ip6tables -P FORWARD DROP")["status"], "ok")
     fails(on_host("ip6tables -P FORWARD DROP; ip -6 route add default dev up0"), "blocks", "ip6tables")
     fails(on_host("ip address add 10.0.0.2/8 dev up0", "addresses"), "10.0.0.0/8 through up0", "network.pool")
+
+
+@scenario
+def the_rules_of_each_feature_are_tried_and_none_is_loaded(node):
+    node.sh(f"nft flush ruleset; {PLAIN}")
+    before = node.sh("nft list ruleset")
+    same(doctor(node, "rules")["status"], "ok")
+    same(node.sh("nft list ruleset"), before)
+    node.sh("nft flush ruleset")
+
+    installed = shutil.which("nft")
+    copy = shutil.copy(installed, node.folder)
+
+    def with_edited_rules(edit):
+        """The finding when the real nft gets rules that sed has changed."""
+        script = f'if [ "$1" = --check ]; then sed {shlex.quote(edit)} | {copy} "$@"; else exec {copy} "$@"; fi'
+        return doctor(node, "rules", f"mount --bind {write_program(copy + '-edited', script)} {installed}")
+
+    # A word that nft does not know takes the place of one that only this feature uses.
+    for word, feature in [
+        ("masquerade", "cells with a network"),
+        ("dnat to 127", "name resolution in cells"),
+        ("flags timeout", "egress lists"),
+        ("numgen", "published ports"),
+        ("arrivals ip saddr", "networks across nodes"),
+        ("@th,64,128", "declared networks and Compose projects"),
+        ("delete chain", "removing cells"),
+    ]:
+        found = with_edited_rules(f"s/{word}/unknown word/")
+        fails(found, f"refuses the rules for {feature}: ", "install nftables")
+        assert found["message"].startswith("nft ") and "unknown word" in found["message"], found
+
+    # Only the kernel knows that the family bridge has no chains for NAT.
+    found = with_edited_rules("s/type filter hook prerouting priority -300/type nat hook prerouting priority -300/")
+    fails(found, "the kernel refuses the rules for declared networks", "reboot")
+
+
+@scenario
+def programs_older_than_the_manual_says_are_reported(node):
+    section = read(PROJECT + "/docs/guides/install.md").partition("## Versions of other programs")[2]
+    rows = re.findall(r"^\| `([\w-]+)`[^|]*\| (.+?) \| (.+?) \| (.+?) \|$", section.partition("\n## ")[0], re.MULTILINE)
+    assert rows, section
+
+    def with_versions(versions):
+        for name, version in versions.items():
+            for folder in ["bin", "sbin", "libexec", "local/bin", "local/sbin"]:
+                write_program(f"{node.folder}/usr/{folder}/{name}", f"echo {name} GNU coreutils OpenSSH {version}")
+        overlay = "mount -t overlay -o lowerdir=usr:/usr none /usr"
+        return findings(node, "versions", overlay, f"PATH={PROGRAMS}:/usr/bin")
+
+    found = with_versions({name: "0.0.1" for name, *_ in rows})
+    same(len(found), len(rows))
+    for finding, (name, accepted, purpose, reason) in zip(found, rows):
+        message = f"/{name} has version 0.0.1, but {purpose} need {accepted}: {reason.replace('`', '')}"
+        fails(finding, message, "install", "warning")
+
+    oldest = {name: accepted.split()[0] + ".0" for name, accepted, *_ in rows}
+    summary = ", ".join(f"{name} {version}" for name, version in oldest.items())
+    same(with_versions(oldest), [{"subject": "versions", "status": "ok", "message": summary}])
+
+    # The programs of this host print their versions in a form that is understood.
+    installed = findings(node, "versions")[-1]["message"]
+    assert "nft " in installed and "unknown" not in installed, installed
 
 
 main()
