@@ -15,7 +15,7 @@ extension FilterRules {
       table bridge \(table) {
       set senders4 { type ifname . ether_addr . ipv4_addr; }
       set senders6 { type ifname . ether_addr . ipv6_addr; }
-      set targets { typeof iifname . @th,64,128; }
+      \(AdvertisementCheck.supported.setDeclaration)
       set restricted { type ifname; }
       chain passing {
       iifname != @restricted accept
@@ -23,7 +23,7 @@ extension FilterRules {
       ether daddr set \(Self.text(hardware: CellNetworks.nodeHardware)) meta pkttype set host accept
       }
       chain six {
-      icmpv6 type nd-neighbor-advert iifname . @th,64,128 @targets accept
+      \(AdvertisementCheck.supported.rule)
       icmpv6 type nd-neighbor-solicit accept
       icmpv6 type { 130-134, 136, 137, 143 } drop
       goto passing
@@ -78,7 +78,8 @@ extension FilterRules {
     var elements = addresses.map {
       Element("\(head) senders\(digit($0))", "\(link) . \(Self.text(hardware: port.hardware)) . \($0)")
     }
-    elements += addresses.filter(\.isIPv6).map { address in
+    let targets = AdvertisementCheck.supported == .lookUpTarget ? addresses.filter(\.isIPv6) : []
+    elements += targets.map { address in
       let digits = address.address.map { String(0x100 | UInt16($0), radix: 16).dropFirst() }.joined()
       return Element("\(head) targets", "\(link) . 0x\(digits)")
     }

@@ -37,7 +37,8 @@ struct FilterRules {
   }
 
   static let families = [("ip", "4", "ipv4_addr"), ("ip6", "6", "ipv6_addr")]
-  static let refusal = "reject with icmpx admin-prohibited"
+  /// The word `type` is optional in newer versions of nft, but 0.9.8 needs it.
+  static let refusal = "reject with icmpx type admin-prohibited"
 
   let table: String
   /// Prefix of the names of all links.

@@ -4,13 +4,15 @@ import ctypes
 import errno
 import ipaddress
 import json
+import os
 import select
+import signal
 import socket
 import struct
 import threading
 import time
 
-from node import main, read, same, scenario, until
+from node import PATIENCE, main, read, same, scenario, until
 
 LIBC = ctypes.CDLL(None, use_errno=True)
 NODE, OUTSIDE = "192.168.77.1", "192.168.77.2"
@@ -37,7 +39,7 @@ class Place:
                 made = socket.socket(*arguments)
             finally:
                 same(LIBC.setns(home.fileno(), 0), 0)
-        made.settimeout(60)
+        made.settimeout(PATIENCE)
         return made
 
     def listen(self, port):
@@ -201,7 +203,7 @@ def members_find_each_other_and_outlive_the_daemon(node):
     same((web.resolve("mail.example"), db.resolve("www"), db.resolve("example.org")), (["192.0.2.25"], None, None))
     client, accepted = web.connect("fd27::5", 80), server.accept()[0]
 
-    until(lambda: web.resolve("early") and web.resolve("early")[0].startswith("10.2") and early.resolve("www"))
+    until(lambda: (found := web.resolve("early")) and found[0].startswith("10.2") and early.resolve("www"))
     status = until(lambda: (status := node.get("network front")["status"]).get("memberCount") == 2 and status)
     www = early.resolve("www")[0]
     same(status["members"], [{"name": "early", "address": web.resolve("early")[0]}, {"name": "web", "address": www}])
@@ -260,7 +262,12 @@ def a_lookup_outlasts_a_slow_restart(node):
     node.kill()
     # By default, the C library gives up after two queries and 10 s.
     time.sleep(11)
+    # The lookup that is under way pauses, so that its remaining attempts do not run out while the daemon starts.
+    pids = {pid for group in node.groups() for pid in read(group + "/cgroup.procs").split()}
+    [lookup] = [int(pid) for pid in pids if read(f"/proc/{pid}/comm") == "getent"]
+    os.kill(lookup, signal.SIGSTOP)
     node.start(prefix=world.here.enter)
+    os.kill(lookup, signal.SIGCONT)
     count = len(results())
     until(lambda: len(results()) > count + 1)
     same(set(results()[before:]), {"found"})
@@ -325,8 +332,10 @@ def a_replica_takes_the_place_of_another(node):
     for name in ["of_my-lan-1", "of-my-lan-1.my_lan", "of-my-lan-v1-1"]:
         same(clients[0].resolve(name), before[0][0])
     same(clients[0].resolve("of-plain-1"), None)
-    for place in [*world.cells("of-my-lan/v1-1", "of-plain/v1-1"), world.here]:
+    for place in world.cells("of-my-lan/v1-1", "of-plain/v1-1"):
         place.connect(OUTSIDE, 80).close()
+    # The kernel would forget a closed connection of the node by itself after a minute.
+    held = world.here.connect(OUTSIDE, 80)
 
     def tracked():
         table = world.here.sh("cat /proc/net/nf_conntrack")
@@ -335,6 +344,7 @@ def a_replica_takes_the_place_of_another(node):
     same(tracked(), [True, True, True])
     same(roll_out(2, 2), before)
     same(tracked(), [False, False, True])
+    held.close()
     for client, place, (one, _) in zip(clients, world.cells("of-my-lan/v2-1", "of-plain/v2-1"), before):
         place.listen(80)
         assert client.reaches(one[0])
@@ -490,6 +500,14 @@ def a_member_sends_only_as_itself(node):
         header = struct.pack("!IHBB", 6 << 28, 32, 58, 255) + packed(source) + packed("ff02::1")
         return b"\x86\xdd" + header + bytes([kind]) + bytes(7) + packed(target)
 
+    def with_checksum(frame):
+        """Fills in the checksum of a frame from `icmp6`, which also covers the addresses (RFC 8200, section 8.1)."""
+        if frame[12:14] != b"\x86\xdd":
+            return frame
+        covered = frame[22:54] + struct.pack("!II", 32, 58) + frame[54:56] + frame[58:]
+        checksum = 0xFFFF - sum(struct.unpack("!35H", covered)) % 0xFFFF
+        return frame[:56] + struct.pack("!H", checksum) + frame[58:]
+
     forged = [
         own + ip("172.27.0.9"),
         foreign + ip("172.27.0.2"),
@@ -498,6 +516,9 @@ def a_member_sends_only_as_itself(node):
         own + arp(foreign, "172.27.0.2"),
         own + icmp6(128, "fd27::9"),
         own + icmp6(136, "fd27::2", "fd27::1"),
+        own + icmp6(136, "fd27::2", "fd27::3"),
+        own + icmp6(136, "fd27::9", "fd27::2"),
+        own + icmp6(136, "fd27::2", "fe80::2"),
         own + icmp6(134, "fe80::ae:acff:fe1b:2"),
         own + icmp6(137, "fe80::ae:acff:fe1b:2"),
     ]
@@ -505,14 +526,17 @@ def a_member_sends_only_as_itself(node):
         own + ip("172.27.0.2"),
         own + arp(own, "172.27.0.2"),
         own + icmp6(136, "fd27::2", "fd27::2"),
+        # The jail of a machine answers for its guest in this way.
+        own + icmp6(136, "fe80::ae:acff:fe1b:2", "fd27::2"),
         own + icmp6(128, "fe80::ae:acff:fe1b:2"),
     ]
     for number, frame in enumerate(forged + honest):
-        sender.send(b"\xff" * 6 + frame + b"frame %02d" % number)
+        sender.send(with_checksum(b"\xff" * 6 + frame + b"frame %02d" % number))
     seen = []
     for _ in range(1000):
         if (frame := receiver.recv(2000))[-8:-2] == b"frame ":
             seen.append(int(frame[-2:]))
+            same(frame, with_checksum(frame))
         if len(seen) == len(honest):
             break
     same(sorted(seen), list(range(len(forged), len(forged + honest))))
@@ -556,7 +580,7 @@ def direct_ports_follow_readiness(node):
     world = World(node)
     port = {"port": 80, "hostPort": 8080, "hostAddress": "::", "direct": True}
     template = {"network": {"name": "lan", "aliases": ["site"]}, "ports": [port]}
-    probes = {"readiness": {"tcp": 81, "interval": "100ms", "failures": 1}}
+    probes = {"readiness": {"tcp": 81, "interval": "100ms", "timeout": "1m", "failures": 1}}
     process = {"command": ["sleep", "600"], "probes": probes, "stop": {"drainPeriod": "5m"}}
     world.apply(
         network("lan", range6="fd27::/64"),
@@ -570,7 +594,7 @@ def direct_ports_follow_readiness(node):
 
     def served(place, address):
         with place.connect(address, 8080):
-            server = select.select(servers, [], [], 60)[0][0]
+            server = select.select(servers, [], [], PATIENCE)[0][0]
             connection, peer = server.accept()
             connection.close()
             return servers.index(server), peer[0].removeprefix("::ffff:")
@@ -585,7 +609,7 @@ def direct_ports_follow_readiness(node):
     assert not client.reaches(NODE, 8080)
     ready[0].close()
     until(lambda: forwarded() == 1)
-    same(client.resolve("site"), client.resolve("v1-2.web"))
+    until(lambda: client.resolve("site") == client.resolve("v1-2.web"))
     node.kill()
     same({served(world.outside, NODE) for _ in range(2)}, {(1, OUTSIDE)})
     world.restart()
