@@ -3,10 +3,26 @@
 import ipaddress
 import json
 import os
+import shutil
 import signal
 
 from hosts import Hosts, document, on_hosts, sh
-from node import main, same, scenario, until
+from node import PATIENCE, main, read, same, scenario, until, write
+
+# With this setting, a session between nodes does not end because one of them is slow, or silently gone.
+LONG_SESSIONS = {"timeout": "10m"}
+
+# It refuses what Ubuntu's AppArmor profile for wg refuses: files outside /etc/wireguard, also as inherited descriptors.
+CONFINED_WG = """#!/bin/sh
+echo "$*" >>{folder}/wg-arguments
+for path in "$@" /proc/$$/fd/0 /proc/$$/fd/1 /proc/$$/fd/2; do
+  case $path in
+    /etc/wireguard/*) ;;
+    /*) if [ -f "$path" ]; then echo "fopen: Permission denied" >&2; exit 1; fi ;;
+  esac
+done
+exec {folder}/wg "$@"
+"""
 
 # It tells each client its name, and the client's address. On port 8001 it listens only at its host name.
 SERVER = """import http.server, socket, threading
@@ -20,17 +36,22 @@ http.server.ThreadingHTTPServer(("", 8000), Handler).serve_forever()"""
 
 
 def pod(name, node=None, labels=None, /, replicas=1, **network):
-    container = {"name": "main", "command": ["/usr/bin/python3", "-c", SERVER], "probes": {"readiness": {"tcp": 8000}}, "stop": {"signal": "SIGKILL"}}
+    container = {"name": "main", "command": ["/usr/bin/python3", "-c", SERVER], "probes": {"readiness": {"tcp": 8000, "timeout": "1m"}}, "stop": {"signal": "SIGKILL"}}
     return document("Pod", name, node and {"node": node}, labels, replicas=replicas, containers=[container], network=network, rollout={"minReady": "0s"})
 
 
+def curl(hosts, source, target, prefix="", seconds=PATIENCE):
+    return hosts.leader.result(f"{prefix} aether exec {source} -- curl -sS --noproxy '*' -m {seconds} http://{target}")
+
+
 def fetch(hosts, source, target, prefix=""):
-    return hosts.leader.result(f"{prefix} aether exec {source} -- curl -sS --noproxy '*' -m 10 http://{target}").stdout
+    """One attempt for `until`, which gives up early so that the next one can start."""
+    return curl(hosts, source, target, prefix, seconds=10).stdout
 
 
 def refused(hosts, source, target, prefix=""):
-    """At once, and not because the command has failed."""
-    same(hosts.leader.result(f"{prefix} aether exec {source} -- curl -s --noproxy '*' -m 10 http://{target}").returncode, 7)
+    """The connection is refused. It does not time out, and the command does not fail for another reason."""
+    same(curl(hosts, source, target, prefix).returncode, 7)
 
 
 def address(hosts, name, prefix=""):
@@ -38,10 +59,10 @@ def address(hosts, name, prefix=""):
 
 
 def resolve(hosts, source, name):
-    return set(hosts.leader.sh(f"aether exec {source} -- dig +short {name}").split())
+    return set(hosts.leader.sh(f"aether exec {source} -- dig +short +timeout={PATIENCE} {name}").split())
 
 
-@on_hosts()
+@on_hosts(cluster=LONG_SESSIONS)
 def members_reach_each_other_and_nobody_else(hosts):
     leader = hosts.leader
     hosts.apply(pod("web", replicas=3, name="shop"), pod("db", "w1", name="shop", aliases=["postgres"]), pod("client", "w2", name="shop"))
@@ -49,7 +70,7 @@ def members_reach_each_other_and_nobody_else(hosts):
     for name in ["db", "db.shop", "db-1", "postgres"]:
         same(until(lambda name=name: fetch(hosts, "client", name + ":8000")), "db-v1-1 " + address(hosts, "client"))
     assert ipaddress.ip_address(address(hosts, "db")) in ipaddress.ip_network(hosts.status("w1")["overlay"]["range"])
-    same(len(fetch(hosts, "client", "db:8000/large")), 300_000)
+    same(len(curl(hosts, "client", "db:8000/large").stdout), 300_000)
     until(lambda: resolve(hosts, "client", "web") == set(leader.get("pod web")["status"]["addresses"]))
 
     # Another network, another owner with the same names, a cell without a network, a node, and a host on the LAN.
@@ -65,7 +86,7 @@ def members_reach_each_other_and_nobody_else(hosts):
     refused(hosts, "client", address(hosts, "own", ada) + ":8000")
     own_address = ipaddress.ip_network(hosts.status("w1")["overlay"]["range"])[1]
     refused(hosts, "client", f"{own_address}:745")
-    leader.sh(f"{hosts.enter('w2')} curl -s --noproxy '*' -m 10 http://{target}", status=7)
+    leader.sh(f"{hosts.enter('w2')} curl -s --noproxy '*' -m {PATIENCE} http://{target}", status=7)
     for node in ["w1", "w2"]:
         sh(f"{hosts.enter(node)} sysctl -qw net.ipv4.ip_forward=1; ip route replace 10.160.0.0/11 via {hosts.addresses[node]}")
         leader.sh(f"curl -s --noproxy '*' -m 1 http://{target}", status=28)
@@ -101,7 +122,7 @@ def members_reach_each_other_and_nobody_else(hosts):
 
 
 # With this timeout, the worker does not learn from its session that the leader is dead.
-@on_hosts(workers=1, cluster={"timeout": "10m"})
+@on_hosts(workers=1, cluster=LONG_SESSIONS)
 def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
     leader = hosts.leader
 
@@ -148,10 +169,26 @@ def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
     until(lambda: len(hosts["w1"].result(dig).stdout.split()) == 2)
     hosts.power_off("c1")
     until(lambda: len(hosts["w1"].result(dig).stdout.split()) == 1)
-    hosts["w1"].sh(f"aether exec web/{survivor}/main -- curl -sS --noproxy '*' -m 10 http://web:8000")
+    hosts["w1"].sh(f"aether exec web/{survivor}/main -- curl -sS --noproxy '*' -m {PATIENCE} http://web:8000")
 
 
-@on_hosts()
+@scenario
+def tunnels_work_where_wg_may_open_no_file(node):
+    program = shutil.copy(shutil.which("wg"), node.folder)
+    confined = write(program + "-confined", CONFINED_WG.format(folder=node.folder))
+    os.chmod(confined, 0o755)
+    bind = f"""unshare --mount sh -ec 'mount --bind {confined} {shutil.which("wg")}; exec "$@"' -"""
+    with Hosts() as hosts:
+        hosts.plane("c1", cluster=LONG_SESSIONS)
+        worker = hosts.worker("w1", f"{hosts.boot('w1')} {bind}")
+        hosts.wait_for_tunnels()
+        key = read(worker.root + "/cluster/wireguard.key")
+        same(worker.sh(f"{hosts.enter('w1')} wg show {hosts.tunnel('w1')} public-key"), worker.sh("wg pubkey", key))
+        assert "private-key" in read(node.folder + "/wg-arguments")
+        worker.holds_nowhere(key, paths=f"log {node.folder}/wg-arguments")
+
+
+@on_hosts(cluster=LONG_SESSIONS)
 def a_policy_holds_across_nodes(hosts):
     rules = [{"from": {"labels": {"tier": "web"}}, "to": {"names": ["db"]}, "ports": [8000]}]
     hosts.apply(
@@ -166,10 +203,11 @@ def a_policy_holds_across_nodes(hosts):
     until(lambda: fetch(hosts, "web", "db:8000"))
     same(resolve(hosts, "web", "-x " + address(hosts, "db")), {"v1-1.db.back."})
     for source, target in [("tool", "db"), ("db", "web"), ("web", "tool")]:
+        until(lambda source=source, target=target: resolve(hosts, source, target))
         refused(hosts, source, target + ":8000")
     hosts.apply(document("Network", "back", policy={"rules": [rules[0] | {"action": "deny"}]}))
     until(lambda: fetch(hosts, "tool", "db:8000"))
-    until(lambda: not fetch(hosts, "web", "db:8000"))
+    until(lambda: not curl(hosts, "web", "db:8000").stdout)
     refused(hosts, "web", "db:8000")
 
 
@@ -177,7 +215,7 @@ def a_policy_holds_across_nodes(hosts):
 def members_stay_where_they_reach_each_other(_):
     with Hosts() as hosts:
         # These start with addresses of their node's own pools.
-        hosts.plane("c1", cluster={"tunnelPort": 0})
+        hosts.plane("c1", cluster=LONG_SESSIONS | {"tunnelPort": 0})
         hosts.apply(document("Network", "back"), pod("db", name="shop"), pod("cache", name="back"))
         hosts.add_worker("w1")
         hosts.add_worker("w2")

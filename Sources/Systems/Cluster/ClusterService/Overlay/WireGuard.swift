@@ -21,26 +21,21 @@ struct WireGuard {
 
   let link: String
   let publicKey: String
-  private let keyFile: String
+  /// The key in Base64, as `wg` reads it.
+  private let privateKey: Secret
 
   /// Creates the private key unless it exists. It never leaves this node.
   init(link: String, keyFile: String) throws {
-    guard SystemProgram.path("wg") != nil else {
-      throw SystemError("start", "wg (package wireguard-tools)", errno: ENOENT)
-    }
+    _ = try WireGuardTool.path()
     if !Files.exists(keyFile) {
       try ProtectedFile.write(Array(Base64.encode(SecureRandom.bytes(32)).utf8), to: keyFile, mode: 0o600)
     }
     self.link = link
-    self.keyFile = keyFile
-    publicKey = String(try SystemProgram.run(["wg", "pubkey"], input: .open(keyFile)).prefix(44))
+    privateKey = Secret(try Files.read(keyFile, limit: WireGuardTool.inputBytesMax))
+    publicKey = String(try WireGuardTool.run(["pubkey"], input: privateKey).prefix(44))
   }
 
   static func isKey(_ text: String) -> Bool { (try? Base64.decode(text))?.count == 32 }
-
-  @discardableResult private func run(_ words: String...) throws -> String {
-    try SystemProgram.run(words, input: .open("/dev/null"))
-  }
 
   func create() throws {
     do throws(SystemError) { try NetworkLinks().makeWireGuard(link) } catch {
@@ -49,17 +44,17 @@ struct WireGuard {
         throw SystemError("start", "wireguard-go, which a kernel without WireGuard needs", errno: ENOENT)
       }
       // It goes on in the background, until its link is removed.
-      try run("wireguard-go", link)
+      try SystemProgram.run(["wireguard-go", link], input: .open("/dev/null"))
     }
   }
 
   /// Setting the same again would end the sessions.
   func listen(on port: UInt16) throws {
-    if try !run("wg", "show", link, "public-key").hasPrefix(publicKey) {
-      try run("wg", "set", link, "private-key", keyFile)
+    if try !WireGuardTool.run(["show", link, "public-key"]).hasPrefix(publicKey) {
+      try WireGuardTool.run(["set", link, "private-key", "/dev/stdin"], input: privateKey)
     }
-    if try run("wg", "show", link, "listen-port") != "\(port)\n" {
-      try run("wg", "set", link, "listen-port", "\(port)")
+    if try WireGuardTool.run(["show", link, "listen-port"]) != "\(port)\n" {
+      try WireGuardTool.run(["set", link, "listen-port", "\(port)"])
     }
   }
 
@@ -67,7 +62,7 @@ struct WireGuard {
   func peers() throws -> [String: Peer] {
     var peers: [String: Peer] = [:]
     // The first line is about this node.
-    for line in try run("wg", "show", link, "dump").split(separator: "\n").dropFirst() {
+    for line in try WireGuardTool.run(["show", link, "dump"]).split(separator: "\n").dropFirst() {
       let fields = line.split(separator: "\t").map(String.init)
       guard fields.count > 4, let shaken = Int(fields[4]) else { continue }
       peers[fields[0]] = Peer(
@@ -81,8 +76,8 @@ struct WireGuard {
   func add(_ key: String, range: String, at endpoint: SocketAddress?) throws {
     let place = endpoint.map { ["endpoint", $0.description] } ?? []
     let rest = ["allowed-ips", range, "persistent-keepalive", "\(Self.keepAliveSeconds)"]
-    try SystemProgram.run(["wg", "set", link, "peer", key] + place + rest, input: .open("/dev/null"))
+    try WireGuardTool.run(["set", link, "peer", key] + place + rest)
   }
 
-  func remove(_ key: String) throws { try run("wg", "set", link, "peer", key, "remove") }
+  func remove(_ key: String) throws { try WireGuardTool.run(["set", link, "peer", key, "remove"]) }
 }

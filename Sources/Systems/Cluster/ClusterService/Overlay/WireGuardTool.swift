@@ -1,0 +1,63 @@
+import Crypto
+import Glibc
+import HostPrograms
+import Linux
+import System
+
+/// Runs wg(8) with pipes as its only connection to the daemon.
+///
+/// Since Ubuntu 25.04, AppArmor lets `wg` use no file outside `/etc/wireguard`, not even through an inherited
+/// descriptor. AppArmor does not restrict pipes, and `wg` can open one as `/dev/stdin`.
+enum WireGuardTool {
+  /// The input is written before the program starts, so it must fit into a pipe, which holds at least one page.
+  static let inputBytesMax = 4096
+
+  /// - Throws: an error that names the package, if the program is not installed.
+  static func path() throws(SystemError) -> String {
+    guard let path = HostProgram.wg.path else {
+      throw SystemError("start", "wg (package wireguard-tools)", errno: ENOENT)
+    }
+    return path
+  }
+
+  /// Blocks until the program has ended.
+  ///
+  /// - Returns: its standard output. That may contain the private key, so an error quotes only standard error.
+  @discardableResult
+  static func run(_ arguments: [String], input: Secret = Secret([])) throws(SystemError) -> String {
+    let inputReader = try pipe(holding: input)
+    let outputEnds = try FileDescriptor.Pipe().split()
+    let outputReader = FileDescriptor(owning: outputEnds.reader)
+    let outputWriter = FileDescriptor(owning: outputEnds.writer)
+    let errorsEnds = try FileDescriptor.Pipe().split()
+    let errorsReader = FileDescriptor(owning: errorsEnds.reader)
+    let errorsWriter = FileDescriptor(owning: errorsEnds.writer)
+    let streams = [inputReader.raw, outputWriter.raw, errorsWriter.raw]
+    let pid = try spawn(["wg"] + arguments, program: try path(), environment: ["LC_ALL=C"], streams: streams)
+    // Reading ends only when the program has the last writing ends.
+    close(outputWriter.release())
+    close(errorsWriter.release())
+    // Its messages are much shorter than a pipe's capacity, so it cannot block on them while the output is read.
+    let output = Result { () throws(SystemError) in try outputReader.readAll(limit: .max) }
+    let errors = Result { () throws(SystemError) in try errorsReader.readAll(limit: .max) }
+    var status: Int32 = 0
+    while waitpid(pid, &status, 0) < 0 {
+      if errno != EINTR { throw SystemError("wait for", "wg", errno: errno) }
+    }
+    guard status == 0 else {
+      let lines = String(decoding: try errors.get(), as: UTF8.self).split(separator: "\n")
+      throw SystemError("wg", "(\(lines.joined(separator: " ").prefix(400)))", errno: EIO)
+    }
+    return String(decoding: try output.get(), as: UTF8.self)
+  }
+
+  /// - Returns: the reading end of a pipe whose writing end is closed.
+  private static func pipe(holding input: Secret) throws(SystemError) -> FileDescriptor {
+    precondition(input.count <= inputBytesMax)
+    let ends = try FileDescriptor.Pipe().split()
+    let reader = FileDescriptor(owning: ends.reader)
+    let writer = FileDescriptor(owning: ends.writer)
+    try input.withBytes { (bytes) throws(SystemError) in try writer.writeAll(bytes) }
+    return reader
+  }
+}
