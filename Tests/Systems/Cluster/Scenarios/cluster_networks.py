@@ -3,6 +3,7 @@
 import ipaddress
 import json
 import os
+import re
 import shutil
 import signal
 
@@ -170,6 +171,31 @@ def replicas_keep_their_node_and_names_leave_a_dead_leader(hosts):
     hosts.power_off("c1")
     until(lambda: len(hosts["w1"].result(dig).stdout.split()) == 1)
     hosts["w1"].sh(f"aether exec web/{survivor}/main -- curl -sS --noproxy '*' -m {PATIENCE} http://web:8000")
+
+
+@on_hosts(workers=1, cluster=LONG_SESSIONS)
+def a_leader_that_never_answers_probes_is_in_names_until_it_dies(hosts):
+    worker = hosts["w1"]
+    firewall = """table inet firewall {
+        chain input { type filter hook input priority -20; tcp dport 745 counter drop; }
+    }"""
+    hosts.leader.sh(f"{hosts.enter('c1')} nft -f -", firewall)
+    hosts.apply(pod("web", replicas=2, name="shop"))
+    [survivor] = [name for name, node in hosts.replicas("web").items() if node == "w1"]
+
+    def dropped_count():
+        return int(re.search(r"packets (\d+)", hosts.leader.sh(f"{hosts.enter('c1')} nft list table inet firewall"))[1])
+
+    def address_count():
+        return len(worker.sh(f"aether exec web/{survivor}/main -- dig +short +timeout={PATIENCE} web").split())
+
+    # A probe sends up to three packets, so the worker has now judged at least two probes.
+    until(lambda: dropped_count() > 6)
+    until(lambda: address_count() == 2)
+    hosts.power_off("c1")
+    until(lambda: address_count() == 1)
+    # The worker has not needed the end of its session for that.
+    worker.sh("aether node status")
 
 
 @scenario

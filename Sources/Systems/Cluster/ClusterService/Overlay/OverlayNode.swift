@@ -43,8 +43,8 @@ actor OverlayNode {
   private var reached: [String] = []
   /// The peers that the leader does not reach.
   private var disconnected: Set<String> = []
-  /// By peer: the probes since its last answer. One that has never answered is missing, since a firewall may drop them.
-  private var misses: [String: Int] = [:]
+  /// What the probes have shown of each watched peer, by its name.
+  private var liveness: [String: PeerLiveness] = [:]
   private var isOpen = false
   /// To the leader.
   private var isTalking = false
@@ -159,16 +159,12 @@ actor OverlayNode {
   private func watchPeers() async throws {
     while true {
       let probes = try await watched.when { $0.isEmpty ? nil : $0 }.compactMap { peer in
-        IPNetwork(peer.range).map { (name: peer.name, probe: PeerProbe($0)) }
+        IPNetwork(peer.range).map { (peer: peer, probe: PeerProbe($0)) }
       }
       try await Task.sleep(for: Self.probeTime)
-      let unanswered = Set(probes.filter { !$0.probe.isAnswered }.map(\.name))
-      for (name, _) in probes {
-        let count: Int? = unanswered.contains(name) ? misses[name].map { $0 + 1 } : 0
-        misses[name] = count
-      }
+      record(probes.map { (peer: $0.peer, isAnswered: $0.probe.isAnswered) })
       guard var overlay = networks.overlay else { continue }
-      overlay.away = isTalking ? disconnected.union(silent) : unanswered
+      overlay.away = isTalking ? disconnected.union(silent) : peerNames(withMisses: 1)
       guard overlay != networks.overlay else { continue }
       do throws(NodeError) { try networks.set(overlay) } catch {
         logger.error("cannot note which nodes are away", ["error": .init(error)])
@@ -176,14 +172,29 @@ actor OverlayNode {
     }
   }
 
-  private var silent: Set<String> { Set(misses.filter { $0.value >= Self.missesMax }.keys) }
+  private func record(_ results: [(peer: OverlayPeer, isAnswered: Bool)]) {
+    // Reading the tunnel's counters starts a program, so it is done only when they can make a difference.
+    let needsCounters = results.contains { !$0.isAnswered && liveness[$0.peer.name]?.hasAnswered != true }
+    // A tunnel that cannot be read has no sign of life to offer. `alignTunnel` reports why.
+    let tunnelPeers = needsCounters ? try? wireGuard?.peers() : nil
+    for (peer, isAnswered) in results {
+      let receivedBytes = tunnelPeers?[peer.publicKey]?.receivedBytes
+      liveness[peer.name, default: PeerLiveness()].record(isAnswered: isAnswered, receivedBytes: receivedBytes)
+    }
+  }
+
+  private func peerNames(withMisses count: Int) -> Set<String> {
+    Set(liveness.filter { $0.value.misses >= count }.keys)
+  }
+
+  private var silent: Set<String> { peerNames(withMisses: Self.missesMax) }
 
   private func choosePeersToWatch() {
     let members = networks.overlay?.members ?? [:]
     let sharing = peers.filter { members[$0.name]?.isEmpty == false }
     let chosen: [OverlayPeer] = !networks.hasTunnel ? [] : isTalking ? sharing : peers
     let names = Set(chosen.map(\.name))
-    misses = misses.filter { names.contains($0.key) }
+    liveness = liveness.filter { names.contains($0.key) }
     watched.update { $0 = chosen }
   }
 

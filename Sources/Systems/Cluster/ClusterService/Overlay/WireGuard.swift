@@ -12,6 +12,8 @@ struct WireGuard {
     var endpoint: SocketAddress?
     var range: String
     var isReached: Bool
+    /// Counts every authenticated packet from the peer, including those that a firewall drops afterwards.
+    var receivedBytes: UInt64
   }
 
   /// WireGuard shakes hands every two minutes, and gives a session up after three.
@@ -64,10 +66,10 @@ struct WireGuard {
     // The first line is about this node.
     for line in try WireGuardTool.run(["show", link, "dump"]).split(separator: "\n").dropFirst() {
       let fields = line.split(separator: "\t").map(String.init)
-      guard fields.count > 4, let shaken = Int(fields[4]) else { continue }
+      guard fields.count > 5, let shaken = Int(fields[4]), let receivedBytes = UInt64(fields[5]) else { continue }
       peers[fields[0]] = Peer(
         endpoint: try? SocketAddress(parsing: fields[2]), range: fields[3],
-        isReached: time(nil) - shaken < Self.sessionSeconds)
+        isReached: time(nil) - shaken < Self.sessionSeconds, receivedBytes: receivedBytes)
     }
     return peers
   }
