@@ -131,6 +131,7 @@ def steps(entries: list[str], builds_apps: bool, is_whole: bool) -> list[Job]:
         Job("debian-image", ["scripts/testing/debian-image"]),
         Job("debian-root", ["scripts/testing/debian-root"]),
         Job("llama", ["scripts/dependencies/setup-llama"]),
+        Job("old-nftables", ["scripts/dependencies/setup-old-nftables"]),
         Job("qemu-10", ["scripts/dependencies/setup-qemu-10"]),
         Job("device-kernel", ["scripts/testing/device-kernel"]),
         Job("helm", ["scripts/dependencies/setup-helm"]),
