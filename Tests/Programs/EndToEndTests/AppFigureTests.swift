@@ -47,6 +47,8 @@ import Testing
     #expect(try aether.run("app", "logs", "lamp").output == "version 1.0\ntimer: yes\nversion 1.0\ntimer: yes\n")
     // With enough it runs, and says what it has used.
     try apply(aether, try AppPrograms.build("2.0", in: aether.root), "{fuel: 1000000000000}")
+    // While the failed app is being replaced, it has no statistics.
+    try await aether.wait("it runs again") { try aether.status("app", "lamp")["phase"] == "Running" }
     try await aether.wait("it runs and counts") {
       let stats = try JSON.parse(try aether.run("app", "stats", "lamp", "-o", "json").output)
       return (stats["fuelUsed"]?.integerValue ?? 0) > 100
