@@ -15,7 +15,6 @@ TEST_BUILD_FLAGS ?=
 # Installation prefix of `make install`, and the staging directory in front of it (for packages).
 PREFIX ?= /usr/local
 DESTDIR ?=
-SWIFT := $(shell scripts/dependencies/find-swift 2>/dev/null || echo swift)
 BIN := .build/$(CONFIGURATION)
 PROGRAMS := aetherd,aether,aether-agent
 HELPER := .build/libexec/aether-init

@@ -15,7 +15,6 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 sys.path += [str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in ROOT.glob(name)]
 
-from holders import NGINX
 from node import PROGRAMS, Node, free_port, until, write
 from single_run import report, save
 
