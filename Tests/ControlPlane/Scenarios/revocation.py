@@ -12,7 +12,7 @@ from chats import FAST, User
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from fleet import Fleet
 from holders import declare_backup, document, fill, import_box
-from node import free_port, main, same, scenario, until, write
+from node import PATIENCE, free_port, main, same, scenario, until, write
 
 STREAMS = {"application/x-ndjson", "application/x-tar", "application/octet-stream", "text/event-stream"}
 UPGRADE = "Connection: upgrade\r\nUpgrade: websocket\r\nSec-WebSocket-Version: 13\r\nSec-WebSocket-Key: AAAAAAAAAAAAAAAAAAAAAA==\r\n"
@@ -38,7 +38,7 @@ def lasting_routes(user):
 
 
 def send(user, method, target, upgrades=False, body=b"", kind="application/json"):
-    connection = user.tls.wrap_socket(socket.create_connection(("127.0.0.1", user.node.port), 60), server_hostname="localhost")
+    connection = user.tls.wrap_socket(socket.create_connection(("127.0.0.1", user.node.port), PATIENCE), server_hostname="localhost")
     more = UPGRADE if upgrades else f"Connection: close\r\nContent-Type: {kind}\r\nContent-Length: {len(body)}\r\n"
     connection.sendall(f"{method} {target} HTTP/1.1\r\nHost: localhost\r\nAuthorization: Bearer {user.token}\r\n{more}\r\n".encode() + body)
     return connection
@@ -109,7 +109,7 @@ def every_route_that_streams_or_upgrades(node):
         assert '"ok"' in (joined := phoenix.recv()), joined
         until(lambda: opened.keys() <= listed(node, "ada").keys())
         node.sh("aether user remove ada")
-        until(lambda: "phx_error" in phoenix.recv(60))
+        until(lambda: "phx_error" in phoenix.recv(PATIENCE))
     until(lambda: not listed(node, "ada"))
     for path, connection in opened.items():
         response = rest(connection)
@@ -141,8 +141,8 @@ def what_a_member_of_a_team_has_derived(node):
         enrolment = node.sh(f"AETHER_TOKEN={user.token} aether device token --uses 9")
         headers = {"x-access-token": sandbox, "e2b-sandbox-id": name, "e2b-sandbox-port": "49983"}
         return lambda device: [
-            requests.get(f"https://127.0.0.1:{node.port}/e2b/envd/files?path=/tmp/index.html", headers=headers, verify=user.authority, timeout=60).text == "hello\n",
-            requests.get(url, verify=user.authority, timeout=60).text == "hello\n",
+            requests.get(f"https://127.0.0.1:{node.port}/e2b/envd/files?path=/tmp/index.html", headers=headers, verify=user.authority, timeout=PATIENCE).text == "hello\n",
+            requests.get(url, verify=user.authority, timeout=PATIENCE).text == "hello\n",
             node.succeeds(f"aether device enrol --once --server {fleet.servers['udp']} --name {device} --token {enrolment} --state {device}"),
         ]
 
@@ -164,7 +164,7 @@ def a_command_that_has_outlived_its_token(node):
     node.sh("sleep 3")
     same(command.poll(), None)
     node.sh("aether user revoke eve")
-    assert command.wait(60) != 0
+    assert command.wait(PATIENCE) != 0
 
 
 @scenario
@@ -178,7 +178,7 @@ def users_of_another_issuer_and_of_certificates(node):
     node.sh("aether --owner zoe agent exec scout -- sh -c 'echo hello >/tmp/index.html; busybox httpd -p 8000 -h /tmp'")
 
     def works(url):
-        return requests.get(url, verify=zoe.authority, timeout=60).text == "hello\n"
+        return requests.get(url, verify=zoe.authority, timeout=PATIENCE).text == "hello\n"
 
     for ending in ["revoke zoe", "add zoe", "revoke zoe", "remove zoe"]:
         url = zoe.call("POST", "/v1/agents/scout/ports", {"port": 8000}, 201)["url"]
@@ -194,7 +194,7 @@ def users_of_another_issuer_and_of_certificates(node):
         json={"port": 8000},
         cert=(node.folder + "/zoe/certificate.pem", node.folder + "/zoe/key.pem"),
         verify=zoe.authority,
-        timeout=60,
+        timeout=PATIENCE,
     ).json()["url"]
     assert works(url)
     node.sh("aether pki revoke zoe")

@@ -12,7 +12,18 @@ import yaml
 from answers import closed
 from chats import FAST, User
 from holders import APP, document, fill, import_box
-from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    PROJECT,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 SERVER = "echo up $(hostname); exec httpd -f -p 8000 -h /"
 SEGMENTS = {"logs": "logs", "exec": "exec", "files": "copy", "port-forward": "ports", "control": "start", "usage": "usage"}
@@ -129,7 +140,7 @@ def parts_decide_about_rights(node):
     follower = node.spawn(f"env AETHER_TOKEN={bob.token} aether logs -f shop", stdout=subprocess.PIPE)
     Collected(follower.stdout).until(lambda line: "beside" in line)
     node.sh("aether user remove bob")
-    assert follower.wait(60) != 0
+    assert follower.wait(PATIENCE) != 0
 
 
 def the_table_of_verbs_holds(node, ada):

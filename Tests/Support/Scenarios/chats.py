@@ -8,7 +8,7 @@ import ssl
 import uuid
 
 import requests
-from node import same, until
+from node import PATIENCE, same, until
 from websockets.sync.client import connect
 
 ENDINGS = ["turn_complete", "error", "cancelled", "assistant_message_end"]
@@ -34,7 +34,7 @@ class User:
             json=body,
             headers=headers,
             verify=self.authority,
-            timeout=120,
+            timeout=2 * PATIENCE,
             **options,
         )
 
@@ -90,7 +90,7 @@ class User:
             url,
             ssl=self.tls,
             proxy=None,
-            open_timeout=120,
+            open_timeout=2 * PATIENCE,
             max_size=None,
             ping_interval=None,
             **options,
@@ -121,7 +121,7 @@ def prompt(socket, text, **fields):
 def events(socket, last=ENDINGS):
     found = []
     while not found or found[-1]["type"] not in last:
-        found.append(json.loads(socket.recv(120)))
+        found.append(json.loads(socket.recv(2 * PATIENCE)))
     return found
 
 

@@ -16,7 +16,7 @@ import sys
 import threading
 from pathlib import Path
 
-from node import Node, free_port, read, same, scenario, until, write
+from node import PATIENCE, Node, free_port, read, same, scenario, until, write
 
 
 class Member(Node):
@@ -49,7 +49,7 @@ class Member(Node):
         )
         if wait:
             self.sh(
-                f"aether wait {kind.lower()} {name} --for phase={wait} --timeout 60s"
+                f"aether wait {kind.lower()} {name} --for phase={wait} --timeout {PATIENCE}s"
             )
 
     def remove(self):

@@ -15,13 +15,13 @@ import shutil
 import socket
 
 import aetherium_v1
-from node import free_port, until, write
+from node import PATIENCE, free_port, until, write
 
 
 class LocalConnection(http.client.HTTPConnection):
     def connect(self):
         self.sock = socket.socket(socket.AF_UNIX)
-        self.sock.settimeout(120)
+        self.sock.settimeout(2 * PATIENCE)
         self.sock.connect(self.path)
 
 

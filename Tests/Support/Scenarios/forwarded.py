@@ -7,7 +7,7 @@ import re
 import socket
 import subprocess
 
-from node import Collected, same
+from node import PATIENCE, Collected, same
 
 # The first byte of a connection says what to do. Port 81 is on ::1 alone.
 SERVER = """
@@ -38,7 +38,7 @@ PROCESS = {"command": ["/usr/bin/python3", "-c", SERVER], "probes": {"readiness"
 
 
 def connect(port, order):
-    peer = socket.create_connection(("127.0.0.1", port), timeout=60)
+    peer = socket.create_connection(("127.0.0.1", port), timeout=PATIENCE)
     peer.sendall(order)
     return peer
 
@@ -76,7 +76,7 @@ def forwarding(node, command, count):
     lines = Collected(child.stdout)
     ports = {}
     while len(ports) < count:
-        line = lines.queue.get(timeout=60)
+        line = lines.queue.get(timeout=PATIENCE)
         if found := re.match(r"Forwarding from 127.0.0.1:(\d+) -> (\d+)", line):
             ports[int(found[2])] = int(found[1])
     return child, ports, Collected(child.stderr)

@@ -5,13 +5,13 @@ import email.policy
 
 from aiosmtpd.controller import Controller
 from aiosmtpd.smtp import AuthResult
-from node import free_port
+from node import PATIENCE, free_port
 
 
 class Mailbox:
     def __init__(self, **options):
         self.seen, self.port = [], free_port()
-        Controller(self, "127.0.0.1", self.port, ready_timeout=60, authenticator=self.check, **options).start()
+        Controller(self, "127.0.0.1", self.port, ready_timeout=PATIENCE, authenticator=self.check, **options).start()
 
     def check(self, server, session, envelope, mechanism, data):
         return AuthResult(success=(data.login, data.password) == (b"aether@example.org", b"hunter2"), handled=False)

@@ -22,6 +22,7 @@ PROJECT = os.path.abspath(os.path.dirname(__file__) + "/../../..")
 os.environ.setdefault("AETHER_INIT", PROJECT + "/.build/libexec/aether-init")
 # Where scripts/scenario finds modules.
 SEARCH_PATH = os.environ.get("PYTHONPATH", "")
+# How many seconds a scenario waits for something that must happen. Raise AETHER_PATIENCE on a slow machine.
 PATIENCE = max(60, int(os.environ.get("AETHER_PATIENCE", "0")))
 scenarios = []
 ports = iter(random.sample(range(20000, 32000), 12000))
@@ -50,7 +51,7 @@ def main():
         if sys.argv[1:] and function.__name__ not in sys.argv[1:]:
             continue
         node, begin = Node(), time.monotonic()
-        signal.alarm(600)
+        signal.alarm(10 * PATIENCE)
         try:
             function(node)
             print(f"ok    {function.__name__}, {time.monotonic() - begin:.1f} s", flush=True)
@@ -120,7 +121,7 @@ class Collected:
     def until(self, condition):
         while not any(map(condition, self.seen[-1:])):
             try:
-                self.seen.append(self.queue.get(timeout=60))
+                self.seen.append(self.queue.get(timeout=PATIENCE))
             except queue.Empty:
                 raise TimeoutError(self.seen) from None
         return self.seen[-1]
@@ -168,7 +169,7 @@ class Node:
             input=text,
             text=True,
             capture_output=True,
-            timeout=180,
+            timeout=3 * PATIENCE,
             check=False,
         )
 
@@ -198,7 +199,7 @@ class Node:
     def apply(self, kind, name, wait="Running", **spec):
         self.sh("aether apply -f -", json.dumps({"kind": kind, "metadata": {"name": name}, "spec": spec}))
         if wait:
-            self.sh(f"aether wait {kind.lower()} {name} --for phase={wait} --timeout 60s")
+            self.sh(f"aether wait {kind.lower()} {name} --for phase={wait} --timeout {PATIENCE}s")
 
     def get(self, what):
         return json.loads(self.sh(f"aether get {what} -o json"))

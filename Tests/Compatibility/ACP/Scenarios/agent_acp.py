@@ -12,7 +12,7 @@ from pathlib import Path
 import acp
 from acp import schema
 from chats import FAST, User, ask, events, prompt, said
-from node import PROGRAMS, main, same, scenario, until, write
+from node import PATIENCE, PROGRAMS, main, same, scenario, until, write
 
 WORKSPACE = "/state/workspaces/default"
 # It counts its prompts in memory, and cannot load sessions. It does not hear cancellations.
@@ -317,7 +317,7 @@ def in_terminals(node, ada, change):
                 json.dumps({"type": "permission", "permission_id": request["permission_id"], "option_id": option})
             )
         assert "option_id" in events(socket)[-1]["error"]
-    same(waiting.communicate(timeout=120)[0], "reject_once\n")
+    same(waiting.communicate(timeout=2 * PATIENCE)[0], "reject_once\n")
 
     tmux = f"tmux -u -S {node.folder}/tmux"
     script = write(node.folder + "/chats", f"{chat} -m 'edit e.txt' </dev/null; read; {chat}")

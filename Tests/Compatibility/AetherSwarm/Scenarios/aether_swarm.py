@@ -9,7 +9,17 @@ from datetime import UTC, datetime
 
 from answers import described
 from chats import User
-from node import Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 from websockets.exceptions import InvalidStatus
 
 KEY = "apiKey=hush-hush"
@@ -256,7 +266,7 @@ def dashboard(node):
 
         bob.call("POST", path, task | {"swarm_id": "goods"}, 404)
         other.send(json.dumps({"type": "swarm_command", "payload": {"swarm_id": "goods", "command": "stop"}}))
-        same(json.loads(other.recv(60))["payload"]["code"], "NOT_FOUND")
+        same(json.loads(other.recv(PATIENCE))["payload"]["code"], "NOT_FOUND")
         feeds.pages["/feed"] = [item("https://goods.invalid/arxiv.org", publishedAt=NOW)]
         for number, ending in [(3, "withdraw goods 3"), (4, "vote goods 4 reject")]:
             same(ada.call("POST", path, task)["executed"][0]["initiative"], number)

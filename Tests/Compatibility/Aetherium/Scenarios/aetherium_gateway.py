@@ -10,7 +10,7 @@ import random
 import time
 
 from fleet import Fleet
-from node import Collected, free_port, main, same, scenario, until, write
+from node import PATIENCE, Collected, free_port, main, same, scenario, until, write
 from websockets.sync.client import connect
 
 GATEWAY, AUTOMATA, SERVER = "gateway:control", "automata:control", "server:gateway"
@@ -36,7 +36,7 @@ class Client:
                 if condition(frame):
                     self.pushed.remove(frame)
                     return frame[4]
-            self.pushed.append(self.frames.queue.get(timeout=30))
+            self.pushed.append(self.frames.queue.get(timeout=PATIENCE))
         raise TimeoutError("no frame fits")
 
     def ask(self, topic, name, /, **payload):

@@ -25,6 +25,9 @@ from websockets.exceptions import WebSocketException
 from websockets.sync.client import connect
 from yaml import YAMLError
 
+# The same as in node.py, which the Swift tests that use this module cannot import.
+PATIENCE = max(60, int(os.environ.get("AETHER_PATIENCE", "0")))
+
 # Fields as NAME:KIND. A kind is a letter of `struct`, `opt` and such a letter, or a method of `Reader`.
 MESSAGES = {
     "hello": (0x01, "deviceType:B major:B minor:B patch:B capabilities:H name:str metadata:ext"),
@@ -242,7 +245,7 @@ class DatagramLink:
 
 class BridgeLink:
     def __init__(self, url):
-        self.socket = socket.create_connection((urlsplit(url).hostname, urlsplit(url).port), timeout=10)
+        self.socket = socket.create_connection((urlsplit(url).hostname, urlsplit(url).port), timeout=PATIENCE)
         self.close, self.rest = self.socket.close, b""
 
     def send(self, frame):
@@ -334,7 +337,7 @@ class Device:
     def close(self):
         """Like a power cut: there is no goodbye."""
         self.is_ended = True
-        self.thread.join(20)
+        self.thread.join(PATIENCE)
 
     @property
     def state(self):
@@ -344,7 +347,7 @@ class Device:
     def values(self):
         return {name: variable.value for name, variable in self.engine.variables.items()}
 
-    def wait(self, condition, timeout=30):
+    def wait(self, condition, timeout=PATIENCE):
         with self.lock:
             result = self.lock.wait_for(lambda: self.failure or condition(), timeout)
         assert not self.failure, f"{self.name}: {self.failure!r}"

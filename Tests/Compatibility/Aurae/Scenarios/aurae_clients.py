@@ -26,7 +26,7 @@ from grpc_health.v1 import health_pb2
 from grpc_reflection.v1alpha.proto_reflection_descriptor_database import (
     ProtoReflectionDescriptorDatabase,
 )
-from node import Collected, free_port, main, read, same, scenario, until
+from node import PATIENCE, Collected, free_port, main, read, same, scenario, until
 
 
 @scenario
@@ -61,7 +61,7 @@ def health_of_the_runtime_service(node):
         return aurae.health.Check(health_pb2.HealthCheckRequest(service=name)).status
 
     def version(aurae):
-        return aurae.channel.unary_unary(f"/{name}/Version")(b"", timeout=60)
+        return aurae.channel.unary_unary(f"/{name}/Version")(b"", timeout=PATIENCE)
 
     node.start()
     aurae = client(node)
@@ -192,7 +192,7 @@ def a_spawned_bundle_runs(node):
         answers(aurae)
         assert not aurae.call("List").cells
         node.sh(f"{runc} kill {name}")
-        same(container.wait(60), 0)
+        same(container.wait(PATIENCE), 0)
     finally:
         node.result(f"{runc} delete --force {name}")
 

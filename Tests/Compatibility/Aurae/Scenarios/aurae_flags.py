@@ -7,7 +7,18 @@ import subprocess
 
 import grpc
 from aurae_suite import Client, answers, cell_stubs, cells, certificates, fails
-from node import PROGRAMS, Node, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    PROGRAMS,
+    Node,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 CERTIFICATES = "--ca-crt pki/ca.crt --server-crt pki/_signed.server.crt --server-key pki/server.key"
 
@@ -36,7 +47,7 @@ def flags_without_a_command(node: Node) -> None:
         settings = "curl -sf --unix-socket run/aether/aetherd.sock http://localhost/v1/settings"
         assert '"level":"trace"' in node.sh(settings)
         daemon.terminate()
-        same(daemon.wait(60), 0)
+        same(daemon.wait(PATIENCE), 0)
         node.sh(f"test -e /proc/{pid}/cwd")
     finally:
         daemon.kill()
@@ -53,7 +64,7 @@ def a_link_named_auraed_has_its_defaults(node: Node) -> None:
     daemon = start(node, f"unshare --mount sh -ec '{private}'")
     answers(Client(f"unix:{node.root}/run/aurae.sock", *files))
     daemon.terminate()
-    same(daemon.wait(60), 0)
+    same(daemon.wait(PATIENCE), 0)
     daemon = start(node, f"unshare --mount sh -ec '{private.replace('--root state', '-l lib')}'")
     answers(Client(f"unix:/proc/{daemon.pid}/root/run/aurae/aurae.sock", *files))
     same(node.sh("./auraed --version"), node.sh("aetherd version"))
@@ -73,13 +84,13 @@ def nested_beside_the_outer_daemon(node: Node) -> None:
         assert f"pid={nested.pid}," not in node.sh("ss -Hltnp")
         # Aurae's clients send this authority.
         inner = cell_stubs.CellServiceStub(grpc.insecure_channel("unix:" + path, [("grpc.default_authority", "null")]))
-        inner.Allocate(cells.CellServiceAllocateRequest(cell={"name": "a"}), timeout=60)
+        inner.Allocate(cells.CellServiceAllocateRequest(cell={"name": "a"}), timeout=PATIENCE)
         request = cells.CellServiceStartRequest(cell_name="a", executable={"name": "x", "command": "exec sleep 1000"})
-        pid = inner.Start(request, timeout=60).pid
+        pid = inner.Start(request, timeout=PATIENCE).pid
         assert not Client(f"unix:{node.folder}/run/aurae.sock", *files).call("List").cells
         with fails("UNAVAILABLE"):
             outer = cell_stubs.CellServiceStub(grpc.insecure_channel(f"unix:{node.folder}/run/aurae.sock"))
-            outer.List(cells.CellServiceListRequest(), timeout=60)
+            outer.List(cells.CellServiceListRequest(), timeout=PATIENCE)
         # The account is checked even if the mode lets it in.
         call = (
             r"printf '\0\0\0\0\0' | setpriv --reuid 65534 --regid 65534 --clear-groups curl -si --http2-prior-knowledge"
@@ -89,7 +100,7 @@ def nested_beside_the_outer_daemon(node: Node) -> None:
         assert "grpc-status: 7" in node.sh(f"chmod 755 run; chmod 666 {path}; {call}")
     finally:
         nested.terminate()
-        same(nested.wait(60), 0)
+        same(nested.wait(PATIENCE), 0)
     node.sh(f"test ! -e /proc/{pid}/cwd")
 
 

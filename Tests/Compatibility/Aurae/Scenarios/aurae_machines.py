@@ -7,7 +7,7 @@ from types import SimpleNamespace
 import aurae_suite as suite
 from aurae_suite import Client, client, fails
 from guests import inside, nothing_is_left
-from node import PROGRAMS, PROJECT, Node, main, same, scenario, until, write
+from node import PATIENCE, PROGRAMS, PROJECT, Node, main, same, scenario, until, write
 
 KERNEL = PROJECT + "/.build/guest-kernel"
 SMALL = {"id": "vm", "mem_size_mb": 128, "vcpu_count": 1, "root_drive": {}}
@@ -181,7 +181,7 @@ def the_suite_inside_aethers_guest(node):
         inner.call("List")
     aurae.vm("Start", vm_id="vm")
     node.daemon.terminate()
-    same(node.daemon.wait(60), 0)
+    same(node.daemon.wait(PATIENCE), 0)
     node.start()
     same(len(inner.call("List").cells), 2)
     same(states(aurae), [("Running", address)])

@@ -8,7 +8,18 @@ import subprocess
 import sys
 
 from aurae_suite import certificates
-from node import PROGRAMS, PROJECT, Node, free_port, main, read, same, scenario, write
+from node import (
+    PATIENCE,
+    PROGRAMS,
+    PROJECT,
+    Node,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    write,
+)
 from voting import approve, cell, found, held
 
 IMPORTS = "".join(
@@ -132,7 +143,7 @@ def every_service(node: Node) -> None:
     watching = node.spawn("auraescript watch.ts", stdout=subprocess.PIPE, stderr=subprocess.PIPE)
     same(watching.stdout.readline(), "SERVING\n")
     watching.kill()
-    assert "Error" in watching.communicate(timeout=60)[1]
+    assert "Error" in watching.communicate(timeout=PATIENCE)[1]
 
 
 @scenario
@@ -284,7 +295,7 @@ def exit_statuses_and_signals(node: Node) -> None:
     waiting = node.spawn("auraescript waits.ts", stdout=subprocess.PIPE)
     deno = int(waiting.stdout.readline())
     waiting.terminate()
-    same(waiting.wait(60), 128 + signal.SIGTERM)
+    same(waiting.wait(PATIENCE), 128 + signal.SIGTERM)
     same((os.path.exists(f"/proc/{deno}"), os.listdir(node.folder + "/tmp")), (False, []))
 
 

@@ -15,7 +15,7 @@ import zlib
 
 from cri_client import runtime
 from forwarded import SERVER, ask, check_connections, descriptors, forwarding
-from node import Skipped, free_port, main, same, scenario, until, write
+from node import PATIENCE, Skipped, free_port, main, same, scenario, until, write
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
 
@@ -64,7 +64,7 @@ def channels(peer):
 
 def dial(url, headers, method="POST"):
     address = urllib.parse.urlsplit(url)
-    peer = socket.create_connection((address.hostname, address.port), timeout=60)
+    peer = socket.create_connection((address.hostname, address.port), timeout=PATIENCE)
     lines = [f"{method} {address.path} HTTP/1.1", *(f"{name}: {value}" for name, value in headers), "", ""]
     peer.sendall("\r\n".join(lines).encode())
     return peer

@@ -6,7 +6,17 @@ import signal
 import subprocess
 import urllib.request
 
-from node import Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 
 def start(node):
@@ -104,7 +114,7 @@ configs: {script: {content: "#!/bin/sh\\necho hello $$1"}}
     )
 
     def page():
-        with urllib.request.urlopen(f"http://127.0.0.1:{port}", timeout=60) as response:
+        with urllib.request.urlopen(f"http://127.0.0.1:{port}", timeout=PATIENCE) as response:
             return response.read().decode().split()
 
     node.sh("aether compose up -f compose.yaml --wait")

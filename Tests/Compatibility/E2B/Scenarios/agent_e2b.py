@@ -15,7 +15,7 @@ from chats import FAST, User, nothing_is_left
 from e2b import Sandbox, SandboxQuery, SandboxState, Template
 from e2b_suite import resolve_sandboxes
 from guests import image
-from node import SEARCH_PATH, main, read, same, scenario, until, write
+from node import PATIENCE, SEARCH_PATH, main, read, same, scenario, until, write
 from voting import approve, found, number_in
 from websockets.sync.client import connect
 
@@ -58,7 +58,7 @@ def variables(node, prefix="", options=""):
 
 
 def get(url, **headers):
-    return requests.get(url, headers={name.replace("_", "-"): value for name, value in headers.items()}, timeout=120)
+    return requests.get(url, headers={name.replace("_", "-"): value for name, value in headers.items()}, timeout=2 * PATIENCE)
 
 
 def the_environment(node, ada):
@@ -89,8 +89,8 @@ def commands_files_and_figures(node, ada, sandbox):
     same((response.content, response.headers["content-security-policy"][:7]), (content, "sandbox"))
     for other in [url.replace("a%20b", "x"), url + "0", url.replace("?", "?username=root&")]:
         same(get(other).status_code, 401)
-    same(requests.post(url, files={"file": b"x"}, timeout=60).status_code, 401)
-    same(requests.post(sandbox.upload_url("new"), files={"file": b"x"}, timeout=60).status_code, 200)
+    same(requests.post(url, files={"file": b"x"}, timeout=PATIENCE).status_code, 401)
+    same(requests.post(sandbox.upload_url("new"), files={"file": b"x"}, timeout=PATIENCE).status_code, 200)
     # e2b-dev/E2B 1158: the JS SDK has sent files without the sandbox's id.
     envd = os.environ["E2B_SANDBOX_URL"]
     same(get(envd + "/files?path=new", x_access_token=sandbox._envd_access_token).text, "x")
@@ -121,7 +121,7 @@ def ports(node, ada, sandbox):
         assert sandbox.traffic_access_token not in str(seen)
     headers = {"e2b-traffic-access-token": sandbox.traffic_access_token}
     with connect(url.replace("https", "wss"), additional_headers=headers, ssl=ssl.create_default_context()) as socket:
-        same(socket.recv(60), "hi")
+        same(socket.recv(PATIENCE), "hi")
     same(get(f"https://{sandbox.get_host(7079)}/health", **token).status_code, 400)
     same(get(f"https://{sandbox.get_host(49983)}/health", **token).status_code, 401)
     ada.call("GET", f"/e2b/traffic/{sandbox.sandbox_id}/8000", status=404)

@@ -17,7 +17,7 @@ import requests
 from chats import FAST, ask, nothing_is_left
 from e2b import AsyncSandbox, CommandExitException, PtySize, Sandbox
 from guests import image
-from node import SEARCH_PATH, main, same, scenario, until
+from node import PATIENCE, SEARCH_PATH, main, same, scenario, until
 
 SEED = int(os.environ.get("AETHER_SEED", random.randrange(1 << 32)))
 chance = random.Random(SEED)
@@ -58,7 +58,7 @@ def read_until(handle, wanted):
 
 def post(box, path, data, kind="application/json", **headers):
     headers |= {"content-type": kind, "x-access-token": box._envd_access_token, "e2b-sandbox-id": box.sandbox_id}
-    return session.post(os.environ["E2B_SANDBOX_URL"] + path, data=data, headers=headers, timeout=120, stream=True)
+    return session.post(os.environ["E2B_SANDBOX_URL"] + path, data=data, headers=headers, timeout=2 * PATIENCE, stream=True)
 
 
 def stream(box, path, message, **headers):
@@ -230,7 +230,7 @@ def watching(box):
         same_box, events = await AsyncSandbox.connect(box.sandbox_id), asyncio.Queue()
         handle = await same_box.files.watch_dir("watched", events.put_nowait, include_entry=True, timeout=0)
         await same_box.files.write("watched/new", "")
-        same((await asyncio.wait_for(events.get(), 120)).entry.path, "/home/user/watched/new")
+        same((await asyncio.wait_for(events.get(), 2 * PATIENCE)).entry.path, "/home/user/watched/new")
         await handle.stop()
 
     asyncio.run(streamed())

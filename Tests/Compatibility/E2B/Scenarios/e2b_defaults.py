@@ -13,7 +13,7 @@ from agent_e2b import get, refused, variables
 from chats import FAST
 from e2b_code_interpreter import Sandbox
 from e2b_suite import import_debian, resolve_sandboxes
-from node import free_port, main, same, scenario, scenarios, until
+from node import PATIENCE, free_port, main, same, scenario, scenarios, until
 
 scenarios.clear()
 CHART = """
@@ -74,7 +74,7 @@ def code_runs(node, box):
     url = f"https://{box.get_host(49999)}"
     same([get(url + path).status_code for path in ["/health", "/contexts"]], [200, 401])
     for headers in [{"aether-e2b-token": "sandbox"}, {"e2b-traffic-access-token": box.traffic_access_token}]:
-        same(requests.post(url + "/execute", json={"code": "1"}, headers=headers, timeout=120).status_code, 401)
+        same(requests.post(url + "/execute", json={"code": "1"}, headers=headers, timeout=2 * PATIENCE).status_code, 401)
     box.pause()
     same(box.connect().run_code("2").text, "2")
 

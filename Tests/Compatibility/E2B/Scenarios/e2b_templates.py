@@ -13,7 +13,7 @@ from chats import User, nothing_is_left
 from e2b import Sandbox, Template, Volume, wait_for_file
 from e2b_suite import resolve_sandboxes
 from guests import image
-from node import free_port, main, same, scenario, scenarios, until, write
+from node import PATIENCE, free_port, main, same, scenario, scenarios, until, write
 
 scenarios.clear()
 ODD = 'a "b" \\ `c` \'d\'\nsecond line'
@@ -194,7 +194,7 @@ def rates(node, ada):
     """Calls beyond the rate wait, and do not use up that of their owner."""
     with Sandbox.create("box") as box, concurrent.futures.ThreadPoolExecutor(16) as pool:
         same(list(pool.map(lambda _: box.files.exists("/www"), range(900))), [True] * 900)
-        same(requests.get(os.environ["E2B_API_URL"] + "/sandboxes", headers={"x-api-key": ada.token}, timeout=60).status_code, 200)
+        same(requests.get(os.environ["E2B_API_URL"] + "/sandboxes", headers={"x-api-key": ada.token}, timeout=PATIENCE).status_code, 200)
 
 
 def a_restart_ends_a_build(node, ada):

@@ -20,6 +20,7 @@ from mcp.client.auth import OAuthClientProvider
 from mcp.client.streamable_http import streamable_http_client
 from mcp.shared.auth import OAuthClientMetadata
 from node import (
+    PATIENCE,
     PROGRAMS,
     PROJECT,
     Collected,
@@ -431,7 +432,7 @@ async def the_transports_follow_the_specification(node):
 
         metadata = OAuthClientMetadata(redirect_uris=[issuer + "/back"])
         oauth = OAuthClientProvider(origin + "/mcp", metadata, Storage(), show, anyio.sleep_forever)
-        async with httpx2.AsyncClient(verify=ada.tls, auth=oauth, timeout=60, trust_env=False) as http:
+        async with httpx2.AsyncClient(verify=ada.tls, auth=oauth, timeout=PATIENCE, trust_env=False) as http:
             await http.post(origin + "/mcp", json=ping)
     page = urllib.parse.urlparse(pages[0])
     same((page.port, urllib.parse.parse_qs(page.query)["resource"]), (port, [origin + "/mcp"]))

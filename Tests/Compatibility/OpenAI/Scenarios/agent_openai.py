@@ -12,7 +12,7 @@ from concurrent.futures import ThreadPoolExecutor
 import openai
 import pydantic
 from chats import FAST, User, ask, events, kill, pids, prompt
-from node import free_port, main, same, scenario, until
+from node import PATIENCE, free_port, main, same, scenario, until
 from openai.types.chat import ChatCompletion, ChatCompletionChunk
 from openai.types.responses import Response, ResponseStreamEvent
 
@@ -89,7 +89,7 @@ class Client:
         url, key, trust = node.sh(f'eval "$(aether agent openai-env {agent})"; echo {names}').split()
         self.http = openai.DefaultHttpxClient(verify=ssl.create_default_context(cafile=trust), trust_env=False)
         options = {"api_key": key, "max_retries": 0, "_strict_response_validation": True} | options
-        self.sdk = openai.OpenAI(base_url=url, http_client=self.http, timeout=120, **options)
+        self.sdk = openai.OpenAI(base_url=url, http_client=self.http, timeout=2 * PATIENCE, **options)
         self.node, self.agent, self.owner = node, agent, User(node, token=key)
 
     def chat(self, *messages, **options):

@@ -6,7 +6,7 @@ import signal
 
 import requests
 from chats import FAST, User, said
-from node import PROJECT, Skipped, free_port, main, read, same, scenario
+from node import PATIENCE, PROJECT, Skipped, free_port, main, read, same, scenario
 
 LLAMA = PROJECT + "/.build/llama"
 WINDOW = 512
@@ -47,7 +47,7 @@ def a_real_model(node):
             ada.control("long", "hibernate")
     record = [json.loads(line) for line in ada.send("GET", "/v1/agents/long/record").text.splitlines()]
     prompts = " ".join(entry["prompt"] for entry in record if entry["type"] == "prompt")
-    count = len(requests.post(f"http://127.0.0.1:{port}/tokenize", json={"content": prompts}, timeout=60).json()["tokens"])
+    count = len(requests.post(f"http://127.0.0.1:{port}/tokenize", json={"content": prompts}, timeout=PATIENCE).json()["tokens"])
     refusals = read(node.folder + "/llama.log").count("exceeds the available")
     summaries = sum(entry["type"] == "compacted" for entry in record)
     assert count >= 5 * WINDOW and refusals <= 1 and summaries >= 5, (count, refusals, summaries)

@@ -20,7 +20,7 @@ from pathlib import Path
 import requests
 from chats import FAST, User, ask, events, nothing_is_left, pids, prompt
 from guests import image
-from node import free_port, main, read, same, scenario, until, write
+from node import PATIENCE, free_port, main, read, same, scenario, until, write
 from voting import approve, found
 
 HERE = os.path.dirname(os.path.abspath(__file__))
@@ -192,7 +192,7 @@ def remote_servers(node, ada, port):
     assert "has no tool new__add" in use("new__add", a=1, b=2)
     assert "401" in use("locked__add") and "needs private: true" in use("near__add")
     assert "typo is in enabled" in ada.call("GET", "/v1/agents/far/tools")["servers"][1]["warnings"][0]
-    requests.get(base + "/forget", timeout=60)
+    requests.get(base + "/forget", timeout=PATIENCE)
     same(use("web__add", a=1, b=2), "3")
     cancel(ada, "far", "new__wait", lambda: read(node.folder + "/remote.log").endswith("waiting"))
     assert "more than 10 s" in use("brief__wait")
@@ -321,7 +321,7 @@ def rules_for_votes_know_both_names_of_a_tool(node):
     chat = node.spawn(f"aether agent chat careful -m 'call {dotted} {{}}'", stdout=subprocess.PIPE)
     until(lambda: node.succeeds("aether swarm show s 1"))
     approve(node, 1)
-    assert "a.b" in chat.communicate(timeout=60)[0]
+    assert "a.b" in chat.communicate(timeout=PATIENCE)[0]
 
 
 if __name__ == "__main__":

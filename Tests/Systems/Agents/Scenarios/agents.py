@@ -8,7 +8,7 @@ import signal
 import requests
 from chats import FAST, User, ask, events, kill, nothing_is_left, pids, prompt, said
 from guests import image
-from node import PROJECT, main, read, same, scenario, until
+from node import PATIENCE, PROJECT, main, read, same, scenario, until
 
 
 def numbers(last):
@@ -139,7 +139,7 @@ def turns_outlast_crashes_and_connections(node):
             )
         )
         crash()
-    same((chat.wait(120), read(node.folder + "/answer")), (0, numbers(400)))
+    same((chat.wait(2 * PATIENCE), read(node.folder + "/answer")), (0, numbers(400)))
 
     same(ada.ask("a", "say one"), "one")
     text = "run echo once >>count; kill -9 $PPID\nread count"
@@ -305,7 +305,7 @@ def tools_keep_their_limits(node):
     url = json.loads(node.sh("aether agent ports a -o json"))["items"][0]["url"]
     same(
         requests.get(
-            url + "d/é.txt", verify=node.root + "/pki/bundle.pem", timeout=60
+            url + "d/é.txt", verify=node.root + "/pki/bundle.pem", timeout=PATIENCE
         ).text,
         "one 2\n",
     )
@@ -391,7 +391,7 @@ def images_bring_their_own_agents(node):
     node.sh("aether agent hibernate twin")
 
     def get(url):
-        return requests.get(url, verify=node.root + "/pki/bundle.pem", timeout=120)
+        return requests.get(url, verify=node.root + "/pki/bundle.pem", timeout=2 * PATIENCE)
 
     page = get(port["url"] + "www/bytes")
     same(

@@ -15,7 +15,7 @@ import requests
 from blake3 import blake3
 from chats import FAST, User, events, kill, nothing_is_left, pids, prompt, said
 from cryptography.hazmat.primitives.asymmetric import ec, ed25519
-from node import PROJECT, free_port, main, read, same, scenario, until
+from node import PATIENCE, PROJECT, free_port, main, read, same, scenario, until
 from websockets.exceptions import ConnectionClosed, InvalidStatus
 
 SPEC = {
@@ -64,7 +64,7 @@ def handshake(user, path, **options):
 def closing(socket):
     try:
         for _ in range(1000):
-            socket.recv(120)
+            socket.recv(2 * PATIENCE)
     except ConnectionClosed as end:
         return end.rcvd.code
 
@@ -79,7 +79,7 @@ def routes_bodies_and_records(node):
         User(node, "boss", role="admin"),
     )
     same(
-        requests.get(f"http://127.0.0.1:{port}/health", timeout=60).json()["status"],
+        requests.get(f"http://127.0.0.1:{port}/health", timeout=PATIENCE).json()["status"],
         "healthy",
     )
     same(
@@ -594,7 +594,7 @@ def a_runtime_misbehaves(node):
     ]:
         with ada.chat("odd") as socket:
             socket.send(b"\xffecho")
-            same(socket.recv(60), b"\xffecho")
+            same(socket.recv(PATIENCE), b"\xffecho")
             socket.send(order)
             same((order, closing(socket)), (order, code))
     ada.control("odd", "restart")

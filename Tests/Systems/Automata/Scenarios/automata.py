@@ -6,7 +6,7 @@ import subprocess
 import time
 from datetime import datetime
 
-from node import PROJECT, Collected, main, read, same, scenario, until, write
+from node import PATIENCE, PROJECT, Collected, main, read, same, scenario, until, write
 
 LAMP = """config: {name: lamp}
 automata:
@@ -165,7 +165,7 @@ def edits_keep_the_state_and_outputs_end_safe(node):
     same(node.sh("aether logs loud --stream stderr --tail 1"), entry["line"])
     same(node.sh("aether logs loud --since 2099-01-01T00:00:00Z"), "")
     node.sh("aether delete automaton loud")
-    same(follower.wait(60), 0)
+    same(follower.wait(PATIENCE), 0)
 
     events = listen(node, "lamp")
     node.sh("aether delete automaton lamp")

@@ -17,7 +17,7 @@ from chats import FAST, User, events, prompt, said
 from cluster import clustered
 from e2b import Sandbox
 from e2b_suite import resolve_sandboxes
-from node import Collected, free_port, main, same, scenarios, until
+from node import PATIENCE, Collected, free_port, main, same, scenarios, until
 
 # Those of the imported files run with their files.
 scenarios.clear()
@@ -313,18 +313,18 @@ def agents_on_a_worker(cluster):
         envd = os.environ["E2B_SANDBOX_URL"] + "/files?path=index.html"
         same(
             requests.get(
-                envd, headers={"e2b-sandbox-id": name}, timeout=60
+                envd, headers={"e2b-sandbox-id": name}, timeout=PATIENCE
             ).status_code,
             401,
         )
         sandbox.commands.run("python3 -m http.server 8000", background=True)
         url = ada.call("POST", f"/v1/agents/{name}/ports", {"port": 8000}, 201)["url"]
-        page = until(lambda: requests.get(url, timeout=60))
+        page = until(lambda: requests.get(url, timeout=PATIENCE))
         same(
             (page.text, page.headers["content-security-policy"][:7]),
             ("<p>hi", "sandbox"),
         )
-        same(requests.get(url[:-2] + "x/", timeout=60).status_code, 404)
+        same(requests.get(url[:-2] + "x/", timeout=PATIENCE).status_code, 404)
         forks = ada.call("POST", f"/e2b/sandboxes/{name}/fork", {"count": 2}, 201)
         for fork in forks:
             with Sandbox.connect(fork["sandbox"]["sandboxID"]) as copy:

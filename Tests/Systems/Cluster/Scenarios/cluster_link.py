@@ -14,7 +14,7 @@ from cluster import clustered
 from cryptography import x509
 from cryptography.hazmat.primitives import hashes, serialization
 from cryptography.hazmat.primitives.asymmetric import ec
-from node import PROJECT, Collected, free_port, main, read, same, until, write
+from node import PATIENCE, PROJECT, Collected, free_port, main, read, same, until, write
 
 sys.path.append(PROJECT + "/proto")
 api, services = grpc.protos_and_services("aether/node/v1/node.proto")
@@ -338,7 +338,7 @@ class Peer:
         )
 
     def join(self, **fields):
-        return self.connect().Join(api.JoinRequest(**self.request | fields), timeout=60)
+        return self.connect().Join(api.JoinRequest(**self.request | fields), timeout=PATIENCE)
 
     def dial(self, low=1, high=1, stub=None, unknown=b""):
         hello = api.Hello(

@@ -16,7 +16,7 @@ from datetime import UTC, datetime
 
 from cluster import Cluster
 from etcd_servers import Etcd
-from node import free_port, main, read, same, scenario, until, write
+from node import PATIENCE, free_port, main, read, same, scenario, until, write
 from voting import approve, found, number_in
 
 SLEEP = {"command": ["/bin/sleep", "1000"], "stop": {"gracePeriod": "1s"}}
@@ -57,7 +57,7 @@ class Planes(Cluster):
         return [each for each in self.members.values() if each.link_port and each is not self.leader]
 
 
-def request(member, method, path, body=None, headers=None, timeout=60):
+def request(member, method, path, body=None, headers=None, timeout=PATIENCE):
     """Through the TLS port, verified with the authority that the member has now."""
     context = ssl.create_default_context(cafile=member.root + "/pki/bundle.pem")
     with contextlib.closing(

@@ -13,7 +13,17 @@ from pathlib import Path
 
 from boards import Boards, release
 from fleet import Fleet, listens
-from node import Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 TOKEN = "0123456789abcdef"
 # How a board in QEMU reaches this host.
@@ -31,7 +41,7 @@ def build_gateway(node, hosts):
 
 def echoes(address, size):
     content = random.Random(size).randbytes(size)
-    with socket.create_connection(address, timeout=60) as connection, connection.makefile("rb") as answer:
+    with socket.create_connection(address, timeout=PATIENCE) as connection, connection.makefile("rb") as answer:
         threading.Thread(target=connection.sendall, args=[content]).start()
         assert answer.read(size) == content
 
@@ -69,7 +79,7 @@ def an_app_uses_sockets_and_a_broker(node):
     def ask(command, answer=None):
         node.sh(f"mosquitto_pub {login} -t apps/gateway/do -s", command)
         if answer:
-            same(answers.queue.get(timeout=60), answer + "\n")
+            same(answers.queue.get(timeout=PATIENCE), answer + "\n")
 
     ask("x" * 100_000)
     ask("x" * 4000, "size 4000 0")
@@ -131,7 +141,7 @@ def apps_and_firmware_are_uploaded_by_http(node):
     node.sh(f"aether device shell board-1 settings set secret.http {TOKEN}")
 
     def call(method, path, body=None, token=TOKEN):
-        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=60)
+        connection = http.client.HTTPConnection("127.0.0.1", port, timeout=PATIENCE)
         connection.request(method, path, body, {"Authorization": "Bearer " + token})
         with connection.getresponse() as response:
             return response.status, json.load(response)

@@ -17,7 +17,7 @@ import time
 import tty
 
 import wasmtime
-from node import PROJECT, Collected
+from node import PATIENCE, PROJECT, Collected
 
 BUILT = os.environ.get("AETHER_FIRMWARE", PROJECT + "/.build/board")
 # Offsets in the flash.
@@ -147,5 +147,5 @@ class Boards:
         self.process.send_signal(how)
         self.process.wait()
         for emulator in emulators:
-            assert select.select([emulator], [], [], 60)[0], "QEMU is still running"
+            assert select.select([emulator], [], [], PATIENCE)[0], "QEMU is still running"
             os.close(emulator)

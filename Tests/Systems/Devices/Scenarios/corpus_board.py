@@ -10,7 +10,7 @@ import tty
 from pathlib import Path
 
 from emulators import NRF52840DK, NucleoH753ZI, Pico
-from node import PROJECT, until
+from node import PATIENCE, PROJECT, until
 
 
 class Host:
@@ -30,7 +30,7 @@ class Line:
         tty.setraw(self.descriptor)
 
     def receive(self):
-        assert select.select([self.descriptor], [], [], 120)[0], f"the board is silent after {self.received[-200:]}"
+        assert select.select([self.descriptor], [], [], 2 * PATIENCE)[0], f"the board is silent after {self.received[-200:]}"
         self.received += os.read(self.descriptor, 4096)
 
     def skip(self, mark):

@@ -7,7 +7,7 @@ import os
 import ssl
 
 from fleet import Fleet
-from node import main, read, same, scenario, until, write
+from node import PATIENCE, main, read, same, scenario, until, write
 
 BASE = "/ddi/default/controller/v1/"
 
@@ -148,7 +148,7 @@ class Target:
     def request(self, path="", body=None, method=None, **headers):
         context = ssl.create_default_context(cafile=self.node.root + "/pki/bundle.pem")
         connection = http.client.HTTPSConnection(
-            "127.0.0.1", self.node.port, context=context, timeout=60
+            "127.0.0.1", self.node.port, context=context, timeout=PATIENCE
         )
         path = path.removeprefix(f"https://127.0.0.1:{self.node.port}{self.base}")
         try:

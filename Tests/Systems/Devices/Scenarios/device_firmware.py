@@ -7,7 +7,7 @@ import sys
 
 from boards import BUILT, Boards, release
 from fleet import Fleet
-from node import main, same, scenario, until, write
+from node import PATIENCE, main, same, scenario, until, write
 
 TOOLS = os.path.dirname(sys.executable)
 
@@ -50,9 +50,9 @@ def smpmgr_updates_a_board(node):
         until(lambda: {"version": version, "state": state}.items() <= fleet.status("board-1")["firmware"].items())
 
     def upgrade(link, file, version):
-        node.sh(f"{TOOLS}/smpmgr --timeout 30 {link} upgrade {file} --slot 1")
+        node.sh(f"{TOOLS}/smpmgr --timeout {PATIENCE} {link} upgrade {file} --slot 1")
         reaches(version, "onTrial")
-        node.sh(f"{TOOLS}/smpmgr --timeout 30 {link} image state-write --confirm")
+        node.sh(f"{TOOLS}/smpmgr --timeout {PATIENCE} {link} image state-write --confirm")
         reaches(version, "confirmed")
 
     signing = "sign -k firmware/development.pem -v 1.1.0 -H 0x400 --pad-header --align 8 -S 0x100000"

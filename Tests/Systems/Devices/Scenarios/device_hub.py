@@ -14,7 +14,7 @@ import aiocoap
 import cbor2
 from chats import User
 from fleet import Fleet
-from node import main, read, same, scenario, until
+from node import PATIENCE, main, read, same, scenario, until
 from voting import approve, found, number_in
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
@@ -171,7 +171,7 @@ class Cut:
 
     def run(self):
         device = None
-        while select.select([self.socket], [], [], 120)[0]:
+        while select.select([self.socket], [], [], 2 * PATIENCE)[0]:
             data, sender = self.socket.recvfrom(2048)
             device = device if sender == self.server else sender
             self.left -= 1
@@ -291,7 +291,7 @@ def coap_clients_post_readings_and_observe_settings(node):
             break
         await context.shutdown()
 
-    asyncio.run(asyncio.wait_for(client(), 60))
+    asyncio.run(asyncio.wait_for(client(), PATIENCE))
     wanted = ["humidity", "air.pressure", "1013.25", '"volts"', '"open"', *many]
     until(
         lambda: (

@@ -17,7 +17,7 @@ import crcmod.predefined
 import wasmtime
 from aetherium_v1 import SerialLine
 from fleet import Fleet
-from node import Collected, free_port, main, same, scenario, until
+from node import PATIENCE, Collected, free_port, main, same, scenario, until
 
 crc32c = crcmod.predefined.mkCrcFun("crc-32c")
 APP_DATA, APP_STATUS, APP_CONTROL = (f"414B4952-0001-0001-0001-00000000000{n}" for n in (2, 3, 4))
@@ -84,7 +84,7 @@ def mesh_over_udp_and_a_serial_line(node):
 class Phone:
     def __init__(self, path):
         self.socket, self.rest, self.notifications, self.id = socket.socket(socket.AF_UNIX), b"", [], 0
-        self.socket.settimeout(60)
+        self.socket.settimeout(PATIENCE)
         until(lambda: self.socket.connect_ex(path) == 0)
 
     def write(self, characteristic, value):

@@ -8,7 +8,7 @@ import time
 
 from fleet import Fleet
 from google.protobuf import json_format
-from node import Collected, free_port, main, same, scenario, until, write
+from node import PATIENCE, Collected, free_port, main, same, scenario, until, write
 from opentelemetry.proto.collector.logs.v1.logs_service_pb2 import (
     ExportLogsServiceRequest,
 )
@@ -74,7 +74,7 @@ def records_are_kept_followed_and_bounded(node):
     follower = node.spawn("aether device logs -f pump", stdout=subprocess.PIPE)
     follower.stdout.readline()
     node.sh("aether delete device pump")
-    follower.communicate(timeout=60)
+    follower.communicate(timeout=PATIENCE)
     fleet.declare("pump")
     same(node.sh("aether device logs pump"), "")
 

@@ -26,7 +26,7 @@ from boards import (
     release,
 )
 from fleet import Fleet
-from node import PROJECT, free_port, main, same, scenario, until
+from node import PATIENCE, PROJECT, free_port, main, same, scenario, until
 
 
 def shell(fleet, name, line):
@@ -252,14 +252,14 @@ def a_server_that_sends_garbage_crashes_nothing(node):
         return seen
 
     with socket.create_server(("127.0.0.1", port)) as listener, boards.console("board-1") as console:
-        listener.settimeout(60)
+        listener.settimeout(PATIENCE)
 
         def connection(scheme, number):
             """Earlier attempts of the board may be waiting in the queue."""
             console.run(f"settings set server {scheme}://10.0.2.2:{port}/{number}")
             for _ in range(100):
                 stream = listener.accept()[0]
-                stream.settimeout(60)
+                stream.settimeout(PATIENCE)
                 begin = b"\x10" if scheme == "mqtt" else f"GET /{number} ".encode()
                 if stream.recv(len(begin), socket.MSG_WAITALL) == begin:
                     return stream

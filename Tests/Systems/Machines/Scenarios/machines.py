@@ -8,7 +8,7 @@ import time
 from concurrent.futures import ThreadPoolExecutor
 
 from guests import image, inside, nothing_is_left, status
-from node import Collected, free_port, main, read, same, scenario, until
+from node import PATIENCE, Collected, free_port, main, read, same, scenario, until
 
 
 @scenario
@@ -119,7 +119,7 @@ def sizes_disks_console_and_power(node):
     )
     Collected(console.stdout).until(lambda line: line == "aetherd\n")
     console.stdin.write("\x1d\n")
-    same(console.wait(60), 0)
+    same(console.wait(PATIENCE), 0)
 
     node.refuses("aether machine snapshot big no", "has no snapshots")
     node.refuses("aether machine resize big --cpus 3", "--reboot")

@@ -7,7 +7,7 @@ import subprocess
 from answers import described
 from chats import User
 from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PublicKey
-from node import PROJECT, main, same, scenario, until
+from node import PATIENCE, PROJECT, main, same, scenario, until
 from town import check_run
 from voting import approve, found, held, propose, show, status
 
@@ -139,18 +139,18 @@ def a_tool_call_waits_for_a_vote(node):
     assert any(f"waits for a vote: aether swarm show s {number}" in line for line in chat.stdout)
     assert chat.poll() is None
     approve(node, number)
-    same(chat.wait(60), 0)
+    same(chat.wait(PATIENCE), 0)
 
     # An approval is for one call.
     for order in ["write note one", "write note two"]:
         chat, number = ask(order)
         node.sh(f"for name in ada bob; do aether swarm vote s {number} reject --as $name --reason enough; done")
-        assert re.search(r"has not approved this call: .* rejected; enough", chat.communicate(timeout=60)[0])
+        assert re.search(r"has not approved this call: .* rejected; enough", chat.communicate(timeout=PATIENCE)[0])
     assert "one" in node.sh("aether agent chat a -m 'read note'")
 
     chat, number = ask('call automaton.call {"name": "thermostat"}')
     approve(node, number)
-    assert "inputs" in chat.communicate(timeout=60)[0]
+    assert "inputs" in chat.communicate(timeout=PATIENCE)[0]
     direct = "curl -s --noproxy '*' ${HTTP_PROXY}/v1/automata/thermostat/state"
     assert "has not approved this call" in node.sh("aether agent exec a -- sh -c \"$(cat)\"", direct)
 

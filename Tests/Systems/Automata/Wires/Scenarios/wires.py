@@ -15,7 +15,18 @@ import threading
 import time
 
 from lines import null_modem, terminal
-from node import PROJECT, Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    PROJECT,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 from pymodbus.client import ModbusTcpClient
 from pymodbus.framer import FramerRTU
 
@@ -117,7 +128,7 @@ def put(node, **inputs):
 
 def stop(node):
     node.daemon.terminate()
-    same(node.daemon.wait(timeout=60), 0)
+    same(node.daemon.wait(timeout=PATIENCE), 0)
 
 
 def listening(node, command, port):

@@ -11,7 +11,7 @@ from unittest import mock
 from chats import User
 from kubernetes_real import image_name
 from kubernetes_server import kubernetes
-from node import Collected, Node, free_port, main, same, scenario, until
+from node import PATIENCE, Collected, Node, free_port, main, same, scenario, until
 
 IMAGE = image_name("toolbox")
 OURS = "aether/part=cells"
@@ -142,7 +142,7 @@ def fetch(port):
     with contextlib.suppress(OSError):
         return (
             urllib.request.build_opener(urllib.request.ProxyHandler({}))
-            .open(request, timeout=60)
+            .open(request, timeout=PATIENCE)
             .read()
             .strip()
         )

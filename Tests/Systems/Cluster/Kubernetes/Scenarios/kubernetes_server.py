@@ -31,7 +31,7 @@ from kubernetes_rules import (
     selects,
     valid,
 )
-from node import free_port, read, write
+from node import PATIENCE, free_port, read, write
 
 KINDS = {
     "pods": ("v1", "Pod"),
@@ -82,7 +82,7 @@ class Client:
         headers |= {"Authorization": f"Bearer {self.token}"} if self.token else {}
         data = None if body is None else json.dumps(body).encode()
         try:
-            answer = self.opener.open(urllib.request.Request(self.url + path, data, headers, method=method), timeout=60)
+            answer = self.opener.open(urllib.request.Request(self.url + path, data, headers, method=method), timeout=PATIENCE)
         except urllib.error.HTTPError as error:
             answer = error
         with answer:
@@ -376,7 +376,7 @@ class StrictCluster(Client):
             )
 
     def run(self, coroutine):
-        return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result(120)
+        return asyncio.run_coroutine_threadsafe(coroutine, self.loop).result(2 * PATIENCE)
 
     async def start(self, folder):
         context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)

@@ -7,7 +7,7 @@ import re
 import subprocess
 
 from holders import document, import_box
-from node import free_port, main, read, same, scenario, until, write
+from node import PATIENCE, free_port, main, read, same, scenario, until, write
 from voting import found, status
 
 # Tells each client its address, over TCP, HTTP and UDP. The port says where it listens.
@@ -55,18 +55,18 @@ print("bound", flush=True)
 while True:
     echo.sendto(*echo.recvfrom(99))"""
 # Sends groups of datagrams, each after the answers to the one before.
-TALKER = """import socket, sys
+TALKER = f"""import socket, sys
 host, port, *groups = sys.argv[1:]
 one = socket.socket(socket.AF_INET6 if ":" in host else socket.AF_INET, socket.SOCK_DGRAM)
-one.settimeout(20)
+one.settimeout({PATIENCE})
 for group in groups:
     for letter in group:
         one.sendto(letter.encode(), (host, int(port)))
     print("".join(one.recv(99).decode() for _ in group))"""
-CROWD = """import socket, sys
+CROWD = f"""import socket, sys
 clients = [socket.socket(socket.AF_INET6, socket.SOCK_DGRAM) for _ in range(40)]
 for one in clients:
-    one.settimeout(20)
+    one.settimeout({PATIENCE})
     one.sendto(b"x", (sys.argv[1], int(sys.argv[2])))
     print(one.recv(99).decode(), end="")"""
 NODE, NEIGHBOUR = ["198.18.0.1", "2001:db8::1"], ["198.18.0.2", "2001:db8::2"]
@@ -97,7 +97,7 @@ def check(node, there, table, port_fields=None, **spec):
     for inner, expected in table.items():
         for kind in ["tcp", "udp"]:
             commands = [
-                [*there.split(), "python3", "-c", CLIENT, kind, host, str(ports[inner]), "60" if answer else "3"]
+                [*there.split(), "python3", "-c", CLIENT, kind, host, str(ports[inner]), str(PATIENCE) if answer else "3"]
                 for host, answer in zip(NODE, expected, strict=True)
             ]
             seen = [subprocess.run(words, capture_output=True, text=True, check=False).stdout.strip() for words in commands]
@@ -213,7 +213,7 @@ def postgresql_asks_a_neighbour_for_the_password(node):
     node.sh("cat >compose.yaml; aether compose -p shop up -d", json.dumps({"services": {"db": service}}))
     for way, port in ways.items():
         for host, client in zip(NODE, NEIGHBOUR, strict=True):
-            psql = f"{there} {programs}/psql 'host={host} port={port} user=db dbname=postgres connect_timeout=20' -wXAtc 'select inet_client_addr()'"
+            psql = f"{there} {programs}/psql 'host={host} port={port} user=db dbname=postgres connect_timeout={PATIENCE}' -wXAtc 'select inet_client_addr()'"
             same((way, until(lambda psql=psql: node.result("PGPASSWORD=secret " + psql).stdout.strip())), (way, client))
             node.refuses(psql, "no password supplied")
 

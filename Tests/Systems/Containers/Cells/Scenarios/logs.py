@@ -6,7 +6,7 @@ import os
 import subprocess
 
 from chats import FAST, User
-from node import Collected, main, same, scenario, until
+from node import PATIENCE, Collected, main, same, scenario, until
 
 
 def shell(script):
@@ -115,7 +115,7 @@ def containers_are_merged_by_time(node):
     same([line[-1] for line in followed.seen if "/v1-" in line], ["y", "y"])
     assert "/v2-" in follower.stdout.readline()
     node.sh("aether delete pod api")
-    same(follower.wait(60), 0)
+    same(follower.wait(PATIENCE), 0)
 
 
 main()

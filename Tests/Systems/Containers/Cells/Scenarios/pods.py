@@ -8,7 +8,18 @@ import signal
 import subprocess
 import urllib.request
 
-from node import PROGRAMS, PROJECT, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    PROGRAMS,
+    PROJECT,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 QUICK = {"minReady": "0s"}
 NEVER = {"policy": "never"}
@@ -31,7 +42,7 @@ def status(node, what):
 
 
 def fetch(port):
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}/", timeout=60) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}/", timeout=PATIENCE) as answer:
         return answer.read().decode().strip()
 
 

@@ -12,6 +12,7 @@ import subprocess
 import urllib.request
 
 from node import (
+    PATIENCE,
     PROGRAMS,
     Collected,
     free_port,
@@ -55,7 +56,7 @@ def web(port, **process):
 
 
 def fetch(port):
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}/", timeout=30) as answer:
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}/", timeout=PATIENCE) as answer:
         return answer.read().decode()
 
 
@@ -201,7 +202,7 @@ while True:
     node.sh("aether wait process shop/web")
     node.kill()
     with socket.socket(socket.AF_INET, socket.SOCK_DGRAM) as client:
-        client.settimeout(30)
+        client.settimeout(PATIENCE)
         client.sendto(b"?", ("127.0.0.1", datagrams))
         same(client.recv(99), b"127.0.0.1")
     node.start()
@@ -247,7 +248,7 @@ while True:
 """
     cell, process = {"ports": [{"port": 80, "hostPort": port}]}, {"command": ["/usr/bin/python3", "-c", script]}
     node.apply("Deployment", "echo", cell=cell, process=process, rollout={"minReady": "0s"})
-    with socket.create_connection(("127.0.0.1", port), timeout=30) as client, client.makefile("rb") as answers:
+    with socket.create_connection(("127.0.0.1", port), timeout=PATIENCE) as client, client.makefile("rb") as answers:
         client.setsockopt(socket.IPPROTO_TCP, socket.TCP_CORK, 1)
         for data, flags in [(b"abc", 0), (b"!", socket.MSG_OOB), (b"def", 0)]:
             client.send(data, flags)

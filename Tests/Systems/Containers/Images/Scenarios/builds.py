@@ -6,7 +6,7 @@ import os
 import shutil
 
 from building import BUILDAH, build, fails, nothing_is_left, put, start, unpacked, user
-from node import PROGRAMS, free_port, main, same, scenario, until, write
+from node import PATIENCE, PROGRAMS, free_port, main, same, scenario, until, write
 
 
 @scenario
@@ -189,7 +189,7 @@ HEALTHCHECK --interval=1m30s --retries=2 CMD true
     waiter = node.spawn("aether image build -t waiter -f waiter app >waiter.log 2>&1")
     until(lambda: node.succeeds("grep -q 'waiting for a cache' waiter.log"))
     write(os.path.dirname(held) + "/go", "")
-    same((holder.wait(60), waiter.wait(60)), (0, 0))
+    same((holder.wait(PATIENCE), waiter.wait(PATIENCE)), (0, 0))
     fails(node, "FROM box\nCOPY out /", "-:2: out is not in the context")
     fails(node, "FROM box\nCOPY ../token /", "is not in the context")
     fails(

@@ -6,7 +6,7 @@ import queue
 import threading
 
 import grpc
-from node import free_port
+from node import PATIENCE, free_port
 
 Code = grpc.StatusCode
 # Otherwise both ends widen their windows until they hold most of a stream.
@@ -53,7 +53,7 @@ class Service(grpc.GenericRpcHandler):
         over = threading.Event()
         context.add_callback(over.set)
         self.began.put(context.time_remaining())
-        self.ended.put(over.wait(60))
+        self.ended.put(over.wait(PATIENCE))
         return iter([])
 
 
@@ -61,7 +61,7 @@ def channel(node, host):
     return grpc.insecure_channel(f"127.0.0.1:{node.http}", [*OPTIONS, ("grpc.default_authority", host)])
 
 
-def call(link, method, requests=(), timeout=60, **options):
+def call(link, method, requests=(), timeout=PATIENCE, **options):
     path = method if "/" in method else "/shop.Orders/" + method
     return link.stream_stream(path)(iter(requests), timeout=timeout, **options)
 

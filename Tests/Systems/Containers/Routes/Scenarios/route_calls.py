@@ -5,7 +5,7 @@ import queue
 
 import grpc
 from grpc_peers import OPTIONS, Code, Service, call, channel, outcome
-from node import main, same, scenario, scenarios, until
+from node import PATIENCE, main, same, scenario, scenarios, until
 from routes import ask, share_the_network, start, status
 
 scenarios.clear()
@@ -47,7 +47,7 @@ def calls_pass(node):
 
 
 def check_messages(link):
-    same(link.unary_unary("/shop.Orders/echo")(b"one", timeout=60), b"one")
+    same(link.unary_unary("/shop.Orders/echo")(b"one", timeout=PATIENCE), b"one")
     requests = queue.Queue()
     answers = call(link, "echo", iter(requests.get, None))
     same(answers.initial_metadata(), (("first", "1"),))
@@ -73,7 +73,7 @@ def check_backpressure(link, service):
             yield bytes(65536)
 
     down, up = call(link, "endless"), call(link, "silent", upload())
-    service.began.get(timeout=60)
+    service.began.get(timeout=PATIENCE)
     stalled = settled(lambda: service.sent)
     assert max(stalled, settled(lambda: uploaded[0])) < 32 << 20, (stalled, uploaded)
     same(list(call(link, "echo", [b"past"])), [b"past"])
@@ -81,14 +81,14 @@ def check_backpressure(link, service):
         next(down)
     down.cancel()
     up.cancel()
-    assert service.ended.get(timeout=60)
+    assert service.ended.get(timeout=PATIENCE)
 
 
 def check_endings(node, link, service, target):
     same(outcome(call(link, "/shop.Missing/echo")), (Code.UNAVAILABLE, "the target is not ready"))
     same(outcome(call(link, "/shop.Other/echo")), (Code.UNIMPLEMENTED, "the route has no such path"))
     same(outcome(call(link, "silent", timeout=10))[0], Code.DEADLINE_EXCEEDED)
-    assert service.began.get(timeout=60) < 11 and service.ended.get(timeout=60)
+    assert service.began.get(timeout=PATIENCE) < 11 and service.ended.get(timeout=PATIENCE)
 
     # The gateway's own port speaks TLS.
     paths = [target, target | {"path": "/wrong", "port": node.port}]
@@ -97,7 +97,7 @@ def check_endings(node, link, service, target):
     same(ask(node, "/wrong", host="idle.test")[:2], (502, "the target does not speak HTTP/2"))
     brief, idle, requests = (channel(node, "brief.test"), channel(node, "idle.test"), queue.Queue())
     waiting = call(brief, "silent")
-    service.began.get(timeout=60)
+    service.began.get(timeout=PATIENCE)
     answers = call(idle, "echo", iter(requests.get, None))
     same(outcome(answers), (Code.DEADLINE_EXCEEDED, "the target did not answer in time"))
     requests.put(None)

@@ -13,7 +13,7 @@ import threading
 
 from chats import User
 from grpc_peers import Code, Service, call, channel, outcome
-from node import free_port, main, same, scenario, scenarios, until
+from node import PATIENCE, free_port, main, same, scenario, scenarios, until
 from routes import WEB, ask, seen, serve, share_the_network, start, status
 from websockets.exceptions import InvalidStatus
 from websockets.sync.client import connect
@@ -43,7 +43,7 @@ def greeting(node, headers):
     link = socket.create_connection(("127.0.0.1", node.http))
     try:
         with connect("ws://shop.test/socket", sock=link, subprotocols=["chat"], additional_headers=headers) as chat:
-            return chat.recv(60)
+            return chat.recv(PATIENCE)
     except InvalidStatus as error:
         return error.response.status_code
 
@@ -165,7 +165,7 @@ def an_auth_service(node):
     code, text, headers = ask(node, "/a//%62?c=%2F", "POST", "SHOP.test.", ada | forged, body=b"content")
     same((code, headers["Set-Cookie"]), (200, "session=ada; Max-Age=60"))
     same(values(json.loads(text), "remote-user", "remote-groups", "remote-other"), ["ada"])
-    path, asked = AuthService.questions.get(timeout=60)
+    path, asked = AuthService.questions.get(timeout=PATIENCE)
     assert "root" not in asked.values() and "content-length" not in asked, asked
     same(
         [path, *(asked["x-forwarded-" + name] for name in ["method", "proto", "host", "uri", "for"])],
@@ -210,7 +210,7 @@ def an_earlier_proxy_keeps_no_route_open(node):
     [earlier], port, door = node.confined("routes"), node.http, node.root + "/run/routes.sock"
     link = socket.create_connection(("127.0.0.1", port))
     with connect("ws://shop.test/socket", sock=link, subprotocols=["chat"]) as chat:
-        same(chat.recv(60), "hi")
+        same(chat.recv(PATIENCE), "hi")
         # It misses the change, as a proxy does that has not been replaced yet.
         node.kill()
         os.rename(door, door + ".earlier")

@@ -12,7 +12,7 @@ import ssl
 import subprocess
 
 from chats import User
-from node import free_port, main, read, same, scenario, until, write
+from node import PATIENCE, free_port, main, read, same, scenario, until, write
 from websockets.sync.client import connect
 
 # Ends at once at its stop signal, so that a rollout depends on the proxy alone.
@@ -114,7 +114,7 @@ def status(node, name):
 
 
 def ask(node, path, method="GET", host="shop.test", headers=(), **options):
-    connection = http.client.HTTPConnection("127.0.0.1", node.http, timeout=60)
+    connection = http.client.HTTPConnection("127.0.0.1", node.http, timeout=PATIENCE)
     connection.request(method, path, headers={"Host": host} | dict(headers), **options)
     with connection.getresponse() as response:
         return response.status, response.read().decode().strip(), response.headers
@@ -127,7 +127,7 @@ def seen(node, path, *arguments, **options):
 
 
 def raw(node, text):
-    with socket.create_connection(("127.0.0.1", node.http), timeout=60) as connection:
+    with socket.create_connection(("127.0.0.1", node.http), timeout=PATIENCE) as connection:
         connection.sendall(text.encode())
         return connection.makefile("rb").read().decode()
 
@@ -246,7 +246,7 @@ def check_headers(node):
 
 
 def check_responses(node):
-    connection = http.client.HTTPConnection("127.0.0.1", node.http, timeout=60)
+    connection = http.client.HTTPConnection("127.0.0.1", node.http, timeout=PATIENCE)
 
     def get(path, method="GET"):
         connection.request(method, path, headers={"Host": "shop.test"})
@@ -291,8 +291,8 @@ def check_streams(node):
     link = socket.create_connection(("127.0.0.1", node.http))
     with connect("ws://shop.test/socket", sock=link, subprotocols=["chat"]) as chat:
         chat.send("ping")
-        same([chat.subprotocol, chat.recv(60), chat.recv(60)], ["chat", "hi", "ping"])
-    with socket.create_connection(("127.0.0.1", node.http), timeout=60) as firefox:
+        same([chat.subprotocol, chat.recv(PATIENCE), chat.recv(PATIENCE)], ["chat", "hi", "ping"])
+    with socket.create_connection(("127.0.0.1", node.http), timeout=PATIENCE) as firefox:
         firefox.sendall(
             b"GET /socket HTTP/1.1\r\nHost: shop.test\r\nConnection: keep-alive, Upgrade\r\nUpgrade: websocket\r\n"
             b"Sec-WebSocket-Key: a\r\n\r\n"

@@ -8,7 +8,7 @@ import random
 import subprocess
 import tarfile
 
-from node import main, read, same, scenario, until, write
+from node import PATIENCE, main, read, same, scenario, until, write
 
 SEED = int(os.environ.get("AETHER_SEED") or random.randrange(1 << 32))
 BOX = {"image": "box", "pull": "never"}
@@ -551,7 +551,7 @@ def damaged_archives(node):
                 )
         words = [os.environ["AETHER_INIT"], "put", node.folder + "/jail/in", "-", ""]
         result = subprocess.run(
-            words, input=content, capture_output=True, timeout=60, check=False
+            words, input=content, capture_output=True, timeout=PATIENCE, check=False
         )
         assert result.returncode == 0 or (result.returncode > 0 and result.stderr), (
             result

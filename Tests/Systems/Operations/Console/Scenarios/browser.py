@@ -5,11 +5,11 @@ import os
 import re
 
 from axe_playwright_python.sync_playwright import Axe
-from node import PROJECT, free_port, main, read, same, scenario, until, write
+from node import PATIENCE, PROJECT, free_port, main, read, same, scenario, until, write
 from playwright.sync_api import expect, sync_playwright
 
-__all__ = ["PROJECT", "SITE", "console", "expect", "free_port", "main", "read", "same", "scenario", "until", "write"]
-expect.set_options(timeout=60_000)
+__all__ = ["PATIENCE", "PROJECT", "SITE", "console", "expect", "free_port", "main", "read", "same", "scenario", "until", "write"]
+expect.set_options(timeout=PATIENCE * 1000)
 # AETHER_CONSOLE=.build/console/site tries changed pages without building the daemon again.
 SITE = {"folder": os.path.abspath(os.environ["AETHER_CONSOLE"])} if "AETHER_CONSOLE" in os.environ else {}
 RECORD_TEXTS = """(element) => {
@@ -32,7 +32,7 @@ class Console:
     def visit(self, link, width=1440, height=900, **options):
         """Loads an address of the console in a new browser context."""
         context = self.browser.new_context(viewport={"width": width, "height": height}, **options)
-        context.set_default_timeout(60_000)
+        context.set_default_timeout(PATIENCE * 1000)
         page = self.page = context.new_page()
         self.address = link.partition("#")[0]
         self.origins.append(self.address.removesuffix("console/"))

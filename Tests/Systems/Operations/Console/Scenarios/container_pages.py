@@ -5,7 +5,17 @@ import os
 import re
 import urllib.request
 
-from browser import console, expect, free_port, main, same, scenario, until, write
+from browser import (
+    PATIENCE,
+    console,
+    expect,
+    free_port,
+    main,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 COMPOSE = """name: shop
 services:
@@ -36,7 +46,7 @@ def check(user, name):
 
 
 def fetch(port):
-    with urllib.request.urlopen(f"http://127.0.0.1:{port}", timeout=60) as response:
+    with urllib.request.urlopen(f"http://127.0.0.1:{port}", timeout=PATIENCE) as response:
         return response.read().decode().strip()
 
 

@@ -4,7 +4,7 @@ import os
 import subprocess
 import sys
 
-from node import PROJECT, Node
+from node import PATIENCE, PROJECT, Node
 
 CLIENTS = os.path.dirname(os.path.abspath(__file__)) + "/sdk"
 PYTHON = f"env PYTHONPATH={PROJECT}/SDK/python/src {sys.executable} -B -W error"
@@ -30,4 +30,4 @@ def converse(node: Node, command: str) -> subprocess.Popen[str]:
 def expect_line(child: subprocess.Popen[str], expected: str) -> None:
     assert child.stdout
     line = child.stdout.readline()
-    assert line == expected + "\n", f"{child.args}: {line}{child.communicate(timeout=60)[0]}"
+    assert line == expected + "\n", f"{child.args}: {line}{child.communicate(timeout=PATIENCE)[0]}"

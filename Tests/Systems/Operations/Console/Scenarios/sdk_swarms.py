@@ -3,7 +3,7 @@
 import os
 import re
 
-from node import Node, main, read, same, scenario
+from node import PATIENCE, Node, main, read, same, scenario
 from playwright.sync_api import sync_playwright
 from sdk_sources import CLIENTS, NODE, PYTHON, converse, expect_line, prepare
 
@@ -62,7 +62,7 @@ def four_clients_decide_across_a_restart(node: Node) -> None:
         same(page.evaluate("finish()"), digests["page"])
         browser.close()
     for name, child in children.items():
-        same((child.communicate(timeout=120)[0], child.returncode), (digests[name] + "\n", 0))
+        same((child.communicate(timeout=2 * PATIENCE)[0], child.returncode), (digests[name] + "\n", 0))
     same(sorted(os.listdir(node.folder + "/keys")), [f"{name}.pem" for name in sorted(["ada", *digests])])
 
 

@@ -10,6 +10,7 @@ import ssl
 import sys
 
 from browser import (
+    PATIENCE,
     SITE,
     console,
     expect,
@@ -222,7 +223,7 @@ def sessions(node):
     same(ask(secure, "DELETE", "/v1/console/sessions/" + root_id, **ada)[0], 404)
     offers = ["aether.v1", "aether.bearer." + token, "aether.owner.YWRh"]
     with connect(f"wss://127.0.0.1:{node.port}/v1/watch", subprotocols=offers, ssl=ssl._create_unverified_context()) as watch:
-        same((watch.subprotocol, json.loads(watch.recv(60))["type"]), ("aether.v1", "synced"))
+        same((watch.subprotocol, json.loads(watch.recv(PATIENCE))["type"]), ("aether.v1", "synced"))
     node.sh("aether user revoke ada")
     same(ask(secure, "GET", "/v1/caller", **ada)[0], 401)
     assert "/v1/settings" in node.sh("aether audit --user ada --contains SETTINGS")

@@ -10,7 +10,7 @@ import re
 import subprocess
 
 import jsonschema
-from node import PROGRAMS, PROJECT, main, read, same, scenario, write
+from node import PATIENCE, PROGRAMS, PROJECT, main, read, same, scenario, write
 
 SCHEMA = json.loads(read(PROJECT + "/schemas/aetherd.schema.json"))
 # These sections have no settings: the daemon says so, and does not list them as accepted.
@@ -84,7 +84,7 @@ def load(node, document):
     write(node.folder + "/secret", "Name: sixteen bytes or more\n")
     file = write(node.folder + "/aetherd.yaml", json.dumps(document))
     command = [PROGRAMS + "/aetherd", "features", "--root", node.root, "--config", file]
-    return subprocess.run(command, capture_output=True, text=True, timeout=60, check=False)
+    return subprocess.run(command, capture_output=True, text=True, timeout=PATIENCE, check=False)
 
 
 def accept(node, changes):
