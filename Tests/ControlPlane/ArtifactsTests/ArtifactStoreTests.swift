@@ -1,5 +1,6 @@
 import Bytes
 import Crypto
+import Deadlines
 import Foundation
 import Testing
 
@@ -101,7 +102,8 @@ import Testing
       try await first.write(whole.id, owner: "bob", offset: 0, [3])
       let artifact = try await first.commit(whole.id, owner: "bob")
       func waitUntilGone() async throws {
-        for _ in 0..<3000 {
+        let deadline = TestDeadline()
+        while !deadline.hasPassed {
           let files = try FileManager.default.subpathsOfDirectory(atPath: root).filter { $0.contains("uploads/") }
           if files.isEmpty { return }
           try await Task.sleep(for: .milliseconds(10))

@@ -1,5 +1,6 @@
 import System
 import CellService
+import Deadlines
 import Glibc
 import JSON
 import Model
@@ -179,7 +180,8 @@ private final class System {
       #expect(stayed.status == stays.status)
       #expect(try await system.wait("Process", "a/once", phase: "Completed").status == once.status)
       // Orphans are removed automatically; the store has no record of them.
-      for _ in 0..<600 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed {
         if await system.node.list().map(\.configuration.name).allSatisfy({ !$0.hasSuffix("gone") }) { break }
         try await Task.sleep(for: .milliseconds(100))
       }

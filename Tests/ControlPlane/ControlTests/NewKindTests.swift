@@ -1,4 +1,5 @@
 import Control
+import Deadlines
 import Foundation
 import JSON
 import Model
@@ -161,7 +162,8 @@ private final class PlacedNoteDriver: Driver {
     /// Waits until exactly these texts are on the disk. A file may be deleted between listing and reading.
     func expect(_ texts: [String], _ location: SourceLocation = #_sourceLocation) async throws {
       var found: [String] = []
-      for _ in 0..<1000 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed {
         found = try FileManager.default.contentsOfDirectory(atPath: notes.path)
           .compactMap { try? String(contentsOf: notes.appendingPathComponent($0), encoding: .utf8) }
         if found == texts { return }
@@ -205,7 +207,10 @@ private final class PlacedNoteDriver: Driver {
     try await store.delete(memos[0].key)
     try await store.create(Resource(kind: "Memo", metadata: Metadata(name: "late", owner: "o"), spec: ["text": "new"]))
     let expected = try await store.all(kind: "Memo").reduce(into: [:]) { $0[$1.metadata.uid] = "new" }
-    for _ in 0..<3000 where driver.texts.withLock({ $0 != expected }) { try await Task.sleep(for: .milliseconds(20)) }
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, driver.texts.withLock({ $0 != expected }) {
+      try await Task.sleep(for: .milliseconds(20))
+    }
     #expect(driver.texts.withLock { $0 == expected })
     await controller.stop()
   }
@@ -237,7 +242,8 @@ private final class PlacedNoteDriver: Driver {
       _ = try await store.transaction([.place(resource.key, uid: resource.metadata.uid, node: node, status: [:])])
     }
     func until(_ location: SourceLocation = #_sourceLocation, _ holds: () async throws -> Bool) async throws {
-      for _ in 0..<3000 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed {
         if try await holds() { return }
         try await Task.sleep(for: .milliseconds(20))
       }

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import PythonPeer
 import Testing
@@ -46,7 +47,8 @@ final class RegistryServer: @unchecked Sendable {
     process.standardOutput = FileHandle(forWritingAtPath: scratch("log"))
     process.standardError = FileHandle.nullDevice
     try process.run()
-    for _ in 0..<3000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if (try? shell("exec 3<>/dev/tcp/127.0.0.1/\(port)")) != nil { return }
       usleep(20_000)
     }
@@ -63,7 +65,8 @@ final class RegistryServer: @unchecked Sendable {
   /// - Parameter blobs: how many different blobs to wait for, since a large one is logged after the client has it.
   func requests(blobs: Int = 0) throws -> [String] {
     var new: [String] = []
-    for _ in 0..<3000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       new = Array(try allRequests().dropFirst(returnedCount))
       if Set(new).count(where: { $0.contains("blobs") }) >= blobs { break }
       usleep(20_000)

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import JSON
 import Testing
@@ -161,7 +162,8 @@ import Testing
       (process.standardOutput, process.standardError) = (FileHandle.nullDevice, FileHandle.nullDevice)
       try? FileManager.default.removeItem(atPath: scratch("started"))
       try process.run()
-      for _ in 0..<1000 where !FileManager.default.fileExists(atPath: scratch("started")) { usleep(10_000) }
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, !FileManager.default.fileExists(atPath: scratch("started")) { usleep(10_000) }
       usleep(UInt32.random(in: 0..<80_000))
       kill(process.processIdentifier, SIGKILL)
       process.waitUntilExit()

@@ -1,4 +1,5 @@
 import System
+import Deadlines
 import Glibc
 import Linux
 import Testing
@@ -35,12 +36,14 @@ import Testing
       (try? Files.read(test.directory + "/state/cells/c/logs/counter.log"))?.count { $0 == 0x0A } ?? 0
     }
     let linesWanted = lineCount() + 21
-    for _ in 0..<6000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if lineCount() >= linesWanted { break }
       try await Task.sleep(for: .milliseconds(10))
     }
     if case .running(let pid, _) = before.processes.first(where: { $0.configuration.id == "ends" })?.state {
-      for _ in 0..<6000 where Files.exists("/proc/\(pid)") { try await Task.sleep(for: .milliseconds(10)) }
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, Files.exists("/proc/\(pid)") { try await Task.sleep(for: .milliseconds(10)) }
     }
     node = try await test.start()
 
@@ -76,7 +79,8 @@ import Testing
     await node.shutdown()
     node = try await test.start()
     var left = ""
-    for _ in 0..<500 where left != "0\n" {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, left != "0\n" {
       left = try await node.run("ps -e -o args= | grep -c '^sleep 4321'", cell: "c").text
     }
     #expect(left == "0\n")
@@ -91,7 +95,7 @@ import Testing
     await node.shutdown()
     let handle = try Pidfd(pid: cell.supervisorPid)
     try handle.send(signal: SIGKILL)
-    _ = handle.waitUntilEnded(milliseconds: 10_000)
+    _ = handle.waitUntilEnded(milliseconds: Int32(TestDeadline.seconds) * 1000)
     node = try await test.start()
     #expect(node.adoption.lost == ["c"] && node.adoption.adopted == [])
     #expect(await node.list() == [])

@@ -1,4 +1,5 @@
 import System
+import Deadlines
 import Glibc
 import Linux
 import Net
@@ -44,7 +45,8 @@ import Testing
       try await node.removeCell("c")
       #expect(test.leftovers() == [])
       var count = try openCount()
-      for _ in 0..<3000 where count > 0 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, count > 0 {
         try await Task.sleep(for: .milliseconds(10))
         count = try openCount()
       }

@@ -1,3 +1,4 @@
+import Deadlines
 import Glibc
 import Linux
 import Testing
@@ -78,7 +79,8 @@ import Testing
       spin.limits.cpuQuotaMicroseconds = 50_000
       try await node.startProcess(cell: "c", spin)
       var stats = try await node.stats(cell: "c")
-      for _ in 0..<500 where stats.throttledPeriods ?? 0 == 0 || stats.cpuNanoseconds == 0 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, stats.throttledPeriods ?? 0 == 0 || stats.cpuNanoseconds == 0 {
         try await Task.sleep(for: .milliseconds(20))
         stats = try await node.stats(cell: "c")
       }

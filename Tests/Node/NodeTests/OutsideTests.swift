@@ -1,3 +1,4 @@
+import Deadlines
 import Dialer
 import Foundation
 import Glibc
@@ -303,7 +304,8 @@ import Testing
       try await node.startProcess(
         cell: "db", ProcessConfiguration(id: "server", arguments: ["/usr/bin/python3", "-c", server]))
       var address = ""
-      for _ in 0..<200 where address.isEmpty {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, address.isEmpty {
         let told = try await reach(node, "web", ["db,7000,tcp,4"])["db,7000,tcp,4"] ?? ""
         if told.contains("10.203.") { address = told } else { try await Task.sleep(for: .milliseconds(50)) }
       }
@@ -353,7 +355,8 @@ import Testing
       #expect(try await next.waitForExit(cell: "c", process: "client").exitReason == .code(0))
       // A firewall often starts with flushing all rules. Packets sent meanwhile can end a connection.
       try PacketFilter.apply("flush ruleset\n")
-      for _ in 0..<400 where self.rules() != rules { try await Task.sleep(for: .milliseconds(50)) }
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, self.rules() != rules { try await Task.sleep(for: .milliseconds(50)) }
       #expect(self.rules() == rules)
       try await expect(next, "c", ["web.example.test,80,tcp,4": "198.51.100.2"])
       return next

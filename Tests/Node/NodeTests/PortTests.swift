@@ -1,4 +1,5 @@
 import System
+import Deadlines
 import Foundation
 import Glibc
 import Linux
@@ -23,7 +24,8 @@ import Testing
         ProcessConfiguration(
           id: "server", arguments: ["/usr/bin/python3", "-m", "http.server", "-b", "127.0.0.1", "-d", "/mnt", "8080"]))
       var body: [UInt8] = []
-      for _ in 0..<200 where body.isEmpty {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, body.isEmpty {
         body = try await get(port, "/big")
         if body.isEmpty { try await Task.sleep(for: .milliseconds(50)) }
       }
@@ -67,11 +69,11 @@ extension PortTests {
         target = ("127.0.0.1" if "\(address)" == "0.0.0.0" else "\(address)", \(port))
         a, b = [socket.socket(family, socket.SOCK_DGRAM) for _ in range(2)]
         for s in (a, b): s.settimeout(0.2)
-        for _ in range(100):
+        for _ in range(5 * \(TestDeadline.seconds)):
           try: a.sendto(b"?", target); a.recv(9); break
           except OSError: pass
         else: sys.exit("no answer")
-        for s in (a, b): s.settimeout(10)
+        for s in (a, b): s.settimeout(\(TestDeadline.seconds))
         # Late answers to the questions above come before this one.
         a.sendto(b"!", target)
         while a.recv(9) != b"!": pass
@@ -100,7 +102,8 @@ extension PortTests {
     #expect(held.ports == open)
     #expect(held.notice?.contains("127.0.0.1:\(port)") == true)
     close(holder)
-    for _ in 0..<200 where try await node.status(cell: "web").notice != nil {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, try await node.status(cell: "web").notice != nil {
       try await Task.sleep(for: .milliseconds(50))
     }
     let free = try await node.status(cell: "web")
@@ -147,7 +150,8 @@ extension PortTests {
         _ = try await node.updateCell("a", limits: limits, ports: [ports[1]], labels: [:])
       }
       #expect(try await node.updateCell("b", limits: limits, ports: [ports[0]], labels: [:]).ports == [ports[0]])
-      for _ in 0..<200 where try await node.status(cell: "a").ports != [ports[1]] {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, try await node.status(cell: "a").ports != [ports[1]] {
         try await Task.sleep(for: .milliseconds(50))
       }
       #expect(try await node.status(cell: "a").ports == [ports[1]])

@@ -1,4 +1,5 @@
 import System
+import Deadlines
 import Glibc
 import Linux
 import Testing
@@ -223,7 +224,8 @@ import Testing
       #expect(try await count(node, "tick") == first)
       try await node.setPaused(cell: "c", false)
       var now = first
-      for _ in 0..<500 {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed {
         now = try await count(node, "tick")
         if now > first { break }
         try await Task.sleep(for: .milliseconds(20))

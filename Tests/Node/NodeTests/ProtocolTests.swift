@@ -1,3 +1,4 @@
+import Deadlines
 import Dialer
 import System
 import CLinux
@@ -126,7 +127,8 @@ import Testing
       // The node detects the closed connection and opens a new one.
       var text = ""
       var failure: (any Error)?
-      for _ in 0..<500 where text.isEmpty {
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, text.isEmpty {
         do {
           text = try await node.run("echo alive", cell: "c").text
         } catch {

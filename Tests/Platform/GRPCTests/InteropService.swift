@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import GRPC
 import HTTPServer
@@ -191,7 +192,8 @@ final class InteropServer: Sendable {
 
   /// Waits until that many handlers have started or were cancelled.
   func wait(started: Int = 0, cancelled: Int = 0) async throws {
-    for _ in 0..<1200 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if interop.started.load(ordering: .relaxed) >= started, interop.cancelled.load(ordering: .relaxed) >= cancelled {
         return
       }

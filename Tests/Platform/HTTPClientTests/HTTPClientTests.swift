@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import HTTPClient
 import Testing
@@ -276,9 +277,10 @@ func failureKind(_ request: HTTPClient.Request, _ client: HTTPClient) async -> H
   }
 }
 
-/// Whether the condition becomes true within about 30 seconds.
+/// Whether the condition becomes true before the deadline.
 func eventually(_ condition: () async throws -> Bool) async throws -> Bool {
-  for _ in 0..<300 {
+  let deadline = TestDeadline()
+  while !deadline.hasPassed {
     if try await condition() { return true }
     try await Task.sleep(for: .milliseconds(100))
   }

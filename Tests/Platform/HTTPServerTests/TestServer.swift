@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import HTTP
 import HTTPServer
@@ -127,9 +128,10 @@ final class TestServer: Sendable {
   }
 }
 
-/// Waits until `condition` is true; false after half a minute.
+/// Waits until `condition` is true; false at the deadline.
 func eventually(_ condition: @Sendable () -> Bool) async -> Bool {
-  for _ in 0..<3000 {
+  let deadline = TestDeadline()
+  while !deadline.hasPassed {
     if condition() { return true }
     try? await Task.sleep(for: .milliseconds(10))
   }

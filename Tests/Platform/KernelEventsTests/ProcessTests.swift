@@ -1,3 +1,4 @@
+import Deadlines
 import Glibc
 import Linux
 import Net
@@ -194,7 +195,8 @@ struct ProcessTests {
       #expect(try kernelObjects().count > before.count)
       events = nil
       // The loop releases them after its current turn.
-      for _ in 0..<3000 where try kernelObjects() != before { try await Task.sleep(for: .milliseconds(10)) }
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, try kernelObjects() != before { try await Task.sleep(for: .milliseconds(10)) }
       #expect(try kernelObjects() == before)
       for await _ in stream {}
     }

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import JSON
 import Testing
@@ -46,7 +47,8 @@ import Testing
     #expect(table.hasPrefix("NAME"))
     #expect(table.contains("hello") && table.contains("Running"))
     try await aether.wait("the published port answers") {
-      try Installation.run("/usr/bin/curl", ["-s", "-m", "2", "http://127.0.0.1:\(hostPort)/"]).output == "hello\n"
+      try Installation.run("/usr/bin/curl", ["-s", "-m", "\(TestDeadline.seconds)", "http://127.0.0.1:\(hostPort)/"])
+        .output == "hello\n"
     }
     try await aether.wait("the request is in the log") {
       try aether.run("logs", "hello/web").output.contains("GET / HTTP/1.1")
@@ -192,7 +194,7 @@ import Testing
           preexec_fn=lambda: fcntl.ioctl(0, termios.TIOCSCTTY, 0))
         while termios.tcgetattr(end)[:4] == before and command.poll() is None: time.sleep(0.05)
         command.send_signal(number)
-        print(command.wait(30), termios.tcgetattr(end)[:4] == before)
+        print(command.wait(\(TestDeadline.seconds)), termios.tcgetattr(end)[:4] == before)
       """
     let seen = try Installation.run(
       "/usr/bin/python3", ["-c", program, Installation.programs + "/aether", "exec", "-it", "c", "--", "sleep", "600"],
@@ -225,7 +227,8 @@ import Testing
       """)
     #expect(try aether.run("wait", "process", "small/web", "--timeout", "60s").status == 0)
     try await aether.wait("the published port answers") {
-      try Installation.run("/usr/bin/curl", ["-s", "-m", "2", "http://127.0.0.1:\(hostPort)/"]).output
+      try Installation.run("/usr/bin/curl", ["-s", "-m", "\(TestDeadline.seconds)", "http://127.0.0.1:\(hostPort)/"])
+        .output
         .contains("sources.list")
     }
     let inside = try aether.run("exec", "small", "--", "sh", "-c", "id -u; cat /proc/self/uid_map")

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import JSON
 import Testing
@@ -21,7 +22,9 @@ import Testing
     let applied = try aether.run("apply", "-f", folder)
     #expect(applied.output == "process shop/api created\ncell shop created\n", "\(applied)")
 
-    #expect(try aether.run("wait", "process/shop/api", "--for", "condition=Ready", "--timeout", "30s").status == 0)
+    #expect(
+      try aether.run("wait", "process/shop/api", "--for", "condition=Ready", "--timeout", "\(TestDeadline.seconds)s")
+        .status == 0)
     let all = try aether.run("get", "all").output
     #expect(all.contains("cell/shop ") && all.contains("process/shop/api "), "\(all)")
     #expect(try aether.run("get", "cells,p", "-o", "name").output == "cell shop\nprocess shop/api\n")
@@ -39,7 +42,7 @@ import Testing
       "/bin/bash",
       [
         "-c",
-        #"timeout 20 "$0" logs -f shop | grep -q root; echo "${PIPESTATUS[*]}"; "$0" exec shop -- cat $'bad\xff'; echo $?"#,
+        #"timeout \#(TestDeadline.seconds) "$0" logs -f shop | grep -q root; echo "${PIPESTATUS[*]}"; "$0" exec shop -- cat $'bad\xff'; echo $?"#,
         Installation.programs + "/aether",
       ], environment: ["AETHER_CONFIG": aether.root + "/client.yaml"])
     #expect(shell.output == "141 0\n2\n" && shell.errors.contains("argument 5 is not valid UTF-8"), "\(shell)")
@@ -52,7 +55,7 @@ import Testing
     let list = try aether.run("get", "processes", "-o", "json").output.replacing("sleep 0.1", with: "sleep 0.2")
     let pid = try aether.status("process", "shop/api")["pid"]
     #expect(try aether.run("apply", "-f", "-", input: list).output == "process shop/api updated\n")
-    #expect(try aether.run("wait", "process", "shop/api", "--timeout", "30s").status == 0)
+    #expect(try aether.run("wait", "process", "shop/api", "--timeout", "\(TestDeadline.seconds)s").status == 0)
     #expect(try aether.status("process", "shop/api")["pid"] != pid)
 
     // A missing resource does not prevent deleting the others.

@@ -1,3 +1,4 @@
+import Deadlines
 import Foundation
 import HTTPClient
 import JSON
@@ -146,9 +147,10 @@ final class Installation {
     return try JSON.parse(result.output)["status"] ?? .null
   }
 
-  /// Polls until `condition` is true, for at most a minute.
+  /// Polls until `condition` is true, at most until the deadline.
   func wait(_ what: String, _ condition: () throws -> Bool) async throws {
-    for _ in 0..<600 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if try condition() { return }
       try await Task.sleep(for: .milliseconds(100))
     }

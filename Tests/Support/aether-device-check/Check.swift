@@ -1,4 +1,5 @@
 import AppDevices
+import Deadlines
 import Glibc
 
 /// Something that must hold against the kernel. Checks run one after the other and leave the simulators as they were.
@@ -36,11 +37,12 @@ func refused(_ number: Int32, _ what: String, _ body: () throws -> Void) throws 
 
 /// Waits until something is so, for as long as a slow machine may take.
 func eventually(_ what: String, _ holds: () throws -> Bool) throws {
-  for _ in 0..<3000 {
+  let deadline = TestDeadline()
+  while !deadline.hasPassed {
     if try holds() { return }
     usleep(10_000)
   }
-  throw Wrong(description: "not so after 30 s: \(what)")
+  throw Wrong(description: "not so after \(TestDeadline.seconds) s: \(what)")
 }
 
 /// Runs a command of the shell and gives what it wrote, without the newline at its end.

@@ -1,4 +1,5 @@
 import Consensus
+import Deadlines
 import JSON
 import Net
 import Replication
@@ -27,7 +28,8 @@ func runMember(_ index: Int, folder: String, of swarm: Swarm) async throws {
       weak let stopped = host
       await host.stop(abdicates: true)
       host = try start()
-      for _ in 0..<100 where stopped != nil { try await Task.sleep(for: .milliseconds(50)) }
+      let deadline = TestDeadline()
+      while !deadline.hasPassed, stopped != nil { try await Task.sleep(for: .milliseconds(50)) }
       emit(["released": .bool(stopped == nil)])
     default: throw Usage()
     }

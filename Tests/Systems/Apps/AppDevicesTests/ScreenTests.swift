@@ -1,3 +1,4 @@
+import Deadlines
 import Glibc
 import PythonPeer
 import Synchronization
@@ -15,7 +16,8 @@ import Testing
 
   /// Waits for a change made by another thread.
   static func wait(_ isDone: () -> Bool) -> Bool {
-    for _ in 0..<3000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if isDone() { return true }
       usleep(10_000)
     }

@@ -1,3 +1,4 @@
+import Deadlines
 import Signing
 import Packages
 import System
@@ -140,7 +141,8 @@ final class ScriptedRunner: AppRunner {
 extension AppManager {
   /// Waits until an app is in a state.
   func wait(_ name: String, until isDone: @Sendable (AppInfo) -> Bool) async throws -> AppInfo {
-    for _ in 0..<6000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       let info = try info(name)
       if isDone(info) { return info }
       try await Task.sleep(for: .milliseconds(5))

@@ -1,5 +1,6 @@
 import AppFormat
 import AppManager
+import Deadlines
 import Glibc
 import Testing
 
@@ -32,7 +33,8 @@ import Testing
 
   /// Waits until an app has logged a line.
   private func line(_ text: String, _ bench: Bench, _ app: String) async throws {
-    for _ in 0..<3000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if bench.lines(app).contains(text) { return }
       try await Task.sleep(for: .milliseconds(10))
     }
@@ -115,7 +117,8 @@ import Testing
       let bytes = Array("n\(number)".utf8)
       #expect(await echo.command(bytes, timeout: .seconds(60)) == .answer(bytes))
     }
-    for _ in 0..<3000 where flood.statistics().rateLimitedCount == 0 { try await Task.sleep(for: .milliseconds(10)) }
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, flood.statistics().rateLimitedCount == 0 { try await Task.sleep(for: .milliseconds(10)) }
     #expect(flood.statistics().rateLimitedCount > 0)
     #expect(deaf.statistics().rateLimitedCount == 0)
     let noted = bench.runtime.audit.entries.filter { $0.event == .rateLimited }

@@ -1,3 +1,4 @@
+import Deadlines
 import Signing
 import Packages
 import AppABI
@@ -99,7 +100,8 @@ final class Manager: AppControl {
       #expect(try guest.call("app_switch", try guest.text("snake")) == 0)
       #expect(try guest.call("app_start", try guest.text("clock")) == -EPERM)
     }
-    for _ in 0..<3000 where !manager.orders.contains("from guest to snake") {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, !manager.orders.contains("from guest to snake") {
       try await Task.sleep(for: .milliseconds(10))
     }
     // On a busy machine earlier requests may have been carried out; the last one must come last.
@@ -147,7 +149,8 @@ final class Manager: AppControl {
     _ = try await manager.install(
       try wasm(fromText: Self.chief), sidecar: Array(#"{"name": "chief", "capabilities": ["app.control"]}"#.utf8))
     try await manager.start("chief")
-    for _ in 0..<3000 where await manager.list().map(\.state.phase) != [.stopped, .running] {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, await manager.list().map(\.state.phase) != [.stopped, .running] {
       try await Task.sleep(for: .milliseconds(10))
     }
     let apps = await manager.list()

@@ -1,6 +1,7 @@
 import System
 import AppABI
 import AppFormat
+import Deadlines
 import Foundation
 import Glibc
 import JSON
@@ -29,9 +30,9 @@ final class Broker: @unchecked Sendable {
     process.standardError = nil
     process.standardOutput = nil
     try process.run()
-    let end = SystemClock.monotonic + 30_000_000_000
+    let deadline = TestDeadline()
     while !isListening {
-      guard SystemClock.monotonic < end, process.isRunning else { throw Failure(text: "no broker") }
+      guard !deadline.hasPassed, process.isRunning else { throw Failure(text: "no broker") }
       usleep(5000)
     }
   }
@@ -66,7 +67,7 @@ final class Broker: @unchecked Sendable {
 
   /// Waits for the first message.
   func receive(_ topic: String) throws -> String {
-    try run("/usr/bin/mosquitto_sub", ["-q", "1", "-t", topic, "-C", "1", "-W", "30"])
+    try run("/usr/bin/mosquitto_sub", ["-q", "1", "-t", topic, "-C", "1", "-W", "\(TestDeadline.seconds)"])
   }
 
   private func run(_ program: String, _ arguments: [String]) throws -> String {
@@ -91,9 +92,9 @@ final class Broker: @unchecked Sendable {
   }
 
   static func waitUntil(_ what: String, _ body: () throws -> Bool) throws {
-    let end = SystemClock.monotonic + 30_000_000_000
+    let deadline = TestDeadline()
     while try !body() {
-      guard SystemClock.monotonic < end else { throw Failure(text: "never: \(what)") }
+      guard !deadline.hasPassed else { throw Failure(text: "never: \(what)") }
       usleep(5000)
     }
   }

@@ -1,3 +1,4 @@
+import Deadlines
 import Signing
 import AppABI
 import AppFormat
@@ -102,7 +103,8 @@ import Wasmtime
     _ = try await manager.install(
       module, sidecar: Array(#"{"name":"small","memory_quota":4096,"capabilities":["memory"]}"#.utf8))
     try await manager.start("small")
-    for _ in 0..<3000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       if try await manager.info("small").state.phase != .running { break }
       try await Task.sleep(for: .milliseconds(10))
     }

@@ -2,6 +2,7 @@ import AppFormat
 import AppManager
 import Checkout
 import Crypto
+import Deadlines
 import Foundation
 import Testing
 import Wasmtime
@@ -31,8 +32,9 @@ extension Bench {
 
   /// Sends commands until the app has subscribed to them.
   func ask(_ app: any RunningApp, _ command: String) async throws -> String {
-    for _ in 0..<2400 {
-      switch await app.command(Array(command.utf8), timeout: .seconds(20)) {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
+      switch await app.command(Array(command.utf8), timeout: TestDeadline.timeout) {
       case .answer(let bytes): return String(decoding: bytes, as: UTF8.self)
       case .timeout: throw Failure(text: "no answer to \(command)")
       case .notListening: try await Task.sleep(for: .milliseconds(25))
@@ -76,7 +78,8 @@ extension Bench {
     _ = try await bench.runtime.start(try bench.sample("chat-bob")) { bob.set($0) }
     // Bob may not have subscribed yet; Alice then exits with an error code, and is restarted.
     var exit = AppExit.exited(code: 2)
-    for _ in 0..<100 where exit == .exited(code: 2) {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, exit == .exited(code: 2) {
       exit = try await bench.run(try bench.sample("chat-alice"))
       try await Task.sleep(for: .milliseconds(20))
     }
@@ -90,7 +93,8 @@ extension Bench {
     let exits = Exits()
     _ = try await bench.runtime.start(try bench.sample("snake")) { exits.set($0) }
     // Moves into a wall, which takes at most a few steps for each cell.
-    for _ in 0..<600 where !bench.lines("snake").contains(where: { $0.contains("score") }) {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed, !bench.lines("snake").contains(where: { $0.contains("score") }) {
       try await Task.sleep(for: .milliseconds(25))
     }
     #expect(bench.lines("snake").contains { $0.contains("snake: score") })
@@ -128,7 +132,8 @@ extension Bench {
     _ = try await bench.ask(neighbour, "get")
     let exits = Exits()
     let app = try await bench.runtime.start(try bench.sample("misbehave", quotas: quotas)) { exits.set($0) }
-    for _ in 0..<6000 {
+    let deadline = TestDeadline()
+    while !deadline.hasPassed {
       // The attempt may end the app.
       if bench.runtime.services.messages.publish("misbehave.cmd", Array(word.utf8)).delivered > 0 { break }
       try await Task.sleep(for: .milliseconds(10))
