@@ -71,8 +71,9 @@ def cells(leader):
     until(lambda: "site" in leader.sh("aether discover"))
     until(lambda: "usage" in leader.get("cell web")["status"])
     until(lambda: "web" in leader.sh("aether top"))
-    assert "main" in leader.sh("aether events")
-    assert json.loads(wires.api(leader, "/v1/processes/web%2Fmain/events"))["items"]
+    # These leave out a node that takes more than a second to answer.
+    until(lambda: "main" in leader.sh("aether events"))
+    until(lambda: json.loads(wires.api(leader, "/v1/processes/web%2Fmain/events"))["items"])
     assert 'cell="web"' in wires.api(leader, "/v1/nodes/w1/metrics")
     assert 'cell="web"' not in wires.api(leader, "/v1/nodes/c1/metrics")
     happenings = lines(leader, "aether events -f -o json")

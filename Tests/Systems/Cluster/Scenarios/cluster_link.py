@@ -8,6 +8,7 @@ import random
 import shutil
 import signal
 import sys
+from datetime import UTC, datetime, timedelta
 
 import grpc
 from cluster import clustered
@@ -160,7 +161,7 @@ def machines_join_and_leave(cluster):
     )
 
 
-@clustered(relayed=True, cluster={"timeout": "2s"})
+@clustered(relayed=True, cluster={"timeout": "10m"})
 def work_outlives_partitions_and_restarts(cluster):
     leader, worker = cluster.leader, cluster["w1"]
     leader.sh(
@@ -195,7 +196,7 @@ def work_outlives_partitions_and_restarts(cluster):
     worker.sh("aether stop shop/reader")
     same(leader.get("process shop/reader")["spec"]["stopped"], True)
 
-    worker.relay.blackhole()
+    worker.relay.cut()
     cluster.wait_connected("w1", False)
     until(lambda: not worker.succeeds("aether node status"))
     worker.refuses("aether stop shop/steady", "cut off")
@@ -261,6 +262,29 @@ def work_outlives_partitions_and_restarts(cluster):
     same(read(leader.folder + "/out/runs"), "ran")
 
 
+@clustered(relayed=True, cluster={"timeout": "10m"})
+def both_sides_give_up_a_silent_link(cluster):
+    """The timeout is the subject here. No step fails if a busy machine makes it run out early."""
+    leader, worker = cluster.leader, cluster["w1"]
+    leader.apply("Cell", "shop", placement=ON_W1 | {"onNodeLoss": "wait"})
+    leader.apply("Process", "shop/steady", command=SLEEP)
+    pid = status(leader, "process shop/steady")["pid"]
+    leader.restart(cluster=leader.configuration["cluster"] | {"timeout": "2s"})
+    until(lambda: worker.succeeds("aether node status"))
+    cluster.wait_connected("w1")
+
+    worker.relay.blackhole()
+    cluster.wait_connected("w1", False)
+    until(lambda: not worker.succeeds("aether node status"))
+    worker.refuses("aether stop shop/steady", "cut off")
+    worker.restart()
+    until(lambda: status(leader, "process shop/steady")["phase"] == "Unknown")
+
+    worker.relay.heal()
+    until(lambda: status(leader, "process shop/steady")["phase"] == "Running")
+    same(status(worker, "process shop/steady")["pid"], pid)
+
+
 @clustered(workers=0, cluster={"timeout": "1s", "certificateLifetime": "1h"})
 def certificates_are_renewed_and_copies_refused(cluster):
     leader, worker = cluster.leader, cluster.machine("w1")
@@ -268,14 +292,21 @@ def certificates_are_renewed_and_copies_refused(cluster):
     write(worker.folder + "/token", leader.sh("aether node token") + "\n")
     cluster.wait_connected("w1")
 
+    # A running daemon replaces these files whenever it connects.
+    until(lambda: worker.succeeds("aether node status"))
+    worker.kill()
+    cluster.wait_connected("w1", False)
     copy = cluster.machine("copy")
     shutil.copytree(worker.root + "/cluster", copy.root + "/cluster")
+    worker.start()
+    cluster.wait_connected("w1")
     copy.start()
     until(lambda: "a second host" in cluster.status("w1").get("refusal", ""))
     copy.kill()
 
+    # Only the refusal of the copy waits for the timeout.
     leader.restart(
-        cluster=leader.configuration["cluster"] | {"certificateLifetime": "3s"}
+        cluster=leader.configuration["cluster"] | {"timeout": "10m", "certificateLifetime": "3s"}
     )
 
     def end():
@@ -284,6 +315,7 @@ def certificates_are_renewed_and_copies_refused(cluster):
         ).not_valid_after_utc
 
     # One that has expired keeps no daemon from starting, and is replaced by joining again.
+    until(lambda: end() < datetime.now(UTC) + timedelta(seconds=10))
     first = end()
     until(lambda: end() != first or "expired" in worker.log())
     worker.daemon.send_signal(signal.SIGSTOP)

@@ -11,7 +11,6 @@ import shutil
 import signal
 import ssl
 import threading
-import time
 from datetime import UTC, datetime
 
 from cluster import Cluster
@@ -20,6 +19,9 @@ from node import PATIENCE, free_port, main, read, same, scenario, until, write
 from voting import approve, found, number_in
 
 SLEEP = {"command": ["/bin/sleep", "1000"], "stop": {"gracePeriod": "1s"}}
+# No scenario waits for these to run out, and a busy machine does not make them run out either.
+LEASE_SECONDS = 300
+ETCD_TIMEOUT_SECONDS = 60
 
 
 class Planes(Cluster):
@@ -29,9 +31,8 @@ class Planes(Cluster):
 
     def plane(self, name, key=None, start=True, **configuration):
         """With the cluster key in a file."""
-        member = self.control_plane(
-            name, start=False, store=self.etcd.store(timeoutSeconds=3), cluster={"lease": "2s"}, **configuration
-        )
+        store = self.etcd.store(timeoutSeconds=ETCD_TIMEOUT_SECONDS)
+        member = self.control_plane(name, start=False, store=store, cluster={"lease": f"{LEASE_SECONDS}s"}, **configuration)
         path = write(member.folder + "/cluster.key", key or self.key)
         os.chmod(path, 0o600)
         member.configuration["cluster"]["keyFile"] = path
@@ -41,6 +42,16 @@ class Planes(Cluster):
 
     def named(self):
         return self.etcd.ctl("get", "--print-value-only", "/aether/leader") or None
+
+    def expire_lease(self):
+        """Does what etcd does when the leader has not renewed its lease in time."""
+        [key] = json.loads(self.etcd.ctl("get", "--write-out", "json", "/aether/leader"))["kvs"]
+        lease = f"{key['lease']:x}"
+        assert f"granted with TTL({LEASE_SECONDS}s)" in self.etcd.ctl("lease", "timetolive", lease)
+        self.etcd.ctl("lease", "revoke", lease)
+
+    def start_with_short_timers(self, member):
+        member.start(store=self.etcd.store(timeoutSeconds=3), cluster=member.configuration["cluster"] | {"lease": "2s"})
 
     def elected(self):
         """The control plane that etcd names, once it has said so itself."""
@@ -75,6 +86,13 @@ def bearer(token):
 
 def status_of(member, token):
     return request(member, "GET", "/v1/cells", headers=bearer(token))[0].status
+
+
+def probe(member, path):
+    """The status of a health check, or None while the daemon restarts."""
+    with contextlib.suppress(OSError, http.client.HTTPException):
+        return request(member, "GET", path)[0].status
+    return None
 
 
 def eventually(member, command):
@@ -147,11 +165,12 @@ def the_leader_is_killed_frozen_and_stopped(_):
             old, others = cluster.leader, cluster.followers()
             writers.wait_for(planes)
             others[0].sh("aether apply -f -", pod(str(version)))
-            begin = time.monotonic()
             old.daemon.send_signal(ending)
+            # A leader that is stopped gives up its lease by itself.
+            if ending != signal.SIGTERM:
+                cluster.expire_lease()
             until(lambda: cluster.named() not in (None, old.name))  # noqa: B023
             new = cluster.elected()
-            print(f"      {ending.name}: {new.name} leads after {time.monotonic() - begin:.1f} s", flush=True)
             follower = next(each for each in others if each is not new)
             writers.wait_for(others)
             add_user(follower, f"user-{version}")
@@ -233,6 +252,7 @@ def users_keys_and_sessions_are_shared(_):
         first.kill()
         killed_at = datetime.now(UTC).strftime("%FT%T.%f")
         same(status_of(second, token), 401)
+        cluster.expire_lease()
         same(cluster.elected(), second)
         assert "ci" in second.sh("aether pki list")
         second.apply("Cell", "box", placement={"node": "c2"})
@@ -266,15 +286,7 @@ def users_keys_and_sessions_are_shared(_):
         ]:
             assert secret not in dump, secret
 
-        # Without etcd nothing is answered, and work goes on.
         same(request(first, "GET", "/readyz")[0].status, 200)
-        etcd.kill()
-        same([request(first, "GET", path)[0].status for path in ["/readyz", "/healthz"]], [503, 200])
-        until(lambda: "restarting in place as a follower" in second.log())
-        etcd.start()
-        add_user(second, "bob")
-        same(second.get("process box/main")["status"]["pid"], pid)
-
         lost = {"kind": "Pod", "metadata": {"name": "lost", "placement": {"selector": "zone=moon"}}}
         first.sh("aether apply -f -", json.dumps(lost | {"spec": {"containers": [{"name": "a"} | SLEEP]}}))
         until(lambda: first.get("pod lost")["status"].get("reason") == "Unschedulable")
@@ -287,6 +299,36 @@ def users_keys_and_sessions_are_shared(_):
             configuration = {name: value for name, value in (wrong.configuration | change).items() if value}
             write(wrong.folder + "/aetherd.yaml", json.dumps(configuration))
             wrong.refuses(f"aetherd run --root {wrong.root} -c aetherd.yaml --listen 127.0.0.1:{wrong.port}", message)
+
+
+@scenario
+def a_leader_without_etcd_steps_down_and_work_goes_on(_):
+    """The timers are the subject here. No step fails if a busy machine makes one of them run out early."""
+    with Etcd() as etcd, Planes(etcd) as cluster:
+        first = cluster.plane("c1")
+        cluster.elected()
+        first.apply("Cell", "box", placement={"node": "c1"})
+        first.apply("Process", "box/main", **SLEEP)
+        pid = first.get("process box/main")["status"]["pid"]
+        first.kill()
+        cluster.start_with_short_timers(first)
+        cluster.start_with_short_timers(cluster.plane("c2", start=False))
+        leader = cluster.elected()
+        [follower] = cluster.followers()
+        until(lambda: probe(follower, "/readyz") == 200)
+
+        etcd.kill()
+        same([until(lambda path=path: probe(follower, path)) for path in ["/readyz", "/healthz"]], [503, 200])
+        until(lambda: "restarting in place as a follower" in leader.log())
+        etcd.start()
+        add_user(leader, "bob")
+        same(json.loads(eventually(leader, "aether get process box/main -o json"))["status"]["pid"], pid)
+
+        # This time etcd itself ends the lease.
+        leader = cluster.elected()
+        [follower] = cluster.followers()
+        leader.kill()
+        until(lambda: cluster.named() == follower.name)
 
 
 @scenario
@@ -313,6 +355,7 @@ def images_and_data_outlast_the_leader(_):
         until(lambda: glob.glob(second.root + "/volumes/*/live/files/data/other"))
         until(lambda: not glob.glob(first.root + "/volumes/*/live"))
         first.kill()
+        cluster.expire_lease()
         until(lambda: cluster.named() == "c2")
         cluster.elected()
         mounts = [{"volume": "data", "target": "/data"}]
