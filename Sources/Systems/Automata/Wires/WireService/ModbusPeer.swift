@@ -86,40 +86,16 @@ final class ModbusConnections: Sendable {
 }
 
 /// Sends one request at a time, and connects when needed.
-///
-/// A unit that does not answer holds up the others behind the same gateway. So its polls are refused for a while, and
-/// most attempts to reach it again get little time. Requests that it still answers are exempt, since it may only ignore
-/// some addresses.
 private actor ModbusConnection {
-  private struct Unit {
-    /// How long its last answer took; `nil` if it has never answered.
-    var latency: Duration?
-    /// Requests that it has not answered since it last answered one that was not in `served`.
-    var silences = 0
-    /// The requests that it has answered, writes without their values. Emptied when it leaves one of them unanswered.
-    var served: Set<[UInt8]> = []
-    var pausedUntil = ContinuousClock.now
-    /// On a serial line: until then its answer to an abandoned request may come, and would pass for that of the next one.
-    var mayAnswerUntil = ContinuousClock.now
-    /// That request.
-    var abandoned: [UInt8] = []
-  }
-
   private struct Waiting {
     let turn = Latch()
     let isWrite: Bool
   }
 
-  private static let timeout = Duration.seconds(3)
-  private static let probeTimeout = Duration.milliseconds(250)
-  /// Every so many attempts get the whole timeout, in case the unit has become slower.
-  private static let probesPerFullAttempt = 8
-  private static let pause = Backoff(first: .seconds(1), last: .seconds(10))
-
   let destination: ModbusDestination
   private let loop: EventLoop
   private var line: (any ModbusLine)?
-  private var units: [UInt8: Unit] = [:]
+  private var units: [UInt8: ModbusUnit] = [:]
   private var isBusy = false
   private var waiting: [Waiting] = []
 
@@ -139,22 +115,19 @@ private actor ModbusConnection {
       try await enter(isWrite: isWrite)
     }
     defer { leave(afterWrite: isWrite) }
-    var unit = units[number] ?? Unit()
+    var unit = units[number] ?? ModbusUnit(at: .now)
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
-    let subject: [UInt8] = isWrite ? Array(request.prefix(3)) : request
-    let isServed = unit.served.contains(subject)
-    let isLimited = hasNeighbours && (isWrite ? unit.served.isEmpty : !isServed)
-    if !isWrite, isLimited, unit.silences > 0, .now < unit.pausedUntil { throw silence(of: number, to: request) }
-    if .now < unit.mayAnswerUntil { throw silence(of: number, to: request) }
-    let isProbe = isLimited && !unit.silences.isMultiple(of: Self.probesPerFullAttempt)
-    let timeout = isProbe ? min(max(Self.probeTimeout, (unit.latency ?? .zero) * 2), Self.timeout) : Self.timeout
+    let asked = ModbusUnit.Request(request, isWrite: isWrite)
+    guard let timeout = unit.timeout(for: asked, hasNeighbours: hasNeighbours, at: .now) else {
+      throw silence(of: number, to: request)
+    }
     let answer: [UInt8]?
     var start = ContinuousClock.now
     do {
       let line = try await connected()
       start = .now
       if destination.serial != nil {
-        unit.mayAnswerUntil = start + Self.timeout + .seconds(1)
+        unit.mayAnswerUntil = start + ModbusUnit.fullTimeout + .seconds(1)
         unit.abandoned = request
         units[number] = unit
       }
@@ -173,18 +146,9 @@ private actor ModbusConnection {
       throw error is NetError ? APIError(.unavailable, "\(destination): \(error)") : error
     }
     if let answer, !ModbusError.isSilence(answer) {
-      unit.latency = ContinuousClock.now - start
-      unit.mayAnswerUntil = start
-      unit.served.insert(subject)
-      // Otherwise each attempt at an ignored address would get the whole timeout.
-      if !isServed { unit.silences = 0 }
+      unit.noteAnswer(to: asked, sentAt: start, at: .now)
     } else {
-      if isServed {
-        unit.served = []
-        unit.silences = 0
-      }
-      unit.silences += 1
-      unit.pausedUntil = .now + Self.pause.delay(failures: unit.silences)
+      unit.noteSilence(after: asked, at: .now)
     }
     units[number] = unit
     if let answer { return answer }
@@ -204,7 +168,7 @@ private actor ModbusConnection {
   /// Keeps this connection, and what it knows of late answers, although all of its wires have failed.
   private func linger() {
     Task { [self] in
-      try? await Task.sleep(for: Self.timeout + .seconds(1))
+      try? await Task.sleep(for: ModbusUnit.fullTimeout + .seconds(1))
       withExtendedLifetime(self) {}
     }
   }
@@ -230,7 +194,7 @@ private actor ModbusConnection {
     line.take()?.close()
     let opened: any ModbusLine =
       switch destination {
-      case .tcp(let address): try await ModbusTCPLine(address, timeout: Self.timeout, on: loop)
+      case .tcp(let address): try await ModbusTCPLine(address, timeout: ModbusUnit.fullTimeout, on: loop)
       case .rtu(let serial): try await ModbusSerialLine(serial, on: loop)
       }
     line = opened

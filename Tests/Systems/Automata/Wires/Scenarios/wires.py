@@ -442,13 +442,17 @@ def a_dead_unit_is_asked_rarely(node):
     node.start()
     automaton(node)
     apply(node, local("live", at(1), "a/count", every="100ms"), local("relay", "a/heater", at(1, table="coil")))
+    has(node, count=21)
+    began = time.monotonic()
     meters = [local(f"meter-{address}", at(9, address), "a/temp") for address in range(10)]
     apply(node, *meters, phase="Retrying")
     says(node, "meter-9", "message", "unit 9 does not answer")
-    gateway.asked.clear()
+    start = len(gateway.asked)
     put(node, on=True)
-    until(lambda: gateway.asked.count((1, 3)) >= 20 and (1, 5) in gateway.asked)
-    assert gateway.asked.count((9, 3)) < 10, gateway.asked
+    until(lambda: gateway.asked[start:].count((1, 3)) >= 20 and (1, 5) in gateway.asked[start:])
+    # ModbusUnitTests checks the pauses with a given clock. A slow machine only adds to the time, so this holds on any.
+    pauses = [min(2**number, 10) for number in range(gateway.asked.count((9, 3)) - 1)]
+    assert sum(pauses) <= time.monotonic() - began, gateway.asked
     gateway.dead.clear()
     has(node, temp=21)
 
