@@ -67,7 +67,7 @@ export function Graph(props: GraphProps) {
   const { area, withText } = useSignal(viewport.drawn);
   // As text, a diagram that an edit has left as it was is not laid out again.
   const diagram = useMemo(() => JSON.stringify(diagramOf(model, member, positions)), [model, member, positions]);
-  const { answer: layout, error } = useAnswer(diagram, layOut);
+  const { question: laidOut, answer: layout, error } = useAnswer(diagram, layOut);
   // Keys move a selection also where no one else keeps it.
   const [own, setOwn] = useState<Part>();
   const selection = props.onSelect ? props.selection : own;
@@ -160,7 +160,7 @@ export function Graph(props: GraphProps) {
         aria-label={label}
         aria-multiselectable={!!edits}
         aria-activedescendant={current && id}
-        aria-busy={!layout}
+        aria-busy={laidOut !== diagram}
         tabIndex={0}
         onKeyDown={onKeyDown}
         onKeyUp={({ key }) => key === " " && (isSpaceDown.current = false)}

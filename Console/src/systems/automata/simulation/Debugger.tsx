@@ -1,4 +1,4 @@
-import { type ReactNode, useCallback, useEffect, useMemo, useState } from "react";
+import { type ReactNode, useCallback, useEffect, useLayoutEffect, useMemo, useState } from "react";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
 import check from "bootstrap-icons/svg/check2-square.svg";
 import { type Breakpoint, parseLines, type Value, type View } from "aether/engine";
@@ -172,7 +172,8 @@ function toggleBreakpoint(playback: Playback, part: Part | undefined): void {
 }
 
 function useKeys(playback: Playback, selection: Part | undefined): void {
-  useEffect(() => {
+  // The keys must work as soon as the debugger is drawn.
+  useLayoutEffect(() => {
     const actions: Partial<Record<string, () => void>> = {
       "F8": () => toggle(playback),
       "Shift+F8": () => playback.run(true),

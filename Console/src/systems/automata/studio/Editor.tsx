@@ -1,4 +1,4 @@
-import { useCallback, useEffect, useMemo, useRef, useState } from "react";
+import { useCallback, useEffect, useLayoutEffect, useMemo, useRef, useState } from "react";
 import redoIcon from "bootstrap-icons/svg/arrow-clockwise.svg";
 import undoIcon from "bootstrap-icons/svg/arrow-counterclockwise.svg";
 import downloadIcon from "bootstrap-icons/svg/download.svg";
@@ -96,7 +96,8 @@ export function Editor({ open }: { open: OpenDraft }) {
     },
   };
 
-  useEffect(() => {
+  // A passive effect would run after the page is drawn, and a key that is pressed in between would act on the old draft.
+  useLayoutEffect(() => {
     const onKeyDown = (event: KeyboardEvent) => {
       const target = event.target as HTMLElement;
       if (event.defaultPrevented || document.querySelector("dialog[open]")) return;

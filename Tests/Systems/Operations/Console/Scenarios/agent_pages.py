@@ -82,6 +82,7 @@ def files(user):
     node, page = user.node, user.page
     user.press("Terminal", "link")
     expect(page.get_by_text("Connected")).to_be_visible()
+    expect(page.get_by_label("Terminal of scout")).to_be_focused()
     page.keyboard.type("mkdir 'a b'; printf '\\357\\273\\277one\\r\\n' >'a b/dos.txt'; exit 3\n")
     expect(page.get_by_text("Exited with code 3")).to_be_visible()
 
@@ -118,7 +119,7 @@ def files(user):
     expect(page.get_by_text("It is not text")).to_be_visible()
     page.keyboard.press("Escape")
     user.press("New file")
-    page.keyboard.type("dos.txt\n")
+    user.type_in_dialog("dos.txt\n")
     expect(page.get_by_role("alert")).to_contain_text("already exists")
     page.get_by_label("Name").fill("new.md")
     page.keyboard.press("Enter")
@@ -136,7 +137,7 @@ def record(user):
     table, moment = page.get_by_role("table", name="Record"), page.get_by_role("region", name="Moment")
     expect(table).to_contain_text("fs.write notes.txt")
     user.press("Take a checkpoint")
-    page.keyboard.type("early\n")
+    user.type_in_dialog("early\n")
     expect(table.get_by_role("row").nth(1)).to_contain_text("Checkpointearly")
     expect(page.get_by_role("dialog")).to_have_count(0)
     node.sh("aether agent chat scout -m 'write notes.txt second'")

@@ -11,7 +11,10 @@ def open_table(node, user, count):
         write(f"{node.folder}/philosopher.yaml", read(f"{PROJECT}/Examples/automata/philosopher.yaml") + "\n"),
     ]
     page = user.go("studio")
+    # The draft that was open before has a file input and an Analysis tab too.
+    expect(page.get_by_role("heading", name="Examples")).to_be_visible()
     page.locator("input[type=file]").set_input_files(files)
+    expect(page.get_by_role("listbox", name="Graph")).to_be_focused()
     page.get_by_role("tab", name="Analysis").press("Enter")
     return page.get_by_role("tabpanel", name="Analysis")
 

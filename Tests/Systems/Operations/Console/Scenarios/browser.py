@@ -59,6 +59,11 @@ class Console:
         scope = within or self.page.locator("dialog[open], body:not(:has(dialog[open])) main").last
         scope.get_by_role(role, name=name, exact=True, disabled=False).press("Enter")
 
+    def type_in_dialog(self, text):
+        """Types once a field of an open dialog has the focus."""
+        expect(self.page.locator("dialog[open] :is(input, textarea):focus")).to_be_attached()
+        self.page.keyboard.type(text)
+
     @contextlib.contextmanager
     def expect_toast(self, pattern):
         """The block causes a toast that matches. The page records toasts, since they go after a few seconds."""

@@ -64,7 +64,7 @@ def machines(node):
         expect(body).to_contain_text("Wake it to connect")
         user.press("Snapshots", "link")
         user.press("Take a snapshot")
-        page.keyboard.type("base\n")
+        user.type_in_dialog("base\n")
         expect(body.get_by_role("table", name="Snapshots")).to_contain_text("Ready")
         user.check()
         user.press("Wake")

@@ -132,6 +132,7 @@ def overview(node):
         user.check()
 
         page.keyboard.press("/")
+        expect(page.get_by_role("searchbox")).to_be_focused()
         page.keyboard.type("failed")
         expect(rows).to_have_count(2)
         page.get_by_role("group", name="Workloads").press("ArrowDown")
@@ -147,7 +148,8 @@ def overview(node):
         expect(page.get_by_role("contentinfo")).to_contain_text("Live")
 
         page.keyboard.press("Control+k")
-        page.keyboard.type("cell shop")
+        user.type_in_dialog("cell shop")
+        expect(page.get_by_role("option", selected=True)).to_have_text("shopCell")
         user.check()
         page.keyboard.press("Enter")
         expect(page.get_by_role("heading", level=1)).to_have_text("Cells / shop")

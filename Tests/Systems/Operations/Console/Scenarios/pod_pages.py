@@ -191,7 +191,7 @@ def menu(user):
     same(sorted(reached), sorted(["#/"] + [f"#/{path}" for path in PAGES if path != "new-swarm"]))
     page.keyboard.press("Control+k")
     expect(page.get_by_role("option")).to_have_count(len(PAGES) + 1)
-    page.keyboard.type("storage trash\n")
+    user.type_in_dialog("storage trash\n")
     expect(page.get_by_role("heading", level=1)).to_have_text("Trash")
 
 

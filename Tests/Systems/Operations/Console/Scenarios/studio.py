@@ -10,6 +10,13 @@ from large_automaton import large_automaton
 
 FILES = os.path.dirname(os.path.abspath(__file__)) + "/studio_files"
 EXAMPLES = PROJECT + "/Examples/automata"
+# Whether the next key acts on what the keys before it have done. The graph is checked and laid out in workers.
+IS_READY_FOR_KEYS = """() => {
+    const focused = document.activeElement;
+    if (focused.matches("body, main")) return false;
+    const scope = focused.matches(".graph-frame") ? document.querySelector("main") : focused.closest("dialog");
+    return !scope?.querySelector("[aria-busy=true]");
+}"""
 
 
 class Studio:
@@ -18,8 +25,9 @@ class Studio:
         self.graph = self.page.get_by_role("listbox", name="Graph")
 
     def keys(self, *keys):
-        """Presses keys; a text in a list is typed."""
+        """Presses keys, each when the studio is ready for it; a text in a list is typed."""
         for key in keys:
+            until(lambda: self.page.evaluate(IS_READY_FOR_KEYS))
             if isinstance(key, list):
                 self.page.keyboard.insert_text(key[0])
             else:
@@ -35,6 +43,7 @@ class Studio:
         status = self.page.get_by_role("status", name="Draft")
         expect(status).to_have_attribute("aria-busy", "false")
         expect(status).to_contain_text("Valid")
+        expect(self.graph).to_have_attribute("aria-busy", "false")
 
     def text(self):
         return self.page.evaluate(
