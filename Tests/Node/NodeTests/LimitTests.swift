@@ -1,6 +1,7 @@
 import Deadlines
 import Glibc
 import Linux
+import System
 import Testing
 
 @testable import Node
@@ -91,16 +92,20 @@ import Testing
     }
   }
 
-  @Test func unavailableLimitsAreNamed() async throws {
+  /// Only cgroup v2 has this limit.
+  @Test func memoryHighIsSetOrRefusedByName() async throws {
     let hierarchy = try CgroupHierarchy.detect()
-    guard !hierarchy.unifiedControllers.contains("memory") else { return }
-    try await TestNode.with { node, _ in
+    let isAvailable = hierarchy.unifiedControllers.contains("memory")
+    try await TestNode.with { node, test in
       var cell = CellConfiguration(id: "c")
-      cell.limits.memoryHigh = 1 << 20
+      cell.limits.memoryHigh = 64 << 20
       do {
         _ = try await node.createCell(cell)
-        Issue.record("a limit that cannot be held was accepted")
-      } catch NodeError.unavailable(let feature, let reason) {
+        try #require(isAvailable, "a limit that cannot be held was accepted")
+        let driver = CgroupDriver(hierarchy: hierarchy, parent: "aether-\(test.instance)")
+        let group = try #require(driver.find("c"))
+        #expect(try Files.text(group.unifiedDirectory + "/memory.high") == "\(64 << 20)")
+      } catch NodeError.unavailable(let feature, let reason) where !isAvailable {
         #expect(feature == "limits.memoryHigh" && reason.contains("cgroup v2"))
       }
     }

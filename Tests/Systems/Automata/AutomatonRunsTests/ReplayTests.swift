@@ -144,15 +144,45 @@ import Testing
     }
   }
 
-  @Test func damagedTracesAreRefused() throws {
+  @Test(arguments: [
+    (#""trace":"aether/v1""#, #""trace":"aether/v9""#, "is not a trace header"),
+    (#""seed":""#, #""seed":"x"#, "seed must be a string of digits"),
+    (#""tick_ms":"#, #""tick_ms":-"#, "tick_ms must be a number above 0"),
+    (#""artifact":""#, #""artifact":"00"#, "the hashes differ"),
+    (#""model":""#, #""model":"ff"#, "the model is damaged"),
+    (#""kind":"pause""#, #""kinb":"pause""#, "has no kind"),
+    (#""name":"level""#, #""name":"lever""#, "is not a variable of the automaton"),
+    (#""value":0.75"#, #""value":"high""#, "the value of level is not of type"),
+  ])
+  func damagedTracesAreRefused(original: String, damaged: String, reason: String) throws {
+    let recorded = String(decoding: try record(RunOptions()), as: UTF8.self)
+    let place = try #require(recorded.range(of: original))
+    let problem = try #require(throws: TraceProblem.self) {
+      try TraceFile(Array(recorded.replacingCharacters(in: place, with: damaged).utf8))
+    }
+    #expect("\(problem)".contains(reason))
+    #expect(problem.line == recorded[..<place.lowerBound].count { $0 == "\n" } + 1)
+  }
+
+  /// Damage that leaves a trace readable shows in the replay. The exception is a change to what went into the run, such
+  /// as an input's value, which gives the correct trace of another run.
+  @Test func damageToTheEffectsInATraceIsRefusedOrShowsInTheReplay() throws {
     let recorded = try record(RunOptions())
+    let effects = recorded.split(separator: 10).filter {
+      String(decoding: $0, as: UTF8.self).contains(#""kind":"transition""#)
+    }
+    let places = effects.flatMap(\.indices)
+    try #require(!places.isEmpty)
     var state = ProcessInfo.processInfo.environment["AETHER_SEED"].flatMap(UInt64.init) ?? .random(in: 0 ... .max)
-    print("damagedTracesAreRefused: AETHER_SEED=\(state)")
-    for _ in 0..<300 {
-      var bytes = Array(recorded.prefix(6000))
+    print("damaged traces: AETHER_SEED=\(state)")
+    for round in 0..<300 {
       state = state &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
-      bytes[Int(state >> 33) % bytes.count] = UInt8(truncatingIfNeeded: state >> 20)
-      if let trace = try? TraceFile(bytes) { _ = try? Replay.run(trace) }
+      // Every other round may hit any byte, and must not crash.
+      let place = round.isMultiple(of: 2) ? places[Int(state >> 33) % places.count] : Int(state >> 33) % recorded.count
+      var bytes = recorded
+      bytes[place] ^= max(1, UInt8(truncatingIfNeeded: state >> 20))
+      let replayed = try? Replay.run(TraceFile(bytes)).bytes
+      if places.contains(place) { #expect(replayed != bytes, "damage at byte \(place) went unnoticed") }
     }
   }
 
