@@ -344,7 +344,14 @@ import Testing
       error?.kind == .refused && error?.message.contains(reason) == true, "\(name): \(error?.message ?? "accepted")")
     #expect(try leftovers(scratch("store")) == "0\n")
     #expect(store.images().isEmpty)
-    #expect(!FileManager.default.fileExists(atPath: "/tmp/x"))
+  }
+
+  @Test func writesNothingThroughALinkToTheHost() async throws {
+    let outside = scratch("outside")
+    try shell("mkdir \(outside)")
+    // The layer may be refused, or its link may be resolved inside the image.
+    _ = await failure { try await store.load(bytes: savedImage([Self.linked(outside)])) }
+    #expect(try FileManager.default.contentsOfDirectory(atPath: outside) == [])
   }
 
   /// What replaces a folder must not receive its attributes.
