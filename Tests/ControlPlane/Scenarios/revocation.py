@@ -4,6 +4,7 @@ import contextlib
 import json
 import socket
 import time
+from subprocess import PIPE
 
 import jwt
 import requests
@@ -157,12 +158,19 @@ def a_command_that_has_outlived_its_token(node):
     node.start()
     node.sh("aether user add eve; aether apply --owner eve --wait -f -", "{kind: Cell, metadata: {name: web}}")
     eve = "env -u AETHER_SERVER AETHER_CONFIG=eve.yaml aether"
-    node.sh(f"aether user token eve --for 10s | {eve} login --server https://localhost:{node.port} --token -")
+    server = f"--server https://localhost:{node.port}"
+    # The daemon accepts a token for 30 more seconds, in case clocks differ.
+    token = node.sh("aether user token eve --for 1s")
+    # Many issuers create tokens that are valid for minutes, while a backup takes longer.
+    options = f"{server} --ca {node.root}/pki/bundle.pem -i"
+    backup = node.spawn(f"env AETHER_TOKEN={token} aether exec {options} web -- cat", stdin=PIPE, stdout=PIPE)
+    node.sh(f"{eve} login {server} --token -", token)
     command = node.spawn(f"{eve} exec web -- sleep 900")
     until(lambda: listed(node, "eve"))
     until(lambda: "expired" in node.result(f"{eve} get cells").stderr)
     node.sh("sleep 3")
     same(command.poll(), None)
+    same((backup.communicate("whole\n", PATIENCE)[0], backup.returncode), ("whole\n", 0))
     node.sh("aether user revoke eve")
     assert command.wait(PATIENCE) != 0
 

@@ -178,7 +178,8 @@ final class InteropServer: Sendable {
   var certificates: String { identities?.authority.directory ?? "" }
 
   func client(
-    identity: TLSConfiguration.Identity? = nil, _ change: (inout GRPCClientConfiguration) -> Void = { _ in }
+    identity: TLSConfiguration.Identity? = nil, on loop: EventLoop? = nil,
+    _ change: (inout GRPCClientConfiguration) -> Void = { _ in }
   ) throws -> AetherInterop.InteropClient {
     var configuration = GRPCClientConfiguration()
     if let identities {
@@ -187,7 +188,7 @@ final class InteropServer: Sendable {
     }
     change(&configuration)
     return AetherInterop.InteropClient(
-      GRPCClient(.address(server.address), on: group.next(), configuration: configuration))
+      GRPCClient(.address(server.address), on: loop ?? group.next(), configuration: configuration))
   }
 
   /// Waits until that many handlers have started or were cancelled.

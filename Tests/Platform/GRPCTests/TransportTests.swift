@@ -160,11 +160,14 @@ import Testing
     polling.cancel()
     #expect(await failure { try await polling.value }?.code == .cancelled)
     try await server.wait(cancelled: 1)
-    // A deadline, which both sides enforce.
-    let late = await failure {
-      try await client.echo(text("poll"), options: GRPCCallOptions(timeout: .milliseconds(200)))
-    }
-    #expect(late?.code == .deadlineExceeded)
+    // A deadline, which passes once the handler has started.
+    let manual = try EventLoopGroup(count: 1, clock: .manual)
+    defer { manual.shutdown() }
+    let timed = try server.client(on: manual.loops[0])
+    let late = Task { try await timed.echo(text("poll"), options: GRPCCallOptions(timeout: .seconds(600))) }
+    try await server.wait(started: 2)
+    await manual.loops[0].advance(by: .seconds(600))
+    #expect(await failure { try await late.value }?.code == .deadlineExceeded)
     try await server.wait(cancelled: 2)
     // The stream of responses has been released.
     var count = AetherInterop.Count()

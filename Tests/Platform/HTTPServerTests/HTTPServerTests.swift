@@ -273,11 +273,13 @@ import Testing
     for flags in ["--http1.1", "--http2-prior-knowledge"] {
       let before = server.seen.bytesWritten.load(ordering: .relaxed)
       let cancelled = server.seen.cancelled.load(ordering: .relaxed)
-      // curl reads 50 kB/s; without back-pressure the handler could write gigabytes in that time.
+      // curl stops reading once its pipe is full; without back-pressure the handler could write gigabytes in that time.
       let program = """
-        import subprocess, sys
-        subprocess.run(["curl", "-s", sys.argv[2], "--limit-rate", "50k", "-m", "2", "-o", "/dev/null",
-                        f"http://127.0.0.1:{sys.argv[1]}/endless"])
+        import subprocess, sys, time
+        curl = subprocess.Popen(["curl", "-s", sys.argv[2], f"http://127.0.0.1:{sys.argv[1]}/endless"], stdout=subprocess.PIPE)
+        assert len(curl.stdout.read(100_000)) == 100_000
+        time.sleep(2)
+        curl.kill()
         """
       _ = try server.python(program, [flags])
       #expect(await eventually { server.seen.cancelled.load(ordering: .relaxed) == cancelled + 1 })

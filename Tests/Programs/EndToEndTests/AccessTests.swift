@@ -95,24 +95,6 @@ import Testing
     #expect(try bare(aether, "get", "cell", "e", "--owner", "eve", "--server", server).status == 0)
   }
 
-  /// Many issuers create tokens that are valid for minutes, while a backup takes longer.
-  @Test func aCommandOutlivesItsToken() async throws {
-    let aether = try Installation()
-    defer { aether.remove() }
-    try await aether.start()
-    let server = socket(aether)
-    #expect(try bare(aether, "user", "add", "eve", "--server", server).status == 0)
-    let cell = "{kind: Cell, metadata: {name: e}}"
-    #expect(try bare(aether, "apply", "-f", "-", "--owner", "eve", "--server", server, input: cell).status == 0)
-    #expect(try bare(aether, "wait", "cell", "e", "--owner", "eve", "--server", server).status == 0)
-    let token = try bare(aether, "user", "token", "eve", "--for", "4s", "--server", server).output
-    let command = try Installation.run(
-      Installation.programs + "/aether",
-      ["exec", "e", "--server", aether.server, "--ca", aether.authority, "--", "sh", "-c", "sleep 7; echo whole"],
-      environment: ["AETHER_TOKEN": String(token.dropLast())])
-    #expect(command.status == 0 && command.output == "whole\n", "\(command)")
-  }
-
   @Test func whatConcernsTheNodeNeedsARight() async throws {
     let aether = try Installation(configuration: "policy: {users: {ada: {namespaces: [ipc]}}}\n")
     defer { aether.remove() }

@@ -579,7 +579,7 @@ def tokens_and_their_keys(node):
 
 @scenario
 def a_runtime_misbehaves(node):
-    node.start(rate=FAST, agents={"heartbeat": "2s"})
+    node.start(rate=FAST)
     ada = User(node, "ada")
     ada.create("odd", **RUNTIME)
     ada.create("sound")
@@ -590,7 +590,6 @@ def a_runtime_misbehaves(node):
         ("latin", 1011),
         ("drop", 4012),
         ("exit", 4012),
-        ("sicken", 4012),
     ]:
         with ada.chat("odd") as socket:
             socket.send(b"\xffecho")
@@ -606,6 +605,21 @@ def a_runtime_misbehaves(node):
         same(ada.ask("sound", "say unharmed"), "unharmed")
         ada.call("DELETE", "/v1/agents/odd?force=true", status=204)
         socket.socket.close()
+
+
+@scenario
+def a_runtime_says_that_it_is_unhealthy(node):
+    node.start(rate=FAST, agents={"heartbeat": "2s"})
+    ada = User(node, "ada")
+    ada.create("odd", **RUNTIME)
+    with ada.chat("odd") as socket:
+        socket.send("sicken")
+        same(socket.recv(PATIENCE), "sicken")
+        same(closing(socket), 4012)
+    ada.control("odd", "restart")
+    with ada.chat("odd") as socket:
+        socket.send("echo")
+        same(socket.recv(PATIENCE), "echo")
 
 
 main()

@@ -6,7 +6,17 @@ import subprocess
 
 from fleet import Fleet
 from lines import null_modem, terminal
-from node import Collected, free_port, main, read, same, scenario, until, write
+from node import (
+    PATIENCE,
+    Collected,
+    free_port,
+    main,
+    read,
+    same,
+    scenario,
+    until,
+    write,
+)
 
 COUNTER = """config: {name: counter}
 automata:
@@ -51,7 +61,7 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
     fleet = Fleet(node)
     node.sh("aether firmware keygen key.pem")
     console, console_path = terminal()
-    options = "--trust key.pem --set ota.confirm=6s --set ota.deadline=12s"
+    options = "--trust key.pem --set ota.confirm=100ms --set ota.deadline=1h"
     node.sh(f"aether device enrol --once --state pi.device --token ' {fleet.token(name='pi')} ' {options}")
     until(lambda: fleet.status("pi")["phase"] != "Pending")
     process = fleet.run("pi")
@@ -60,12 +70,27 @@ def a_computer_keeps_its_work_and_runs_its_firmware(node):
         write(f"{node.folder}/{version}", f"#!/bin/sh\necho {version} >>{node.folder}/started\n{status}\n")
         node.sh(f"aether firmware sign {version} --key key.pem --release {version} -o {version}.img")
     node.sh("aether device update pi 1.0.0.img")
-    assert not node.succeeds("aether device update pi 2.0.0.img")
+
+    def set_timer(name, duration):
+        node.sh(f"aether device shell pi settings set ota.{name} {duration}")
+
+    def is_rolled_back(image, problem):
+        """The trial's timers run out only once the device has noticed the problem."""
+        set_timer("confirm", "1h")
+        set_timer("deadline", "1h")
+        update = node.spawn(f"aether device update pi {image} >>update.log 2>&1")
+        until(lambda: problem in str(fleet.status("pi").get("problems")))
+        set_timer("confirm", "100ms")
+        # The device may restart before it answers.
+        node.result("aether device shell pi settings set ota.deadline 1s")
+        return update.wait(PATIENCE) != 0
+
+    assert is_rolled_back("2.0.0.img", "exited with status 3")
     until(lambda: read(node.folder + "/started").split() == ["1.0.0", "2.0.0", "1.0.0"])
     write(node.folder + "/other", "code for another kind of device")
     node.refuses("aether firmware sign other --key key.pem --release 3.0.0 -o key.pem", "is a key")
     node.sh("aether firmware sign other --key key.pem --release 3.0.0 -o 3.0.0.img")
-    assert not node.succeeds("aether device update pi 3.0.0.img")
+    assert is_rolled_back("3.0.0.img", "not a program")
     until(lambda: read(node.folder + "/started").split()[3:] == ["1.0.0"])
 
     node.sh("cp -a pi.device twin.device")

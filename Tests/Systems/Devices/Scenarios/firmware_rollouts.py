@@ -3,6 +3,7 @@
 import glob
 import json
 import random
+import signal
 
 from fleet import Fleet
 from node import Collected, main, same, scenario, until
@@ -29,9 +30,9 @@ def simulate(node, count, transports="udp,websocket", **sections):
     )
     command = f"aether device simulate --count {count} --transport {transports} --label site=a --trust trusted.pem"
     command += " --set ota.confirm=100ms"
-    Collected(node.spawn(command, stdout=-1).stdout).until(
-        lambda line: f"{count} of {count}" in line
-    )
+    fleet.simulator = node.spawn(command, stdout=-1)
+    Collected(fleet.simulator.stdout).until(lambda line: f"{count} of {count}" in line)
+    until(lambda: [each.get("phase") for each in fleet.devices().values()] == ["Online"] * count)
     return fleet
 
 
@@ -52,12 +53,18 @@ def a_good_release_survives_the_daemon_and_is_aborted(node):
     # Over UDP, devices would notice the restart only at their next keep-alive.
     fleet = simulate(node, 6, "websocket")
     file = release(node, "1.1.0", suffix="akfw")
+    # The devices are frozen until the rollout is paused, so that the pause falls into the first stage.
+    fleet.simulator.send_signal(signal.SIGSTOP)
     node.sh(
         f"aether rollout start {file} --stages '1%, 50 %, 100%' --soak 1s --concurrency 2 --label site=a"
     )
+    until(lambda: members(fleet, "fw-1-1-0", "?state=Sending"))
     node.sh("aether rollout pause fw-1-1-0")
+    until(lambda: status(fleet, "fw-1-1-0")["phase"] == "Paused")
+    fleet.simulator.send_signal(signal.SIGCONT)
     until(lambda: status(fleet, "fw-1-1-0")["stages"][0]["updated"])
     same(status(fleet, "fw-1-1-0")["phase"], "Paused")
+    same(sorted(each["state"] for each in members(fleet, "fw-1-1-0")), ["Updated"] + ["Waiting"] * 5)
     assert "it waits for rollout fw-1-1-0" in node.sh(
         f"aether device update sim-1 {file} --no-wait"
     )

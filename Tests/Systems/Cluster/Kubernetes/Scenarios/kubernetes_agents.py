@@ -116,7 +116,7 @@ def an_agent_lives_in_a_pod(node):
 
 @scenario
 def keys_stay_outside_and_mistakes_are_named(node):
-    with backend(node, heartbeat="1s") as cluster, http.server.HTTPServer(("127.0.0.1", free_port()), Model) as server:
+    with backend(node) as cluster, http.server.HTTPServer(("127.0.0.1", free_port()), Model) as server:
         server.keys, key = [], "sk-" + os.urandom(16).hex()
         threading.Thread(target=server.serve_forever, daemon=True).start()
         write(node.folder + "/key", key)

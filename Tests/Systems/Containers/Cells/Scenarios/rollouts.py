@@ -36,10 +36,12 @@ http {
     location / { return 200 "WORD $hostname"; }
     location /client { return 200 "$remote_addr $proxy_protocol_addr"; }
     location /ready { root /tmp; }
+    location /alive { if (-f /tmp/ill-$pid) { return 500; } return 200; }
   }
 }
 """
-QUICK = {"interval": "100ms", "failures": 2}
+# Probes run often, but a busy machine does not make them time out.
+QUICK = {"interval": "100ms", "timeout": "1m", "failures": 2}
 
 
 def config(node, word):
@@ -146,8 +148,7 @@ def probes_configs_and_handles(node):
         {"port": 53, "hostPort": datagrams, "protocol": "udp"},
     ]
     node.apply("Cell", "shop", **specs["cell"])
-    probes = {"readiness": {"http": "/ready", "port": 80} | QUICK, "liveness": {"http": "/", "port": 80} | QUICK}
-    probes["liveness"] |= {"timeout": "500ms", "failures": 3}
+    probes = {"readiness": {"http": "/ready", "port": 80} | QUICK, "liveness": {"http": "/alive", "port": 80} | QUICK}
     stop = {"gracePeriod": "100ms"}
     node.apply("Process", "shop/web", wait="Unready", probes=probes, onChange="restart", stop=stop, **specs["process"])
     until(lambda: status(node, "process shop/web")["message"] == "readiness probe: HTTP status 404")
@@ -165,7 +166,7 @@ def probes_configs_and_handles(node):
     for target, expected in [(port, address), (proxied, f"{proxy} {address}")]:
         same(node.sh(f"curl -s --interface {address} 127.0.0.1:{target}/client"), expected)
 
-    os.kill(status(node, "process shop/web")["pid"], signal.SIGSTOP)
+    node.sh("aether exec shop -- sh -c 'touch /tmp/ill-$(cat /tmp/nginx.pid)'")
     until(lambda: (now := status(node, "process shop/web"))["restarts"] == 1 and now["phase"] == "Running")
     same(status(node, "process shop/web")["lastExit"]["reason"], "Unhealthy")
 
@@ -312,6 +313,11 @@ def probes_do_not_kill_the_healthy(node):
     probes, restart = {"startup": {"tcp": 80} | QUICK}, {"policy": "never"}
     node.apply("Process", "db/never", wait="Failed", probes=probes, restart=restart, **process)
     same(status(node, "process db/never")["reason"], "Unhealthy")
+    # So is one that accepts connections but never answers.
+    mute = ["/usr/bin/python3", "-c", "import socket, time; server = socket.create_server(('', 81)); time.sleep(600)"]
+    probes = {"startup": {"tcp": 81, "interval": "1s", "failures": 600}, "liveness": {"http": "/", "port": 81} | QUICK | {"timeout": "100ms"}}
+    node.apply("Process", "db/mute", wait="Failed", probes=probes, restart=restart, **process | {"command": mute})
+    same(status(node, "process db/mute")["reason"], "Unhealthy")
     same(status(node, "process db/main")["pid"], pid)
 
 

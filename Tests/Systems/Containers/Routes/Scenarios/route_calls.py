@@ -94,7 +94,8 @@ def check_endings(node, link, service, target):
     paths = [target, target | {"path": "/wrong", "port": node.port}]
     node.apply("Route", "brief", wait="Ready", host="brief.test", paths=paths, timeout="500ms")
     node.apply("Route", "idle", wait="Ready", host="idle.test", paths=paths, idleTimeout="1s")
-    same(ask(node, "/wrong", host="idle.test")[:2], (502, "the target does not speak HTTP/2"))
+    node.apply("Route", "plain", wait="Ready", host="plain.test", paths=paths)
+    same(ask(node, "/wrong", host="plain.test")[:2], (502, "the target does not speak HTTP/2"))
     brief, idle, requests = (channel(node, "brief.test"), channel(node, "idle.test"), queue.Queue())
     waiting = call(brief, "silent")
     service.began.get(timeout=PATIENCE)

@@ -18,8 +18,8 @@ private struct Bench {
 
   static func time(_ second: Int) -> Timestamp { Timestamp(milliseconds: Int64(second) * 1000) }
 
-  mutating func see(_ name: String, _ status: JSON, at second: Int) {
-    let resource = Resource(kind: "Process", metadata: Metadata(name: name, owner: "ada"), status: status)
+  mutating func see(_ name: String, _ status: JSON, kind: String = "Process", at second: Int) {
+    let resource = Resource(kind: kind, metadata: Metadata(name: name, owner: "ada"), status: status)
     seen[name] = resource
     core.symptoms.observe(resource, at: Bench.time(second))
     core.advance(to: Bench.time(second))
@@ -93,6 +93,19 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
     bench.see("shop/b", status("Failed"), at: 0)
     #expect(bench.send(at: 59) == [] && bench.send(at: 60) == ["shop/a Phase firing"])
     #expect(bench.send(at: 3659) == [] && bench.send(at: 3660) == ["shop/a Phase firing"])
+  }
+
+  @Test func votersAreRemindedBeforeTheLastQuarterOfAVote() {
+    var bench = Bench(["groupWait": 0, "when": ["votes": true]])
+    let initiative: JSON = [
+      "id": 7, "title": "A roof", "phase": "voting", "proposer": "ada", "message": "", "difference": "",
+      "createdAt": .string(Bench.time(0).description), "time": .string(Bench.time(400).description),
+    ]
+    bench.see("s", ["phase": "Ready", "initiatives": [initiative]], kind: "Swarm", at: 0)
+    #expect(bench.send(at: 0) == ["s/7 Vote firing"])
+    #expect(bench.core.wakeAt(after: Bench.time(0)) == Bench.time(300))
+    #expect(bench.send(at: 299) == [])
+    #expect(bench.send(at: 300).contains("s/7 VoteExpiring firing"))
   }
 
   @Test func theListIsBounded() {
