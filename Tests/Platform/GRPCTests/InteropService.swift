@@ -34,6 +34,7 @@ final class Interop: AetherInterop.InteropService {
         cancelled.wrappingAdd(1, ordering: .relaxed)
         throw error
       }
+    case "started": return text("\(started.load(ordering: .relaxed))")
     case "poll":
       started.wrappingAdd(1, ordering: .relaxed)
       while !context.isCancelled { try? await Task.sleep(for: .milliseconds(5)) }

@@ -1,4 +1,5 @@
 import Checkout
+import Deadlines
 import Foundation
 
 /// The Python programs of the interoperability tests.
@@ -93,7 +94,10 @@ enum PythonPrograms {
           e = failure(lambda: stub.Echo(pb.Text(text='wait'), timeout=0.3))
           assert e.code() == grpc.StatusCode.DEADLINE_EXCEEDED, e
           future = stub.Echo.future(pb.Text(text='wait'))
-          time.sleep(0.3)
+          end = time.monotonic() + \(TestDeadline.seconds)
+          while stub.Echo(pb.Text(text='started')).text != '2':
+              assert time.monotonic() < end, 'a handler has not started'
+              time.sleep(0.01)
           future.cancel()
           stream = stub.Numbers(pb.Count(count=1 << 40))
           for _ in range(1000): next(stream)

@@ -272,7 +272,7 @@ def tools_keep_their_limits(node):
         "a",
         isolation="cell",
         memory="128Mi",
-        tools={"timeout": "2s", "maxCalls": 4},
+        tools={"maxCalls": 4},
     )
     for text, expected in [
         (
@@ -295,7 +295,6 @@ def tools_keep_their_limits(node):
             "restored",
         ),
         ("run mkfifo pipe\nread pipe", "not a regular file"),
-        ("run yes", "the limit spec.tools.timeout"),
         ("run seq 100000; exit 3", "100000\n[exit status 3]"),
         ("call fs.read {", "not a JSON object"),
         ('call fs.read {"path": 1}', "must be of type string"),
@@ -310,6 +309,8 @@ def tools_keep_their_limits(node):
         "one 2\n",
     )
     node.refuses("aether agent chat a", "spec.tools.maxCalls", "ls\n" * 5)
+    node.apply("Agent", "a", isolation="cell", memory="128Mi", tools={"timeout": "2s"})
+    assert "the limit spec.tools.timeout" in ask(node, "a", "run yes")
     node.apply("Agent", "a", isolation="cell", memory="128Mi")
     assert "[exit status 137]" in ask(node, "a", "run tail /dev/zero")
 
