@@ -320,13 +320,15 @@ def in_terminals(node, ada, change):
     same(waiting.communicate(timeout=2 * PATIENCE)[0], "reject_once\n")
 
     tmux = f"tmux -u -S {node.folder}/tmux"
-    script = write(node.folder + "/chats", f"{chat} -m 'edit e.txt' </dev/null; read; {chat}")
+    script = write(node.folder + "/chats", f"{chat} -m 'edit e.txt' </dev/null; echo first chat ended; read; {chat}")
     node.sh(f"{tmux} new -d -x 80 -y 40 'bash {script}'")
     try:
         for keys, expected in [
             ("", "number:"),
             ("9 Enter", "1 to 3"),
             ("1 Enter", "allow_always"),
+            # Until it has ended, the first chat reads whatever is typed.
+            ("", "first chat ended"),
             ("Enter", "? Allow Edit e.txt? Always"),
             ("'edit f.txt' Enter", "NUMBER Enter answer"),
             ("", "+ new"),
