@@ -127,6 +127,13 @@ class Collected:
         return self.seen[-1]
 
 
+class Child(subprocess.Popen):
+    def kill(self):
+        """Also waits for its end, so that the next step finds its ports and locks free."""
+        super().kill()
+        self.wait()
+
+
 class Node:
     def __init__(self):
         self.folder = tempfile.mkdtemp(prefix="aether-scenario-")
@@ -154,7 +161,7 @@ class Node:
         self.daemon.wait()
 
     def spawn(self, command, **options):
-        child = subprocess.Popen(
+        child = Child(
             ["bash", "-c", "exec " + command], cwd=self.folder, env=self.environment, text=True, **options
         )
         self.children.append(child)
