@@ -36,14 +36,20 @@ class Build:
 
     def start(self) -> None:
         self.node.start(routes={"http": f"127.0.0.1:{self.port}", "https": f"127.0.0.1:{free_port()}"})
-        self.node.apply("Pod", "web", containers=[{"name": "main", "command": ["/bin/sh", "-c", START_NGINX, NGINX_SETTINGS]}])
+        self.node.apply(
+            "Pod", "web", containers=[{"name": "main", "command": ["/bin/sh", "-c", START_NGINX, NGINX_SETTINGS]}]
+        )
         paths = [{"pod": "web", "port": 8000}]
-        self.node.apply("Route", "web", wait="Ready", host="localhost", paths=paths, tls={"issuer": "node", "redirect": False})
+        self.node.apply(
+            "Route", "web", wait="Ready", host="localhost", paths=paths, tls={"issuer": "node", "redirect": False}
+        )
         until(lambda: self.node.succeeds(f"curl -fs --noproxy '*' http://localhost:{self.port}/"))
 
     def time_command(self, *arguments: str) -> float:
         begin = time.perf_counter()
-        subprocess.run([f"{self.programs}/aether", *arguments], env=self.node.environment, capture_output=True, check=True)
+        subprocess.run(
+            [f"{self.programs}/aether", *arguments], env=self.node.environment, capture_output=True, check=True
+        )
         return time.perf_counter() - begin
 
     def time_run(self) -> float:
@@ -65,7 +71,11 @@ def compare(title: str, measure: Callable[[Build], float], debug: Build, release
     pairs = [(measure(debug), measure(release)) for _ in range(runs)]
     report(f"{title}, debug", "µs", 1e6 * statistics.median(ours for ours, _ in pairs))
     report(f"{title}, release", "µs", 1e6 * statistics.median(peer for _, peer in pairs))
-    report(f"{title}, debug : release (aim: at most 150)", "%", statistics.median(100 * ours / peer for ours, peer in pairs))
+    report(
+        f"{title}, debug : release (aim: at most 150)",
+        "%",
+        statistics.median(100 * ours / peer for ours, peer in pairs),
+    )
 
 
 def main() -> None:
