@@ -21,7 +21,7 @@ class Job:
     lock: str | None = None
     # Whether its failure ends the run.
     is_gate: bool = True
-    # It keeps a processor busy for minutes, so a moment without load is no reason to start it beside others.
+    # It keeps a processor busy for a long time. At most one such job for each processor runs at a time.
     is_heavy: bool = False
     seconds_max: int = 3600
 
@@ -61,24 +61,31 @@ class Running:
 
 
 class Load:
-    """Tells whether the processors have had time to spare since the last question."""
+    """Finds the number of jobs that keeps the processors busy. Most scenarios wait much of their time."""
 
     def __init__(self) -> None:
-        self.idle, self.since = self.idle_seconds(), time.monotonic()
+        self.idle = self.idle_seconds()
+        self.since = time.monotonic()
+        self.limit = PROCESSORS
 
     @staticmethod
     def idle_seconds() -> float:
         with open("/proc/stat") as file:
             return sum(map(int, file.readline().split()[4:6])) / os.sysconf("SC_CLK_TCK")
 
-    def has_room(self) -> bool:
+    def adjust_limit(self, running_count: int) -> None:
+        """Every two seconds, allows one more job if the processors had time to spare, and one less if they had none."""
         now = time.monotonic()
         if now - self.since < 2:
-            return False
+            return
         idle = self.idle_seconds()
-        spare = (idle - self.idle) / (now - self.since)
-        self.idle, self.since = idle, now
-        return spare > 0.4
+        spare_processors = (idle - self.idle) / (now - self.since)
+        self.idle = idle
+        self.since = now
+        if spare_processors > 0.2 and running_count >= self.limit:
+            self.limit = min(self.limit + 1, 4 * PROCESSORS)
+        elif spare_processors < 0.05:
+            self.limit = max(self.limit - 1, PROCESSORS)
 
 
 def start(job: Job, logs: Path) -> Running:
@@ -116,10 +123,11 @@ def run(jobs: list[Job], logs: Path, passes: Callable[[Ended], bool]) -> list[Jo
     try:
         while True:
             locks = {each.job.lock for each in running} - {None}
-            is_full = len(running) >= PROCESSORS
+            allows_heavy = sum(each.job.is_heavy for each in running) < PROCESSORS
             possible = (job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks)
-            ready = next((job for job in possible if not (is_full and job.is_heavy)), None)
-            if ready and (not is_full or (load.has_room() and len(running) < 2 * PROCESSORS + 1)):
+            ready = next((job for job in possible if allows_heavy or not job.is_heavy), None)
+            load.adjust_limit(len(running))
+            if ready and len(running) < load.limit:
                 waiting.remove(ready)
                 running.append(start(ready, logs))
                 continue

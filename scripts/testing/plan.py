@@ -24,8 +24,8 @@ SCRATCH = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_
 # Not the link .build/debug, which each build removes and creates again, also while scenarios run.
 BUILD = SCRATCH / f"{platform.machine()}-unknown-linux-gnu/debug"
 SECOND_TIER: list[str] = PLAN["order"]["second-tier"]
-# Of the tests that take this much CPU time, at most one for each processor runs at a time.
-HEAVY_CPU_SECONDS = 20
+# A test that takes this much CPU time is a heavy job.
+HEAVY_CPU_SECONDS = 30
 FORMER_NAMES = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines", "Base": "Platform", "Fleet": "ControlPlane", "Resources": "Node"}
 PROGRAMS = "aetherd,aether,aether-agent"
 # A network of its own, without a route out, so that no test takes another's port or sees its firewall rules.
