@@ -1,9 +1,11 @@
 """The real Package.swift and scripts/swift-build, on a few small modules: what is compiled again, and what is cached."""
 
+import importlib.metadata
 import shutil
 from pathlib import Path
 
 from node import PROJECT, main, same, scenario
+from packaging.specifiers import SpecifierSet
 
 LOW = "import CLimits\n\npublic struct Pair {{\n  {first}public var value = 7\n  public init() {{}}\n}}\n"
 SOURCES = {
@@ -104,6 +106,13 @@ def every_python_package_is_pinned(node):
     installed = node.sh(f"{PROJECT}/.build/venv/bin/python3 -m pip freeze --all --exclude pip").splitlines()
     assert len(installed) > 100, installed
     same([package for package in installed if package not in pinned], [])
+
+
+@scenario
+def the_pinned_packages_accept_the_python_of_debian_12_and_13(_):
+    for package in importlib.metadata.distributions():
+        accepted = SpecifierSet(package.metadata.get("Requires-Python", ""))
+        assert "3.11.2" in accepted and "3.13.5" in accepted, f"{package.name} needs Python {accepted}"
 
 
 main()
