@@ -80,7 +80,7 @@ run: $(if $(filter debug,$(RUN_CONFIGURATION)),programs,build) ## Build, start a
 	@AETHER_ROOT="$(ROOT)" scripts/building/run .build/$(RUN_CONFIGURATION)
 
 sdk: ## Write the packages of the TypeScript and Python SDKs to .build/sdk; without Swift they lack the engine
-	@if scripts/dependencies/find-swift >/dev/null 2>&1; then scripts/setup && scripts/building/build-toolchain; fi
+	@if scripts/dependencies/find-swift >/dev/null 2>&1; then scripts/setup test-all && scripts/building/build-toolchain; fi
 	@scripts/dependencies/setup-python packages.sdk.pip
 	@scripts/building/build-sdk
 

@@ -1,6 +1,8 @@
 """Decides what a run without root can do; see the table `without-root` in Tests/plan.toml."""
 
 import subprocess
+import textwrap
+from dataclasses import dataclass, field
 
 from jobs import Job
 from plan import PLAN, UNITS
@@ -19,25 +21,49 @@ def needs_root(name: str, tests: list[str]) -> bool:
     return name in tests and name not in RULES["scenarios"]
 
 
-def divide(jobs: list[Job], tests: list[str]) -> tuple[list[Job], dict[str, str]]:
-    """Returns the jobs that can run, and why each of the others cannot. A job comes after those that it needs."""
+@dataclass
+class LeftOut:
+    """The tests and checks that cannot run."""
+
+    for_root: list[str] = field(default_factory=list)
+    for_packages: list[str] = field(default_factory=list)
+    missing_packages: set[str] = field(default_factory=set)
+
+    def describe(self) -> list[str]:
+        lines = []
+        if self.for_root:
+            lines += ["Not run, because they need root:", *wrapped(self.for_root)]
+        if self.for_packages:
+            lines += ["Not run, because packages are missing:", *wrapped(self.for_packages), "To install those:"]
+            lines.append("  sudo apt-get install --no-install-recommends " + " ".join(sorted(self.missing_packages)))
+        return lines
+
+
+def wrapped(names: list[str]) -> list[str]:
+    return textwrap.wrap(" ".join(sorted(names)), 100, initial_indent="  ", subsequent_indent="  ")
+
+
+def divide(jobs: list[Job], tests: list[str]) -> tuple[list[Job], LeftOut]:
+    """Returns the jobs that can run, and what is left out. Each job must come after those that it needs."""
     installed = installed_packages()
-    obstacles: dict[str, str] = {}
+    missing: dict[str, set[str]] = {}
     for job in jobs:
-        missing = [package for package in RULES["packages"].get(job.name, []) if package not in installed]
-        inherited = [obstacles[need] for need in job.needs if need in obstacles]
-        if needs_root(job.name, tests):
-            obstacles[job.name] = "root"
-        elif missing:
-            obstacles[job.name] = "sudo apt-get install --no-install-recommends " + " ".join(missing)
-        elif inherited:
-            obstacles[job.name] = inherited[0]
-    return [job for job in jobs if job.name not in obstacles], obstacles
+        own = set(RULES["packages"].get(job.name, [])) - installed
+        missing[job.name] = own.union(*(missing[need] for need in job.needs))
 
+    left_out = LeftOut()
+    wanted = set()
+    for name in missing.keys() & {*tests, "check", "embedded"}:
+        if needs_root(name, tests):
+            left_out.for_root.append(name)
+        elif missing[name]:
+            left_out.for_packages.append(name)
+            left_out.missing_packages |= missing[name]
+        else:
+            wanted.add(name)
 
-def describe(obstacles: dict[str, str]) -> list[str]:
-    """Returns a line for each obstacle, with the steps that it keeps from running."""
-    names_by_obstacle: dict[str, list[str]] = {}
-    for name, obstacle in obstacles.items():
-        names_by_obstacle.setdefault(obstacle, []).append(name)
-    return [f"Not run, needs {obstacle}:\n  {' '.join(sorted(names))}" for obstacle, names in names_by_obstacle.items()]
+    # Nothing is built for tests that do not run.
+    for job in reversed(jobs):
+        if job.name in wanted:
+            wanted.update(job.needs)
+    return [job for job in jobs if job.name in wanted], left_out
