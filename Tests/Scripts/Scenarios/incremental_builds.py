@@ -84,9 +84,10 @@ def a_second_clone_compiles_only_what_differs(node):
     assert "replay output file" in said and "cache miss" not in said, said
     same(second.output(), printed(7, 10, "first"))
     same(node.sh("ls cache/swift | grep ^v").split(), ["v1.1", "v1.2"])
+    same(node.sh("find cache -name 'building-*'"), "")
 
-    # A build folder also works on after the cache has lost what it was built from.
-    node.sh("rm -r cache")
+    # After a crash of the host, the cache is discarded. A build folder works on without what it was built from.
+    node.sh("touch cache/building-an-earlier-boot; find cache/swift -name '*.leaf*' -exec truncate --size 0 {} +")
     second.write("Sources/CLimits/shim.h", "#define LIMIT 20\n")
     second.build()
     same(second.output(), printed(7, 20, "first"))
