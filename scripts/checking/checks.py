@@ -75,7 +75,14 @@ def toolchain() -> Path:
 
 
 def swift_format(*arguments: str) -> Commands:
-    return lambda files: [[str(toolchain()), "format", *arguments, "--parallel", *paths(files)]]
+    # It opens all of its files at once, and a shell usually allows 1,024.
+    batch_size = 500
+
+    def commands(files: Files) -> list[Command]:
+        batches = [files[start : start + batch_size] for start in range(0, len(files), batch_size)]
+        return [[str(toolchain()), "format", *arguments, "--parallel", *paths(batch)] for batch in batches]
+
+    return commands
 
 
 def clang(file: ProjectFile, *arguments: str) -> Command:

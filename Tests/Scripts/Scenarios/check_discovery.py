@@ -118,4 +118,12 @@ def new_c_is_read_with_the_target_and_the_headers_of_its_folder(node):
     same(project.problems("c-compile c-lint"), [])
 
 
+@scenario
+def more_files_than_a_shell_may_open_are_checked(node):
+    project = SmallProject(node)
+    for number in range(1100):
+        project.write(f"Sources/New/File{number}.swift", "let answer = 42\n")
+    node.sh("ulimit -n 1024; project/scripts/check swift-format")
+
+
 main()
