@@ -141,27 +141,62 @@ public actor LogReader {
   /// Reads one chunk and moves to the next file at the end of one. False: nothing more at present.
   private func readSome(_ ready: inout [LogEntry]) -> Bool {
     if file == nil {
-      guard let oldest = LogFiles.chain(sequence.process, in: sequence.directory).first else { return false }
-      open(oldest)
+      guard let oldest = settledFiles().first else { return false }
+      // After a rotation in between, the next call looks again.
+      guard open(oldest) else { return settledFiles().first != oldest }
     }
     if readPiece(&ready) { return true }
     guard let newer = nextFile() else { return false }
     // The last lines may have been written between reaching the end and the rotation.
     if readPiece(&ready) { return true }
-    open(newer)
-    return file != nil
+    return open(newer) || nextFile() != newer
   }
 
-  /// The number of the file after the open one; nil when the open one is the current file.
-  private func nextFile() -> Int? {
-    let chain = LogFiles.chain(sequence.process, in: sequence.directory)
-    for (index, number) in chain.enumerated() {
-      var status = stat()
-      guard stat(LogFiles.path(sequence.process, number, in: sequence.directory), &status) == 0 else { continue }
-      if UInt64(status.st_ino) == identity { return index + 1 < chain.count ? chain[index + 1] : nil }
+  /// A file of the log. A rotation changes its number, but not its inode.
+  private struct ListedFile: Equatable {
+    let number: Int
+    let inode: UInt64
+  }
+
+  /// Opens the file unless a rotation has given its number to another one since it was listed.
+  private func open(_ listed: ListedFile) -> Bool {
+    let path = LogFiles.path(sequence.process, listed.number, in: sequence.directory)
+    guard let opened = try? FileDescriptor.open(path) else { return false }
+    guard LogReader.identity(opened.raw) == listed.inode else { return false }
+    file = consume opened
+    identity = listed.inode
+    rest = []
+    watchFile()
+    return true
+  }
+
+  /// The files from the oldest to the current one. A listing can miss a file that is being renamed, so it counts only
+  /// if the next one is equal.
+  private func settledFiles() -> [ListedFile] {
+    var files = listFiles()
+    for _ in 0..<100 {
+      let again = listFiles()
+      if again == files { break }
+      files = again
     }
-    // The open file has been rotated out and deleted. A link leads nowhere while somebody else rotates its file.
-    return chain.first { access(LogFiles.path(sequence.process, $0, in: sequence.directory), F_OK) == 0 }
+    return files
+  }
+
+  /// Leaves out a link that leads nowhere, as one does while somebody else rotates its file.
+  private func listFiles() -> [ListedFile] {
+    LogFiles.chain(sequence.process, in: sequence.directory).compactMap { number in
+      var status = stat()
+      guard stat(LogFiles.path(sequence.process, number, in: sequence.directory), &status) == 0 else { return nil }
+      return ListedFile(number: number, inode: UInt64(status.st_ino))
+    }
+  }
+
+  /// The file after the open one; nil when the open one is the current file.
+  private func nextFile() -> ListedFile? {
+    let files = settledFiles()
+    // If the open file is not among them, it has been rotated out and deleted.
+    guard let index = files.firstIndex(where: { $0.inode == identity }) else { return files.first }
+    return files.dropFirst(index + 1).first
   }
 
   private func readPiece(_ ready: inout [LogEntry]) -> Bool {
