@@ -618,6 +618,16 @@ paths:
           description: "Events"
           headers: {X-Request-Id: {$ref: "#/components/headers/RequestId"}}
           content: {application/json: {schema: {$ref: "#/components/schemas/EventList"}}}
+  /v1/{kinds}/{name}/relations:
+    get:
+      operationId: relations
+      tags: [resources]
+      summary: "What a resource is part of, what it uses, and what uses it"
+      parameters:
+        - {$ref: "#/components/parameters/Kinds"}
+        - {$ref: "#/components/parameters/Name"}
+      responses:
+        "200": {description: "The relations", content: {application/json: {schema: {$ref: "#/components/schemas/Relations"}}}}
   /v1/workloads:
     get:
       operationId: listWorkloads
@@ -1115,12 +1125,26 @@ components:
               name: {type: string}
               uid: {type: string}
               action: {type: string, enum: [pruned, kept]}
-              notice: {type: string, description: "Set if it is kept because it contains other resources"}
+              notice: {type: string, description: "Why it is kept, or what becomes of its data"}
               error: {type: object, description: "Set if it is kept because its deletion failed or is waiting for approval"}
     Reference:
       type: object
       required: [kind, name]
       properties: {kind: {type: string}, name: {type: string}}
+    Relations:
+      type: object
+      required: [partOf, uses, usedBy, hiddenUsers]
+      properties:
+        partOf: {type: array, description: "The resources that it is part of, nearest first", items: {$ref: "#/components/schemas/Reference"}}
+        uses:
+          type: array
+          description: "The resources that it names, whether they exist or not"
+          items:
+            type: object
+            required: [kind, name, field]
+            properties: {kind: {type: string}, name: {type: string}, field: {type: string, description: "The field that names it"}}
+        usedBy: {type: array, description: "The resources that name it. A pod, deployment or job stands for its replicas and runs.", items: {$ref: "#/components/schemas/Reference"}}
+        hiddenUsers: {type: integer, format: int64, description: "The number of further users, which the caller may not read"}
     WatchEvent:
       type: object
       required: [type]
@@ -1269,6 +1293,7 @@ components:
         reason: {type: string, description: "One word in CamelCase, for programs"}
         message: {type: string}
         notice: {type: string}
+        stillUsedBy: {type: string, description: "Only in the answer to a deletion: the first of the resources that still use it"}
         nextRetryAt: {type: string, format: date-time, description: "When a failed operation on the node will be retried"}
         dataOn: {type: string, description: "The node on which its data has been created"}
         usage:

@@ -26,6 +26,11 @@ public enum Description {
     line("Reason", status.reason)
     line("Message", status.message)
     line("Notice", status.notice)
+    if let relations = try await client.relations(of: kind, name) {
+      line("Part of", relations.partOf.map(\.label).joined(separator: ", "))
+      line("Uses", relations.usesSummary)
+      line("Used by", relations.usersSummary)
+    }
 
     text += "\nSpec:\n" + outline(resource.spec, level: 1)
     var rest = status.without(.phase, .reason, .message, .observedGeneration, .conditions)

@@ -112,7 +112,11 @@ public enum ResourceCommands {
             continue
           }
           let answer = try await client.call("DELETE", kind.path(name) + (arguments.flag("purge") ? "?purge=true" : ""))
-          waiting.append((kind, name, V1.Resource(answer).metadata.uid))
+          let deleted = V1.Resource(answer)
+          if let users = deleted.commonStatus.stillUsedBy {
+            Output.error("warning: \(kind.singular) \(name) is still used by \(users)")
+          }
+          waiting.append((kind, name, deleted.metadata.uid))
         } catch let error as APIError where error.code == .notFound {
           if arguments.flag("ignore-missing") { continue }
           if let missing { Output.error(missing.message) }

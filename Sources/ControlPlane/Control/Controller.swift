@@ -60,7 +60,8 @@ public actor Controller {
     var byKind: [String: any Driver] = [:]
     for driver in drivers { for kind in type(of: driver).kinds { byKind[kind.definition.kind] = driver } }
     self.byKind = byKind
-    core = ControlCore(kinds: drivers.flatMap { type(of: $0).kinds }, isInCluster: membership.node != nil)
+    core = ControlCore(
+      kinds: drivers.flatMap { type(of: $0).kinds }, allKinds: store.kinds, isInCluster: membership.node != nil)
   }
 
   // MARK: Lifecycle

@@ -70,7 +70,6 @@ extension Gateway {
     of resources: [Resource], without pruned: Set<ResourceKey>, isDryRun: Bool, by caller: Caller
   ) async throws -> [V1.ApplyResults.Result] {
     var effects: [V1.ApplyResults.Result] = []
-    var users: [ResourceKey: [ResourceKey]]?
     func named(_ keys: [ResourceKey]) -> [V1.Reference]? {
       let shown = keys.filter { !pruned.contains($0) && allows(.get, kind: $0.kind, name: $0.name, by: caller) }
       return shown.isEmpty ? nil : shown.prefix(Gateway.affectedCountMax).map { .init(kind: $0.kind, name: $0.name) }
@@ -93,8 +92,7 @@ extension Gateway {
         }
       }
       if kind.isOnlyStored, let previous, previous.spec != resource.spec {
-        if users == nil { users = try await usersByUsed(owner: caller.user) }
-        if let usedBy = named(users?[resource.key] ?? []) { effect.usedBy = usedBy }
+        if let usedBy = named(try await activeUsers(of: resource.key)) { effect.usedBy = usedBy }
       }
       effects.append(effect)
     }
@@ -104,7 +102,7 @@ extension Gateway {
   /// The resources inside one, at every depth, except those being deleted.
   public func keys(inside outer: ResourceKey) async throws -> [ResourceKey] {
     var keys: [ResourceKey] = []
-    for kind in kinds.kinds where kind.parentKind == outer.kind || kind.nests && kind.kind == outer.kind {
+    for kind in kinds.kinds where kind.containerKind == outer.kind {
       keys += try await store.keys(of: kind.kind, inside: outer)
     }
     return keys
@@ -116,24 +114,18 @@ extension Gateway {
     return active
   }
 
-  /// Which active workloads read which other resource, such as a secret.
-  private func usersByUsed(owner: String) async throws -> [ResourceKey: [ResourceKey]] {
-    var users: [ResourceKey: [ResourceKey]] = [:]
-    for kind in kinds.kinds where !kind.isOnlyStored {
-      var next: String?
-      repeat {
-        let page = try await store.list(kind: kind.kind, owner: owner, limit: 1000, continue: next)
-        for resource in page.items where resource.isActive && resource.metadata.annotations[Gateway.madeBy] == nil {
-          let read = services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
-          let inside = read.isEmpty || !kind.nests ? [] : try await active(inside: resource.key)
-          for key in Set(read.map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }) {
-            users[key, default: []] += [resource.key] + inside
-          }
-        }
-        next = page.continue
-      } while next != nil
+  /// Returns the running workloads that a change of a resource affects: its users, and what runs inside them.
+  private func activeUsers(of key: ResourceKey) async throws -> [ResourceKey] {
+    var affected: [ResourceKey] = []
+    for user in try await store.users(of: key) where user.isActive && kinds.maker(of: user) == nil {
+      // A workload is not affected by a change of the swarm that only approves it.
+      guard let kind = kinds[user.kind], !kind.isOnlyStored,
+        kind.references(inSpecOf: user).contains(where: { $0.target == key })
+      else { continue }
+      affected.append(user.key)
+      if kind.nests { affected += try await active(inside: user.key) }
     }
-    return users
+    return affected
   }
 }
 

@@ -261,29 +261,21 @@ extension Gateway {
     let key = approver.key
     var user = configuration.policy.approvals.rule(naming: approval, of: key.owner)
     var made: [Resource] = []
-    for kind in kinds.kinds where user == nil {
-      for resource in try await store.all(kind: kind.kind, owner: key.owner)
-      where resource.key != key && !resource.isDeleting {
-        if resource.metadata.annotations[Self.madeByApprover] == approver.metadata.uid {
-          made.append(resource)
-        } else if user == nil, resource.metadata.approval == approval || asks(resource, approver: key) {
-          user = "\(kind.singular) \(resource.metadata.name)"
-        }
+    for resource in try await store.users(of: key) where resource.key != key && !resource.isDeleting {
+      if resource.metadata.annotations[Self.madeByApprover] == approver.metadata.uid {
+        made.append(resource)
+      } else if user == nil {
+        user = (kinds.maker(of: resource) ?? resource.key).label
       }
     }
     if let user { throw APIError(.failedPrecondition, "\(approval) cannot be deleted while \(user) relies on it") }
     return made
   }
 
-  private func asks(_ resource: Resource, approver: ResourceKey) -> Bool {
-    services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
-      .contains { $0.action == .send && $0.kind == approver.kind && $0.name == approver.name }
-  }
-
   /// The outermost resource that this one is inside of.
   func root(of key: ResourceKey, among declared: Set<ResourceKey> = []) async throws -> ResourceKey {
     var root = key
-    for outer in outerKeys(of: key) {
+    for outer in kinds.possibleContainers(of: key) {
       if try await present(outer) != nil || declared.contains(outer) { root = outer }
     }
     return root

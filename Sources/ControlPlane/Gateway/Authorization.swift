@@ -74,8 +74,8 @@ extension Gateway {
           .forbidden, "\(kind.singular) \(key.name) is from before \(caller.account) lost a role: \(error.message)")
       }
     }
-    guard let parentKind = kind.parentKind, let parent = ResourceName.parent(key.name) else { return }
-    try await requireFormerRights(toEnter: ResourceKey(owner: key.owner, kind: parentKind, name: parent), by: caller)
+    guard kind.parentKind != nil, let parent = kind.container(of: key) else { return }
+    try await requireFormerRights(toEnter: parent, by: caller)
   }
 
   /// Who acts for another owner has their own rights to the node, not those of that owner.

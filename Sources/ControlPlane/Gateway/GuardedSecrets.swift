@@ -16,11 +16,10 @@ struct Guard {
 /// A secret that guarded work uses is guarded with it, and so is all other work that uses a guarded secret. Whoever
 /// changes a secret or config controls the work that uses it, so that needs the same approval.
 ///
-/// One value serves one request, for which it reads the owner's resources at most once.
+/// One value serves one request, and remembers the guards that it has found.
 struct GuardedSecrets {
   private let gateway: Gateway
   private let owner: String
-  private var users: [ResourceKey: [ResourceKey]]?
   private var known: [ResourceKey: Guard?] = [:]
 
   init(_ gateway: Gateway, owner: String) {
@@ -41,7 +40,7 @@ struct GuardedSecrets {
       for user in try await users(of: root) {
         for other in try await self.guards(around: gateway.root(of: user))
         where guards.allSatisfy({ $0.approval != other.approval }) {
-          guards.append(Guard(other.approval, reason: "the guarded \(label(user)) uses \(label(root))"))
+          guards.append(Guard(other.approval, reason: "the guarded \(user.label) uses \(root.label)"))
         }
       }
       return guards
@@ -63,13 +62,13 @@ struct GuardedSecrets {
     for secret in (isGuarded ? added : used.union(added)).sorted() {
       guard let approval = try await self.guard(of: secret)?.approval, guards.allSatisfy({ $0.approval != approval })
       else { continue }
-      guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(secret))"))
+      guards.append(Guard(approval, reason: "\(root.label) uses the guarded \(secret.label)"))
     }
     // With a second guard, neither could change it any more.
     for value in guards.isEmpty ? [] : newValues.sorted() {
       guard let approval = try await gateway.approval(around: value), guards.allSatisfy({ $0.approval != approval })
       else { continue }
-      guards.append(Guard(approval, reason: "\(label(root)) uses the guarded \(label(value))"))
+      guards.append(Guard(approval, reason: "\(root.label) uses the guarded \(value.label)"))
     }
     return guards
   }
@@ -80,23 +79,16 @@ struct GuardedSecrets {
     var found = try await gateway.approval(around: secret).map { Guard($0) }
     for user in found == nil ? try await users(of: secret) : [] where found == nil {
       found = try await gateway.approval(around: gateway.root(of: user)).map {
-        Guard($0, reason: "the guarded \(label(user)) uses \(label(secret))")
+        Guard($0, reason: "the guarded \(user.label) uses \(secret.label)")
       }
     }
     known[secret] = .some(found)
     return found
   }
 
-  private mutating func users(of secret: ResourceKey) async throws -> [ResourceKey] {
-    if let users { return users[secret] ?? [] }
-    var all: [ResourceKey: [ResourceKey]] = [:]
-    for kind in gateway.kinds.kinds where !kind.isOnlyStored {
-      for resource in try await gateway.store.all(kind: kind.kind, owner: owner) where !resource.isDeleting {
-        for used in values(of: resource) { all[used, default: []].append(resource.key) }
-      }
-    }
-    users = all
-    return all[secret] ?? []
+  /// An approver uses secrets only through the workloads that it makes, and those are found themselves.
+  private func users(of value: ResourceKey) async throws -> [ResourceKey] {
+    try await gateway.store.users(of: value).filter { !$0.isDeleting && !isApprover($0) }.map(\.key)
   }
 
   func secrets(of resource: Resource) -> [ResourceKey] {
@@ -104,17 +96,16 @@ struct GuardedSecrets {
   }
 
   /// Work may have mounted one before it was guarded.
-  func volumes(of resource: Resource) -> [ResourceKey] {
-    gateway.sources(of: resource, previous: nil).filter { $0.kind == "Volume" && ResourceName.isValid($0.name) }
+  func volumes(of resource: Resource) -> [ResourceKey] { targets(of: resource).filter { $0.kind == "Volume" } }
+
+  func values(of resource: Resource) -> [ResourceKey] { targets(of: resource).filter { gateway.isValue($0.kind) } }
+
+  private func targets(of resource: Resource) -> [ResourceKey] {
+    guard !isApprover(resource) else { return [] }
+    return gateway.kinds.references(of: resource).map(\.target).filter { ResourceName.isValid($0.name) }
   }
 
-  func values(of resource: Resource) -> [ResourceKey] {
-    gateway.services.flatMap { type(of: $0).accesses(of: resource, previous: nil) }
-      .filter { $0.action == .get && gateway.isValue($0.kind) && ResourceName.isValid($0.name) }
-      .map { ResourceKey(owner: owner, kind: $0.kind, name: $0.name) }
-  }
-
-  func label(_ key: ResourceKey) -> String { "\(key.kind.lowercased()) \(key.name)" }
+  private func isApprover(_ resource: Resource) -> Bool { gateway.kinds[resource.kind]?.approves == true }
 }
 
 extension Gateway {
@@ -154,7 +145,7 @@ extension Gateway {
       guard let needed = try await secrets.guard(of: used) else { continue }
       let other = isValue(used.kind) ? "pass it as a variable, or " : ""
       throw APIError(
-        .forbidden, "\(needed.approval) guards \(secrets.label(used)); \(other)declare the work with aether apply")
+        .forbidden, "\(needed.approval) guards \(used.label); \(other)declare the work with aether apply")
     }
   }
 

@@ -21,6 +21,7 @@ extension Gateway {
       Route(.put, "/v1/{kinds}/{name}", put),
       Route(.delete, "/v1/{kinds}/{name}", delete),
       Route(.get, "/v1/{kinds}/{name}/events", events),
+      Route(.get, "/v1/{kinds}/{name}/relations", relations),
     ]
   }
 
@@ -215,7 +216,8 @@ extension Gateway {
   ) async throws -> Resource {
     var resource = ResourceSet.keepingMembership(resource, previous: previous)
     resource.metadata.node = previous?.metadata.node
-    // They let a replica onto a node that takes no new work.
+    resource.metadata.annotations[Gateway.madeBy] = previous?.metadata.annotations[Gateway.madeBy]
+    // Clients must not set these two fields: they would place a replica on a cordoned node.
     resource.metadata.onlyNode = previous?.metadata.onlyNode
     resource.metadata.homeNode = previous?.metadata.homeNode
     resource.metadata.imageUpdates = previous?.metadata.imageUpdates ?? 0
@@ -226,11 +228,8 @@ extension Gateway {
     try await requireParent(of: resource, kind, among: together)
     try await requirePeers(of: resource, kind, among: together)
     try authorize(resource, kind, previous: previous, by: caller)
-    if let parentKind = kind.parentKind, let parent = ResourceName.parent(resource.metadata.name),
-      previous?.spec != resource.spec
-    {
-      let key = ResourceKey(owner: resource.metadata.owner, kind: parentKind, name: parent)
-      try await requireFormerRights(toEnter: key, by: caller)
+    if kind.parentKind != nil, let parent = kind.container(of: resource.key), previous?.spec != resource.spec {
+      try await requireFormerRights(toEnter: parent, by: caller)
     }
     var whole = try await admitted(inheritingApproval(resource, previous: previous), previous: previous)
     // What it inherits needs the same rights as what it declares.
@@ -262,8 +261,13 @@ extension Gateway {
       throw StoreError.conflict(key, expected: expected, current: present.metadata.revision)
     }
     do {
-      let outcome = try await delete(key, expected: expected, purges: purges, by: try context.caller())
-      return .resource(outcome.resource ?? present, status: outcome.action == .removed ? .ok : .accepted)
+      let caller = try context.caller()
+      let outcome = try await delete(key, expected: expected, purges: purges, by: caller)
+      var deleted = outcome.resource ?? present
+      if let users = try await remainingUsers(ofDeleted: key, for: caller) {
+        deleted.status = deleted.status.with(["stillUsedBy": .string(users)])
+      }
+      return .resource(deleted, status: outcome.action == .removed ? .ok : .accepted)
     } catch StoreError.notFound(let missing) where missing == key && !purges && hasApprovals(key.owner) {
       // The deletion that voters have just approved has come first.
       return .resource(present, status: .ok)
@@ -452,12 +456,11 @@ extension Gateway {
   private func requireParent(
     of resource: Resource, _ kind: KindDefinition, among together: [ResourceKey: Resource]
   ) async throws {
-    guard let parentKind = kind.parentKind, let parent = ResourceName.parent(resource.metadata.name) else { return }
-    let key = ResourceKey(owner: resource.metadata.owner, kind: parentKind, name: parent)
+    guard kind.parentKind != nil, let key = kind.container(of: resource.key) else { return }
     let found = if let declared = together[key] { Optional(declared) } else { try await present(key) }
     guard let parent = found else {
       throw APIError(
-        .failedPrecondition, "\(parentKind) \"\(parent)\" does not exist; declare it first or in the same request",
+        .failedPrecondition, "\(key.kind) \"\(key.name)\" does not exist; declare it first or in the same request",
         field: "metadata.name")
     }
     if parent.isDeleting { throw StoreError.deleting(key) }

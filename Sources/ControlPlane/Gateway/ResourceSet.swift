@@ -80,61 +80,27 @@ extension Gateway {
       }
       members += found
     }
-    let (leaving, uids) = (Set(members.map(\.key)), Set(members.map(\.metadata.uid)))
-    var declaredInside: [ResourceKey: ResourceKey] = [:]
-    for resource in resources.reversed() {
-      for outer in outerKeys(of: resource.key) { declaredInside[outer] = resource.key }
-    }
     var pruning = Pruning()
-    var users: [ResourceKey: ResourceKey] = [:]
-    if members.contains(where: { kinds[$0.kind]?.isOnlyStored == true }) {
-      users = try await usersOfValues(among: resources, without: leaving, owner: caller.user)
-    }
-    for member in members {
-      let key = member.key
-      if !withData, kinds[key.kind]?.keepsData(member) == true {
-        pruning.kept.append((key, "it holds data; delete it by its name, or prune with --with-data"))
-        continue
+    pruning.removed = members
+    // What a kept member contains or uses must be kept too, so this repeats until no further member is kept.
+    var keptCount: Int
+    repeat {
+      keptCount = pruning.kept.count
+      let obstacles = PruningObstacles(self, declared: resources, leaving: pruning.removed)
+      var stillRemoved: [Resource] = []
+      for member in pruning.removed {
+        if !withData, kinds[member.kind]?.keepsData(member) == true {
+          pruning.kept.append((member.key, "it holds data; delete it by its name, or prune with --with-data"))
+        } else if let reason = try await obstacles.reason(toKeep: member, for: caller) {
+          pruning.kept.append((member.key, reason))
+        } else {
+          stillRemoved.append(member)
+        }
       }
-      var other = declaredInside[key]
-      for inner in try await keys(inside: key) where other == nil && !leaving.contains(inner) {
-        // What a controller made for a member, such as the run of a job, has its uid and ends with it anyway.
-        let annotations = try await present(inner)?.metadata.annotations
-        if annotations?.values.contains(where: uids.contains) == false { other = inner }
-      }
-      let isUsed = other == nil && users[key] != nil
-      guard let other = other ?? users[key] else {
-        try authorize(.delete, kind: key.kind, name: key.name, by: caller)
-        pruning.removed.append(member)
-        continue
-      }
-      let what =
-        allows(.get, kind: other.kind, name: other.name, by: caller)
-        ? "\(other.kind.lowercased()) \(other.name)" : "a resource"
-      pruning.kept.append((key, "\(what) \(isUsed ? "uses it" : "is inside it"), and is not pruned"))
-    }
+      pruning.removed = stillRemoved
+    } while pruning.kept.count > keptCount
+    for member in pruning.removed { try authorize(.delete, kind: member.kind, name: member.metadata.name, by: caller) }
     return pruning
-  }
-
-  /// For each secret or config that is read after the apply, one resource that reads it.
-  private func usersOfValues(among declared: [Resource], without leaving: Set<ResourceKey>, owner: String) async throws
-    -> [ResourceKey: ResourceKey]
-  {
-    var all = declared
-    let replaced = leaving.union(declared.map(\.key))
-    for kind in kinds.kinds where !kind.isOnlyStored {
-      all += try await store.all(kind: kind.kind, owner: owner).filter {
-        !replaced.contains($0.key) && !$0.isDeleting && $0.metadata.annotations[Gateway.madeBy] == nil
-      }
-    }
-    var users: [ResourceKey: ResourceKey] = [:]
-    for resource in all {
-      for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: nil) })
-      where kinds[access.kind]?.isOnlyStored == true {
-        users[ResourceKey(owner: owner, kind: access.kind, name: access.name)] = resource.key
-      }
-    }
-    return users
   }
 
   /// Each deletion passes the approval gate; one that is held back or fails does not stop the others.
@@ -146,7 +112,9 @@ extension Gateway {
     }
     var failures: [ResourceKey: APIError] = [:]
     let all = Set(pruning.removed.map(\.key))
-    func outermost(_ key: ResourceKey) -> ResourceKey { outerKeys(of: key).last(where: all.contains) ?? key }
+    func outermost(_ key: ResourceKey) -> ResourceKey {
+      kinds.possibleContainers(of: key).last(where: all.contains) ?? key
+    }
     for member in pruning.removed where !isDryRun && outermost(member.key) == member.key {
       do {
         // It may have been replaced, or have changed its set, in the meantime.
@@ -172,15 +140,5 @@ extension Gateway {
   private func loss(of member: Resource) -> String? {
     guard let kind = kinds[member.kind], kind.hasData(member) else { return nil }
     return kind.keepsData(member) ? "its data is erased" : "its writable layer moves to the trash"
-  }
-
-  /// The keys of all that a resource would be inside of, the nearest first.
-  func outerKeys(of key: ResourceKey) -> [ResourceKey] {
-    guard let kind = kinds[key.kind], let outerKind = kind.parentKind ?? (kind.nests ? kind.kind : nil) else {
-      return []
-    }
-    return sequence(first: key.name, next: ResourceName.parent).dropFirst().map {
-      ResourceKey(owner: key.owner, kind: outerKind, name: $0)
-    }
   }
 }

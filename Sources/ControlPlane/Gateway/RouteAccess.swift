@@ -45,7 +45,7 @@ enum RouteAccess: Sendable, Equatable {
     "PUT /v1/{kinds}/{name}": .resource(.apply), "DELETE /v1/{kinds}/{name}": .resource(.delete),
 
     "GET /v1/{kinds}/{name}/events": .resource(.get), "GET /v1/{kinds}/{name}/state": .resource(.get),
-    "GET /v1/{kinds}/{name}/stats": .resource(.get),
+    "GET /v1/{kinds}/{name}/stats": .resource(.get), "GET /v1/{kinds}/{name}/relations": .resource(.get),
     "GET /v1/{kinds}/{name}/logs": .resource(.logs), "GET /v1/{kinds}/{name}/trace": .resource(.logs),
     "GET /v1/{kinds}/{name}/traces": .resource(.logs), "GET /v1/{kinds}/{name}/crashes": .resource(.logs),
     "GET /v1/{kinds}/{name}/audit": .resource(.logs), "GET /v1/{kinds}/{name}/screen": .resource(.logs),

@@ -45,6 +45,8 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
   /// Seconds after which the client should retry.
   public var retryAfterSeconds: Int?
   public var cause: Cause?
+  /// The paths of further fields that the message names. Clients do not get them.
+  public var otherFields: [String]?
 
   public init(
     _ code: Code, _ message: String, field: String? = nil, accepted: String? = nil, retryAfterSeconds: Int? = nil,
@@ -71,13 +73,41 @@ public struct APIError: Error, Codable, Sendable, Equatable, CustomStringConvert
     return APIError(.invalid, "\(field) \(problem)\(tail)", field: field, accepted: accepted)
   }
 
+  /// An invalid field that conflicts with others. Each `{}` in `problem` stands for the next of `otherFields`.
+  public static func invalid(
+    _ field: String, _ problem: String, otherFields: [String], accepted: String? = nil
+  ) -> APIError {
+    var text = problem
+    for other in otherFields { text.replace("{}", with: other, maxReplacements: 1) }
+    var error = invalid(field, text, accepted: accepted)
+    error.otherFields = otherFields
+    return error
+  }
+
+  /// Returns the same error about fields at other paths, such as in the spec that a resource was made from.
+  ///
+  /// Only the paths change. Values that the message quotes stay as they are, even if they look like a path.
+  public func movingFields(_ newPath: (_ path: String) -> String) -> APIError {
+    guard let field else { return self }
+    var error = self
+    error.field = newPath(field)
+    error.otherFields = otherFields?.map(newPath)
+    guard message.hasPrefix(field) else { return error }
+    error.message = newPath(field)
+    var rest = message.dropFirst(field.count)
+    for other in otherFields ?? [] {
+      guard let range = rest.firstRange(of: other) else { continue }
+      error.message += rest[..<range.lowerBound] + newPath(other)
+      rest = rest[range.upperBound...]
+    }
+    error.message += rest
+    return error
+  }
+
   /// The same about a field that is named without `parent` and the dot after it; `nil` if it is about another field.
   public func inside(_ parent: String) -> APIError? {
     guard let field, field.hasPrefix(parent + ".") else { return nil }
-    var error = self
-    error.field = String(field.trimmingPrefix(parent + "."))
-    error.message = String(message.trimmingPrefix(parent + "."))
-    return error
+    return movingFields { String($0.trimmingPrefix(parent + ".")) }
   }
 
   /// The error of one of several documents of a request.

@@ -17,6 +17,9 @@ public struct KindDefinition: Sendable {
   /// The JSON text of `schema`, as published.
   public var schemaJSON: JSON
   private let aliases: [FieldAlias]
+  let referenceFields: [ReferenceField]
+  /// Corrects the references that the schema declares, for a kind in whose spec a name can stand for other resources.
+  public var resolveReferences: (@Sendable (Resource, [ResourceReference]) -> [ResourceReference])?
   public var columns: [PrinterColumn]
   /// The kind of the parent resource, which must exist (`Process` needs `Cell`); `nil` for kinds without a parent.
   public var parentKind: String?
@@ -70,6 +73,8 @@ public struct KindDefinition: Sendable {
   public var approves = false
   /// Whether its deletion destroys data that no file can declare again: it is not pruned, nor deleted with its file.
   public var holdsData = false
+  /// Whether resources of the kind only serve others, as volumes and networks do. They are not pruned while in use.
+  public var servesWorkloads = false
   /// Whether it has written, or may write, over an image. Unlike data, those files do not tie it to its node.
   public var hasOwnFiles: (@Sendable (_ resource: Resource) -> Bool)?
   public var site = Site.controlPlane
@@ -94,6 +99,7 @@ public struct KindDefinition: Sendable {
     self.schema = schema.rules
     self.schemaJSON = schema.json
     self.aliases = FieldAlias.all(in: schema.json)
+    self.referenceFields = ReferenceField.all(in: schema.json)
     self.columns = columns
     self.parentKind = parentKind
     self.finalizers = finalizers

@@ -91,7 +91,7 @@ public struct Metadata: Sendable, Equatable {
 }
 
 extension Metadata {
-  /// An annotation of resources that another one makes and replaces, with its kind and name.
+  /// An annotation of resources that another one makes and replaces, with its kind and name. Only the daemon sets it.
   public static let madeBy = "aether/made-by"
   /// An annotation of a resource that belongs to the connection of a command in the foreground.
   public static let attachedRun = "aether/run"

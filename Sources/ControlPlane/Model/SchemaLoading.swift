@@ -14,7 +14,8 @@ extension Schema {
   public init(json: JSON) throws(SchemaError) { self = try Schema.load(json, path: "") }
 
   private static let annotations: Set<String> = [
-    "$schema", "$id", "title", "description", "default", "examples", "x-alias", "x-alias-value",
+    "$schema", "$id", "title", "description", "default", "examples", "x-alias", "x-alias-value", "x-refers-to",
+    "x-with-port",
   ]
 
   private static func load(_ json: JSON, path: String) throws(SchemaError) -> Schema {

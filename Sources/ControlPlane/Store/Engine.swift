@@ -6,6 +6,8 @@ struct Engine: Sendable {
   let database: Database
   let keys: StoreKeys
   let amounts: [String: QuotaAmounts.OfSpec]
+  /// The index of references, or `nil` if the store was opened without its kinds.
+  var references: ReferenceIndex?
 
   init(_ database: Database, amounts: [String: QuotaAmounts.OfSpec] = [:]) throws(StoreError) {
     self.database = database
@@ -106,6 +108,7 @@ struct Engine: Sendable {
       batch.put(keys.resources, write.storedKey, write.bytes)
       if previous == nil { batch.put(keys.kinds, StoreKeys.kind(key), []) }
     }
+    references?.update(from: previous, to: write.isRemoval ? nil : resource, in: &batch)
     let change = write.change
     batch.put(keys.changes, StoreKeys.change(change.revision), ChangeCodec.encode(change, resource: write.bytes))
     return change

@@ -34,9 +34,14 @@ public final class ResourceStore: Sendable {
   }
 
   init(path: String, options: StoreOptions, schema: StoreSchema, shared: (any SharedStore)? = nil) throws(StoreError) {
-    let engine = try schema.open(path, amounts: options.amounts)
+    var engine = try schema.open(path, amounts: options.amounts)
     let revision = try engine.revision()
     let position = try engine.position(asCache: shared != nil)
+    if let kinds = options.kinds {
+      let index = ReferenceIndex(kinds: kinds, programVersion: options.programVersion, family: engine.keys.meta)
+      try index.rebuildIfStale(engine)
+      engine.references = index
+    }
     self.shared = shared
     self.path = path
     self.engine = engine

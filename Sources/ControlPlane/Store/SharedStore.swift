@@ -126,6 +126,7 @@ extension Engine {
     for family in [keys.resources, keys.kinds, keys.labels, keys.changes] {
       batch.delete(family, from: [0], to: [0xFF])
     }
+    ReferenceIndex.clear(keys.meta, in: &batch)
     for bytes in resources {
       let resource = try Engine.decode(bytes, "a resource of the shared store")
       batch.put(keys.resources, StoreKeys.resource(resource.key), bytes)
@@ -133,7 +134,9 @@ extension Engine {
       for (name, value) in resource.metadata.labels {
         batch.put(keys.labels, StoreKeys.label(resource.key, name, value), [])
       }
+      references?.update(from: nil, to: resource, in: &batch)
     }
+    references?.markComplete(at: revision, in: &batch)
     for item in history { batch.put(keys.changes, StoreKeys.change(item.change.revision), item.bytes) }
     batch.put(keys.meta, StoreKeys.compacted, StoreKeys.bigEndian(revision - Int64(history.count)))
     batch.put(keys.meta, StoreKeys.revision, StoreKeys.bigEndian(revision))

@@ -9,6 +9,8 @@ import RocksDB
 /// | | `revision` | last revision given, 8 bytes big-endian |
 /// | | `compacted` | last revision whose change is no longer kept, 8 bytes big-endian |
 /// | | `position` | only in the cache of a ``SharedStore``: how far it has come |
+/// | | `references` owner kind name user-kind user-name | empty (``ReferenceIndex``) |
+/// | | `references-stamp` | the revision and program version for which those are complete |
 /// | `resources` | owner kind name | the resource (``ResourceCodec``) |
 /// | `kinds` | kind owner name | empty |
 /// | `labels` | kind label-name label-value owner name | empty |

@@ -21,6 +21,10 @@ public struct StoreOptions: Sendable {
   public var onRefusal: @Sendable (StoreError) -> Void = { _ in }
   /// Computes how much of their owner's quotas specifications use, by kind.
   public var amounts: [String: QuotaAmounts.OfSpec] = [:]
+  /// The kinds of the resources. Without them, the store does not know which resource uses which.
+  public var kinds: KindRegistry?
+  /// The version of the program. The index of references is rebuilt when it changes, since the kinds may have changed.
+  public var programVersion = ""
   /// Number of threads that read for lists and watchers.
   public var readerThreads = 2
 

@@ -33,7 +33,7 @@ extension Engine {
     var report = StoreVerification()
     report.revision = try revision(at: snapshot)
     // All expected entries exist, and their number is equal: so the two sets are equal.
-    var expected = (kinds: 0, labels: 0)
+    var expected = (kinds: 0, labels: 0, references: 0)
     try scan(keys.resources, snapshot) { (key, value) throws(StoreError) in
       report.resources += 1
       let resource: Resource
@@ -55,6 +55,20 @@ extension Engine {
         if try !has(keys.labels, StoreKeys.label(resource.key, name, label), snapshot) {
           report.fault("\(resource.key) is missing in the index of label \(name)=\(label)")
         }
+      }
+      for entry in references?.entries(of: resource) ?? [] {
+        expected.references += 1
+        if try !has(keys.meta, entry, snapshot) {
+          report.fault("\(resource.key) is missing in the index of references")
+        }
+      }
+    }
+    if references != nil {
+      var count = 0
+      try scan(keys.meta, snapshot) { (key, _) in if ReferenceIndex.isEntry(key) { count += 1 } }
+      report.indexEntries += count
+      if count != expected.references {
+        report.fault("the index of references has \(count) entries, not \(expected.references)")
       }
     }
     for (name, family, expected) in [("kinds", keys.kinds, expected.kinds), ("labels", keys.labels, expected.labels)] {

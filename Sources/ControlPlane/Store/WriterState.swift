@@ -189,6 +189,7 @@ final class WriterState {
     }
     if !group.changes.isEmpty {
       group.batch.put(engine.keys.meta, StoreKeys.revision, StoreKeys.bigEndian(newRevision))
+      engine.references?.markComplete(at: newRevision, in: &group.batch)
     }
   }
 

@@ -59,7 +59,7 @@ public actor LogReader {
   /// Opens the log now, so that it can be read even if its cell is removed before the first call of `next`.
   public func start() async {
     if !hasStarted { await begin() }
-    if file == nil { open(0) }
+    if file == nil { open { $0.first } }
   }
 
   /// Ends a followed log after the lines written so far.
@@ -120,83 +120,33 @@ public actor LogReader {
     var search = LogSearch(sequence)
     while !isOver, search.step() { await Task.yield() }
     file = search.takeFile()
-    identity = LogReader.identity(file?.raw ?? -1)
+    identity = LogChain.inode(of: file?.raw ?? -1)
     watchFile()
     skipCount = search.skipCount
     if !sequence.follow { byteCountMax = search.byteCount }
   }
 
-  private func open(_ number: Int) {
-    file = try? .open(LogFiles.path(sequence.process, number, in: sequence.directory))
-    identity = LogReader.identity(file?.raw ?? -1)
-    rest = []
-    watchFile()
-  }
+  private var chain: LogChain { LogChain(process: sequence.process, directory: sequence.directory) }
 
-  private static func identity(_ descriptor: Int32) -> UInt64 {
-    var status = stat()
-    return fstat(descriptor, &status) == 0 ? UInt64(status.st_ino) : 0
-  }
-
-  /// Reads one chunk and moves to the next file at the end of one. False: nothing more at present.
-  private func readSome(_ ready: inout [LogEntry]) -> Bool {
-    if file == nil {
-      guard let oldest = settledFiles().first else { return false }
-      // After a rotation in between, the next call looks again.
-      guard open(oldest) else { return settledFiles().first != oldest }
-    }
-    if readPiece(&ready) { return true }
-    guard let newer = nextFile() else { return false }
-    // The last lines may have been written between reaching the end and the rotation.
-    if readPiece(&ready) { return true }
-    return open(newer) || nextFile() != newer
-  }
-
-  /// A file of the log. A rotation changes its number, but not its inode.
-  private struct ListedFile: Equatable {
-    let number: Int
-    let inode: UInt64
-  }
-
-  /// Opens the file unless a rotation has given its number to another one since it was listed.
-  private func open(_ listed: ListedFile) -> Bool {
-    let path = LogFiles.path(sequence.process, listed.number, in: sequence.directory)
-    guard let opened = try? FileDescriptor.open(path) else { return false }
-    guard LogReader.identity(opened.raw) == listed.inode else { return false }
+  /// Continues with the file that `choose` picks, and returns whether there is one.
+  @discardableResult
+  private func open(choose: ([LogChain.File]) -> LogChain.File?) -> Bool {
+    guard let opened = chain.open(choose: choose) else { return false }
+    identity = LogChain.inode(of: opened.raw)
     file = consume opened
-    identity = listed.inode
     rest = []
     watchFile()
     return true
   }
 
-  /// The files from the oldest to the current one. A listing can miss a file that is being renamed, so it counts only
-  /// if the next one is equal.
-  private func settledFiles() -> [ListedFile] {
-    var files = listFiles()
-    for _ in 0..<100 {
-      let again = listFiles()
-      if again == files { break }
-      files = again
-    }
-    return files
-  }
-
-  /// Leaves out a link that leads nowhere, as one does while somebody else rotates its file.
-  private func listFiles() -> [ListedFile] {
-    LogFiles.chain(sequence.process, in: sequence.directory).compactMap { number in
-      var status = stat()
-      guard stat(LogFiles.path(sequence.process, number, in: sequence.directory), &status) == 0 else { return nil }
-      return ListedFile(number: number, inode: UInt64(status.st_ino))
-    }
-  }
-
-  /// The file after the open one; nil when the open one is the current file.
-  private func nextFile() -> ListedFile? {
-    let files = settledFiles()
-    // If the open file is not among them, it has been rotated out and deleted.
-    guard let index = files.firstIndex(where: { $0.inode == identity }) else { return files.first }
-    return files.dropFirst(index + 1).first
+  /// Reads one chunk and moves to the next file at the end of one. False: nothing more at present.
+  private func readSome(_ ready: inout [LogEntry]) -> Bool {
+    if file == nil, !open(choose: { $0.first }) { return false }
+    if readPiece(&ready) { return true }
+    guard LogChain.file(after: identity, in: chain.files()) != nil else { return false }
+    // The last lines may have been written between reaching the end and the rotation.
+    if readPiece(&ready) { return true }
+    return open { [identity] in LogChain.file(after: identity, in: $0) }
   }
 
   private func readPiece(_ ready: inout [LogEntry]) -> Bool {

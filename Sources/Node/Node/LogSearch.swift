@@ -7,10 +7,7 @@ struct LogSearch: ~Copyable {
   /// Bytes read in one step.
   private static let stepSize = 262_144
   private let sequence: LogSequence
-  /// The files that have not been searched yet, oldest first.
-  private var numbers: [Int]
   private var file: FileDescriptor?
-  private var identities: Set<UInt64> = []
   /// Everything in the file after this offset has been searched.
   private var position = 0
   /// The end of a record that begins before `position`.
@@ -23,7 +20,6 @@ struct LogSearch: ~Copyable {
 
   init(_ sequence: LogSequence) {
     self.sequence = sequence
-    numbers = LogFiles.chain(sequence.process, in: sequence.directory)
     lines = LastLines(countMax: sequence.tail ?? .max, since: sequence.since, stream: sequence.stream)
   }
 
@@ -68,19 +64,16 @@ struct LogSearch: ~Copyable {
 
   /// False: there is no older file, so the log is read from its beginning.
   private mutating func openOlder() -> Bool {
-    while let number = numbers.popLast() {
-      guard let older = try? FileDescriptor.open(LogFiles.path(sequence.process, number, in: sequence.directory)) else {
-        continue
-      }
-      var status = stat()
-      // A rotation in the meantime renames files to higher numbers, so the same file could be opened twice.
-      guard fstat(older.raw, &status) == 0, identities.insert(UInt64(status.st_ino)).inserted else { continue }
-      file = consume older
-      position = Int(status.st_size)
-      recordEnd = []
-      return true
+    let searched = (file?.raw).map(LogChain.inode)
+    let chain = LogChain(process: sequence.process, directory: sequence.directory)
+    let opened = chain.open { files in
+      if let searched { LogChain.file(before: searched, in: files) } else { files.last }
     }
-    return false
+    guard let older = consume opened else { return false }
+    position = max(0, Int(lseek(older.raw, 0, SEEK_END)))
+    file = consume older
+    recordEnd = []
+    return true
   }
 }
 

@@ -23,6 +23,8 @@ public enum NodeError: Error, Sendable, Equatable {
   case supervisor(String)
   /// Another daemon uses the same state directory.
   case inUse(String)
+  /// A file or directory cannot be read, and running cells cannot be adopted without it.
+  case unreadable(path: String, reason: String)
 
   /// A stable error code for logs and APIs.
   public var code: String {
@@ -35,6 +37,7 @@ public enum NodeError: Error, Sendable, Equatable {
     case .failed: "failed"
     case .supervisor: "supervisor"
     case .inUse: "inUse"
+    case .unreadable: "unreadable"
     }
   }
 
@@ -74,6 +77,9 @@ extension NodeError: CustomStringConvertible {
         ? "\(step): \(SystemError.message(errno: errno))" : "\(step) \(subject): \(SystemError.message(errno: errno))"
     case .supervisor(let message): "supervisor: \(message)"
     case .inUse(let path): "\(path) is in use by another daemon"
+    case .unreadable(let path, let reason):
+      "cannot read \(path): \(reason). The cells keep running. Repair it and start the daemon again, or delete it to "
+        + "have what it describes stopped and started again"
     }
   }
 }

@@ -63,9 +63,13 @@ public actor NodeRuntime {
 
   public nonisolated var unownedExecutor: UnownedSerialExecutor { group.loops[0].asUnownedSerialExecutor() }
 
-  /// Opens the node and adopts running cells. Throws `inUse` when another runtime uses the directories.
+  /// Opens the node and adopts running cells.
+  ///
+  /// - Throws: `inUse` when another runtime uses the directories, and `unreadable` when the records of a running cell
+  ///   cannot be read. In both cases all cells keep running.
   public static func start(_ options: Options) async throws(NodeError) -> NodeRuntime {
     let context = try makeContext(options)
+    let found = options.adopts ? try FoundCells(in: context.directories) : nil
     let group: EventLoopGroup
     let portLoop: EventLoop
     let logLoop: EventLoop
@@ -77,7 +81,8 @@ public actor NodeRuntime {
       throw .supervisor("cannot start threads: \(error)")
     }
     var adoption = Adoption()
-    let cells = options.adopts ? await adopt(context, group: group, portLoop: portLoop, into: &adoption) : [:]
+    var cells: [String: Cell] = [:]
+    if let found { cells = await adopt(found, context, group: group, portLoop: portLoop, into: &adoption) }
     return NodeRuntime(
       context: context, group: group, portLoop: portLoop, logLoop: logLoop, cells: cells, adoption: adoption,
       users: UserAssignment(preferred: options.allUsersFor, options.directories),
@@ -138,35 +143,27 @@ public actor NodeRuntime {
   }
 
   private static func adopt(
-    _ context: NodeContext, group: EventLoopGroup, portLoop: EventLoop, into adoption: inout Adoption
+    _ found: FoundCells, _ context: NodeContext, group: EventLoopGroup, portLoop: EventLoop,
+    into adoption: inout Adoption
   ) async -> [String: Cell] {
     var cells: [String: Cell] = [:]
     let directories = context.directories
-    let stored = (try? Files.names(in: directories.cells)) ?? []
     context.networks.find()
     // Adopted cells make their links again.
     for name in (try? Files.names(in: directories.namedLogs)) ?? []
     where access("\(directories.namedLogs)/\(name)", F_OK) != 0 {
       unlink("\(directories.namedLogs)/\(name)")
     }
-    for id in stored.sorted() {
-      let bytes: [UInt8]?
-      do throws(SystemError) { bytes = try Files.read(directories.configuration(id)) } catch {
-        // Any other reason than a missing file can pass, and the cell may still run.
-        guard error.errno == ENOENT else {
-          adoption.lost.append(id)
-          continue
-        }
-        bytes = nil
-      }
-      guard let bytes, let configuration = CellConfiguration(bytes: bytes), configuration.id == id else {
-        try? Files.removeTree(directories.cell(id))
-        adoption.removed.append(id)
-        continue
-      }
+    adoption.lost += found.unreadable
+    for id in found.incomplete {
+      try? Files.removeTree(directories.cell(id))
+      adoption.removed.append(id)
+    }
+    for (configuration, processes) in found.recorded {
+      let id = configuration.id
       let cell = Cell(configuration, context: context, loop: group.next(), portLoop: portLoop)
       do throws(NodeError) {
-        try await cell.adopt()
+        try await cell.adopt(processes)
         cells[id] = cell
         adoption.adopted.append(id)
       } catch {
@@ -180,8 +177,7 @@ public actor NodeRuntime {
     }
     context.networks.adopted()
     // No configuration: the daemon died while it created or removed the cell.
-    let running = (try? Files.names(in: directories.runCells)) ?? []
-    let known = Set(running).union(context.groups?.children() ?? [])
+    let known = Set(found.withRunDirectory).union(context.groups?.children() ?? [])
     for id in known.subtracting(cells.keys).sorted() {
       let cell = Cell(CellConfiguration(id: id), context: context, loop: group.next(), portLoop: portLoop)
       await cell.clear(orphan: id)

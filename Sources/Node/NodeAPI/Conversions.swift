@@ -13,7 +13,7 @@ extension APIError {
       case .invalid: .invalid
       case .cellExists, .processExists, .noSuchCell, .noSuchProcess, .notRunning, .stillRunning, .paused:
         .failedPrecondition
-      case .unavailable, .failed, .supervisor, .inUse: .unavailable
+      case .unavailable, .failed, .supervisor, .inUse, .unreadable: .unavailable
       }
     self.init(code, error.description)
   }

@@ -45,7 +45,7 @@ extension PublishedPort {
       if let first = ports[..<index].firstIndex(where: { $0.host.overlaps(port.host) }) {
         throw .invalid(
           "spec.ports[\(index)].hostPort",
-          "uses \(port.hostAddress) port \(port.hostPort), like spec.ports[\(first)]")
+          "uses \(port.hostAddress) port \(port.hostPort), like {}", otherFields: ["spec.ports[\(first)]"])
       }
     }
   }

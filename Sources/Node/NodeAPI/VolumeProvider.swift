@@ -11,7 +11,7 @@ public protocol VolumeProvider: Sendable {
   /// - Returns: the volume's directory, for `CellConfiguration.lentDirectories`.
   func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String
   /// Tells of cells that an earlier daemon has created.
-  func adopt(_ cells: [CellConfiguration])
+  func adopt(_ cells: [CellConfiguration]) async throws
   func release(_ cell: WorkloadID)
 }
 
@@ -79,9 +79,10 @@ public struct VolumeMount: Sendable, Equatable {
 extension [VolumeMount] {
   /// What the workload of the view must wait for; `nil`: all can be mounted.
   public func obstacle(in view: WorkloadView) -> Progress? {
+    let writer = VolumeUser(view.resource.key).writerName(in: view.workload ?? view.resource.key)
     for mount in self {
       let values = view.values[mount.resource(of: view.resource.metadata.owner)]
-      if let conflict = VolumeAccess.conflict(of: mount, for: VolumeUser(view.resource.key), values) {
+      if let conflict = VolumeAccess.conflict(of: mount, for: writer, values) {
         return Progress(phase: "Pending", reason: VolumeAccess.conflictReason, message: conflict, isUpdated: false)
       }
       let access = VolumeAccess(values)
@@ -121,8 +122,8 @@ public enum VolumeAccess: String, Sendable {
   }
 
   /// Why a user must wait for another writer; `nil`: it need not.
-  public static func conflict(of mount: VolumeMount, for user: VolumeUser, _ values: ValueDigests?) -> String? {
-    guard mount.isWritable, let writer = values?["writer"], writer != user.workload else { return nil }
+  public static func conflict(of mount: VolumeMount, for writerName: String, _ values: ValueDigests?) -> String? {
+    guard mount.isWritable, let writer = values?["writer"], writer != writerName else { return nil }
     return "volume \(mount.name) is mounted for writing by \(writer); stop or delete that, mount the volume read-only, "
       + "or set its spec.shared"
   }

@@ -26,8 +26,14 @@ public struct VolumeUser: Sendable, Equatable {
   /// Such as `machine dev`.
   public var title: String { "\(kind.lowercased()) \(name)" }
 
-  /// What counts as one writer: for a cell, the pod, deployment or outermost cell that it belongs to.
-  public var workload: String { isCell ? String(name.prefix { $0 != "/" }) : title }
+  /// Returns the key of the resource that this user stands for.
+  public func key(owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind, name: name) }
+
+  /// Returns the name under which this user writes to volumes. All cells of one workload count as one writer.
+  ///
+  /// - Parameter workload: the outermost resource that the user is part of. Cells, pods and deployments of an owner never
+  ///   share a name, so the name identifies it.
+  public func writerName(in workload: ResourceKey) -> String { isCell ? workload.name : title }
 
   /// Stores it with the cell, from which the next daemon learns who has the volume.
   public func mark(_ cell: inout CellConfiguration) { cell.labels[Self.label] = "\(kind)/\(name)" }

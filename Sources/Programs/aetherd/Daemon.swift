@@ -59,9 +59,10 @@ enum Daemon {
 
     var options = StoreOptions()
     options.changesMax = Int64(configuration.changesKept)
-    for kind in configuration.services.flatMap(\.kinds) {
-      options.amounts[kind.definition.kind] = kind.definition.amounts
-    }
+    let kinds = configuration.services.flatMap(\.kinds).map(\.definition)
+    for kind in kinds { options.amounts[kind.kind] = kind.amounts }
+    options.kinds = KindRegistry(kinds)
+    options.programVersion = Version.current
     options.onRefusal = { error in
       logger.error("restarting in place to reopen the store; workloads keep running", ["error": .init(error)])
       LogSystem.shared.flush()

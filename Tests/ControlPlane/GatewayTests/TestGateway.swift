@@ -84,7 +84,9 @@ final class TestGateway {
       Access.Settings(),
       users: UserIssuer.open(root + "/issuer", authority: certificates.directory.authority.certificate),
       certificates: certificates, development: development)
-    store = try ResourceStore(path: root + "/store")
+    var options = StoreOptions()
+    options.kinds = KindRegistry(NoteService.kinds.map(\.definition))
+    store = try ResourceStore(path: root + "/store", options: options)
     auditLog = try AuditLog(directory: root + "/audit")
     var context = ServiceContext(
       folders: ServiceFolders(state: root, runtime: root + "/run"), store: store, audit: auditLog,

@@ -133,6 +133,38 @@ import Testing
     try await test.finish(node)
   }
 
+  enum Damage: CaseIterable { case unreadable, garbled }
+
+  @Test(arguments: ["cell", "process", "processes"], Damage.allCases)
+  func aRecordThatCannotBeReadEndsNoCell(record: String, damage: Damage) async throws {
+    let test = try TestNode()
+    var node = try await test.start()
+    _ = try await node.createCell(CellConfiguration(id: "c"))
+    try await node.startProcess(cell: "c", ProcessConfiguration(id: "p", arguments: ["sleep", "999"]))
+    let before = try await node.status(cell: "c").processes.map(\.state)
+    await node.shutdown()
+    let directories = test.options.directories
+    let paths = [
+      "cell": directories.configuration("c"), "process": directories.processes("c") + "/p.json",
+      "processes": directories.processes("c"),
+    ]
+    let path = try #require(paths[record])
+    try #require(rename(path, test.directory + "/saved") == 0)
+    switch damage {
+    // Permissions do not stop root, but a link to itself does.
+    case .unreadable: try #require(symlink(path, path) == 0)
+    case .garbled: try Files.replace(path, with: Array("{".utf8), durable: false)
+    }
+
+    let error = await #expect(throws: NodeError.self) { _ = try await test.start() }
+    #expect(error?.description.hasPrefix("cannot read \(path): ") == true)
+    unlink(path)
+    try #require(rename(test.directory + "/saved", path) == 0)
+    node = try await test.start()
+    #expect(try await node.status(cell: "c").processes.map(\.state) == before)
+    try await test.finish(node)
+  }
+
   @Test func halfMadeThingsAreCollected() async throws {
     let test = try TestNode()
     var node = try await test.start()

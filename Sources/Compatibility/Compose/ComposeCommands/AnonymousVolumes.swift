@@ -14,9 +14,9 @@ enum AnonymousVolumes {
   static func unused(_ names: [String], besides pods: [Pod], in application: Application) async throws -> [V1.Resource]
   {
     guard !names.isEmpty else { return [] }
-    let users = try await application.users(besides: pods)
-    return try await application.list(V1.Volume.kind).filter { volume in
-      guard names.contains(volume.name) else { return false }
+    let volumes = try await application.list(V1.Volume.kind).filter { names.contains($0.name) }
+    let users = try await application.users(of: volumes, besides: pods.map(\.resource))
+    return volumes.filter { volume in
       if let user = users[volume.identity] { Progress.warn("\(volume.identity) is kept: \(user) uses it") }
       return users[volume.identity] == nil
     }
@@ -38,7 +38,10 @@ enum AnonymousVolumes {
     }
     let recreated = try await application.pods().filter { pod in workloads.contains { $0.name == pod.name } }
     let volumes = try await unused(names, besides: recreated, in: application)
-    let pods = recreated.filter { pod in volumes.contains { pod.resource.uses.contains($0.identity) } }
+    var pods: [Pod] = []
+    for pod in recreated where try await !application.resources(usedBy: pod).isDisjoint(with: volumes.map(\.identity)) {
+      pods.append(pod)
+    }
     try await application.stop(pods, grace: grace)
     for volume in volumes { try await keepData(of: volume, in: application) }
     try await application.delete(pods.map(\.resource))

@@ -43,19 +43,18 @@ enum DownCommand {
     }
     if named.isEmpty, file == nil || removesOrphans { try await application.delete(OneOff.cells(of: application)) }
     if let grace { try await application.stop(pods, grace: grace) }
+    var usedByPods: Set<String> = []
+    for pod in pods where !named.isEmpty { usedByPods.formUnion(try await application.resources(usedBy: pod)) }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
     var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
     // With names, only what those services had.
-    if !named.isEmpty {
-      let own = Set(pods.flatMap(\.resource.uses))
-      declared.removeAll { !own.contains($0.identity) }
-    }
+    if !named.isEmpty { declared.removeAll { !usedByPods.contains($0.identity) } }
     if let file {
       let foreign = declared.filter { $0.kind == V1.Volume.kind && !file.declares(volume: $0.name) }
       for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
-    let users = try await application.users(besides: pods)
+    let users = try await application.users(of: declared, besides: pods.map(\.resource))
     for resource in declared where named.isEmpty {
       if let user = users[resource.identity] { Progress.print("\(resource.identity) is kept: \(user) uses it") }
     }

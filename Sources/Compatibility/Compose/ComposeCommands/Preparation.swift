@@ -69,6 +69,7 @@ struct Preparation {
   /// Deletes or reports the services that the file no longer has.
   func treatOrphans(removes: Bool) async throws {
     let orphans = try await Orphans(of: translation, application, removes: removes)
+    for notice in orphans.notices { Progress.print(notice) }
     for resources in orphans.deleted { try await application.delete(resources) }
     if !removes, !orphans.services.isEmpty {
       let names = orphans.services.joined(separator: ", ")

@@ -1,10 +1,8 @@
-import AgentsSchema
 import CommonSchema
 import ComposeFormat
 import ComposeTranslation
 import ContainersSchema
 import JSON
-import MachinesSchema
 import Model
 import OperationsSchema
 
@@ -14,6 +12,8 @@ package struct Orphans: Sendable {
   package var deleted: [[V1.Resource]]
   /// The services that run, but are no longer in the file.
   package var services: [String]
+  /// One sentence for each secret or config of those services that is kept because something else uses it.
+  package var notices: [String] = []
 
   package init(of translation: Translation, _ api: some ProjectAPI, removes: Bool) async throws {
     // A service that has moved into another's pod must not run twice.
@@ -26,7 +26,10 @@ package struct Orphans: Sendable {
     services = pods.filter(isOrphan).map { $0.label(Names.serviceLabel) }
     deleted = [pods.filter { moved.contains($0.label(Names.serviceLabel)) || removes && isOrphan($0) }]
     for kind in [V1.Secret.kind, V1.Config.kind] where removes {
-      deleted.append(try await api.list(kind).filter(isOrphan))
+      let values = try await api.list(kind).filter(isOrphan)
+      let users = try await api.users(of: values, besides: deleted[0])
+      deleted.append(values.filter { users[$0.identity] == nil })
+      notices += users.sorted { $0.key < $1.key }.map { "\($0.key) is kept: \($0.value) uses it" }
     }
   }
 }
@@ -49,48 +52,35 @@ extension ProjectAPI {
     }
   }
 
-  /// For each resource that a workload refers to, one that does; both by their identity.
+  /// Returns a user for each of these resources that is in use. The keys are the identities of the resources.
   ///
-  /// - Parameter pods: these and their cells do not count.
-  package func users(besides pods: [Pod]) async throws -> [String: String] {
-    let leaving = Set(pods.map(\.name))
+  /// - Parameter pods: the pods that are being deleted, which do not count as users.
+  package func users(of resources: [V1.Resource], besides pods: [V1.Resource]) async throws -> [String: String] {
+    let leaving = Set(pods.map(\.identity))
     var users: [String: String] = [:]
-    for kind in [V1.Cell.kind, V1.Pod.kind, V1.Machine.kind, V1.Agent.kind] {
-      let mayLeave = kind == V1.Cell.kind || kind == V1.Pod.kind
-      for other in try await listAll(kind) where !mayLeave || !leaving.contains(String(other.name.prefix { $0 != "/" }))
-      {
-        for identity in other.uses { users[identity] = other.identity }
-      }
+    for resource in resources {
+      guard let relations = try await relations(of: resource) else { continue }
+      let remaining = relations.usedBy.map { "\($0.kind.lowercased()) \($0.name)" }.filter { !leaving.contains($0) }
+      let hidden = relations.hiddenUsers > 0 ? "a resource that you may not read" : nil
+      users[resource.identity] = remaining.first ?? hidden
     }
     return users
   }
-}
 
-extension V1.Resource {
-  /// What a workload refers to, such as `volume shop-data`. Machines and agents have mounts and a network as cells do.
-  package var uses: [String] {
-    let spec = podSpec
-    let containers = spec.containers + spec.initContainers.map { V1.Pod.Spec.Container($0.json) }
-    let mounts = containers.flatMap(\.mounts) + cellSpec.mounts
-    let environments =
-      containers.map { $0[.environment] } + [agentSpec[.environment], machineSpec.process?[.environment]]
-    let variables = environments.flatMap {
-      V1.Process.Spec(fields: [.environment: $0]).environment.compactMap(\.value.value)
-    }
-    let credentials = kind == V1.Agent.kind ? self.spec.secretNames : []
-    let names = [
-      "volume": mounts.map(\.volume), "secret": mounts.map(\.secret) + variables.map(\.secret) + credentials,
-      "config": mounts.map(\.config) + variables.map(\.config),
-      "network": [spec.network?.name] + (spec.network?.others ?? []).map(\.name),
-    ]
-    return names.flatMap { kind, names in names.compactMap(\.self).map { "\(kind) \($0)" } }
+  /// Returns the identities of the resources that a pod uses, such as `volume shop-data`.
+  package func resources(usedBy pod: Pod) async throws -> Set<String> {
+    let uses = try await relations(of: pod.resource)?.uses ?? []
+    return Set(uses.map { "\($0.kind.lowercased()) \($0.name)" })
   }
-}
 
-extension JSON {
-  /// An agent names secrets for its model, its egress and its tools.
-  fileprivate var secretNames: [String?] {
-    let inner = objectValue?.members.map(\.value) ?? arrayValue ?? []
-    return [self["secret"]?.stringValue] + inner.flatMap(\.secretNames)
+  /// Returns `nil` if the resource is gone.
+  private func relations(of resource: V1.Resource) async throws -> V1.Relations? {
+    do {
+      return V1.Relations(try await call("GET", Self.path(resource.kind, resource.name) + "/relations", body: .none))
+    } catch let error as APIError where error.code == .notFound {
+      guard try await get(resource.kind, resource.name) != nil else { return nil }
+      throw APIError(
+        .failedPrecondition, "the daemon cannot tell whether \(resource.identity) is in use; upgrade the daemon")
+    }
   }
 }

@@ -44,6 +44,7 @@ struct Planner: Sendable {
     guard findings.errors.isEmpty else { return }
     let left = try await Orphans(of: translation, api, removes: request.removesOrphans)
     orphans = left.services
+    for notice in left.notices { findings.warn(nil, notice) }
     for resources in left.deleted { add("delete", resources) }
     if !dryRun.declared.isEmpty { steps.append(V1.ComposeStep(action: "apply", resources: dryRun.declared)) }
     results = dryRun.shared
@@ -143,7 +144,7 @@ struct Planner: Sendable {
     let pods = try await api.pods()
     for wave in pods.waves { add("delete", wave.map(\.resource)) }
     let declared = try await api.declared(withVolumes: withVolumes)
-    let users = try await api.users(besides: pods)
+    let users = try await api.users(of: declared, besides: pods.map(\.resource))
     for resource in declared {
       if let user = users[resource.identity] { findings.warn(nil, "\(resource.identity) is kept: \(user) uses it") }
     }

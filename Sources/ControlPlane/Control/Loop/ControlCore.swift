@@ -96,11 +96,14 @@ public struct ControlCore: Sendable {
   private var firstCompleteListing = 0
   private var listing = NodeListing()
   private let kinds: [String: ControlledKind]
+  private let allKinds: KindRegistry
   /// Workloads by the workload that contains them.
   private var guests: [WorkloadID: Set<WorkloadID>] = [:]
   private let isInCluster: Bool
 
-  public init(kinds: [ControlledKind], isInCluster: Bool = false) {
+  /// - Parameter allKinds: the kinds of the daemon, including those that this loop does not control.
+  public init(kinds: [ControlledKind], allKinds: KindRegistry? = nil, isInCluster: Bool = false) {
+    self.allKinds = allKinds ?? KindRegistry(kinds.map(\.definition))
     self.isInCluster = isInCluster
     self.kinds = Dictionary(uniqueKeysWithValues: kinds.map { ($0.definition.kind, $0) })
   }
@@ -217,10 +220,7 @@ public struct ControlCore: Sendable {
       entry.counters = kind.counters
       entry.dataLocation = kind.listsData ? DataLocation(reportedBy: resource) : nil
       entry.orphanhood = .unknown
-      let parentKind = kind.definition.parentKind ?? (kind.definition.nests ? kind.definition.kind : nil)
-      entry.parentKey = parentKind.flatMap { parentKind in
-        ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: parentKind, name: $0) }
-      }
+      entry.parentKey = kind.definition.container(of: key)
       if let parent = entry.parentKey { children[parent, default: []].insert(uid) }
     } else if isChanged {
       entry.core?.update(resource)
@@ -388,6 +388,12 @@ public struct ControlCore: Sendable {
 
   // MARK: Plans
 
+  /// Returns the outermost resource that this one is part of, or its own key.
+  private func workload(of key: ResourceKey) -> ResourceKey {
+    let ancestors = allKinds.ancestors(of: key) { key in uids[key].flatMap { entries[$0]?.resource } }
+    return ancestors.last ?? key
+  }
+
   private mutating func plan(_ uid: WorkloadID, _ now: Timestamp, _ effects: inout [Effect]) {
     guard var entry = entries[uid] else { return }
     guard let resource = entry.resource, var core = entry.core else {
@@ -402,7 +408,8 @@ public struct ControlCore: Sendable {
       children: (children[resource.key] ?? []).compactMap { entries[$0]?.summary },
       portHolder: ports.holder(before: uid).map { holder in
         PortHolder(port: holder.port, key: entries[holder.workload]?.resource?.key)
-      }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] })
+      }, values: entry.references.reduce(into: [:]) { $0[$1] = values[$1] },
+      workload: entry.references.isEmpty ? nil : workload(of: resource.key))
     var plan: Plan
     if let hold = holds[uid], hold.delaysDeletion || !resource.isDeleting {
       plan = entry.plan(view, under: hold)

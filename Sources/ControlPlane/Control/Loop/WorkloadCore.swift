@@ -53,6 +53,8 @@ public struct WorkloadView {
   public var portHolder: PortHolder?
   /// Of those of its references that exist, as far as is known.
   public var values: [ResourceKey: ValueDigests]
+  /// The outermost resource that this one is part of, or its own key. It is set only for resources with references.
+  public var workload: ResourceKey?
 }
 
 public struct CommandFailure: Sendable, Equatable {

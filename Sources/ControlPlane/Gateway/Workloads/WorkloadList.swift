@@ -50,20 +50,16 @@ private struct WorkloadList {
     let keys = Set(resources.map(\.key))
     for resource in resources {
       let key = resource.key
-      let words = resource.metadata.annotations[Gateway.madeBy]?.split(separator: "/", maxSplits: 1) ?? []
-      if words.count == 2, let kind = kinds[String(words[0])],
-        case let maker = ResourceKey(owner: key.owner, kind: kind.kind, name: String(words[1])), maker != key,
-        keys.contains(maker)
-      {
+      if let maker = kinds.maker(of: resource), keys.contains(maker) {
         makers[key] = maker
         made[maker, default: []].append(resource)
-        guard let parentKind = kinds[key.kind]?.parentKind else { continue }
-        for name in sequence(first: key.name, next: ResourceName.parent).dropFirst()
-        where name.hasPrefix(maker.name + "/") {
-          madeInside[ResourceKey(owner: key.owner, kind: parentKind, name: name), default: []].append(resource)
+        guard kinds[key.kind]?.parentKind != nil else { continue }
+        // The containers of a replica have longer names than their maker. The cell around a job has a shorter one.
+        for container in kinds.possibleContainers(of: key) where container.name.utf8.count > maker.name.utf8.count {
+          madeInside[container, default: []].append(resource)
         }
-      } else if let kind = kinds[key.kind]?.parentKind, let parent = ResourceName.parent(key.name) {
-        children[ResourceKey(owner: key.owner, kind: kind, name: parent), default: []].append(resource)
+      } else if kinds[key.kind]?.parentKind != nil, let parent = kinds.container(of: key) {
+        children[parent, default: []].append(resource)
       }
     }
   }

@@ -71,13 +71,14 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Node.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, role: V1.Node.Status.Role? = nil, connected: Bool? = nil, since: Timestamp? = nil, version: String? = nil, protocol: Int64? = nil, address: String? = nil, addresses: [String]? = nil, key: String? = nil, epoch: Int64? = nil, arrivalRevision: Int64? = nil, awaitsRecovery: Bool? = nil, refusal: String? = nil, diskPressure: String? = nil, memoryPressure: String? = nil, overlay: V1.Node.Status.Overlay? = nil, capacity: V1.NodeAmounts? = nil, allocated: V1.NodeAmounts? = nil, kinds: [String]? = nil, onlyReplicas: Bool? = nil, labels: V1.Labels? = nil, taints: [V1.Node.Status.Taint]? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Node.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, role: V1.Node.Status.Role? = nil, connected: Bool? = nil, since: Timestamp? = nil, version: String? = nil, protocol: Int64? = nil, address: String? = nil, addresses: [String]? = nil, key: String? = nil, epoch: Int64? = nil, arrivalRevision: Int64? = nil, awaitsRecovery: Bool? = nil, refusal: String? = nil, diskPressure: String? = nil, memoryPressure: String? = nil, overlay: V1.Node.Status.Overlay? = nil, capacity: V1.NodeAmounts? = nil, allocated: V1.NodeAmounts? = nil, kinds: [String]? = nil, onlyReplicas: Bool? = nil, labels: V1.Labels? = nil, taints: [V1.Node.Status.Taint]? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
         object.add("reason", reason)
         object.add("message", message)
         object.add("notice", notice)
+        object.add("stillUsedBy", stillUsedBy)
         object.add("nextRetryAt", nextRetryAt)
         object.add("dataOn", dataOn)
         object.add("usage", usage)
@@ -105,7 +106,7 @@ extension V1 {
         object.add("labels", labels)
         object.add("taints", taints)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, role, connected, since, version, `protocol`, address, addresses, key, epoch, arrivalRevision, awaitsRecovery, refusal, diskPressure, memoryPressure, overlay, capacity, allocated, kinds, onlyReplicas, labels, taints }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, role, connected, since, version, `protocol`, address, addresses, key, epoch, arrivalRevision, awaitsRecovery, refusal, diskPressure, memoryPressure, overlay, capacity, allocated, kinds, onlyReplicas, labels, taints }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -114,6 +115,8 @@ extension V1 {
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// Only in the answer to a deletion: the first of the resources that still use it
+      public var stillUsedBy: String? { get { object.value("stillUsedBy") } set { object.set("stillUsedBy", newValue) } }
       /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created

@@ -554,7 +554,7 @@ extension V1 {
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       public var uid: String? { get { object.value("uid") } set { object.set("uid", newValue) } }
       public var action: String { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
-      /// Set if it is kept because it contains other resources
+      /// Why it is kept, or what becomes of its data
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
       /// Set if it is kept because its deletion failed or is waiting for approval
       public var error: JSON? { get { object.value("error") } set { object.set("error", newValue) } }
@@ -571,6 +571,41 @@ extension V1 {
     public enum Field: String, CaseIterable, Sendable { case kind, name }
     public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
     public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+  }
+  public struct Relations: Fields {
+    public var object: JSONObject
+    public init(object: JSONObject) { self.object = object }
+    public init(partOf: [V1.Reference], uses: [V1.Relations.Use], usedBy: [V1.Reference], hiddenUsers: Int64) {
+      object = [:]
+      object.add("partOf", partOf)
+      object.add("uses", uses)
+      object.add("usedBy", usedBy)
+      object.add("hiddenUsers", hiddenUsers)
+    }
+    public enum Field: String, CaseIterable, Sendable { case partOf, uses, usedBy, hiddenUsers }
+    /// The resources that it is part of, nearest first
+    public var partOf: [V1.Reference] { get { object.value("partOf", or: nil) } set { object.set("partOf", newValue) } }
+    /// The resources that it names, whether they exist or not
+    public var uses: [V1.Relations.Use] { get { object.value("uses", or: nil) } set { object.set("uses", newValue) } }
+    /// The resources that name it. A pod, deployment or job stands for its replicas and runs.
+    public var usedBy: [V1.Reference] { get { object.value("usedBy", or: nil) } set { object.set("usedBy", newValue) } }
+    /// The number of further users, which the caller may not read
+    public var hiddenUsers: Int64 { get { object.value("hiddenUsers", or: nil) } set { object.set("hiddenUsers", newValue) } }
+    public struct Use: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(kind: String, name: String, field: String) {
+        object = [:]
+        object.add("kind", kind)
+        object.add("name", name)
+        object.add("field", field)
+      }
+      public enum Field: String, CaseIterable, Sendable { case kind, name, field }
+      public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// The field that names it
+      public var field: String { get { object.value("field", or: nil) } set { object.set("field", newValue) } }
+    }
   }
   public struct WatchEvent: Fields {
     public var object: JSONObject
@@ -847,20 +882,21 @@ extension V1 {
   public struct ResourceStatus: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.ResourceStatus.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil) {
+    public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.ResourceStatus.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil) {
       object = [:]
       object.add("phase", phase)
       object.add("observedGeneration", observedGeneration)
       object.add("reason", reason)
       object.add("message", message)
       object.add("notice", notice)
+      object.add("stillUsedBy", stillUsedBy)
       object.add("nextRetryAt", nextRetryAt)
       object.add("dataOn", dataOn)
       object.add("usage", usage)
       object.add("kubernetes", kubernetes)
       object.add("conditions", conditions)
     }
-    public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions }
+    public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions }
     /// Such as Pending, Running, Failed, Terminating
     public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
     /// The `metadata.generation` that this status reflects
@@ -869,6 +905,8 @@ extension V1 {
     public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+    /// Only in the answer to a deletion: the first of the resources that still use it
+    public var stillUsedBy: String? { get { object.value("stillUsedBy") } set { object.set("stillUsedBy", newValue) } }
     /// When a failed operation on the node will be retried
     public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
     /// The node on which its data has been created

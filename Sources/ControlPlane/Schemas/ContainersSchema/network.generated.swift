@@ -119,13 +119,14 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Network.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, range: String? = nil, gateway: String? = nil, range6: String? = nil, gateway6: String? = nil, memberCount: Int64? = nil, members: [V1.Network.Status.Member]? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Network.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, range: String? = nil, gateway: String? = nil, range6: String? = nil, gateway6: String? = nil, memberCount: Int64? = nil, members: [V1.Network.Status.Member]? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
         object.add("reason", reason)
         object.add("message", message)
         object.add("notice", notice)
+        object.add("stillUsedBy", stillUsedBy)
         object.add("nextRetryAt", nextRetryAt)
         object.add("dataOn", dataOn)
         object.add("usage", usage)
@@ -138,7 +139,7 @@ extension V1 {
         object.add("memberCount", memberCount)
         object.add("members", members)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, nextRetryAt, dataOn, usage, kubernetes, conditions, range, gateway, range6, gateway6, memberCount, members }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, range, gateway, range6, gateway6, memberCount, members }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -147,6 +148,8 @@ extension V1 {
       public var reason: String? { get { object.value("reason") } set { object.set("reason", newValue) } }
       public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
       public var notice: String? { get { object.value("notice") } set { object.set("notice", newValue) } }
+      /// Only in the answer to a deletion: the first of the resources that still use it
+      public var stillUsedBy: String? { get { object.value("stillUsedBy") } set { object.set("stillUsedBy", newValue) } }
       /// When a failed operation on the node will be retried
       public var nextRetryAt: Timestamp? { get { object.value("nextRetryAt") } set { object.set("nextRetryAt", newValue) } }
       /// The node on which its data has been created

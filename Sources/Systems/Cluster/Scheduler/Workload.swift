@@ -40,13 +40,8 @@ struct Workload: Sendable, Equatable {
     isLeaving = metadata.isLeaving
     onlyNode = metadata.onlyNode
     home = metadata.node == nil ? metadata.homeNode : nil
-    if let outerKind = kind.parentKind ?? (kind.nests ? kind.kind : nil), let name = ResourceName.parent(key.name) {
-      outer = ResourceKey(owner: key.owner, kind: outerKind, name: name)
-    }
-    let words = metadata.annotations[Gateway.madeBy]?.split(separator: "/", maxSplits: 1) ?? []
-    if words.count == 2, let makerKind = kinds[String(words[0])] {
-      maker = ResourceKey(owner: key.owner, kind: makerKind.kind, name: String(words[1]))
-    }
+    outer = kind.container(of: key)
+    maker = kinds.maker(of: resource)
   }
 
   /// What it is tied to, or would be if that existed.

@@ -107,7 +107,3 @@ extension GuardedChange {
     }
   }
 }
-
-extension ResourceKey {
-  var label: String { "\(kind.lowercased()) \(name)" }
-}

@@ -67,7 +67,7 @@ struct Declarations: Sendable {
     var wanted = try Resource(sent, finalizers: kind.finalizers)
     if write.action == .create {
       wanted.metadata.declaredPlacement = nil
-      var isTied = try await isHere(parent(of: key, kind))
+      var isTied = try await isHere(kind.container(of: key))
       for tie in kind.needs(of: wanted).ties where try await isHere(tie) { isTied = true }
       guard isTied else { throw APIError(.forbidden, "node \(node) can only add to what is placed on it") }
       return (.create(try await admit(wanted, kind, previous: nil)), true)
@@ -82,7 +82,7 @@ struct Declarations: Sendable {
     switch write.action {
     case .delete:
       var endsByItself = isRun || stored.cellSpec.autoRemove == true
-      if let parent = parent(of: key, kind), try await gateway.store.find(parent)?.isDeleting == true {
+      if let parent = kind.container(of: key), try await gateway.store.find(parent)?.isDeleting == true {
         endsByItself = true
       }
       return (.delete(key, uid: sent.uid, expected: revision), !endsByItself)
@@ -136,11 +136,6 @@ struct Declarations: Sendable {
     APIError(
       .forbidden,
       "node \(node) cannot add \(what) to \(resource.kind) \(resource.metadata.name); declare it with aether apply")
-  }
-
-  private func parent(of key: ResourceKey, _ kind: KindDefinition) -> ResourceKey? {
-    guard let outer = kind.parentKind ?? (kind.nests ? kind.kind : nil) else { return nil }
-    return ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: outer, name: $0) }
   }
 
   private func isHere(_ key: ResourceKey?) async throws -> Bool {

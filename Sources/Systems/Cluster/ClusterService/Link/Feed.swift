@@ -167,7 +167,7 @@ extension Gateway {
     // Casting for each resource would take longer than all the rest.
     let withSecrets = services.compactMap { $0 as? any ImplicitSecrets }
     return { [self] resource in
-      related(to: resource).filter { if case .withUsers = kinds[$0.kind]?.site { true } else { false } }
+      kinds.targets(of: resource) { if case .withUsers = $0.site { true } else { false } }
         .union(withSecrets.flatMap { $0.implicitSecrets(of: resource) })
     }
   }

@@ -64,7 +64,7 @@ final class Reconciler: Sendable {
       group.addTask { await self.followStore() }
       group.addTask { await self.followWarnings() }
       for kind in ObjectKind.allCases { group.addTask { await self.follow(kind) } }
-      var core = BackendCore(session.tenancy)
+      var core = BackendCore(session.tenancy, allKinds: store.kinds)
       var (synced, isListed) = (Set<ObjectKind>(), false)
       await steps.run { _ in
         let news = inbox.withLock { exchange(&$0, with: Inbox()) }

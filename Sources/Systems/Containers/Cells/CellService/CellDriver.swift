@@ -187,7 +187,7 @@ public struct CellDriver: Driver {
       case .invalid: .workload
       case .failed:
         if case .startProcess = command { .workload } else { .node }
-      case .unavailable, .supervisor, .inUse: .node
+      case .unavailable, .supervisor, .inUse, .unreadable: .node
       }
     return .failure(
       NodeFailure(kind, code: error.code.prefix(1).uppercased() + error.code.dropFirst(), message: error.description))

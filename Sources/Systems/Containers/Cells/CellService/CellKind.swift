@@ -92,10 +92,15 @@ enum CellKind {
     try spec.limits.check(path: "spec.limits")
     let root = declared.root
     if root.image != nil, root.path != nil {
-      throw .invalid("spec.root.image", "cannot be combined with spec.root.path", accepted: "one of them")
+      throw .invalid(
+        "spec.root.image", "cannot be combined with {}", otherFields: ["spec.root.path"], accepted: "one of them")
     }
-    if root.pull != nil, root.image == nil { throw .invalid("spec.root.pull", "needs spec.root.image") }
-    if root.image != nil, !spec.namespaces.mount { throw .invalid("spec.root.image", "needs spec.namespaces.mount") }
+    if root.pull != nil, root.image == nil {
+      throw .invalid("spec.root.pull", "needs {}", otherFields: ["spec.root.image"])
+    }
+    if root.image != nil, !spec.namespaces.mount {
+      throw .invalid("spec.root.image", "needs {}", otherFields: ["spec.namespaces.mount"])
+    }
     if case .image(let name, _) = spec.root {
       if !name.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
         do { _ = try ImageReference(name) } catch {
@@ -109,7 +114,9 @@ enum CellKind {
     if spec.hasDaemon,
       spec.root != .path("/") || spec.rootMode != .readOnly || !spec.namespaces.mount || !spec.namespaces.user
     {
-      throw .invalid("spec.daemon", "needs the default spec.root, spec.namespaces.mount and spec.namespaces.user")
+      throw .invalid(
+        "spec.daemon", "needs the default {}, {} and {}",
+        otherFields: ["spec.root", "spec.namespaces.mount", "spec.namespaces.user"])
     }
     try PodCell.check(resource, spec)
     try ContainerSettings.check(declared)
@@ -127,7 +134,7 @@ enum CellKind {
     }
     if !spec.publishedPorts.isEmpty, !spec.namespaces.network {
       throw .invalid(
-        "spec.ports", "cannot be published without spec.namespaces.network",
+        "spec.ports", "cannot be published without {}", otherFields: ["spec.namespaces.network"],
         accepted: "no ports: servers in this cell listen directly on the node")
     }
     if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.cellSpec.limits != declared.limits {
@@ -136,18 +143,19 @@ enum CellKind {
         accepted: "1Mi or more, such as 128Mi")
     }
     if spec.limits.swap != nil, spec.limits.memory == nil {
-      throw .invalid("spec.limits.swap", "needs spec.limits.memory")
+      throw .invalid("spec.limits.swap", "needs {}", otherFields: ["spec.limits.memory"])
     }
     if spec.network != nil, !spec.namespaces.network {
       throw .invalid(
-        "spec.network", "needs spec.namespaces.network", accepted: "no network: this cell uses the network of the node")
+        "spec.network", "needs {}", otherFields: ["spec.namespaces.network"],
+        accepted: "no network: this cell uses the network of the node")
     }
     try spec.kernel.check(spec)
     for field in [V1.Cell.Spec.Field.hostname, .domainname] where declared.has(field) && !spec.namespaces.uts {
-      throw .invalid("spec.\(field)", "needs spec.namespaces.uts")
+      throw .invalid("spec.\(field)", "needs {}", otherFields: ["spec.namespaces.uts"])
     }
     if !spec.mounts.isEmpty, !spec.namespaces.mount {
-      throw .invalid("spec.mounts", "needs spec.namespaces.mount")
+      throw .invalid("spec.mounts", "needs {}", otherFields: ["spec.namespaces.mount"])
     }
     try VolumeMount.check(declared.mounts, path: "spec.mounts")
     try ValueMount.check(declared.mounts)
@@ -158,7 +166,8 @@ enum CellKind {
     var targets: [String: Int] = [:]
     for (index, mount) in spec.mounts.enumerated() {
       if let first = targets.updateValue(index, forKey: mount.target) {
-        throw .invalid("spec.mounts[\(index)].target", "is also the target of spec.mounts[\(first)]")
+        throw .invalid(
+          "spec.mounts[\(index)].target", "is also the target of {}", otherFields: ["spec.mounts[\(first)]"])
       }
     }
   }

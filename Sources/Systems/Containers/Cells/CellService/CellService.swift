@@ -70,7 +70,7 @@ public struct CellService: Service, NodeProvider {
     let uids = Set(declared.map(\.metadata.uid))
     // Earlier versions made no pins.
     for cell in running where uids.contains(cell.id) { await supplies.pinImage(of: cell) }
-    supplies.volumes?.adopt(running)
+    try await supplies.volumes?.adopt(running)
     supplies.keepOnly(Set(running.map(\.id)), declared: uids)
     supplies.changes = try ValueChanges(store, key: context.folders.state + "/node/values.key")
     // With a key of its own, a new leader would take every secret for changed, and replace all pods that use one.

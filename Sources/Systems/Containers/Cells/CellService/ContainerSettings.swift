@@ -23,8 +23,12 @@ struct ContainerSettings: Sendable, Equatable {
 
   static func check(_ spec: V1.Cell.Spec) throws(APIError) {
     for field in fields + [.container] where spec[field] == true {
-      if spec.root.image == nil { throw .invalid("spec.\(field.rawValue)", "needs spec.root.image") }
-      if spec.container != true { throw .invalid("spec.\(field.rawValue)", "needs spec.container") }
+      if spec.root.image == nil {
+        throw .invalid("spec.\(field.rawValue)", "needs {}", otherFields: ["spec.root.image"])
+      }
+      if spec.container != true {
+        throw .invalid("spec.\(field.rawValue)", "needs {}", otherFields: ["spec.container"])
+      }
     }
     // The directories of a pod with a user namespace take no files of the node's root.
     if spec.privileged == true, spec.namespaces.user, let index = spec.mounts.firstIndex(where: { $0.emptyDir != nil })

@@ -72,7 +72,9 @@ struct KernelAccess: Sendable, Equatable {
       if isName, device.target != device.source {
         throw .invalid("spec.devices[\(index)].target", "is not accepted for a CDI name")
       }
-      if isName, !spec.namespaces.mount { throw .invalid("spec.devices", "needs spec.namespaces.mount") }
+      if isName, !spec.namespaces.mount {
+        throw .invalid("spec.devices", "needs {}", otherFields: ["spec.namespaces.mount"])
+      }
     }
     if spec.isInMachine, !declared.isEmpty {
       throw .invalid("spec.devices", "of the node are not in a machine", accepted: "isolation: namespaces")

@@ -57,7 +57,8 @@ enum ProcessKind {
     let spec = try ProcessSpec(resource.spec)
     if spec.command.first?.isEmpty == true { throw .invalid("spec.command[0]", "is empty", accepted: "a program") }
     if spec.userName != nil, spec.group != nil {
-      throw .invalid("spec.group", "cannot be combined with a name in spec.user", accepted: "user: USER:GROUP")
+      throw .invalid(
+        "spec.group", "cannot be combined with a name in {}", otherFields: ["spec.user"], accepted: "user: USER:GROUP")
     }
     for name in (Array(spec.environment.keys) + spec.secrets.keys).sorted() where name.isEmpty || name.contains("=") {
       throw .invalid("spec.environment", "has the invalid name \"\(name.prefix(80))\"", accepted: "a name without =")
@@ -69,7 +70,7 @@ enum ProcessKind {
       }
     }
     guard spec.restart.backoff.first <= spec.restart.backoff.last else {
-      throw .invalid("spec.restart.backoffMin", "is greater than spec.restart.backoffMax")
+      throw .invalid("spec.restart.backoffMin", "is greater than {}", otherFields: ["spec.restart.backoffMax"])
     }
     if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.processSpec.limits != resource.processSpec.limits {
       throw .invalid(
@@ -77,7 +78,7 @@ enum ProcessKind {
         accepted: "1Mi or more, such as 128Mi")
     }
     if spec.limits.swap != nil, spec.limits.memory == nil {
-      throw .invalid("spec.limits.swap", "needs spec.limits.memory")
+      throw .invalid("spec.limits.swap", "needs {}", otherFields: ["spec.limits.memory"])
     }
     if spec.hasTerminal, spec.stdin != nil {
       throw .invalid("spec.stdin", "cannot be combined with tty", accepted: "either stdin or tty")

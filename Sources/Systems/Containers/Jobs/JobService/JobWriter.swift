@@ -83,7 +83,10 @@ struct JobWriter: Sendable {
   private func checked(_ process: Resource, _ job: Resource) async throws -> Resource {
     try JobKind.requireGuard(of: process.key, on: job.key, gateway.configuration.policy.approvals)
     let caller = Caller(user: job.metadata.owner, expiresAt: .now(), roles: [Caller.administrator])
-    return try await gateway.checked([process.json], by: caller).resources[0]
+    var run = try await gateway.checked([process.json], by: caller).resources[0]
+    // The gateway ignores this annotation in a document, because clients must not set it.
+    run.metadata.annotations[Gateway.madeBy] = process.metadata.annotations[Gateway.madeBy]
+    return run
   }
 
   private func write(_ job: Resource, _ status: JSON, _ others: [Write], isLimited: Bool = false) async throws

@@ -21,8 +21,8 @@ actor Volume {
     var isHalted = false
     /// Those that have it mounted, by the id of their cell on the node.
     var users: [WorkloadID: VolumeUser] = [:]
-    /// Those of them that can write to it.
-    var writers: Set<WorkloadID> = []
+    /// The users that can write to it, each with its ``VolumeUser/writerName(in:)``.
+    var writers: [WorkloadID: String] = [:]
     /// Identifies the backup or restore that is running.
     var transfer: String?
     var access = VolumeAccess.open
@@ -39,7 +39,7 @@ actor Volume {
     }
 
     /// The workload that keeps others from writing to it.
-    var soleWriter: String? { isShared ? nil : writers.compactMap { users[$0]?.workload }.min() }
+    var soleWriter: String? { isShared ? nil : writers.values.min() }
 
     fileprivate var values: ValueDigests? {
       isReady && (!isClosed || access == .backup) ? access.values(transfer: transfer ?? "", writer: soleWriter) : nil
@@ -159,14 +159,14 @@ actor Volume {
   // MARK: Cells
 
   /// - Returns: the directory that cells see.
-  func lend(_ mount: VolumeMount, to cell: CellConfiguration) throws(NodeFailure) -> String {
+  func lend(_ mount: VolumeMount, to cell: CellConfiguration, writerName: String) throws(NodeFailure) -> String {
     func failure(_ code: String, _ message: String) -> NodeFailure {
       NodeFailure(.node, code: code, message: "volume \(key.name): \(message)")
     }
     guard VolumeAccess(state.values) == .open, !state.isHalted else {
       throw failure(VolumeMount.missingReason, "it is not available at present")
     }
-    if let conflict = VolumeAccess.conflict(of: mount, for: VolumeUser(cell), state.values) {
+    if let conflict = VolumeAccess.conflict(of: mount, for: writerName, state.values) {
       throw NodeFailure(.node, code: VolumeAccess.conflictReason, message: conflict)
     }
     // The only moment without users when its one cell is created anew. A failure is in the volume's status.
@@ -179,21 +179,22 @@ actor Volume {
       let problem = error.errno == ELOOP ? "\(error.subject) is a symbolic link" : "\(error)"
       throw failure("InvalidSubPath", "subPath \(mount.subPath.joined(separator: "/")): \(problem)")
     }
-    add(cell, writes: mount.isWritable)
+    add(cell, writerName: mount.isWritable ? writerName : nil)
     return storage.data
   }
 
-  nonisolated func add(_ cell: CellConfiguration, writes: Bool) {
+  /// - Parameter writerName: `nil` for a read-only mount.
+  nonisolated func add(_ cell: CellConfiguration, writerName: String?) {
     change {
       $0.users[cell.id] = VolumeUser(cell)
-      if writes { $0.writers.insert(cell.id) }
+      if let writerName { $0.writers[cell.id] = writerName }
     }
   }
 
   nonisolated func release(_ cell: WorkloadID) {
     change {
       $0.users[cell] = nil
-      $0.writers.remove(cell)
+      $0.writers[cell] = nil
     }
   }
 

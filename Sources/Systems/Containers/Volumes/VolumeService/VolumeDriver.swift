@@ -99,25 +99,25 @@ final class VolumeDriver: Driver {
 
   // MARK: Cells
 
-  func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String {
+  func lend(_ mount: VolumeMount, to cell: CellConfiguration, writerName: String) async throws(NodeFailure) -> String {
     guard let volume = index.withLock({ $0.byKey[mount.resource(of: cell.owner)] }) else {
       throw NodeFailure(.node, code: VolumeMount.missingReason, message: "volume \(mount.name) does not exist")
     }
-    let directory = try await volume.lend(mount, to: cell)
+    let directory = try await volume.lend(mount, to: cell, writerName: writerName)
     index.withLock { $0.lent[cell.id, default: []].append(volume) }
     return directory
   }
 
-  func adopt(_ cells: [CellConfiguration]) {
+  func adopt(_ cells: [(configuration: CellConfiguration, writerName: String)]) {
     index.withLock { index in
       let byDirectory = Dictionary(uniqueKeysWithValues: index.byID.values.map { ($0.folder.live.data, $0) })
-      for cell in cells {
+      for (cell, writerName) in cells {
         for directory in cell.lentDirectories {
           guard let volume = byDirectory[directory] else { continue }
           let writes = cell.mounts.contains {
             if case .bind(let source, _, false, _, _) = $0 { source.utf8.starts(with: directory.utf8) } else { false }
           }
-          volume.add(cell, writes: writes)
+          volume.add(cell, writerName: writes ? writerName : nil)
           index.lent[cell.id, default: []].append(volume)
         }
       }

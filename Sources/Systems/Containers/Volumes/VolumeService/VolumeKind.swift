@@ -35,6 +35,7 @@ enum VolumeKind {
       ], validate: validate)
     definition.holdsData = true
     definition.quotaFields = [(.volumes, "size")]
+    definition.servesWorkloads = true
     definition.site = .node { _ in
       var needs = NodeNeeds()
       (needs.keepsData, needs.isPassive) = (true, true)

@@ -66,7 +66,7 @@ struct VolumeRoutes: Sendable {
   /// By the id of their cell on the node.
   private func writers(of volume: Volume) -> [String: VolumeUser] {
     let state = volume.state
-    return state.users.filter { state.writers.contains($0.key) }
+    return state.users.filter { state.writers[$0.key] != nil }
   }
 
   /// Freezes the machines and agents that write to it, together with their file servers.

@@ -29,9 +29,11 @@ public struct VolumeService: Service {
 
   let volumes: VolumeDriver
   let folders: ServiceFolders
+  private let store: ResourceStore
 
   public init(_ settings: Settings, _ context: ServiceContext) async throws {
     folders = context.folders
+    store = context.store
     volumes = try VolumeDriver(
       directory: Self.directory(folders), declared: try await context.store.all(kind: VolumeMount.kind))
   }
@@ -67,9 +69,23 @@ public struct VolumeService: Service {
 
 extension VolumeService: VolumeProvider {
   public func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String {
-    try await volumes.lend(mount, to: cell)
+    let name: String
+    do { name = try await writerName(of: cell) } catch {
+      throw NodeFailure(.node, code: VolumeMount.missingReason, message: "volume \(mount.name): \(error)")
+    }
+    return try await volumes.lend(mount, to: cell, writerName: name)
   }
 
-  public func adopt(_ cells: [CellConfiguration]) { volumes.adopt(cells) }
+  public func adopt(_ cells: [CellConfiguration]) async throws {
+    var users: [(configuration: CellConfiguration, writerName: String)] = []
+    for cell in cells where !cell.lentDirectories.isEmpty { users.append((cell, try await writerName(of: cell))) }
+    volumes.adopt(users)
+  }
+
   public func release(_ cell: WorkloadID) { volumes.release(cell) }
+
+  private func writerName(of cell: CellConfiguration) async throws(StoreError) -> String {
+    let user = VolumeUser(cell)
+    return user.writerName(in: try await store.workload(of: user.key(owner: cell.owner)))
+  }
 }

@@ -46,9 +46,7 @@ struct TokenTerms: Sendable {
     }
     let device = Resource(kind: V1.Device.kind, metadata: Metadata(name: "device", owner: owner, labels: labels))
     do { try DeviceKind.definition.check(device, previous: nil) } catch {
-      throw APIError(
-        error.code, error.message.replacing("metadata.", with: "", maxReplacements: 1),
-        field: error.field?.replacing("metadata.", with: "", maxReplacements: 1), accepted: error.accepted)
+      throw error.inside("metadata") ?? error
     }
   }
 

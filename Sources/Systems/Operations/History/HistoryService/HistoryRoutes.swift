@@ -37,7 +37,7 @@ struct HistoryRoutes: Sendable {
     guard key.kind != NodeRecord.kind else { return try await ofNode(key, request, context) }
     var query = try Query(request, about: key, settings)
     let metadata = try await gateway.find(key).metadata
-    if let maker = WorkloadMeter.maker(of: key, metadata.annotations, gateway.kinds) {
+    if let maker = gateway.kinds.maker(of: key, annotations: metadata.annotations) {
       throw APIError(
         .failedPrecondition,
         "\(key.kind.lowercased()) \(key.name) is included in the history of \(maker.kind.lowercased()) \(maker.name)")

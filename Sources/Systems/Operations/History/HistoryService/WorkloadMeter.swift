@@ -14,14 +14,6 @@ struct WorkloadMeter {
 
   init(kinds: KindRegistry) { self.kinds = kinds }
 
-  /// The pod, deployment or job that has made a resource.
-  static func maker(of key: ResourceKey, _ annotations: [String: String], _ kinds: KindRegistry) -> ResourceKey? {
-    guard let words = annotations[Gateway.madeBy]?.split(separator: "/", maxSplits: 1), words.count == 2,
-      let kind = kinds[String(words[0])], ResourceName.isValid(String(words[1]), allowsUnderscores: true)
-    else { return nil }
-    return ResourceKey(owner: key.owner, kind: kind.kind, name: String(words[1]))
-  }
-
   mutating func take(_ round: UsageRound) -> [ResourceKey: Sample] {
     guard let previous = exchange(&previous, with: round),
       let span = Sample.span(
@@ -44,7 +36,7 @@ struct WorkloadMeter {
   private func subject(of reading: UsageRound.Reading, in round: UsageRound) -> ResourceKey? {
     guard let madeBy = reading.annotations[Gateway.madeBy] else { return reading.key }
     if let host = reading.host, round.readings[host]?.annotations[Gateway.madeBy] == madeBy { return nil }
-    return Self.maker(of: reading.key, reading.annotations, kinds) ?? reading.key
+    return kinds.maker(of: reading.key, annotations: reading.annotations) ?? reading.key
   }
 
   /// Each cell has a supervisor, which stays when nothing runs in it.

@@ -45,7 +45,7 @@ struct Hook: Sendable {
 
   private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
     func encoded(_ text: String) -> String { text.utf8.map { "%" + Hex.encode([$0]) }.joined() }
-    let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner))
+    let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner), gateway.kinds)
     let head = HTTPRequestHead(
       method: .post, path: "/v1/cells/\(name.replacing("/", with: "%2F"))/exec",
       query: command.map { "command=" + encoded($0) }.joined(separator: "&"),
@@ -65,22 +65,23 @@ struct Hook: Sendable {
       (exit["code"].map { "exit status \($0.text())" } ?? "it was killed") + (text.isEmpty ? "" : ": " + text))
   }
 
-  /// Of several replicas, the first.
-  private func cell(among cells: [Resource]) throws -> String {
-    let running = cells.filter { !$0.isDeleting && ["Running", "Degraded"].contains($0.phase) }.map(\.metadata)
-    if let cell = running.first(where: { $0.name == target || $0.labels["aether/deployment"] == target }) {
-      return cell.name
-    }
-    let containers = running.filter { cell in
-      guard let container = cell.labels["aether/container"],
-        let pod = ResourceName.parent(cell.name).flatMap(ResourceName.parent)
-      else { return false }
-      return target == pod || target == "\(pod)/\(container)"
+  /// Returns the name of the running cell that the hook's target stands for. Of several replicas it is the first.
+  private func cell(among cells: [Resource], _ kinds: KindRegistry) throws -> String {
+    let running = cells.filter { !$0.isDeleting && ["Running", "Degraded"].contains($0.phase) }
+    if running.contains(where: { $0.metadata.name == target }) { return target }
+    var containers: [(name: String, cell: String)] = []
+    for cell in running {
+      guard let maker = kinds.maker(of: cell) else { continue }
+      if maker.kind == V1.Deployment.kind, maker.name == target { return cell.metadata.name }
+      guard let container = cell.metadata.labels["aether/container"] else { continue }
+      if target == maker.name || target == "\(maker.name)/\(container)" {
+        containers.append((container, cell.metadata.name))
+      }
     }
     guard let first = containers.first else { throw APIError(.notFound, "no such workload is running") }
-    guard Set(containers.map { $0.labels["aether/container"] }).count == 1 else {
+    guard containers.allSatisfy({ $0.name == first.name }) else {
       throw APIError(.invalid, "the pod has several containers; write \(target)/CONTAINER")
     }
-    return first.name
+    return first.cell
   }
 }

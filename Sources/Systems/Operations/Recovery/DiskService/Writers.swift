@@ -6,40 +6,45 @@ import Model
 import Store
 
 extension ResourceStore {
-  /// What must be stopped for the files of a resource to stop growing.
+  /// Returns the workloads that must be stopped for the files of a resource to stop growing.
   func writers(of key: ResourceKey) async throws -> Set<ResourceKey> {
-    var direct = [key]
-    if key.kind == V1.Volume.kind {
-      var candidates: [Resource] = []
-      for kind in [V1.Cell.kind, V1.Machine.kind, V1.Agent.kind] {
-        candidates += try await all(kind: kind, owner: key.owner)
-      }
-      direct = candidates.filter { workload in
-        workload.cellSpec.mounts.contains { $0.volume == key.name && $0.mode != .readOnly }
-      }.map(\.key)
-    }
     var writers: Set<ResourceKey> = []
-    for var writer in direct {
-      // A replica would be started again.
-      for kind in [V1.Pod.kind, V1.Deployment.kind] where writer.kind == V1.Cell.kind {
-        let whole = ResourceKey(owner: key.owner, kind: kind, name: String(writer.name.prefix { $0 != "/" }))
-        if try await find(whole) != nil { writer = whole }
-      }
-      writers.insert(writer)
+    for writer in try await directWriters(of: key) {
+      // Stopping only a part of a replica would not last, because its pod or deployment starts it again.
+      writers.insert(try await replicatedWorkload(around: writer) ?? writer)
     }
     return writers
+  }
+
+  private func directWriters(of key: ResourceKey) async throws -> [ResourceKey] {
+    guard key.kind == V1.Volume.kind else { return [key] }
+    let writers = try await users(of: key).filter { user in
+      kinds.references(of: user).contains { $0.target == key && $0.isWritable }
+    }
+    return writers.map(\.key)
+  }
+
+  /// Returns the stored pod or deployment that a resource is part of.
+  private func replicatedWorkload(around key: ResourceKey) async throws -> ResourceKey? {
+    for ancestor in try await ancestors(of: key) where [V1.Pod.kind, V1.Deployment.kind].contains(ancestor.kind) {
+      if try await find(ancestor) != nil { return ancestor }
+    }
+    return nil
   }
 }
 
 extension Resource {
-  /// `nil` for kinds whose files have a small limit of their own, or never grow.
+  /// The spec that stops this workload. It is `nil` if the workload does not run, and for kinds whose files never grow or
+  /// have a small limit of their own.
   var stoppedSpec: JSON? {
+    let isRunning: Bool
     switch kind {
-    case V1.Cell.kind, V1.Pod.kind, V1.Deployment.kind: spec.with(["stopped": true])
-    // Hibernating writes the memory, which a stop would discard.
-    case V1.Machine.kind, V1.Agent.kind:
-      machineSpec.state == .running && phase != "Hibernated" ? spec.with(["state": "stopped"]) : .none
-    default: .none
+    case V1.Cell.kind, V1.Pod.kind, V1.Deployment.kind: return spec.with(["stopped": true])
+    case V1.Machine.kind: isRunning = machineSpec.state == .running
+    case V1.Agent.kind: isRunning = agentSpec.state == .running
+    default: return .none
     }
+    // Hibernating writes the memory to disk, and a stop would discard it.
+    return isRunning && phase != "Hibernated" ? spec.with(["state": "stopped"]) : .none
   }
 }

@@ -1,14 +1,22 @@
+import CellService
 import Crypto
 import JSON
 import KubernetesClient
 import Model
+import SecretService
 import Testing
+import VolumeService
 
 @testable import KubernetesService
 @testable import Store
 
 /// The core with a store and an API server in memory. Nothing happens until a test says so.
 struct World {
+  static let kinds = KindRegistry(
+    [
+      CellService.kinds, DeploymentService.kinds, NetworkService.kinds, SecretService.kinds, VolumeService.kinds,
+    ].joined().map(\.definition))
+
   var tenancy = Tenancy(settings: KubernetesSettings(), namespace: "work", installation: "ours", anchor: "anchor")
   var core: BackendCore
   var now = Timestamp(milliseconds: 1_800_000_000_000)
@@ -23,7 +31,7 @@ struct World {
 
   init(_ change: (inout Tenancy) -> Void = { _ in }) {
     change(&tenancy)
-    core = BackendCore(tenancy)
+    core = BackendCore(tenancy, allKinds: Self.kinds)
   }
 
   static func key(_ path: String, owner: String = "ada") -> ResourceKey {
@@ -165,7 +173,7 @@ struct World {
   }
 
   mutating func restart() {
-    (core, events, inFlight) = (BackendCore(tenancy), [], [])
+    (core, events, inFlight) = (BackendCore(tenancy, allKinds: Self.kinds), [], [])
     for (key, resource) in store { core.declare(key, resource) }
     for (key, object) in objects { core.observe(key, object) }
   }

@@ -31,6 +31,8 @@ struct BackendCore {
   }
 
   let tenancy: Tenancy
+  /// All kinds of the daemon, which know how resources belong together.
+  let allKinds: KindRegistry
   private(set) var resources: [ResourceKey: Resource] = [:]
   /// By the cell around them, whether that is on this node or not.
   private(set) var children: [ResourceKey: Set<ResourceKey>] = [:]
@@ -46,8 +48,9 @@ struct BackendCore {
   private var retries: [ResourceKey: Timestamp] = [:]
   private var resyncedAt: Timestamp?
 
-  init(_ tenancy: Tenancy) {
+  init(_ tenancy: Tenancy, allKinds: KindRegistry) {
     self.tenancy = tenancy
+    self.allKinds = allKinds
     changed = [Self.installation]
   }
 
@@ -59,14 +62,15 @@ struct BackendCore {
     if let old, let resource, old.metadata.revision >= resource.metadata.revision { return }
     resources[key] = resource
     changed.insert(key)
-    if let parent = Self.parent(of: key) {
+    if let parent = allKinds.container(of: key) {
       Self.set(key, isMember: resource != nil, of: &children[parent])
       changed.insert(parent)
     }
     if (old == nil) != (resource == nil) { changed.formUnion(children[key] ?? []) }
     changed.formUnion(users[key] ?? [])
     guard old?.spec != resource?.spec else { return }
-    let (before, after) = (old?.references ?? [], resource?.references ?? [])
+    let before = old.map(dependencies) ?? []
+    let after = resource.map(dependencies) ?? []
     for reference in before.symmetricDifference(after) {
       Self.set(key, isMember: after.contains(reference), of: &users[reference])
       if reference.kind == V1.Volume.kind {
@@ -155,13 +159,19 @@ struct BackendCore {
   }
 
   private func root(of key: ResourceKey) -> ResourceKey {
-    guard let parent = Self.parent(of: key), key.kind == V1.Process.kind || resources[parent] != nil else { return key }
+    guard let parent = allKinds.container(of: key), key.kind == V1.Process.kind || resources[parent] != nil else {
+      return key
+    }
     return root(of: parent)
   }
 
-  private static func parent(of key: ResourceKey) -> ResourceKey? {
-    guard key.kind == V1.Cell.kind || key.kind == V1.Process.kind else { return nil }
-    return ResourceName.parent(key.name).map { ResourceKey(owner: key.owner, kind: V1.Cell.kind, name: $0) }
+  /// Returns what the objects of a resource are made from: the secrets, configs, volumes and networks that it uses, the
+  /// login for its image's registry, and the pod or deployment whose placement it has.
+  private func dependencies(of resource: Resource) -> Set<ResourceKey> {
+    var keys = allKinds.targets(of: resource) { !$0.approves }
+    if let registry = resource.registry { keys.insert(registry) }
+    if resource.kind == V1.Cell.kind, let maker = allKinds.maker(of: resource) { keys.insert(maker) }
+    return keys
   }
 
   private static func set(_ key: ResourceKey, isMember: Bool, of members: inout Set<ResourceKey>?) {

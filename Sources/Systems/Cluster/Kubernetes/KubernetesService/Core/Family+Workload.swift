@@ -137,7 +137,9 @@ extension Family {
   }
 
   private func placement(of cell: Resource) -> Placement {
-    if let maker = cell.maker, case .placement(let placement?) = core.supplies[maker] { return placement }
+    if let maker = core.allKinds.maker(of: cell), case .placement(let placement?) = core.supplies[maker] {
+      return placement
+    }
     // The store holds no placement that is not valid.
     return (try? cell.metadata.placement()) ?? Placement()
   }

@@ -80,8 +80,6 @@ extension Resource {
   /// The deployment or pod that this cell is a replica of, or else the cell itself.
   var group: String { cellSpec.replica == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
 
-  var maker: ResourceKey? { cellSpec.replica == true ? sibling(isPod ? V1.Pod.kind : V1.Deployment.kind, group) : nil }
-
   var memberships: [V1.Cell.Spec.Network.Other] {
     guard let network = cellSpec.network else { return [] }
     return (network.name == nil ? [] : [.init(network.json)]) + network.others
@@ -108,11 +106,5 @@ extension Resource {
     (cellSpec.root.image ?? machineSpec.image).flatMap { try? ImageReference($0) }.map {
       sibling(Supply.registry, $0.registry)
     }
-  }
-
-  /// All that a cell or process refers to.
-  var references: Set<ResourceKey> {
-    let named = (cellSpec.mounts + variables.map(\.use)).compactMap(source)
-    return Set(named + networkNames.map { sibling(V1.Network.kind, $0) } + [registry, maker].compactMap { $0 })
   }
 }

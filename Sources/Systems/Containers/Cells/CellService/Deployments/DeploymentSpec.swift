@@ -77,10 +77,7 @@ extension ReplicaTemplate {
           try ProcessKind.validate(part.resource, nil)
           try ProcessKind.requireProgram(part.resource.spec, cell: cell)
         }
-      } catch var error {
-        (error.field, error.message) = (error.field.map(part.placed), part.placed(error.message))
-        throw error
-      }
+      } catch { throw error.movingFields(part.pathInTemplate) }
     }
     if let old = previous.flatMap({ try? DeploymentSpec<Self>($0.spec) }), !old.isStopped, !spec.isStopped {
       for (index, port) in spec.ports.map(\.host).enumerated()
@@ -107,7 +104,7 @@ extension ReplicaTemplate {
         part.resource.kind == V1.Cell.kind ? CellKind.rights(part.resource) : ProcessKind.rights(part.resource)
       // Containers have the namespaces of their pod.
       return requests.filter { part.path == cellPath || !$0.field.hasPrefix("spec.namespaces") }
-        .map { NodeRight.Request(part.placed($0.field), $0.right) }
+        .map { NodeRight.Request(part.pathInTemplate(of: $0.field), $0.right) }
     }
   }
 

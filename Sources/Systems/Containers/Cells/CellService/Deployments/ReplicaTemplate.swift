@@ -55,12 +55,15 @@ struct ReplicaPart {
     ]
   }
 
-  /// A field of the part, or a message about one, with its place in the specification.
-  func placed(_ text: String) -> String {
-    let text = text.replacing("spec.", with: path + ".")
-    // A container has these beside its other fields.
-    guard path.hasSuffix("]") else { return text }
-    return text.replacing(".root.mode", with: ".readOnly").replacing("].root.", with: "].")
+  /// Returns the path that a field of this part has in the spec of its deployment or pod.
+  func pathInTemplate(of field: String) -> String {
+    guard field.hasPrefix("spec.") else { return field }
+    var relativePath = field.trimmingPrefix("spec.")
+    // A container of a pod has the fields of `root` beside its other fields.
+    if path.hasSuffix("]") {
+      relativePath = relativePath == "root.mode" ? "readOnly" : relativePath.trimmingPrefix("root.")
+    }
+    return "\(path).\(relativePath)"
   }
 }
 

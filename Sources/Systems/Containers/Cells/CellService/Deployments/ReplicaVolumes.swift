@@ -64,6 +64,24 @@ extension ReplicaTemplate {
     return parts
   }
 
+  /// Replaces each reference to one of `spec.replicaVolumes` by references to the volumes that the replicas have for it.
+  @Sendable static func resolveReferences(of resource: Resource, _ references: [ResourceReference])
+    -> [ResourceReference]
+  {
+    let spec = resource.deploymentSpec
+    let placeholders = Set(spec.replicaVolumes.map(\.name))
+    return references.flatMap { reference -> [ResourceReference] in
+      guard reference.target.kind == V1.Volume.kind, placeholders.contains(reference.target.name) else {
+        return [reference]
+      }
+      return (1...max(1, Int(spec.replicas))).map { number in
+        var resolved = reference
+        resolved.target.name = volumeName(reference.target.name, of: resource.metadata.name, number)
+        return resolved
+      }
+    }
+  }
+
   static func checkVolumes(_ resource: Resource) throws(APIError) {
     let spec = resource.deploymentSpec
     let mounted = Self(resource.spec).parts(resource.metadata).flatMap { $0.resource.cellSpec.mounts }.compactMap(

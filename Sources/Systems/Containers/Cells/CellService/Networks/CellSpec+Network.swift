@@ -24,7 +24,7 @@ extension CellSpec {
           address == IPNetwork("::1") || (address?.isIPv6 == false && address?.address.first == 127),
           "needs a hostAddress other than loopback, such as 0.0.0.0"
         ),
-        (network?.needsLink != true, "needs spec.network with a name or an egress, which gives the cell an address"),
+        (network?.needsLink != true, "needs a network with a name or an egress, which gives the cell an address"),
         (isInMachine, "is not possible in a machine"),
       ]
       if let (_, problem) = problems.first(where: \.0) { throw .invalid("spec.ports[\(index)].direct", problem) }

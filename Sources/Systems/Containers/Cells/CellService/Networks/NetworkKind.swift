@@ -37,13 +37,9 @@ enum NetworkKind {
     definition.keepsUsersTogether = { !NetworkDefinition.spansNodes($0.spec) }
     // As in Compose's `shop_default`.
     definition.allowsUnderscores = true
+    definition.servesWorkloads = true
     return definition
   }()
-
-  /// The networks that the `network` of a cell, a pod, a deployment, a machine or an agent names.
-  static func names(in spec: JSON) -> [String] {
-    (V1.Cell.Spec(spec).network ?? V1.Deployment.Spec(spec).cell?.network)?.names ?? []
-  }
 }
 
 extension NetworkDefinition {

@@ -117,13 +117,14 @@ actor NetworkReconciler: NetworkSource {
     guard membership.isLeader else { return problem == nil }
     var (phase, message) = (problem == nil ? "Ready" : "Failed", problem ?? "")
     if resource.isDeleting {
-      let users = try await users(of: key)
+      // A stopped workload counts too, because it would come back without the network's policy.
+      let users = try await store.declaredUsers(of: key.resource)
       if users.isEmpty, try networks.remove(key) {
         try await store.removeFinalizer(key.resource, KindDefinition.nodeFinalizer, uid: resource.metadata.uid)
         return true
       }
-      let list = users.prefix(3).joined(separator: ", ") + (users.count > 3 ? " and \(users.count - 3) more" : "")
-      (phase, message) = ("Terminating", users.isEmpty ? "waiting for its members to end" : "is in use by \(list)")
+      phase = "Terminating"
+      message = users.isEmpty ? "waiting for its members to end" : "is in use by \(users.summary(naming: 3))"
     }
     // Each node chooses its own ranges, and the status has those of the leader if it has members.
     let local = networks.status(of: key).flatMap { membership.node == nil || !$0.members.isEmpty ? $0 : nil }
@@ -137,15 +138,5 @@ actor NetworkReconciler: NetworkSource {
       try await store.updateStatus(key.resource, uid: resource.metadata.uid, status: status.json)
     }
     return phase == "Ready"
-  }
-
-  /// What names the network, whether it runs or not: it would come back without the network's policy.
-  private func users(of key: NetworkKey) async throws(StoreError) -> [String] {
-    var users: [String] = []
-    for kind in [V1.Pod.kind, V1.Deployment.kind, V1.Machine.kind, V1.Agent.kind, V1.Cell.kind] {
-      users += try await store.all(kind: kind, owner: key.owner)
-        .filter { NetworkKind.names(in: $0.spec).contains(key.name) }.map { "\(kind.lowercased()) \($0.metadata.name)" }
-    }
-    return users
   }
 }

@@ -1,0 +1,92 @@
+"""The guards on those who write, crossed with every kind that can mount a volume. All names contain slashes."""
+
+import json
+
+from guests import image
+from holders import document
+from kind_table import ROWS, check_rows
+from node import main, same, scenario, until
+
+WRITERS = [kind for kind, row in ROWS.items() if row.runs]
+DATA = {"Volume": "data"}
+FILL = "for i in $(seq 100); do head -c 4000000 /dev/zero >/srv/$i; sleep 0.2; done; sleep 999"
+
+
+def apply(node, documents):
+    node.sh("aether apply -f -", json.dumps(documents))
+
+
+def phase(node, kind, name):
+    return node.get(f"{kind.lower()} {name}")["status"].get("phase")
+
+
+def runs(node, kind, name):
+    node.sh(f"aether wait {kind.lower()} {name} --for ready --timeout 170s")
+
+
+def is_kept_from_writing(node, kind, name):
+    # The reason is in the status of the workload, or in that of a cell of its replica.
+    parts = [cell for cell in node.get("cells")["items"] if cell["metadata"]["name"].startswith(name + "/")]
+    return any(each["status"].get("reason") == "VolumeInUse" for each in [node.get(f"{kind.lower()} {name}"), *parts])
+
+
+@scenario
+def one_workload_at_a_time_writes_to_a_volume(node):
+    node.start(agents={"spares": 0})
+    check_rows(node)
+    image(node)
+    node.sh("aether volume create data")
+    for first in WRITERS:
+        apply(node, ROWS[first].declare("shop/db", DATA, "sleep 999"))
+        runs(node, first, "shop/db")
+        # The next daemon learns from the running cells who writes.
+        node.kill()
+        node.start()
+        for second in WRITERS:
+            apply(node, ROWS[second].declare("shop/db-new", DATA, "sleep 999"))
+            until(lambda second=second: is_kept_from_writing(node, second, "shop/db-new"))
+            node.sh(f"aether delete --purge {second.lower()} shop/db-new")
+        node.sh(f"aether delete --purge {first.lower()} shop/db")
+
+
+@scenario
+def the_parts_of_one_workload_write_together(node):
+    node.start()
+    image(node)
+    node.sh("aether volume create data")
+    for kind in ["Pod", "Deployment"]:
+        documents = ROWS[kind].declare("shop/db", DATA, "sleep 999")
+        documents[0]["spec"]["replicas"] = 2
+        apply(node, documents)
+        runs(node, kind, "shop/db")
+        node.sh(f"aether delete --purge {kind.lower()} shop/db")
+    inner = [each for name in ["a", "b"] for each in ROWS["Cell"].declare(f"shop/all/{name}", DATA, "sleep 999")]
+    apply(node, [document("Cell", "shop/all"), *inner])
+    for name in ["a", "b"]:
+        runs(node, "Cell", f"shop/all/{name}")
+
+
+@scenario
+def a_quota_stops_the_writer_and_no_other(node):
+    node.start(quotas={"users": {"bob": {"disk": "24Mi"}}}, diskUse={"interval": "1s"}, agents={"spares": 0})
+    check_rows(node)
+    node.environment["AETHER_TOKEN"] = node.sh("aether user add bob >&2; aether user token bob")
+    image(node)
+    apply(node, ROWS["Pod"].declare("shop", {}, "sleep 999"))
+    for kind in WRITERS:
+        node.sh("aether volume create data")
+        reader = ROWS["Pod"].declare("shop/reader", DATA, "sleep 999")
+        reader[0]["spec"]["containers"][0]["mounts"][0]["mode"] = "readOnly"
+        apply(node, reader)
+        runs(node, "Pod", "shop/reader")
+        apply(node, ROWS[kind].declare("shop/import", DATA, FILL))
+        if kind == "Agent":
+            runs(node, kind, "shop/import")
+            node.spawn(f"aether agent exec shop/import -- sh -c '{FILL}' >/dev/null 2>&1")
+        until(lambda kind=kind: phase(node, kind, "shop/import") == "Stopped")
+        assert "aether/disk-quota" in node.get(f"{kind.lower()} shop/import")["metadata"]["annotations"]
+        same((kind, phase(node, "Pod", "shop"), phase(node, "Pod", "shop/reader")), (kind, "Running", "Running"))
+        node.sh(f"aether delete --purge {kind.lower()}/shop/import pod/shop/reader; aether delete --purge volume data")
+
+
+main()
