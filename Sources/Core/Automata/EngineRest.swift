@@ -2,10 +2,11 @@
   import Script
 
   extension Engine {
-    /// ``restsUntil``, also for states with conditions that only compute from variables: they stay false until a command.
+    /// Returns the time before which ticks have no effect. Unlike ``restsUntil``, it also covers states whose
+    /// conditions only compute from variables, because such conditions stay false until a command arrives.
     ///
-    /// Valid only directly after a tick that has taken no transition and had no error. It is no part of the engine's
-    /// state, so that snapshots and traces are the same whether or not a host makes use of it.
+    /// The result is valid only directly after a tick that took no transition and had no error. It is not part of the
+    /// engine's state, so snapshots and traces are the same whether or not a host uses it.
     public func restAfterUneventfulTick() -> Int64 {
       guard quietUntil == .min, execution == .running, !variables.hasChanges, raised.isEmpty, waitingEvents.isEmpty
       else { return restsUntil }
@@ -25,10 +26,11 @@
       return watchdog.inputs.indices.reduce(earliest) { min($0, silenceDeadline($1, watchdog, extensions)) }
     }
 
+    /// Whether the state has no body, and each transition that is evaluated in every tick reads nothing but variables.
     private func dependsOnVariablesOnly(_ state: CompiledState) -> Bool {
       state.body < 0
-        && state.outgoing.range.allSatisfy { place in
-          let transition = automaton.transitions[Int(automaton.lists[place])]
+        && state.outgoing.range.allSatisfy { position in
+          let transition = automaton.transitions[Int(automaton.lists[position])]
           guard transition.isLively else { return true }
           guard transition.kind == .classic, transition.condition >= 0, !transition.isWeighted else { return false }
           let condition = automaton.programs[Int(transition.condition)]

@@ -6,7 +6,7 @@ public enum LinkTransform: Sendable, Equatable {
   /// Adds a number; the result is a double.
   case offset(Double)
 
-  /// - Returns: `nil` if it does not accept the value.
+  /// Returns the transformed value, or `nil` if the transform does not accept the value.
   public func apply(_ value: AutomatonValue) -> AutomatonValue? {
     switch self {
     case .convert(let conversion): conversion.apply(value)
@@ -15,7 +15,7 @@ public enum LinkTransform: Sendable, Equatable {
     }
   }
 
-  /// The type of the result; `nil` if it does not accept the type.
+  /// Returns the type of the transformed value, or `nil` if the transform does not accept the type.
   public func result(of type: ValueType) -> ValueType? { apply(.zero(of: type))?.type }
 
   private static func number(_ value: AutomatonValue) -> Double? {

@@ -4,25 +4,35 @@ import DeviceProtocol
 import DeviceRuntime
 import Flash
 
-/// A module that arrives without the daemon. It is collected in RAM, since its digest and its manifest are needed first,
-/// and gets the capabilities that the manifest asks for.
+/// A WebAssembly module that is uploaded directly to the device, without the daemon.
+///
+/// The module is collected in RAM, because its digest and manifest are needed before it can be written to flash. The
+/// app gets the capabilities that its manifest asks for.
 public final class AppUpload {
-  /// That of AkiraOS's HTTP server.
+  /// The TCP port for uploads, which is the same as that of AkiraOS's HTTP server.
   public static var port: UInt16 { 8080 }
+  /// The number of bytes that one call of ``install()`` writes to flash.
+  private static var sliceBytes: Int { 2048 }
+  private static var manifestBytesMax: Int { 4096 }
+  /// The size of the magic number and the version, which precede the sections of a module.
+  private static var preambleBytes: Int { 8 }
+  private static var customSectionID: UInt8 { 0 }
 
   private let part: AppsPart
   private let name: [UInt8]?
   private var module: UnsafeMutableRawBufferPointer
   private var digest = SHA256()
-  private var received = 0
+  private var receivedBytes = 0
   private var sink: AppSink?
-  private var stored = 0
+  private var storedBytes = 0
 
-  /// - Parameter name: `nil`: that of the manifest.
-  /// - Returns: `nil` if the device has no room for it.
+  /// Allocates RAM for a module of `size` bytes. Returns `nil` if the device has no room for it.
+  ///
+  /// - Parameter name: The name of the app, or `nil` to use the name in the manifest.
   public init?(_ part: AppsPart, name: [UInt8]?, size: Int) {
     guard size <= part.limits.moduleBytes, let start = part.allocate(max(size, 1)) else { return nil }
-    (self.part, self.name) = (part, name)
+    self.part = part
+    self.name = name
     module = UnsafeMutableRawBufferPointer(start: start, count: size)
     part.uploadBytes += size
   }
@@ -30,27 +40,28 @@ public final class AppUpload {
   deinit { release() }
 
   public func append(_ bytes: [UInt8]) {
-    UnsafeMutableRawBufferPointer(rebasing: module[received...]).fill(with: bytes)
+    UnsafeMutableRawBufferPointer(rebasing: module[receivedBytes...]).fill(with: bytes)
     digest.update(bytes)
-    received += bytes.count
+    receivedBytes += bytes.count
   }
 
-  /// Writes a slice to flash, once all bytes are there.
+  /// Writes the next slice of the module to flash. Call it repeatedly once all bytes have arrived.
   ///
-  /// - Returns: `nil` until it has succeeded or failed.
+  /// - Returns: The outcome of the installation, or `nil` if it is not finished yet.
   public func install() -> Outcome? {
     guard let sink else { return begin() }
-    guard stored < module.count else {
+    guard storedBytes < module.count else {
       release()
       return sink.finish()
     }
-    let slice = Array(module[stored...].prefix(2048))
-    stored += slice.count
+    let slice = Array(module[storedBytes...].prefix(Self.sliceBytes))
+    storedBytes += slice.count
     let outcome = sink.write(slice)
     if case .done = outcome { return nil }
     return outcome
   }
 
+  /// Checks the module and its manifest, and starts the installation. Returns `nil` if the installation can go on.
   private func begin() -> Outcome? {
     guard module.starts(with: [0, 0x61, 0x73, 0x6D]) else {
       return .refused(.parseError, "the body must be a WebAssembly module; install packages through the daemon")
@@ -60,7 +71,8 @@ public final class AppUpload {
     }
     let name = name ?? manifest["name"].text ?? []
     let installed = part.app(name)?.record
-    guard installed?.tag ?? -1 < 0 else { return .refused(.invalidState, "the daemon has placed an app of that name") }
+    let isPlacedByDaemon = (installed?.tag ?? -1) >= 0
+    guard !isPlacedByDaemon else { return .refused(.invalidState, "the daemon has placed an app of that name") }
     let sink = AppSink(part)
     sink.arguments = [
       "name": .text(name), "capabilities": .integer(capabilities),
@@ -68,8 +80,9 @@ public final class AppUpload {
       "start": .bool(installed?.shouldRun ?? manifest["autostart"].bool ?? false),
     ]
     let outcome = sink.begin(size: module.count, sha256: digest.finish())
-    guard case .done(let kept) = outcome else { return outcome }
-    (self.sink, stored) = (sink, Int(kept.integer ?? 0))
+    guard case .done(let resumeOffset) = outcome else { return outcome }
+    self.sink = sink
+    storedBytes = Int(resumeOffset.integer ?? 0)
     return nil
   }
 
@@ -79,30 +92,38 @@ public final class AppUpload {
     module = UnsafeMutableRawBufferPointer(start: nil, count: 0)
   }
 
-  /// Empty if the module has none.
+  /// The JSON in the custom section `.akira.manifest`. It is an empty map if the module has no such section, and `nil`
+  /// if the JSON is invalid or too long.
   private var manifest: DataItem? {
-    let title = [15] + [UInt8](".akira.manifest")
-    var position = 8
+    // The name of a section is preceded by its length.
+    let sectionName = [15] + [UInt8](".akira.manifest")
+    var position = Self.preambleBytes
     while position < module.count {
-      let kind = module[position]
-      guard let last = module[(position + 1)...].prefix(5).firstIndex(where: { $0 < 0x80 }) else { break }
-      let size = module[position + 1...last].reversed().reduce(0 as UInt64) { $0 << 7 | UInt64($1 & 0x7F) }
-      guard size < UInt64(module.count - last) else { break }
-      position = last + 1 + Int(size)
-      guard kind == 0, module[last + 1..<position].starts(with: title) else { continue }
-      let text = module[last + 1 + title.count..<position].prefix { $0 != 0 }
-      return text.count <= 4096 ? try? JSONText.decode(Array(text), limits: ItemLimits(items: 512)) : nil
+      let sectionID = module[position]
+      // The size of a section is an unsigned LEB128 number of up to five bytes.
+      guard let sizeEnd = module[(position + 1)...].prefix(5).firstIndex(where: { $0 < 0x80 }) else { break }
+      let size = module[position + 1...sizeEnd].reversed().reduce(0 as UInt64) { $0 << 7 | UInt64($1 & 0x7F) }
+      guard size < UInt64(module.count - sizeEnd) else { break }
+      position = sizeEnd + 1 + Int(size)
+      guard sectionID == Self.customSectionID, module[sizeEnd + 1..<position].starts(with: sectionName) else {
+        continue
+      }
+      let text = module[sizeEnd + 1 + sectionName.count..<position].prefix { $0 != 0 }
+      guard text.count <= Self.manifestBytesMax else { return nil }
+      return try? JSONText.decode(Array(text), limits: ItemLimits(items: 512))
     }
     return [:]
   }
 
-  /// Unknown names grant nothing.
+  /// Returns the bit mask for a list of capability names, or `nil` if `names` is not a list. Unknown names grant
+  /// nothing.
   private static func capabilities(_ names: DataItem) -> Int64? {
     guard let names = names == .null ? [] : names.list else { return nil }
-    let words = [UInt8](NativeTable.capabilities).pieces { $0 <= 0x20 }
+    // Each name in the table is followed by its bit numbers, each written as one character counted from "0".
+    let table = [UInt8](NativeTable.capabilities).pieces { $0 <= 0x20 }
     var mask: Int64 = 0
-    for index in 0..<words.count / 2 where names.contains(.text(words[2 * index])) {
-      for letter in words[2 * index + 1] { mask |= 1 << Int64(letter - 0x30) }
+    for index in 0..<table.count / 2 where names.contains(.text(table[2 * index])) {
+      for character in table[2 * index + 1] { mask |= 1 << Int64(character - 0x30) }
     }
     return mask
   }

@@ -4,102 +4,119 @@ import DeviceProtocol
 import DeviceRuntime
 import DeviceUpdates
 
-/// One request and its answer.
+/// An HTTP connection, which carries one request and its response.
 final class Connection {
   enum Phase {
+    /// The request line and the headers are being read.
     case head
-    /// The headers of the one part of a form.
+    /// The headers of the only part of a multipart form are being read. `end` is the form's closing boundary.
     case formHead(Request, end: [UInt8])
-    /// A short body, which is collected.
+    /// A short body is being collected.
     case body(Request)
+    /// A WebAssembly module is being received or installed.
     case app(AppUpload)
-    /// `end` follows the image.
+    /// A firmware image is being received. `end` holds the bytes that must follow the image.
     case firmware(FirmwareUpload, end: [UInt8], reboots: Bool)
+    /// The response is being sent, and the rest of the body is discarded.
     case answered
   }
 
-  /// For the head and for the answer; for a body, without progress.
+  /// The milliseconds allowed for the head and for the response. A body may take this long without progress.
   private static var timeout: UInt64 { 10_000 }
+  /// The milliseconds that a new connection has to present the token before another connection may replace it.
+  private static var gracePeriod: UInt64 { 500 }
 
   let socket: Int32
   private(set) var deadline: UInt64
-  private var keptUntil: UInt64
+  /// The time until which no other connection may replace this one.
+  private var protectedUntil: UInt64
   private var phase = Phase.head
   private let routes: Routes
   private let sockets: Sockets
   private var input: [UInt8] = []
   private var output: [UInt8] = []
-  /// The bytes of the body that have not been taken from `input` or the socket.
-  private var left = 0
+  /// The number of bytes of the body that have not been consumed yet.
+  private var remainingBytes = 0
 
   init(_ socket: Int32, _ sockets: Sockets, _ routes: Routes) {
-    (self.socket, self.sockets, self.routes) = (socket, sockets, routes)
-    (deadline, keptUntil) = (routes.device.now + Self.timeout, routes.device.now + 500)
+    self.socket = socket
+    self.sockets = sockets
+    self.routes = routes
+    deadline = routes.device.now + Self.timeout
+    protectedUntil = routes.device.now + Self.gracePeriod
   }
 
-  var givesWay: Bool { routes.device.now >= keptUntil }
+  /// Whether a new connection may replace this one, because it has not presented the token in time.
+  var isEvictable: Bool { routes.device.now >= protectedUntil }
 
-  /// - Returns: `nil` if it is to be closed; otherwise whether there is more to do at once.
+  /// Receives, handles and sends as much as is possible now.
+  ///
+  /// - Returns: Whether there is more to do at once, or `nil` if the connection must be closed.
   func advance(now: UInt64) -> Bool? {
     input += sockets.receive(socket, most: Request.bytesMax - input.count)
-    let before = input.count
+    let countBefore = input.count
     var isWorking = false
     do throws(Response) { isWorking = try proceed() } catch {
-      (phase, deadline) = (.answered, now + Self.timeout)
+      phase = .answered
+      deadline = now + Self.timeout
       output += error.bytes
     }
     sockets.send(socket, from: &output)
-    let hasMoved = input.count < before || isWorking
+    let hasProgressed = input.count < countBefore || isWorking
     // A client that is still sending would not get the answer if the socket were closed.
     if case .answered = phase {
-      _ = take(left)
-      if output.isEmpty, left == 0 { return nil }
-    } else if hasMoved {
+      _ = takeBody(remainingBytes)
+      if output.isEmpty, remainingBytes == 0 { return nil }
+    } else if hasProgressed {
       deadline = now + Self.timeout
     }
-    let isDue = hasMoved || input.count < Request.bytesMax && sockets.available(socket) > 0
-    if case .ended(let error) = sockets.state(of: socket), error != 0 || !isDue && output.isEmpty { return nil }
-    return now < deadline ? isDue : nil
+    let hasMoreWork = hasProgressed || input.count < Request.bytesMax && sockets.available(socket) > 0
+    if case .ended(let error) = sockets.state(of: socket), error != 0 || !hasMoreWork && output.isEmpty { return nil }
+    return now < deadline ? hasMoreWork : nil
   }
 
-  /// - Returns: whether it has work that needs no input.
-  /// - Throws: the answer.
+  /// Takes the next step of handling the request.
+  ///
+  /// - Returns: Whether there is work left that needs no more input.
+  /// - Throws: The response, whether it reports success or failure.
   private func proceed() throws(Response) -> Bool {
     switch phase {
     case .head:
       guard let head = try takeHead() else { return false }
       let request = try Request(head)
-      left = request.bodySize
+      remainingBytes = request.bodySize
       try routes.authorize(request)
-      keptUntil = .max
-      if let end = request.formEnd {
+      protectedUntil = .max
+      if let end = request.closingBoundary {
         phase = .formHead(request, end: end)
       } else {
-        phase = try routes.begin(request, size: left, end: [])
+        phase = try routes.begin(request, size: remainingBytes, end: [])
       }
       if request.header("expect:") != nil { output.add("HTTP/1.1 100 Continue\r\n\r\n") }
       return true
     case .formHead(let request, let end):
       guard let head = try takeHead() else { return false }
-      left = max(0, left - head.count - Request.end.count)
-      guard left > end.count else { throw Response(400, "the form must have one part, with the file") }
-      phase = try routes.begin(request, size: left - end.count, end: end)
+      remainingBytes = max(0, remainingBytes - head.count - Request.headTerminator.count)
+      guard remainingBytes > end.count else { throw Response(400, "the form must have one part, with the file") }
+      phase = try routes.begin(request, size: remainingBytes - end.count, end: end)
       return true
     case .body(let request):
-      if input.count >= left { throw routes.answer(request, body: take(left)) }
+      if input.count >= remainingBytes { throw routes.answer(request, body: takeBody(remainingBytes)) }
     case .app(let upload):
-      if left > 0 {
-        upload.append(take(left))
+      if remainingBytes > 0 {
+        upload.append(takeBody(remainingBytes))
         return false
       }
       guard let outcome = upload.install() else { return true }
       throw routes.answer(installation: outcome)
     case .firmware(let upload, let end, let reboots):
       guard !upload.isBusy else { return true }
-      if left > end.count {
-        if !input.isEmpty, let failure = Response(failure: upload.write(take(left - end.count))) { throw failure }
-      } else if input.count >= left {
-        guard take(left) == end else { throw Response(400, "the form must have one part, with the file") }
+      if remainingBytes > end.count {
+        if !input.isEmpty, let failure = Response(failure: upload.write(takeBody(remainingBytes - end.count))) {
+          throw failure
+        }
+      } else if input.count >= remainingBytes {
+        guard takeBody(remainingBytes) == end else { throw Response(400, "the form must have one part, with the file") }
         throw routes.finish(upload, reboots: reboots)
       }
     case .answered: break
@@ -107,19 +124,21 @@ final class Connection {
     return false
   }
 
+  /// Removes a block of headers from `input` and returns it, or returns `nil` if the block is not complete yet.
   private func takeHead() throws(Response) -> [UInt8]? {
-    guard let count = input.position(of: Request.end) else {
+    guard let count = input.position(of: Request.headTerminator) else {
       guard input.count < Request.bytesMax else { throw Response(431, "the headers may have 2048 bytes") }
       return nil
     }
-    defer { input.removeFirst(count + Request.end.count) }
+    defer { input.removeFirst(count + Request.headTerminator.count) }
     return Array(input.prefix(count))
   }
 
-  private func take(_ most: Int) -> [UInt8] {
-    let bytes = Array(input.prefix(most))
+  /// Removes up to `countMax` bytes of the body from `input` and returns them.
+  private func takeBody(_ countMax: Int) -> [UInt8] {
+    let bytes = Array(input.prefix(countMax))
     input.removeFirst(bytes.count)
-    left -= bytes.count
+    remainingBytes -= bytes.count
     return bytes
   }
 }

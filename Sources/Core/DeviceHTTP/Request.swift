@@ -2,30 +2,30 @@ import DataItems
 import DeviceProtocol
 import DeviceRuntime
 
-/// The head of a request in HTTP/1.1.
+/// The head of an HTTP/1.1 request.
 struct Request {
   static var bytesMax: Int { 2048 }
-  static var end: [UInt8] { .text("\r\n\r\n") }
+  static var headTerminator: [UInt8] { .text("\r\n\r\n") }
 
-  /// Such as `GET /api/v1/info`.
+  /// The method and the path, such as `GET /api/v1/info`.
   let route: [UInt8]
   let bodySize: Int
   private let query: [UInt8]
   private let lines: [[UInt8]]
 
   init(_ head: [UInt8]) throws(Response) {
-    // Each piece takes memory.
+    // The number of separators is limited, because each piece between them needs an allocation.
     guard head.count(where: { $0 <= 0x20 || $0 == UInt8(ascii: "&") }) <= 256 else {
       throw Response(431, "the request has too many headers")
     }
     lines = head.filter { $0 != 13 }.pieces { $0 == 10 }
-    let words = lines[0].pieces { $0 == 0x20 }
-    guard words.count == 3, words[2].starts(with: [UInt8]("HTTP/1.")) else {
+    let requestLine = lines[0].pieces { $0 == 0x20 }
+    guard requestLine.count == 3, requestLine[2].starts(with: [UInt8]("HTTP/1.")) else {
       throw Response(400, "this is not HTTP/1.1")
     }
-    let path = Array(words[1].prefix { $0 != UInt8(ascii: "?") })
-    route = .text("% %", words[0], path)
-    query = Array(words[1].dropFirst(path.count + 1))
+    let path = Array(requestLine[1].prefix { $0 != UInt8(ascii: "?") })
+    route = .text("% %", requestLine[0], path)
+    query = Array(requestLine[1].dropFirst(path.count + 1))
     guard Self.header("transfer-encoding:", in: lines) == nil else { throw Response(411, "send a Content-Length") }
     guard let size = (Self.header("content-length:", in: lines) ?? [0x30]).decimal, size < 1 << 30 else {
       throw Response(400, "Content-Length must be a number below 2^30")
@@ -33,7 +33,9 @@ struct Request {
     bodySize = Int(size)
   }
 
-  /// - Parameter name: in lower case, with its colon.
+  /// Returns the value of a header.
+  ///
+  /// - Parameter name: The name in lower case, including its colon.
   func header(_ name: StaticString) -> [UInt8]? { Self.header(name, in: lines) }
 
   private static func header(_ name: StaticString, in lines: [[UInt8]]) -> [UInt8]? {
@@ -44,7 +46,7 @@ struct Request {
     return value
   }
 
-  /// The parameter `name` of the query.
+  /// The percent-decoded value of the query parameter `name`.
   var name: [UInt8]? {
     let parameters = query.pieces { $0 == UInt8(ascii: "&") }
     guard var rest = parameters.first(where: { $0.starts(with: [UInt8]("name=")) })?.dropFirst(5) else { return nil }
@@ -61,24 +63,33 @@ struct Request {
     return name
   }
 
-  /// What follows the file in a form with one part; `nil` if the body is no form.
-  var formEnd: [UInt8]? {
+  /// The bytes that follow the file in a multipart form with one part, or `nil` if the body is not a form.
+  var closingBoundary: [UInt8]? {
     guard let type = header("content-type:"), type.lowercased.starts(with: [UInt8]("multipart/")),
       let start = type.lowercased.position(of: [UInt8]("boundary="))
     else { return nil }
-    return .text("\r\n--%--\r\n", type[(start + 9)...].prefix { $0 != UInt8(ascii: ";") }.filter { $0 != 0x22 })
+    let valueStart = start + 9  // The length of "boundary=".
+    return .text(
+      "\r\n--%--\r\n", type[valueStart...].prefix { $0 != UInt8(ascii: ";") }.filter { $0 != UInt8(ascii: "\"") })
   }
 }
 
-/// A status and a body in JSON.
+/// An HTTP response with a JSON body. It is an `Error` so that any step of a request can end it by throwing.
 struct Response: Error {
   var status: Int
   var body: DataItem
 
-  init(_ body: DataItem) { (status, self.body) = (200, body) }
-  init(_ status: Int, _ problem: StaticString) { (self.status, body) = (status, ["error": .text([UInt8](problem))]) }
+  init(_ body: DataItem) {
+    status = 200
+    self.body = body
+  }
 
-  /// - Returns: `nil` if it has succeeded.
+  init(_ status: Int, _ problem: StaticString) {
+    self.status = status
+    body = ["error": .text([UInt8](problem))]
+  }
+
+  /// Creates the error response for an outcome. Returns `nil` if the outcome is a success.
   init?(failure: Outcome) {
     switch failure {
     case .done: return nil
@@ -92,7 +103,9 @@ struct Response: Error {
       case .unknown: status = 500
       default: status = 400
       }
-    default: (status, body) = (503, ["error": "the device is busy"])
+    default:
+      status = 503
+      body = ["error": "the device is busy"]
     }
   }
 

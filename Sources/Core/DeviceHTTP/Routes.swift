@@ -10,27 +10,32 @@ import Flash
 struct Routes {
   let device: Device
   let apps: AppsPart
-  /// `nil` if the board has no slots for firmware.
+  /// The part that installs firmware, or `nil` if the board has no slots for firmware.
   let updates: FirmwareUpdates?
 
+  /// The milliseconds by which a reboot is delayed, so that the response can be sent first.
+  private static var rebootDelay: UInt64 { 500 }
   private static var done: DataItem { ["status": "ok"] }
-  private static var takesNoFirmware: Response { Response(404, "this board has no slots for firmware") }
+  private static var noFirmwareSlots: Response { Response(404, "this board has no slots for firmware") }
 
-  /// Compares digests, so that the time tells nothing about the token.
+  /// Throws unless the request has the bearer token. It compares digests, so its timing reveals nothing about the
+  /// token.
   func authorize(_ request: Request) throws(Response) {
-    let words = (request.header("authorization:") ?? []).pieces { $0 == 0x20 }
-    guard words.count == 2, words[0].lowercased.spells("bearer"), let token = device.setting("secret.http"),
-      SHA256.digest(words[1]) == SHA256.digest(token)
+    let credentials = (request.header("authorization:") ?? []).pieces { $0 == 0x20 }
+    guard credentials.count == 2, credentials[0].lowercased.spells("bearer"), let token = device.setting("secret.http"),
+      SHA256.digest(credentials[1]) == SHA256.digest(token)
     else { throw Response(401, "send the setting secret.http as Authorization: Bearer TOKEN") }
   }
 
+  /// Returns the phase in which the connection receives the body of this request.
+  ///
   /// - Parameters:
-  ///   - size: of the body, or of the file in a form.
-  ///   - end: what follows that file.
+  ///   - size: The size of the body, or of the file if the body is a form.
+  ///   - end: The bytes that follow the file in a form. It is empty for other bodies.
   func begin(_ request: Request, size: Int, end: [UInt8]) throws(Response) -> Connection.Phase {
     let reboots = request.route.spells("POST /upload")
     if reboots || request.route.spells("POST /api/v1/ota/upload") {
-      guard let updates else { throw Self.takesNoFirmware }
+      guard let updates else { throw Self.noFirmwareSlots }
       let upload = FirmwareUpload(updates, size: size)
       if let failure = Response(failure: upload.begin()) { throw failure }
       return .firmware(upload, end: end, reboots: reboots)
@@ -46,6 +51,7 @@ struct Routes {
     return .body(request)
   }
 
+  /// Reports the installation of an app to the daemon if it has succeeded, and returns the response.
   func answer(installation outcome: Outcome) -> Response {
     guard case .done(let app) = outcome else { return answer(outcome) }
     device.event("appUploaded", .text("% was installed by HTTP", app["name"].text ?? []))
@@ -53,15 +59,17 @@ struct Routes {
     return Response(["status": "ok", "name": app["name"]])
   }
 
+  /// Verifies an uploaded image and schedules its trial. Without a server, the trial must be confirmed manually.
   func finish(_ upload: FirmwareUpload, reboots: Bool) -> Response {
     if let failure = Response(failure: upload.finish(confirmsManually: device.setting("server") == nil)) {
       return failure
     }
     device.event("firmwareUploaded", .text("an image from HTTP starts on trial after the next reset"))
-    if reboots { device.reboot(notBefore: 500) }
+    if reboots { device.reboot(notBefore: Self.rebootDelay) }
     return Response(["status": "uploaded", "state": "pending_confirm"])
   }
 
+  /// Handles a request that is not an upload.
   func answer(_ request: Request, body: [UInt8]) -> Response {
     func matches(_ routes: StaticString...) -> Bool { routes.contains { request.route.spells($0) } }
     let firmware = DataItem.map(updates?.description ?? [])["firmware"]
@@ -83,14 +91,14 @@ struct Routes {
     if matches("DELETE /api/v1/apps", "POST /api/apps/uninstall") { return control("remove", request) }
     if matches("GET /api/v1/ota/status", "GET /api/ota/status") { return Response(status(of: firmware)) }
     if matches("POST /api/v1/ota/confirm", "POST /api/ota/confirm") {
-      guard let updates else { return Self.takesNoFirmware }
+      guard let updates else { return Self.noFirmwareSlots }
       return answer(updates.confirmTrial())
     }
     guard matches("POST /api/v1/power", "POST /api/reboot") else { return Response(404, "no such route") }
     guard matches("POST /api/reboot") || (try? JSONText.decode(body))?["action"] == "reboot" else {
       return Response(400, "action: accepted is reboot")
     }
-    device.reboot(notBefore: 500)
+    device.reboot(notBefore: Self.rebootDelay)
     return Response(Self.done)
   }
 
@@ -115,9 +123,16 @@ struct Routes {
   private func status(of firmware: DataItem) -> DataItem {
     let progress = updates?.progress
     let isPending = firmware["state"] == "onTrial" || firmware["state"] == "ready"
-    let state: DataItem =
-      progress != nil
-      ? "uploading" : isPending ? "pending_confirm" : firmware["state"] == "rolledBack" ? "error" : "idle"
+    let state: DataItem
+    if progress != nil {
+      state = "uploading"
+    } else if isPending {
+      state = "pending_confirm"
+    } else if firmware["state"] == "rolledBack" {
+      state = "error"
+    } else {
+      state = "idle"
+    }
     let percent = progress.map { Int64($0.received) * 100 / Int64($0.size) } ?? (isPending ? 100 : 0)
     return ["state": state, "percent": .integer(percent), "running_version": firmware["version"]]
   }

@@ -18,10 +18,10 @@ public final class UploadServer: DevicePart {
     routes = Routes(device: device, apps: apps, updates: updates)
   }
 
-  private var isWanted: Bool { routes.device.setting("secret.http") != nil }
+  private var isEnabled: Bool { routes.device.setting("secret.http") != nil }
 
   public var problems: [[UInt8]] {
-    guard isWanted, listener == nil else { return [] }
+    guard isEnabled, listener == nil else { return [] }
     return [.text(sockets.exists ? "the HTTP server cannot listen on port 8080" : "secret.http needs a network")]
   }
 
@@ -30,21 +30,22 @@ public final class UploadServer: DevicePart {
   }
 
   public func advance(now: UInt64) -> UInt64? {
-    guard isWanted else {
+    guard isEnabled else {
       for socket in connections.map({ $0.socket }) + (listener.map { [$0] } ?? []) { sockets.close(socket) }
-      (listener, connections) = (nil, [])
+      listener = nil
+      connections = []
       return nil
     }
     if listener == nil { listen() }
     var next: UInt64?
     if let listener { accept(from: listener) }
     for connection in connections {
-      guard let isDue = connection.advance(now: now) else {
+      guard let hasMoreWork = connection.advance(now: now) else {
         close(connection)
         next = now
         continue
       }
-      next = min(next ?? .max, isDue ? now : connection.deadline)
+      next = min(next ?? .max, hasMoreWork ? now : connection.deadline)
     }
     return next
   }
@@ -58,13 +59,13 @@ public final class UploadServer: DevicePart {
     listener = socket
   }
 
-  /// A connection that has not shown the token gives way to a new one.
+  /// Accepts a connection if there is room for it, or if it can replace one that has not presented the token.
   private func accept(from listener: Int32) {
-    let stranger = connections.first { $0.givesWay }
-    guard connections.count < Self.connectionsMax || stranger != nil else { return }
+    let evictable = connections.first { $0.isEvictable }
+    guard connections.count < Self.connectionsMax || evictable != nil else { return }
     let socket = sockets.accept(listener)
     guard socket >= 0 else { return }
-    if connections.count == Self.connectionsMax, let stranger { close(stranger) }
+    if connections.count == Self.connectionsMax, let evictable { close(evictable) }
     connections.append(Connection(socket, sockets, routes))
   }
 

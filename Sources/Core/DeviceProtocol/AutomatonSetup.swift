@@ -7,7 +7,7 @@ public struct SensorChip: Sendable, Equatable {
     case bme280 = 1, sht3x, sht4x, tmp102
   }
 
-  /// Zephyr's channels.
+  // These are the numbers of the sensor channels in Zephyr.
   public static var temperature: Int { 13 }
   public static var pressure: Int { 14 }
   public static var humidity: Int { 16 }
@@ -15,39 +15,49 @@ public struct SensorChip: Sendable, Equatable {
   public var model: Model
   public var address: UInt8
 
-  /// - Parameter address: `nil` for the one that its modules usually have.
+  /// - Parameter address: The I2C address, or `nil` for the address that modules with this chip usually have.
   public init(_ model: Model, address: UInt8? = nil) {
     self.model = model
-    self.address = address ?? (model == .bme280 ? 0x76 : model == .tmp102 ? 0x48 : 0x44)
+    self.address = address ?? Self.defaultAddress(of: model)
   }
 
+  private static func defaultAddress(of model: Model) -> UInt8 {
+    switch model {
+    case .bme280: 0x76
+    case .tmp102: 0x48
+    case .sht3x, .sht4x: 0x44
+    }
+  }
+
+  /// Whether the chip measures the quantity of this sensor channel.
   public func measures(_ channel: Int) -> Bool {
     channel == Self.temperature || channel == Self.humidity && model != .tmp102
       || channel == Self.pressure && model == .bme280
   }
 }
 
-/// An input or output of an automaton that follows the hardware of its board, or drives it.
+/// Binds an input or output of an automaton to the hardware of its board.
 public struct PortBinding: Sendable, Equatable {
   public enum Kind: UInt8, Sendable {
     case pin, pinPulledUp, pinPulledDown
-    /// Millivolts.
+    /// An analog input, in millivolts.
     case analog
-    /// By its channel, as in Zephyr.
+    /// A sensor, identified by its Zephyr channel.
     case sensor
-    /// A duty cycle from 0 to 1.
+    /// A PWM output, whose value is the duty cycle from 0 to 1.
     case pulses
   }
 
+  /// The index of the automaton's variable.
   public var variable: Int
   public var kind: Kind
-  /// The pin or channel.
+  /// The number of the pin or channel.
   public var number: Int
-  /// Low stands for true.
+  /// Whether a low level means true.
   public var isInverted = false
-  /// Milliseconds between two readings of an input; hertz for pulses.
+  /// The milliseconds between two readings of an input, or the frequency of a PWM output in hertz.
   public var rate: UInt32
-  /// Of a sensor; `nil`: the board's.
+  /// The chip that a sensor binding reads, or `nil` for the board's default sensor.
   public var chip: SensorChip?
 
   public init(variable: Int, kind: Kind, number: Int, rate: UInt32) {
@@ -67,22 +77,22 @@ public struct PortBinding: Sendable, Equatable {
 /// What a device needs to know about an automaton besides its model (docs/reference/device-protocol.md).
 public struct AutomatonSetup: Sendable, Equatable {
   public var bindings: [PortBinding] = []
-  /// The variables that survive a reset; `nil`: the device decides.
+  /// The indices of the variables that survive a reset, or `nil` if the device chooses them.
   public var retained: [Int]?
 
-  /// In the byte of a binding's kind.
-  private static var hasChip: UInt8 { 0x80 }
+  /// The bit in the encoded kind of a binding that says that a sensor chip follows.
+  private static var chipFlag: UInt8 { 0x80 }
 
   public init() {}
 
-  /// Empty for the default.
+  /// The wire format of the setup. It is empty for the default setup.
   public var encoded: [UInt8] {
     guard self != AutomatonSetup() else { return [] }
     var writer = ByteWriter()
     writer.put(UInt16(truncatingIfNeeded: bindings.count))
     for binding in bindings {
       writer.put(UInt16(truncatingIfNeeded: binding.variable))
-      writer.put(binding.kind.rawValue | (binding.chip == nil ? 0 : Self.hasChip))
+      writer.put(binding.kind.rawValue | (binding.chip == nil ? 0 : Self.chipFlag))
       writer.put(UInt16(truncatingIfNeeded: binding.number))
       writer.put(binding.isInverted)
       writer.put(binding.rate)
@@ -100,11 +110,11 @@ public struct AutomatonSetup: Sendable, Equatable {
       for _ in 0..<(try reader.u16()) {
         let variable = Int(try reader.u16())
         let byte = try reader.u8()
-        guard let kind = PortBinding.Kind(rawValue: byte & ~Self.hasChip) else { return nil }
+        guard let kind = PortBinding.Kind(rawValue: byte & ~Self.chipFlag) else { return nil }
         var binding = PortBinding(variable: variable, kind: kind, number: Int(try reader.u16()), rate: 0)
         binding.isInverted = try reader.u8() != 0
         binding.rate = try reader.u32()
-        if byte & Self.hasChip != 0 {
+        if byte & Self.chipFlag != 0 {
           guard let model = SensorChip.Model(rawValue: try reader.u8()) else { return nil }
           binding.chip = SensorChip(model, address: try reader.u8())
         }
@@ -120,7 +130,8 @@ public struct AutomatonSetup: Sendable, Equatable {
   }
 }
 
-/// A connection to an automaton from another one on the same device, which the device carries by itself.
+/// A connection to an automaton from another automaton on the same device. The device delivers its values without the
+/// daemon.
 public struct LocalConnection: Sendable, Equatable {
   public var source: Name
   public var output: Name
@@ -134,9 +145,9 @@ public struct LocalConnection: Sendable, Equatable {
     self.transform = transform
   }
 
-  /// Below these are the numbers of ``WireConversion``.
-  private static var scale: UInt8 { 128 }
-  private static var offset: UInt8 { 129 }
+  // These tags encode a transform. Smaller numbers are the raw values of `WireConversion`.
+  private static var scaleTag: UInt8 { 128 }
+  private static var offsetTag: UInt8 { 129 }
 
   public static func encode(_ connections: [LocalConnection]) -> [UInt8] {
     var writer = ByteWriter()
@@ -147,17 +158,17 @@ public struct LocalConnection: Sendable, Equatable {
       switch connection.transform {
       case .convert(let conversion): writer.put(conversion.rawValue)
       case .scale(let factor):
-        writer.put(scale)
+        writer.put(scaleTag)
         writer.put(factor)
       case .offset(let amount):
-        writer.put(offset)
+        writer.put(offsetTag)
         writer.put(amount)
       }
     }
     return writer.bytes
   }
 
-  /// How a device describes the connections that it has.
+  /// Returns the short digest by which a device reports which connections it has.
   public static func digest(_ connections: [LocalConnection]) -> [UInt8] {
     connections.isEmpty ? [] : Array(SHA256.digest(encode(connections)).prefix(8))
   }
@@ -171,8 +182,8 @@ public struct LocalConnection: Sendable, Equatable {
           source: try reader.bytes16(), output: try reader.bytes16(), input: try reader.bytes16(),
           transform: .convert(.none))
         switch try reader.u8() {
-        case scale: connection.transform = .scale(try reader.double())
-        case offset: connection.transform = .offset(try reader.double())
+        case scaleTag: connection.transform = .scale(try reader.double())
+        case offsetTag: connection.transform = .offset(try reader.double())
         case let number:
           guard let conversion = WireConversion(rawValue: number) else { return nil }
           connection.transform = .convert(conversion)

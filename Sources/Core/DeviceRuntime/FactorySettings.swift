@@ -2,10 +2,11 @@ import Bytes
 import DataItems
 import Flash
 
-/// A seed and first settings that come with the bootloader, in the sector of its keys. So one file turns a blank board into a
-/// device, wherever the board keeps its settings.
+/// A random seed and initial settings that are flashed with the bootloader, in the sector of its keys.
+///
+/// This lets a single file turn a blank board into a device, wherever the board keeps its settings.
 public struct FactorySettings {
-  /// Behind the keys.
+  /// The offset in the sector at which the data starts, after the keys.
   private static var offset: Int { 512 }
   public static var bytesMax: Int { 2048 }
 
@@ -14,13 +15,13 @@ public struct FactorySettings {
 
   public init(seed: [UInt8]) { self.seed = seed }
 
-  /// `nil` if the flash has none.
+  /// Reads the factory settings from flash. Returns `nil` if there are none.
   public init?(_ flash: any Flash, _ layout: FlashLayout) {
     guard layout.keys.size > 0 else { return nil }
     var reader = ByteReader((try? flash.read(Self.bytesMax, at: layout.keys.offset + Self.offset)) ?? [])
     guard let seed = try? reader.bytes16() else { return nil }
     self.seed = seed
-    // The erased bytes behind them read as a length that is too large.
+    // The loop ends at the erased bytes after the settings, which read as a length that is too large.
     while let name = try? reader.bytes16(), let value = try? reader.bytes16() {
       settings.append(DataItem.Member(name, .text(value)))
     }
@@ -37,9 +38,9 @@ public struct FactorySettings {
     try flash.write(padding: writer.bytes, at: layout.keys.offset + Self.offset)
   }
 
-  /// Makes the settings, unless they were made at an earlier start: the device may have changed them since.
+  /// Applies the settings unless an earlier start has applied them, because they may have been changed since.
   ///
-  /// - Parameter addSeed: returns whether the seed is in flash.
+  /// - Parameter addSeed: Stores the seed, and returns whether it is in flash.
   public func apply(to device: Device, addSeed: ([UInt8]) -> Bool) {
     let name = [UInt8].text("sys.factory")
     let digest = SHA256.digest(seed)

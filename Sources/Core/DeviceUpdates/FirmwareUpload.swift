@@ -3,15 +3,18 @@ import DeviceProtocol
 import DeviceRuntime
 import Update
 
-/// An image that arrives in one stream without the daemon. It is verified like any other, and then starts on trial after the
-/// next reset.
+/// A firmware image that is streamed directly to the device, without the daemon. It is verified like any other image,
+/// and starts on trial after the next reset.
 public final class FirmwareUpload {
   private let updates: FirmwareUpdates
   private let size: Int
   private var received = 0
   private var hasBegun = false
 
-  public init(_ updates: FirmwareUpdates, size: Int) { (self.updates, self.size) = (updates, size) }
+  public init(_ updates: FirmwareUpdates, size: Int) {
+    self.updates = updates
+    self.size = size
+  }
 
   deinit {
     guard isCurrent else { return }
@@ -19,9 +22,10 @@ public final class FirmwareUpload {
     updates.announce()
   }
 
-  /// Whether it cannot take more bytes in this turn.
+  /// Whether the updater must finish other work before it can accept more bytes.
   public var isBusy: Bool { isCurrent && updates.updater.hasWork }
 
+  /// Whether the updater is still receiving this upload, and no other transfer has replaced it.
   private var isCurrent: Bool {
     guard hasBegun, !updates.isServersTransfer, let progress = updates.updater.progress else { return false }
     return progress.received == received && progress.size == size
@@ -30,7 +34,9 @@ public final class FirmwareUpload {
   public func begin() -> Outcome {
     updates.outcome { () throws(FirmwareError) in
       _ = try updates.updater.begin(size: size, source: [])
-      (updates.isServersTransfer, updates.failure, hasBegun) = (false, nil, true)
+      updates.isServersTransfer = false
+      updates.failure = nil
+      hasBegun = true
     }
   }
 
@@ -43,7 +49,10 @@ public final class FirmwareUpload {
     return .done([:])
   }
 
-  /// - Parameter confirmsManually: otherwise the trial ends as for an image from the daemon.
+  /// Verifies the image, and schedules its trial for the next reset.
+  ///
+  /// - Parameter confirmsManually: Whether a user must confirm the image. Otherwise the trial ends in the same way as
+  ///   for an image from the daemon.
   public func finish(confirmsManually: Bool) -> Outcome {
     updates.outcome { () throws(FirmwareError) in
       guard isCurrent else { throw updates.failure ?? .busy }

@@ -1,8 +1,8 @@
 #if !hasFeature(Embedded)
-  /// What a program can do, judged by its instructions.
+  /// Finds out from a program's instructions which effects it can have.
   extension Program {
-    /// Whether all that it does is to compute a result from constants and from globals that `isPlain` accepts.
-    public func onlyComputes(from isPlain: ([UInt8]) -> Bool) -> Bool {
+    /// Whether the program only computes a result from constants and from globals that `isAllowedGlobal` accepts.
+    public func onlyComputes(from isAllowedGlobal: ([UInt8]) -> Bool) -> Bool {
       guard functions.count == 1, !names.usesEnvironment else { return false }
       let main = functions[0]
       return (0..<main.code.count).allSatisfy { index in
@@ -10,7 +10,7 @@
         switch instruction.opcode {
         case .getGlobal:
           let name = main.constants[instruction.c]
-          return name.kind == .string && isPlain(strings[Int(name.bits)])
+          return name.kind == .string && isAllowedGlobal(strings[Int(name.bits)])
         case .move, .loadInteger, .loadFloat, .loadConstant, .loadFalse, .loadFalseSkip, .loadTrue, .loadNil,
           .addConstant, .subtractConstant, .multiplyConstant, .moduloConstant, .powerConstant, .divideConstant,
           .floorDivideConstant, .andConstant, .orConstant, .xorConstant, .addInteger, .add, .subtract, .multiply,
@@ -23,7 +23,7 @@
       }
     }
 
-    /// Whether it may attach code to the operators of strings, or to the lookup of globals.
+    /// Whether the program may attach code to the operators of strings or to the lookup of globals.
     public var mayUseMetatables: Bool {
       names.usesEnvironment
         || strings.contains { $0.elementsEqual("getmetatable".utf8) || $0.elementsEqual("setmetatable".utf8) }

@@ -1,28 +1,34 @@
-/// The primaries that ordered other things while the oldest request was overdue.
+/// The primaries that proposed other requests while the oldest request was overdue.
 ///
-/// Every epoch begins with the same primary and with new timers, and any member can end one by rejoining. Timers alone
-/// would therefore let two faulty primaries take turns for ever. But an epoch cannot end without proposals that a weak
-/// quorum of honest members accepts. They remember who made them, and in later epochs neither wait nor vote for that
-/// member until the request is executed. So each epoch either uses up a faulty primary or has an honest one.
+/// Every epoch begins with the same primary and with new timers, and any member can end an epoch by rejoining. Timers
+/// alone would therefore let two faulty primaries take turns forever. But an epoch cannot end without proposals that a
+/// weak quorum of honest members accepts. These members remember who made the proposals. In later epochs they neither
+/// wait nor vote for that member until the request is executed. So each epoch either uses up a faulty primary or has an
+/// honest one.
 struct Censors {
-  /// Since when the oldest request has been the oldest, through all views and epochs.
+  /// The time at which the oldest request became the oldest. Changes of view and epoch do not reset it.
   private let since: Milliseconds
+  /// All censors, including those of the current epoch.
   private var members: [ID] = []
-  /// Those of earlier epochs. Within an epoch, the timers decide.
+  /// The censors of earlier epochs. Within an epoch, the timers decide when a primary is replaced.
   private var barred: [ID] = []
 
   init(since: Milliseconds = 0) { self.since = since }
 
+  /// Whether the replica refuses to wait or vote for this member as the primary.
   func bars(_ member: ID) -> Bool { barred.contains(member) }
 
+  /// Records the primary as a censor if the oldest request has waited longer than `timeout`.
   mutating func noteProposal(by primary: ID, at now: Milliseconds, timeout: Milliseconds) {
     if now - since > timeout, !members.contains(primary) { members.append(primary) }
   }
 
   mutating func beginEpoch() { barred = members }
 
-  /// Forgets them once the primaries before this view are a weak quorum. An honest one has then been replaced, so some
-  /// replica blames it for a slow network. All forget in the same view, or each primary might stay barred by somebody.
+  /// Forgets all censors once the primaries of the views before `target` form a weak quorum.
+  ///
+  /// An honest primary has then been replaced, so some replica blames it for a slow network. All replicas forget in the
+  /// same view, because otherwise every primary might stay barred by some replica.
   mutating func leave(for target: UInt64, in configuration: Configuration, _ schedule: PrimarySchedule) {
     var replaced = MemberSet()
     var weight: UInt64 = 0

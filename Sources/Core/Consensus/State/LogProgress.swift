@@ -4,7 +4,7 @@
 /// was written after them tells the two apart, so a position counts once that header is durable, too. The header shares
 /// the sync of the next records, and needs one of its own only if none are waiting.
 public struct LogProgress: Sendable {
-  /// Its records are durable, but the header that covers them may not be.
+  /// A position whose records are durable, while the header that covers them may not be durable yet.
   private var uncovered: UInt64?
 
   public init() {}
@@ -12,12 +12,12 @@ public struct LogProgress: Sendable {
   /// Whether the host must sync again, even without records.
   public var needsSync: Bool { uncovered != nil }
 
-  /// Takes note of a sync, before which the host had written the header for all earlier ones.
+  /// Records a completed sync. Before this sync, the host must have written the header that covers all earlier syncs.
   ///
   /// - Parameters:
-  ///   - records: those that this sync made durable.
-  ///   - position: of the last ``Replica/Effect/sync(_:)`` that it served, if any.
-  /// - Returns: the position for ``Replica/Event/durable(_:)``, if there is a new one.
+  ///   - records: The records that this sync made durable.
+  ///   - position: The position of the last ``Replica/Effect/sync(_:)`` that this sync served, if any.
+  /// - Returns: The position for ``Replica/Event/durable(_:)``, if there is a new one.
   public mutating func didSync(_ records: [Record], upTo position: UInt64?) -> UInt64? {
     let covered = uncovered.take()
     // A new log is synced with its header before it replaces the old one, so it is never torn.

@@ -3,18 +3,22 @@ import MicroWasm
 
 /// The buttons of the setting `buttons`. They are polled while an app reads them, which also debounces them.
 struct Buttons {
-  static var interval: UInt64 { 20 }
+  /// The time between two polls, in milliseconds.
+  static var pollInterval: UInt64 { 20 }
+  /// The number of unread events that are kept for each app.
   static var eventsMax: Int { 64 }
 
   let wirings: [ButtonWiring]
-  /// A bit for each button.
-  var held: UInt32 = 0
-  /// `nil` until the pins are set up.
+  /// The buttons that are held down, with one bit for each button.
+  var pressed: UInt32 = 0
+  /// The time of the next poll, or `nil` until the pins are configured.
   var pollAt: UInt64?
 }
 
 extension AppsPart {
-  /// - Returns: when to be called again.
+  /// Reads the buttons if a poll is due, and queues an event for each change.
+  ///
+  /// - Returns: The time of the next poll, or `nil` if no app reads buttons.
   func pollButtons(now: UInt64) -> UInt64? {
     guard !buttons.wirings.isEmpty, apps.contains(where: { $0.guest?.buttonEvents != nil }) else { return nil }
     let pins = device.board.peripherals
@@ -29,32 +33,34 @@ extension AppsPart {
     for button in buttons.wirings {
       let bit = UInt32(1) << UInt32(button.number)
       let isPressed = pins.read(pin: button.pin) == button.isActiveHigh
-      guard isPressed != (buttons.held & bit != 0) else { continue }
-      buttons.held ^= bit
-      for app in apps { app.guest?.note(button: button.number, isPressed: isPressed) }
+      guard isPressed != (buttons.pressed & bit != 0) else { continue }
+      buttons.pressed ^= bit
+      for app in apps { app.guest?.queueEvent(button: button.number, isPressed: isPressed) }
     }
-    buttons.pollAt = now + Buttons.interval
+    buttons.pollAt = now + Buttons.pollInterval
     return buttons.pollAt
   }
 }
 
 extension Guest {
-  /// If an app owns the screen, no other one gets input.
+  /// Whether this app receives input. While an app owns the screen, no other app does.
   private var getsInput: Bool { ownsScreen || part.painter?.guest?.ownsScreen != true }
 
-  fileprivate func note(button: Int, isPressed: Bool) {
+  fileprivate func queueEvent(button: Int, isPressed: Bool) {
     guard getsInput, let count = buttonEvents?.count else { return }
     if count == Buttons.eventsMax { buttonEvents?.removeFirst() }
     buttonEvents?.append(UInt8(button << 1) | (isPressed ? 1 : 0))
   }
 
+  /// Implements the host functions `input_*`.
   func input(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
     if buttonEvents == nil { buttonEvents = [] }
-    if native == .input_get_buttons { return getsInput ? Int32(bitPattern: part.buttons.held) : 0 }
+    if native == .input_get_buttons { return getsInput ? Int32(bitPattern: part.buttons.pressed) : 0 }
     guard native == .input_poll_event || call.uint(1) >= 8 else { throw .invalid }
     let target = try call.buffer(0, count: 8)
     guard let event = buttonEvents?.first else { return 0 }
     buttonEvents?.removeFirst()
+    // An event consists of two 32-bit numbers: the button, and 1 for a press or 0 for a release.
     target.fill(with: [event >> 1, 0, 0, 0, event & 1, 0, 0, 0])
     return 1
   }

@@ -3,34 +3,39 @@ import DeviceProtocol
 import DeviceRuntime
 import MicroWasm
 
-/// What an app has at the MQTT broker. Each app has a connection of its own.
+/// An app's connection to the MQTT broker, with its subscriptions and unread messages. Each app has its own.
 final class AppBroker {
   static var filtersMax: Int { 8 }
+  static var inboxMessagesMax: Int { 64 }
   static var inboxBytesMax: Int { 8192 }
-  /// What its queues and those of its client can grow to.
+  /// The most memory that the queues of this object and of its client can use.
   static var heapBytesMax: Int { 36 << 10 }
 
   let client: MQTTClient
   var filters: [TopicFilter] = []
   var lights: [Light] = []
   var inbox: [(topic: [UInt8], payload: [UInt8])] = []
-  /// The app waits for a message.
+  /// Whether the app is waiting for a message.
   var isAwaited = false
-  /// The app waits until its message is sent and acknowledged, which its end would otherwise cut off.
+  /// Whether the app is waiting until its message is sent and acknowledged. Without this wait, an app that exits would
+  /// lose the message.
   var isSending = false
 
   init(_ client: MQTTClient) { self.client = client }
 
-  /// Drops the oldest messages if there are too many.
-  func keep(_ topic: [UInt8], _ payload: [UInt8]) {
+  /// Adds a message to the inbox, and drops the oldest messages if the inbox is over its limits.
+  func enqueue(_ topic: [UInt8], _ payload: [UInt8]) {
     inbox.append((topic, payload))
-    while inbox.count > 64 || inbox.reduce(0, { $0 + $1.topic.count + $1.payload.count }) > Self.inboxBytesMax {
+    while inbox.count > Self.inboxMessagesMax
+      || inbox.reduce(0, { $0 + $1.topic.count + $1.payload.count }) > Self.inboxBytesMax
+    {
       inbox.removeFirst()
     }
   }
 }
 
-/// Levels between slashes, of which `+` matches any one and a final `#` any number. A topic is one without wildcards.
+/// An MQTT topic filter: levels separated by slashes, where `+` matches any one level and a final `#` matches any
+/// number of levels. A topic is a filter without wildcards.
 struct TopicFilter: Equatable {
   let text: [UInt8]
 
@@ -47,21 +52,24 @@ struct TopicFilter: Equatable {
   private var levels: [[UInt8]] { text.pieces { $0 == UInt8(ascii: "/") } }
   var hasWildcards: Bool { text.contains(where: Self.isWildcard) }
 
-  /// Whether it matches every topic that the other one matches.
+  /// Whether this filter matches every topic that `other` matches.
   func covers(_ other: TopicFilter) -> Bool {
     if other.text[0] == UInt8(ascii: "$"), Self.isWildcard(text[0]) { return false }
-    let (own, others) = (levels, other.levels)
-    for (index, level) in own.enumerated() {
+    let ownLevels = levels
+    let otherLevels = other.levels
+    for (index, level) in ownLevels.enumerated() {
       if level.spells("#") { return true }
-      guard index < others.count, !others[index].spells("#"), level.spells("+") || level == others[index] else {
+      guard index < otherLevels.count, !otherLevels[index].spells("#"), level.spells("+") || level == otherLevels[index]
+      else {
         return false
       }
     }
-    return own.count == others.count
+    return ownLevels.count == otherLevels.count
   }
 }
 
 extension Guest {
+  /// Implements the host functions `mqtt_*` and `ha_light_*`.
   func mqtt(_ native: Native, _ call: Call) throws(Errno) -> Int32 {
     store.charge(4000)
     if native == .mqtt_connected { return (try? openBroker())?.client.isConnected == true ? 1 : 0 }
@@ -73,7 +81,7 @@ extension Guest {
       guard call.uint(2) <= UInt32(MQTTClient.messageBytesMax) else { throw .messageSize }
       let payload = Array(try call.buffer(1))
       try whenConnected(broker) { () throws(Errno) in
-        try broker.client.publish(payload, to: topic.text, quality: UInt8(call.uint(3)), isRetained: call.int(4) != 0)
+        try broker.client.publish(payload, to: topic.text, qos: UInt8(call.uint(3)), isRetained: call.int(4) != 0)
       }
     case .mqtt_subscribe:
       let filter = try allowedTopic(call)
@@ -95,12 +103,16 @@ extension Guest {
     return 0
   }
 
-  func awaitMessage(_ broker: AppBroker, for milliseconds: Int32, unless isThere: Bool) throws(Errno) {
+  /// Suspends the app until a message arrives or the time has passed, unless it already has a message to read.
+  func awaitMessage(_ broker: AppBroker, for milliseconds: Int32, unless hasMessage: Bool) throws(Errno) {
     broker.isAwaited = true
-    if !isThere { try wait(milliseconds, polling: 60_000) }
+    if !hasMessage { try wait(milliseconds, polling: 60_000) }
   }
 
-  /// A node is connected before its apps start. Here, what an app publishes first waits for the first attempt.
+  /// Calls `publish` once, and suspends the app for up to five seconds until the message is sent and acknowledged.
+  ///
+  /// A node connects to the broker before its apps start. A device connects on first use, so the first message of an
+  /// app waits until the first connection attempt has ended.
   func whenConnected(_ broker: AppBroker, _ publish: () throws(Errno) -> Void) throws(Errno) {
     if !broker.isSending {
       if broker.client.isAtFirstAttempt { try wait(-1, polling: 20) }
@@ -111,18 +123,19 @@ extension Guest {
     if broker.client.hasOutput { try wait(5000, polling: 5) }
   }
 
+  /// Drives the app's MQTT connection and handles its events.
   func advanceBroker(now: UInt64) {
     guard let broker else { return }
     broker.client.advance(now: now) { event in
       switch event {
-      case .trouble(let text): warn(.text("mqtt: %", text))
+      case .warning(let text): warn(.text("mqtt: %", text))
       case .connected:
         for filter in broker.filters { broker.client.subscribe(filter.text) }
         for light in broker.lights { light.isAnnounced = false }
       case .message(let topic, let payload):
-        for light in broker.lights { light.take(topic, payload) }
+        for light in broker.lights { light.handleMessage(topic, payload) }
         if let name = TopicFilter(topic), broker.filters.contains(where: { $0.covers(name) }) {
-          broker.keep(topic, payload)
+          broker.enqueue(topic, payload)
         }
         if broker.isAwaited { wakeTime = 1 }
       }
@@ -130,6 +143,7 @@ extension Guest {
     for light in broker.lights { light.announce(broker.client) }
   }
 
+  /// Returns the app's connection, and creates it on first use.
   private func openBroker() throws(Errno) -> AppBroker {
     if let broker { return broker }
     guard part.sockets.exists else { throw .noDevice }
@@ -143,14 +157,17 @@ extension Guest {
     return opened
   }
 
-  /// The topic or filter in argument 0, if the setting `mqtt.topics` allows it.
+  /// Returns the topic or filter in argument 0. Throws unless the setting `mqtt.topics` allows it.
   private func allowedTopic(_ call: Call) throws(Errno) -> TopicFilter {
     guard let topic = TopicFilter(try call.text(0)) else { throw .invalid }
     let allowed = (part.device.setting("mqtt.topics") ?? .text("apps/{app}/#")).pieces { $0 == UInt8(ascii: ",") }
     for pattern in allowed {
       let levels = pattern.pieces { $0 == UInt8(ascii: "/") }
-      let named = levels.map { $0.spells("{app}") ? app.name : $0.spells("{device}") ? part.device.name : $0 }
-      if TopicFilter(Array(named.joined(separator: [UInt8(ascii: "/")])))?.covers(topic) == true { return topic }
+      let expanded = levels.map { (level: [UInt8]) -> [UInt8] in
+        if level.spells("{app}") { return app.name }
+        return level.spells("{device}") ? part.device.name : level
+      }
+      if TopicFilter(Array(expanded.joined(separator: [UInt8(ascii: "/")])))?.covers(topic) == true { return topic }
     }
     warn(.text("mqtt: the setting mqtt.topics does not allow %", topic.text.map { $0 < 0x7F ? $0 : UInt8(ascii: "?") }))
     throw .denied

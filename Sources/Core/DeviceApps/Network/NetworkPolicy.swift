@@ -1,8 +1,9 @@
 import DataItems
 import DeviceRuntime
 
-/// The `network_policy` of a manifest, with the rules of a node.
+/// The `network_policy` of an app's manifest. It is enforced by the same rules as on a node.
 struct NetworkPolicy {
+  /// The error message for an invalid policy.
   static var accepted: StaticString {
     "network_policy: accepted are deny_all, up to 4 allowed_hosts of 63 bytes, and up to 8 allowed_ports"
   }
@@ -28,20 +29,24 @@ struct NetworkPolicy {
     }
   }
 
+  /// Whether the app may connect to this host and port. An empty list allows everything, and so does the port 0.
   func allows(host: [UInt8], port: UInt16) -> Bool {
     guard !deniesAll, ports.isEmpty || ports.contains(port) || ports.contains(0) else { return false }
     return hosts.isEmpty || hosts.contains { Self.matches(host.lowercased, $0) }
   }
 
+  /// Whether the app may bind to this port. A privileged port must be listed explicitly.
   func allows(listeningOn port: UInt16) -> Bool {
     guard !deniesAll else { return false }
     return ports.contains(port) || (port == 0 || port >= 1024) && (ports.isEmpty || ports.contains(0))
   }
 
+  /// Whether a host name matches a pattern, in which `*` stands for any text.
   private static func matches(_ name: [UInt8], _ pattern: [UInt8]) -> Bool {
     var parts = pattern.pieces { $0 == UInt8(ascii: "*") }
     guard parts.count > 1 else { return name == pattern }
-    let (last, first) = (parts.removeLast(), parts.removeFirst())
+    let last = parts.removeLast()
+    let first = parts.removeFirst()
     guard name.count >= first.count + last.count, name.starts(with: first), Array(name.suffix(last.count)) == last
     else { return false }
     var rest = Array(name[first.count..<name.count - last.count])

@@ -3,9 +3,9 @@ import Bytes
 import DeviceProtocol
 import Flash
 
-/// Carries the connections between the automata of the device, so that they need no server.
+/// Delivers values between the automata of one device, so that their connections work without a server.
 extension AutomataPart {
-  /// Replaces the connections to an automaton.
+  /// Replaces the connections that lead to an automaton, and stores them in flash.
   func connect(run: UInt32, _ encoded: [UInt8]) -> Outcome {
     guard let automaton = automata.first(where: { $0.run == run }) else {
       return .refused(.notLoaded, "no automaton has this run")
@@ -24,24 +24,28 @@ extension AutomataPart {
     return outcome
   }
 
+  /// Loads the stored connections of an automaton, unless they belong to another run.
   func readConnections(of automaton: LoadedAutomaton) throws(StorageError) {
     var reader = ByteReader(try device.readFile(Self.file(automaton.slot, .connections)) ?? [])
     guard (try? reader.u32()) == automaton.run, let encoded = try? reader.take(reader.remaining) else { return }
     automaton.connections = LocalConnection.decode(encoded) ?? []
   }
 
-  /// One round over all automata. What a value causes waits for the next round, so that a cycle cannot hold up the board.
+  /// Delivers the changed outputs of all automata, and synchronizes the connections of those that have started or
+  /// resumed.
+  ///
+  /// Changes that a delivery causes wait for the next round, so that a cycle cannot block the board.
   func carryConnections() {
     for source in automata {
       let changes = source.changes
       source.changes = []
       for change in changes {
         forEachConnection(from: source) { connection, target in
-          if connection.output == change.name { deliver(change.value, over: connection, to: target, isNews: true) }
+          if connection.output == change.name { deliver(change.value, over: connection, to: target, isChange: true) }
         }
       }
     }
-    // A rewind restores paused automata one by one, and only the whole is consistent.
+    // Paused automata are skipped, because a rewind restores them one by one and they are consistent only at its end.
     guard automata.contains(where: { $0.isOutOfStep }) else { return }
     let outOfStep = automata.filter { $0.isOutOfStep && $0.engine.execution != .paused }
     for automaton in outOfStep { automaton.isOutOfStep = false }
@@ -50,7 +54,7 @@ extension AutomataPart {
         guard outOfStep.contains(where: { $0 === source || $0 === target }),
           let output = source.engine.automaton.variable(named: connection.output)
         else { return }
-        deliver(source.shownValue(output), over: connection, to: target, isNews: false)
+        deliver(source.shownValue(output), over: connection, to: target, isChange: false)
       }
     }
   }
@@ -61,15 +65,18 @@ extension AutomataPart {
     }
   }
 
-  /// - Parameter isNews: the output has changed, which counts even if the input has that value.
+  /// Transforms a value and writes it to the input of a connection.
+  ///
+  /// - Parameter isChange: Whether the output has changed. A change is delivered even if the input already has that
+  ///   value.
   private func deliver(
-    _ value: AutomatonValue, over connection: LocalConnection, to target: LoadedAutomaton, isNews: Bool
+    _ value: AutomatonValue, over connection: LocalConnection, to target: LoadedAutomaton, isChange: Bool
   ) {
     guard let input = target.engine.automaton.variable(named: connection.input),
-      case let present = target.engine.value(input),
-      let value = connection.transform.apply(value)?.converted(to: present.type), isNews || !value.isSame(present)
+      case let current = target.engine.value(input),
+      let value = connection.transform.apply(value)?.converted(to: current.type), isChange || !value.isSame(current)
     else { return }
-    if isNews || !target.engine.automaton.hearsWrites(to: input) {
+    if isChange || !target.engine.automaton.hearsWrites(to: input) {
       try? target.take(value, at: input)
     } else {
       try? target.engine.apply(.keep(variable: input, value), at: target.time)

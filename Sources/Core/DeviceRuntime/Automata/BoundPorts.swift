@@ -7,10 +7,10 @@ final class BoundPorts {
     let binding: PortBinding
     let variable: Name
     let isInput: Bool
-    /// The board's time of the next reading.
-    var due: UInt64 = 0
-    /// The value that the hardware was last given.
-    var shown: AutomatonValue?
+    /// The board's time at which the next reading is due.
+    var dueAt: UInt64 = 0
+    /// The value that was last written to the hardware.
+    var lastWritten: AutomatonValue?
     var isFailing = false
   }
 
@@ -18,7 +18,7 @@ final class BoundPorts {
   private var peripherals: Peripherals { device.board.peripherals }
   private var ports: [Port] = []
 
-  /// Does not touch the hardware yet.
+  /// Checks the bindings against the automaton and the board, without touching the hardware.
   init(_ bindings: [PortBinding], of automaton: CompiledAutomaton, on device: Device)
     throws(StoredAutomaton.Refusal)
   {
@@ -39,6 +39,7 @@ final class BoundPorts {
 
   var bindings: [PortBinding] { ports.map { $0.binding } }
 
+  /// The pins and PWM channels that the bindings occupy.
   var lines: [HardwareLine] {
     var lines: [HardwareLine] = []
     for binding in bindings where binding.isPin || binding.kind == .pulses {
@@ -49,7 +50,7 @@ final class BoundPorts {
 
   func contains(_ variable: Int) -> Bool { ports.contains { $0.binding.variable == variable } }
 
-  /// A variable whose pin or channel the other automaton uses too, unless both only read it.
+  /// Returns a variable whose pin or channel the other automaton also uses. Two inputs do not conflict.
   func conflict(with other: BoundPorts) -> Name? {
     ports.first { own in
       other.ports.contains { $0.binding.sharesHardware(with: own.binding) && !($0.isInput && own.isInput) }
@@ -61,68 +62,75 @@ final class BoundPorts {
 
   // MARK: Inputs
 
-  /// The board's time of the next reading.
+  /// The board's time at which the next reading is due, or `nil` if there are no inputs.
   var deadline: UInt64? {
     var first: UInt64?
-    for port in ports where port.isInput { first = min(first ?? .max, port.due) }
+    for port in ports where port.isInput { first = min(first ?? .max, port.dueAt) }
     return first
   }
 
   /// Makes all readings due.
-  func restart() { for index in ports.indices { ports[index].due = 0 } }
+  func restart() { for index in ports.indices { ports[index].dueAt = 0 } }
 
-  /// The readings that are due. A sensor that does not answer gives none, so that its input can fall silent.
+  /// Takes the readings that are due. A sensor that does not answer gives no reading, so that its input can time out.
   func read(at now: UInt64) -> [(binding: PortBinding, value: AutomatonValue)] {
     var readings: [(binding: PortBinding, value: AutomatonValue)] = []
-    for index in ports.indices where ports[index].isInput && ports[index].due <= now {
+    for index in ports.indices where ports[index].isInput && ports[index].dueAt <= now {
       let binding = ports[index].binding
-      let value = measure(binding, setsUp: ports[index].due == 0 || ports[index].isFailing)
-      ports[index].due = now + max(1, UInt64(binding.rate))
+      let value = measure(binding, configuresPin: ports[index].dueAt == 0 || ports[index].isFailing)
+      ports[index].dueAt = now + max(1, UInt64(binding.rate))
       ports[index].isFailing = value == nil
       if let value { readings.append((binding, value)) }
     }
     return readings
   }
 
-  private func measure(_ binding: PortBinding, setsUp: Bool) -> AutomatonValue? {
+  private func measure(_ binding: PortBinding, configuresPin: Bool) -> AutomatonValue? {
     switch binding.kind {
     case .pin, .pinPulledUp, .pinPulledDown:
-      let mode: PinMode = binding.kind == .pin ? .input : binding.kind == .pinPulledUp ? .inputPullUp : .inputPullDown
-      guard !setsUp || peripherals.configure(pin: binding.number, as: mode) else { return nil }
+      var mode = PinMode.input
+      if binding.kind != .pin { mode = binding.kind == .pinPulledUp ? .inputPullUp : .inputPullDown }
+      guard !configuresPin || peripherals.configure(pin: binding.number, as: mode) else { return nil }
       return peripherals.read(pin: binding.number).map { .bool($0 != binding.isInverted) }
-    case .analog: return peripherals.readAnalog(channel: binding.number).map { .int64(Int64($0) * 3300 / 4095) }
+    case .analog:
+      // The converter's range of 0 to 4095 stands for 0 to 3300 mV.
+      return peripherals.readAnalog(channel: binding.number).map { .int64(Int64($0) * 3300 / 4095) }
     case .sensor:
       return device.readSensor(channel: binding.number, of: binding.chip).map { .float64(Double($0) / 1000) }
     case .pulses: return nil
     }
   }
 
-  /// A reading does not fit its variable.
+  /// Marks a port as failing because its variable did not accept a reading.
   func noteFailure(of variable: Int) {
     for index in ports.indices where ports[index].binding.variable == variable { ports[index].isFailing = true }
   }
 
   // MARK: Outputs
 
-  /// - Parameter isOff: the automaton does not run, so that outputs have their safe or else their initial values.
+  /// Writes the outputs that have changed to the hardware.
+  ///
+  /// - Parameter isOff: Whether the automaton is not running. Each output then gets its safe value, or its initial
+  ///   value if it has no safe one.
   func drive(_ engine: Engine, isOff: Bool) {
     for index in ports.indices where !ports[index].isInput {
       let binding = ports[index].binding
       let variable = engine.automaton.variables[binding.variable]
       let value = isOff ? variable.safe ?? variable.initial : engine.value(binding.variable)
-      guard ports[index].isFailing || ports[index].shown?.isSame(value) != true else { continue }
-      ports[index].isFailing = !show(value, at: binding)
-      ports[index].shown = value
+      guard ports[index].isFailing || ports[index].lastWritten?.isSame(value) != true else { continue }
+      ports[index].isFailing = !write(value, at: binding)
+      ports[index].lastWritten = value
     }
   }
 
-  private func show(_ value: AutomatonValue, at binding: PortBinding) -> Bool {
+  /// Writes a value to a pin or a PWM channel, and returns whether that succeeded.
+  private func write(_ value: AutomatonValue, at binding: PortBinding) -> Bool {
     guard case .float64(let number) = value.converted(to: .float64) else { return false }
     guard binding.kind == .pulses else {
       return binding.kind == .pin && peripherals.drive(pin: binding.number, (number != 0) != binding.isInverted)
     }
-    let share = number > 0 ? min(number, 1) : 0
-    let duty = Int((binding.isInverted ? 1 - share : share) * 0xFFFF + 0.5)
+    let dutyCycle = number > 0 ? min(number, 1) : 0
+    let duty = Int((binding.isInverted ? 1 - dutyCycle : dutyCycle) * 0xFFFF + 0.5)
     return peripherals.setPulses(channel: binding.number, hertz: Int(clamping: binding.rate), duty: duty)
   }
 }

@@ -6,8 +6,8 @@ import Flash
 
 /// Keeps variables of one automaton in flash, so that set points and counters survive a reset.
 ///
-/// To spare the flash, token buckets limit the writes. Set points have one of their own, so that a busy counter does not
-/// make them wait.
+/// Token buckets limit the writes to reduce flash wear. Set points have their own bucket, so that a counter that
+/// changes often does not delay them.
 struct RetainedValues {
   /// Allows a few writes at once, then one in each interval. Times are the board's, in milliseconds.
   private struct Bucket {
@@ -16,7 +16,9 @@ struct RetainedValues {
     /// Changes within this time are written together.
     private static var delay: UInt64 { 1000 }
 
+    /// The time at which the bucket is full again.
     private var fullAt: UInt64 = 0
+    /// The time at which the pending change may be written, or `.max` if no change is pending.
     private(set) var deadline = UInt64.max
 
     mutating func noteChange(at now: UInt64) {
@@ -34,7 +36,7 @@ struct RetainedValues {
   private let slot: Int
   private let run: UInt32
   private let variables: [Int]
-  /// What a reset would bring back.
+  /// The values that a reset would restore.
   private var stored: [AutomatonValue] = []
   private var setPoints = Bucket()
   private var others = Bucket()
@@ -47,7 +49,10 @@ struct RetainedValues {
     stored = self.variables.map { engine.ownValue($0) }
   }
 
-  /// All but readings, events, flags and what may switch something, since the automaton starts in its initial state.
+  /// Returns the variables that are retained unless the setup lists others.
+  ///
+  /// Readings, events, flags and outputs that may switch something are left out, because the automaton restarts in its
+  /// initial state.
   static func defaults(of automaton: CompiledAutomaton, besides bound: BoundPorts) -> [Int] {
     (0..<automaton.variables.count).filter { index in
       let variable = automaton.variables[index]
@@ -59,20 +64,22 @@ struct RetainedValues {
     }
   }
 
-  /// - Returns: the engine's time when they were written; `nil` if there are none.
+  /// Loads the stored values into the engine.
+  ///
+  /// - Returns: The engine's time at which the values were written, or `nil` if none are stored.
   mutating func restore(into engine: Engine, except skipped: [Name]) throws(StorageError) -> Int64? {
     for companion in [AutomataPart.Companion.values, .nextValues] {
       var reader = ByteReader(try device.readFile(AutomataPart.file(slot, companion)) ?? [])
       guard (try? reader.u32()) == run, let time = try? reader.i64() else { continue }
-      take(&reader, into: engine, at: time, except: skipped)
-      // The next update stages its own values there.
+      load(&reader, into: engine, at: time, except: skipped)
+      // Staged values move to the regular file, because the next update overwrites the staging file.
       if companion == .nextValues { save(engine) } else { stored = variables.map { engine.ownValue($0) } }
       return time
     }
     return nil
   }
 
-  private func take(_ reader: inout ByteReader, into engine: Engine, at time: Int64, except skipped: [Name]) {
+  private func load(_ reader: inout ByteReader, into engine: Engine, at time: Int64, except skipped: [Name]) {
     for variable in variables {
       guard let value = try? reader.longValue() else { break }
       if skipped.contains(engine.automaton.variables[variable].name) { continue }
@@ -80,10 +87,10 @@ struct RetainedValues {
     }
   }
 
-  /// When changed values are to be written.
+  /// The time at which changed values are due to be written.
   var deadline: UInt64 { min(setPoints.deadline, others.deadline) }
 
-  /// Writes changed values when that is due.
+  /// Writes changed values if that is due, and schedules a write for new changes.
   mutating func follow(_ engine: Engine, connections: [LocalConnection]) {
     if device.now >= deadline { save(engine) }
     for (index, value) in zip(variables, stored) where !value.isSame(engine.ownValue(index)) {
@@ -96,6 +103,7 @@ struct RetainedValues {
     }
   }
 
+  /// Writes the values now if they have changed. A failure is logged.
   mutating func save(_ engine: Engine) {
     setPoints.noteWrite(at: device.now)
     others.noteWrite(at: device.now)
@@ -107,7 +115,8 @@ struct RetainedValues {
     }
   }
 
-  /// For a new version, before it replaces the old one in flash: then a power cut finds the values of either.
+  /// Writes the values of a new version to a staging file before that version replaces the old one in flash. After a
+  /// power cut, the device then finds the values of whichever version it has.
   func stage(_ engine: Engine) -> Outcome { hasChanged(engine) ? write(engine, to: .nextValues) : .done([:]) }
 
   private func hasChanged(_ engine: Engine) -> Bool {

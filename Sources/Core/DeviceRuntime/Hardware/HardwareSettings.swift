@@ -1,12 +1,12 @@
 import DataItems
 import DeviceProtocol
 
-/// The settings that say what is wired to a board. Each is a list with commas.
+/// Parses the settings that describe what is wired to a board. Each of them is a comma-separated list.
 extension [UInt8] {
   fileprivate var items: [[UInt8]] { isEmpty ? [] : pieces { $0 == UInt8(ascii: ",") } }
   fileprivate var pin: Int? { decimal.flatMap { $0 <= 0xFFFF ? Int($0) : nil } }
 
-  /// Decimal, or hexadecimal after `0x`.
+  /// The I2C address that the text gives in decimal, or in hexadecimal after `0x`. It is `nil` for reserved addresses.
   var i2cAddress: UInt8? {
     let number =
       starts(with: [UInt8].text("0x")) && count == 4 ? Array(self[2...]).unhexed.map { UInt64($0[0]) } : decimal
@@ -19,7 +19,7 @@ extension SensorChip {
     "a list of bme280, sht3x, sht4x and tmp102, each with an optional @ADDRESS, such as @0x77"
   }
 
-  /// The setting `sensors`.
+  /// Parses the setting `sensors`. Returns `nil` if it is not valid.
   static func list(_ text: [UInt8]) -> [SensorChip]? {
     let names: [StaticString] = ["bme280", "sht3x", "sht4x", "tmp102"]
     var chips: [SensorChip] = []
@@ -35,7 +35,7 @@ extension SensorChip {
   }
 }
 
-/// An item of the setting `buttons`, whose position is the number of the button.
+/// An item of the setting `buttons`. Its position in the list is the number of the button.
 public struct ButtonWiring {
   static var accepted: StaticString {
     "a list of up to 32 pins, each with :high if its button does not connect to ground"
@@ -45,6 +45,7 @@ public struct ButtonWiring {
   public var pin: Int
   public var isActiveHigh: Bool
 
+  /// Parses the setting `buttons`. Returns `nil` if it is not valid.
   public static func list(_ text: [UInt8]) -> [ButtonWiring]? {
     var buttons: [ButtonWiring] = []
     for (number, item) in text.items.enumerated() where !item.isEmpty {
@@ -58,7 +59,7 @@ public struct ButtonWiring {
   }
 }
 
-/// The setting `display`.
+/// The model and the pins of a display, as given in the setting `display`.
 public struct DisplayWiring {
   public enum Model: UInt8 { case st7735, st7789, ili9341 }
 
@@ -67,6 +68,7 @@ public struct DisplayWiring {
   }
 
   public var model: Model
+  /// The pins for chip select, data/command and reset, in this order.
   public var pins: [Int]
 
   public init?(_ text: [UInt8]) {

@@ -1,6 +1,6 @@
 import DataItems
 
-/// The commands `pins`, `i2c` and `spi`.
+/// The shell commands `pins`, `i2c` and `spi`. Each appends its text to `output` and returns an exit status.
 extension Device {
   func pins(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
     let hardware = board.peripherals
@@ -42,7 +42,7 @@ extension Device {
         board.feedWatchdog()
         guard bus.transferI2C(address: address, [], reading: 1) != nil else { continue }
         output.add("0x")
-        _ = show([address], &output)
+        _ = printHex([address], &output)
       }
       return 0
     }
@@ -53,7 +53,7 @@ extension Device {
     guard let answer = bus.transferI2C(address: address, bytes, reading: Int(count)) else {
       return fail(.text("nothing answers at %", operands[0]), &output)
     }
-    return show(answer, &output)
+    return printHex(answer, &output)
   }
 
   func spi(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
@@ -62,15 +62,15 @@ extension Device {
     else { return Shell.misused }
     let bus = board.peripherals
     // An empty transfer starts the bus, so that its clock is at rest before the chip is selected.
-    var nothing: [UInt8] = []
-    guard bus.transferSPI(&nothing) else { return fail(.text("the board has no SPI bus"), &output) }
+    var noBytes: [UInt8] = []
+    guard bus.transferSPI(&noBytes) else { return fail(.text("the board has no SPI bus"), &output) }
     guard bus.drive(pin: pin, false) else { return fail(.text("the board has no pin %", operands[0]), &output) }
-    let isDone = bus.transferSPI(&bytes)
+    let succeeded = bus.transferSPI(&bytes)
     _ = bus.write(pin: pin, true)
-    return isDone ? show(bytes, &output) : fail(.text("the transfer failed"), &output)
+    return succeeded ? printHex(bytes, &output) : fail(.text("the transfer failed"), &output)
   }
 
-  private func show(_ bytes: [UInt8], _ output: inout [UInt8]) -> Int32 {
+  private func printHex(_ bytes: [UInt8], _ output: inout [UInt8]) -> Int32 {
     output.add(hex: bytes)
     if !bytes.isEmpty { output.append(10) }
     return 0

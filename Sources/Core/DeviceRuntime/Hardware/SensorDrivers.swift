@@ -1,28 +1,28 @@
 import DeviceProtocol
 import Flash
 
-/// One measurement of a chip. Each starts from nothing, so a sensor that was unplugged or replaced needs no setup.
+/// The drivers of the sensor chips. They keep no state, so a sensor that was unplugged or replaced needs no setup.
 extension SensorChip {
-  /// In thousandths of a degree Celsius, of a percent, and of a kilopascal.
+  /// One measurement, in thousandths of a degree Celsius, of a percent and of a kilopascal.
   struct Reading {
     var temperature: Int32
     var humidity: Int32?
     var pressure: Int32?
   }
 
-  /// Takes up to 17 ms besides the transfers.
+  /// Takes one measurement, which blocks for up to 17 ms in addition to the transfers.
   func measure(on bus: Peripherals) -> Reading? {
     switch model {
     case .bme280: return measureBosch(on: bus)
     case .sht3x, .sht4x: return measureSensirion(on: bus)
     case .tmp102:
-      // It converts all the time. The result is left-aligned in 256ths of a degree, also that of a TMP108 or LM75.
+      // The chip measures continuously. Its result is left-aligned in 256ths of a degree, as with a TMP108 or LM75.
       guard let bytes = bus.transferI2C(address: address, [0], reading: 2) else { return nil }
-      return Reading(temperature: Int32(Int16(truncatingIfNeeded: bytes.big(at: 0) & 0xFFF0)) * 1000 / 256)
+      return Reading(temperature: Int32(Int16(truncatingIfNeeded: bytes.bigEndian16(at: 0) & 0xFFF0)) * 1000 / 256)
     }
   }
 
-  /// A single shot with high repeatability. Each of the two words is followed by its CRC.
+  /// Takes a single-shot measurement with high repeatability. The chip returns two words, each followed by its CRC-8.
   private func measureSensirion(on bus: Peripherals) -> Reading? {
     guard bus.transferI2C(address: address, model == .sht3x ? [0x24, 0x00] : [0xFD], reading: 0) != nil else {
       return nil
@@ -37,59 +37,68 @@ extension SensorChip {
       }
       guard remainder == 0 else { return nil }
     }
-    func scaled(_ offset: Int, _ span: Int64) -> Int32 { Int32(Int64(bytes.big(at: offset)) * span / 0xFFFF) }
+    func scaled(_ offset: Int, _ span: Int64) -> Int32 { Int32(Int64(bytes.bigEndian16(at: offset)) * span / 0xFFFF) }
     let humidity = model == .sht3x ? scaled(3, 100_000) : scaled(3, 125_000) - 6000
     return Reading(temperature: scaled(0, 175_000) - 45_000, humidity: min(max(humidity, 0), 100_000))
   }
 
-  /// Forced mode without oversampling, and the compensation of the data sheet. A BMP280 lacks only the humidity.
+  /// Measures in forced mode without oversampling, and applies the compensation formulas of the data sheet. It also
+  /// works with a BMP280, which only lacks the humidity.
   private func measureBosch(on bus: Peripherals) -> Reading? {
     func read(_ register: UInt8, _ count: Int) -> [UInt8]? {
       bus.transferI2C(address: address, [register], reading: count)
     }
-    guard let chip = read(0xD0, 1)?[0], chip == 0x60 || chip == 0x58, let trim = read(0x88, 26) else { return nil }
-    guard bus.transferI2C(address: address, chip == 0x60 ? [0xF2, 1, 0xF4, 0x25] : [0xF4, 0x25], reading: 0) != nil
+    // The chip ID is 0x60 for a BME280 and 0x58 for a BMP280.
+    guard let chipID = read(0xD0, 1)?[0], chipID == 0x60 || chipID == 0x58, let calibration = read(0x88, 26) else {
+      return nil
+    }
+    guard bus.transferI2C(address: address, chipID == 0x60 ? [0xF2, 1, 0xF4, 0x25] : [0xF4, 0x25], reading: 0) != nil
     else {
       return nil
     }
     bus.wait(milliseconds: 11)
     guard let data = read(0xF7, 8) else { return nil }
-    let rawPressure = data.big(at: 0) << 4 | Int(data[2] >> 4)
-    let rawTemperature = data.big(at: 3) << 4 | Int(data[5] >> 4)
-    // What the registers hold before the first measurement.
+    let rawPressure = data.bigEndian16(at: 0) << 4 | Int(data[2] >> 4)
+    let rawTemperature = data.bigEndian16(at: 3) << 4 | Int(data[5] >> 4)
+    // The registers hold these values until the first measurement has finished.
     guard rawPressure != 0x80000 || rawTemperature != 0x80000 else { return nil }
-    func unsigned(_ index: Int) -> Double { Double(trim.little(2, at: 2 * index)) }
-    func signed(_ index: Int) -> Double { Double(Int16(truncatingIfNeeded: trim.little(2, at: 2 * index))) }
+    func unsigned(_ index: Int) -> Double { Double(calibration.little(2, at: 2 * index)) }
+    func signed(_ index: Int) -> Double { Double(Int16(truncatingIfNeeded: calibration.little(2, at: 2 * index))) }
     func thousandths(_ value: Double, from lowest: Double, to highest: Double) -> Int32? {
       value >= lowest && value <= highest ? Int32((value * 1000).rounded()) : nil
     }
 
-    let distance = Double(rawTemperature) / 16384 - unsigned(0) / 1024
-    let fine = distance * signed(1) + distance * distance / 64 * signed(2)
+    let temperatureDelta = Double(rawTemperature) / 16384 - unsigned(0) / 1024
+    let fineTemperature = temperatureDelta * signed(1) + temperatureDelta * temperatureDelta / 64 * signed(2)
     // The chip has no checksum, so a value far outside of its range counts as a failure.
-    guard let temperature = thousandths(fine / 5120, from: -55, to: 125) else { return nil }
+    guard let temperature = thousandths(fineTemperature / 5120, from: -55, to: 125) else { return nil }
     var reading = Reading(temperature: temperature)
 
-    let warmth = fine / 2 - 64000
-    let offset = (warmth * warmth * signed(8) / 32768 + warmth * signed(7) * 2) / 4 + signed(6) * 65536
-    let scale = (1 + (signed(5) * warmth * warmth / 524288 + signed(4) * warmth) / 524288 / 32768) * unsigned(3)
-    let rough = (1_048_576 - Double(rawPressure) - offset / 4096) * 6250 / scale
-    let pascals = rough + (signed(11) * rough * rough / 2_147_483_648 + rough * signed(10) / 32768 + signed(9)) / 16
+    // The pressure is corrected by the distance from 25 °C, and the humidity by that from 15 °C.
+    let from25 = fineTemperature / 2 - 64000
+    let offset = (from25 * from25 * signed(8) / 32768 + from25 * signed(7) * 2) / 4 + signed(6) * 65536
+    let scale = (1 + (signed(5) * from25 * from25 / 524288 + signed(4) * from25) / 524288 / 32768) * unsigned(3)
+    let estimate = (1_048_576 - Double(rawPressure) - offset / 4096) * 6250 / scale
+    let correction = signed(11) * estimate * estimate / 2_147_483_648 + estimate * signed(10) / 32768 + signed(9)
+    let pascals = estimate + correction / 16
     reading.pressure = thousandths(pascals / 1000, from: 10, to: 200)
 
-    guard chip == 0x60, let more = read(0xE1, 7) else { return reading }
-    func signedByte(_ index: Int) -> Double { Double(Int8(truncatingIfNeeded: more[index])) }
-    let heat = fine - 76800
-    let zero =
-      (signedByte(3) * 16 + Double(more[4] & 15)) * 64 + (signedByte(5) * 16 + Double(more[4] >> 4)) / 16384 * heat
-    let drift = 1 + signedByte(6) / 67_108_864 * heat * (1 + Double(more[2]) / 67_108_864 * heat)
-    let linear = (Double(data.big(at: 6)) - zero) * (signedByte(1) * 256 + Double(more[0])) / 65536 * drift
-    reading.humidity = thousandths(
-      min(max(linear * (1 - Double(trim[25]) * linear / 524288), 0), 100), from: 0, to: 100)
+    guard chipID == 0x60, let humidityData = read(0xE1, 7) else { return reading }
+    func signedByte(_ index: Int) -> Double { Double(Int8(truncatingIfNeeded: humidityData[index])) }
+    let from15 = fineTemperature - 76800
+    // The data sheet calls these two 12-bit calibration values dig_H4 and dig_H5. They share a byte.
+    let h4 = signedByte(3) * 16 + Double(humidityData[4] & 15)
+    let h5 = signedByte(5) * 16 + Double(humidityData[4] >> 4)
+    let zero = h4 * 64 + h5 / 16384 * from15
+    let drift = 1 + signedByte(6) / 67_108_864 * from15 * (1 + Double(humidityData[2]) / 67_108_864 * from15)
+    let rawHumidity = data.bigEndian16(at: 6)
+    let linear = (Double(rawHumidity) - zero) * (signedByte(1) * 256 + Double(humidityData[0])) / 65536 * drift
+    let percent = linear * (1 - Double(calibration[25]) * linear / 524288)
+    reading.humidity = thousandths(min(max(percent, 0), 100), from: 0, to: 100)
     return reading
   }
 }
 
 extension [UInt8] {
-  fileprivate func big(at offset: Int) -> Int { Int(self[offset]) << 8 | Int(self[offset + 1]) }
+  fileprivate func bigEndian16(at offset: Int) -> Int { Int(self[offset]) << 8 | Int(self[offset + 1]) }
 }

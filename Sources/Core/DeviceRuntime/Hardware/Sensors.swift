@@ -2,17 +2,19 @@ import DeviceProtocol
 
 /// The sensors of a device: chips on its I2C bus, and the board's own.
 extension Device {
-  /// For so many milliseconds a measurement is used again, so that no workload can keep the device waiting for a chip.
-  private static var measurementLasts: UInt64 { 100 }
+  /// The milliseconds for which a measurement is reused, so that no workload can keep the device waiting for a chip.
+  private static var measurementLifetime: UInt64 { 100 }
 
-  /// - Parameter chip: without one, the first in the setting `sensors` that measures this, or else the board's sensor.
-  /// - Returns: thousandths of the unit.
+  /// Reads a sensor channel, in thousandths of its unit.
+  ///
+  /// - Parameter chip: The chip to read. The default is the first chip in the setting `sensors` that has this channel,
+  ///   or else the board's own sensor.
   public func readSensor(channel: Int, of chip: SensorChip? = nil) -> Int32? {
     guard let chip = chip ?? SensorChip.list(setting("sensors") ?? [])?.first(where: { $0.measures(channel) }) else {
       return board.peripherals.readSensor(channel: channel)
     }
     let start = board.now
-    measurements.removeAll { start >= $0.time + Self.measurementLasts }
+    measurements.removeAll { start >= $0.time + Self.measurementLifetime }
     var reading: SensorChip.Reading?
     if let recent = measurements.first(where: { $0.chip == chip }) {
       reading = recent.reading
@@ -21,6 +23,7 @@ extension Device {
       measurements.append((chip, board.now, reading))
     }
     if channel == SensorChip.temperature { return reading?.temperature }
-    return channel == SensorChip.humidity ? reading?.humidity : channel == SensorChip.pressure ? reading?.pressure : nil
+    if channel == SensorChip.humidity { return reading?.humidity }
+    return channel == SensorChip.pressure ? reading?.pressure : nil
   }
 }

@@ -1,8 +1,10 @@
-/// TCP and UDP over IPv4. No call waits, and a negative result is a Linux error number. This base class has no network.
+/// A board's TCP and UDP sockets over IPv4. This base class has no network.
+///
+/// No call blocks. A negative result is a negated Linux error number.
 open class Sockets {
   public enum State: Equatable {
     case idle, connecting, open
-    /// With 0 if the peer has closed it. What has arrived before can still be received.
+    /// The connection has ended, with error 0 if the peer closed it. Data that arrived earlier can still be received.
     case ended(error: Int32)
   }
 
@@ -11,8 +13,9 @@ open class Sockets {
 
   public init() {}
 
+  /// Whether the board has a network.
   open var exists: Bool { false }
-  /// In dotted form.
+  /// The board's IPv4 address in dotted decimal form.
   open var address: [UInt8]? { nil }
 
   open func open(isUDP: Bool) -> Int32 { Self.noDevice }
@@ -21,21 +24,21 @@ open class Sockets {
   open func listen(_ socket: Int32) -> Int32 { Self.noDevice }
   open func accept(_ socket: Int32) -> Int32 { Self.noDevice }
   open func state(of socket: Int32) -> State { .ended(error: -Self.noDevice) }
-  /// - Returns: how many of the bytes it has taken.
+  /// Returns the number of bytes that the socket has accepted.
   open func send(_ socket: Int32, _ bytes: [UInt8]) -> Int32 { Self.noDevice }
-  /// The bytes that have arrived, or those of the next datagram.
+  /// Returns the number of bytes that have arrived, or the size of the next datagram.
   open func available(_ socket: Int32) -> Int { 0 }
-  /// Takes 1 to ``available(_:)`` bytes. The rest of a datagram is dropped.
+  /// Removes and returns `count` bytes, which must be from 1 to ``available(_:)``. The rest of a datagram is dropped.
   open func take(_ socket: Int32, count: Int) -> [UInt8] { [] }
   open func close(_ socket: Int32) {}
 
-  /// Empty if nothing has arrived.
+  /// Returns up to `most` bytes, or no bytes if nothing has arrived.
   public final func receive(_ socket: Int32, most: Int) -> [UInt8] {
     let count = min(most, available(socket))
     return count > 0 ? take(socket, count: count) : []
   }
 
-  /// Sends the start of `bytes`, and removes it.
+  /// Sends as much of `bytes` as the socket accepts, and removes that part.
   public final func send(_ socket: Int32, from bytes: inout [UInt8]) {
     if !bytes.isEmpty { bytes.removeFirst(Int(max(0, send(socket, bytes)))) }
   }
