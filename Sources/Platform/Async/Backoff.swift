@@ -1,6 +1,8 @@
 /// Exponential backoff.
 public struct Backoff: Sendable, Equatable {
+  /// The delay after the first failure.
   public var first: Duration
+  /// The longest delay.
   public var last: Duration
   private var failures = 0
 
@@ -9,10 +11,10 @@ public struct Backoff: Sendable, Equatable {
     self.last = last
   }
 
-  /// The delay after failure number `failures` (from 1); it doubles with each failure.
+  /// Returns the delay after that many consecutive failures, counted from 1. The delay doubles with each failure.
   public func delay(failures: Int) -> Duration {
     let factor = 1 << max(0, min(failures - 1, 40))
-    // Divided instead of multiplied, to avoid an overflow.
+    // The comparison divides instead of multiplying, to avoid an overflow.
     return first <= last / factor ? first * factor : last
   }
 
@@ -22,6 +24,6 @@ public struct Backoff: Sendable, Equatable {
     return delay(failures: failures)
   }
 
-  /// An attempt has succeeded.
+  /// Starts again from the first delay. Call it after an attempt has succeeded.
   public mutating func reset() { failures = 0 }
 }

@@ -1,12 +1,14 @@
-/// A binary min-heap. An element can have a slot, a small number by which it is replaced or removed in O(log n). Ties are broken
-/// by slot.
+/// A binary min-heap.
+///
+/// An element can have a slot: a small number by which it can be replaced or removed in O(log n). Equal elements are
+/// ordered by their slots.
 public struct Heap<Element: Comparable & Sendable>: Sendable {
-  /// The slot is -1 if there is none.
+  /// An element and its slot, which is -1 if the element has none.
   public typealias Entry = (element: Element, slot: Int)
 
   @usableFromInline var entries: [Entry] = []
-  /// The position of each slot in `entries`; -1 if it is empty.
-  @usableFromInline var places: [Int32] = []
+  /// The position in `entries` of each slot's element, or -1 for an empty slot.
+  @usableFromInline var positions: [Int32] = []
 
   @inlinable public init() {}
 
@@ -22,47 +24,47 @@ public struct Heap<Element: Comparable & Sendable>: Sendable {
     return first
   }
 
-  /// - Parameter element: `nil` empties the slot.
+  /// Inserts or replaces the element of a slot. Passing `nil` empties the slot.
   @inlinable public mutating func set(_ slot: Int, _ element: Element?) {
-    while places.count <= slot { places.append(-1) }
-    let place = Int(places[slot])
+    while positions.count <= slot { positions.append(-1) }
+    let position = Int(positions[slot])
     if let element {
-      if place < 0 { append((element, slot)) } else { settle((element, slot), from: place) }
-    } else if place >= 0 {
-      remove(at: place)
+      if position < 0 { append((element, slot)) } else { sift((element, slot), from: position) }
+    } else if position >= 0 {
+      remove(at: position)
     }
   }
 
   @inlinable mutating func append(_ entry: Entry) {
     entries.append(entry)
-    settle(entry, from: entries.count - 1)
+    sift(entry, from: entries.count - 1)
   }
 
-  @inlinable mutating func remove(at place: Int) {
-    if entries[place].slot >= 0 { places[entries[place].slot] = -1 }
+  @inlinable mutating func remove(at position: Int) {
+    if entries[position].slot >= 0 { positions[entries[position].slot] = -1 }
     let last = entries.removeLast()
-    if place < entries.count { settle(last, from: place) }
+    if position < entries.count { sift(last, from: position) }
   }
 
-  /// Moves the entry up or down to where it belongs.
-  @inlinable mutating func settle(_ entry: Entry, from start: Int) {
-    var place = start
-    while place > 0, entry < entries[(place - 1) / 2] {
-      put(entries[(place - 1) / 2], at: place)
-      place = (place - 1) / 2
+  /// Moves the entry up or down from `start` until the heap is in order again.
+  @inlinable mutating func sift(_ entry: Entry, from start: Int) {
+    var position = start
+    while position > 0, entry < entries[(position - 1) / 2] {
+      put(entries[(position - 1) / 2], at: position)
+      position = (position - 1) / 2
     }
-    while place >= start, 2 * place + 1 < entries.count {
-      var child = 2 * place + 1
+    while position >= start, 2 * position + 1 < entries.count {
+      var child = 2 * position + 1
       if child + 1 < entries.count, entries[child + 1] < entries[child] { child += 1 }
       guard entries[child] < entry else { break }
-      put(entries[child], at: place)
-      place = child
+      put(entries[child], at: position)
+      position = child
     }
-    put(entry, at: place)
+    put(entry, at: position)
   }
 
-  @inlinable mutating func put(_ entry: Entry, at place: Int) {
-    entries[place] = entry
-    if entry.slot >= 0 { places[entry.slot] = Int32(place) }
+  @inlinable mutating func put(_ entry: Entry, at position: Int) {
+    entries[position] = entry
+    if entry.slot >= 0 { positions[entry.slot] = Int32(position) }
   }
 }

@@ -1,8 +1,8 @@
 extension Task where Success == Never, Failure == Never {
-  /// For a long wait that is usually cancelled.
+  /// Sleeps for a long time, in a way that is cheap to cancel.
   ///
-  /// A cancelled `sleep(for:)` keeps its timer, about 1 KiB, until its time is over. This one sleeps in pieces that double,
-  /// so a timer stays no longer than the wait had lasted, or ten seconds.
+  /// A cancelled `sleep(for:)` keeps its timer, about 1 KiB, until its time is over. This function sleeps in intervals
+  /// that double, so a leftover timer stays no longer than the sleep had already lasted, or ten seconds.
   public static func sleep<C: Clock<Duration>>(long time: Duration, clock: C = .continuous) async throws {
     let start = clock.now
     var elapsed = Duration.zero

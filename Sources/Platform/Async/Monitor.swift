@@ -1,11 +1,11 @@
 import Synchronization
 
-/// A value that tasks change, and for whose states they wait.
+/// A value behind a lock. Tasks can change it, and wait until it meets a condition.
 public final class Monitor<Value: Sendable>: Sendable {
   private struct State {
     var value: Value
-    var waiting: [(number: Int, continuation: AsyncStream<Void>.Continuation)] = []
-    var waitCount = 0
+    var waiters: [(id: Int, continuation: AsyncStream<Void>.Continuation)] = []
+    var lastWaiterID = 0
   }
 
   private let state: Mutex<State>
@@ -14,41 +14,46 @@ public final class Monitor<Value: Sendable>: Sendable {
 
   public var value: Value { state.withLock { $0.value } }
 
+  /// Changes the value and wakes all waiting tasks.
   @discardableResult
   public func update<Result: Sendable>(_ change: (inout Value) throws -> Result) rethrows -> Result {
-    let (result, waiting) = try state.withLock { state in
+    let (result, waiters) = try state.withLock { state in
       let result = try change(&state.value)
-      defer { state.waiting = [] }
-      return (result, state.waiting)
+      defer { state.waiters = [] }
+      return (result, state.waiters)
     }
-    for (_, continuation) in waiting { continuation.finish() }
+    for (_, continuation) in waiters { continuation.finish() }
     return result
   }
 
-  /// Tries again after every change, until `attempt` has a result. It changes nothing while it has none.
+  /// Calls `attempt` now and after every change until it returns a result, and returns that result.
+  ///
+  /// `attempt` must not change the value when it returns `nil`, because other waiters are not woken in that case.
   @discardableResult
   public func when<Result: Sendable>(_ attempt: (inout Value) throws -> Result?) async throws -> Result {
     while true {
       var change: AsyncStream<Void>?
-      var number = 0
+      var id = 0
       let result = try state.withLock { state -> Result? in
         if let result = try attempt(&state.value) { return result }
         let (stream, continuation) = AsyncStream.makeStream(of: Void.self)
-        state.waitCount += 1
-        number = state.waitCount
-        state.waiting.append((number, continuation))
+        state.lastWaiterID += 1
+        id = state.lastWaiterID
+        state.waiters.append((id, continuation))
         change = stream
         return nil
       }
       if let result {
+        // The attempt may have changed the value, so the other waiters must look again.
         update { _ in }
         return result
       }
       if let change { for await _ in change {} }
       guard Task.isCancelled else { continue }
-      // The list would grow with every wait that times out. The others sleep on, since there may be thousands.
+      // A cancelled waiter removes itself, or the list would grow with every wait that times out. It does not wake the
+      // other waiters, because there may be thousands.
       state.withLock { state in
-        if let index = state.waiting.lastIndex(where: { $0.number == number }) { state.waiting.remove(at: index) }
+        if let index = state.waiters.lastIndex(where: { $0.id == id }) { state.waiters.remove(at: index) }
       }
       throw CancellationError()
     }
@@ -56,7 +61,7 @@ public final class Monitor<Value: Sendable>: Sendable {
 
   public func wait(until condition: (Value) -> Bool) async throws { try await when { condition($0) ? true : nil } }
 
-  /// - Returns: whether the condition has held within that time, and before the task was cancelled.
+  /// Returns whether the condition was met within that time and before the task was cancelled.
   @discardableResult
   public func wait(atMost time: Duration, until condition: @escaping @Sendable (Value) -> Bool) async -> Bool {
     if condition(value) { return true }
@@ -64,7 +69,7 @@ public final class Monitor<Value: Sendable>: Sendable {
   }
 }
 
-/// Opens once; tasks wait for that.
+/// A one-time signal. Tasks wait until it is opened, and it never closes again.
 public final class Latch: Sendable {
   private let state = Monitor(false)
 

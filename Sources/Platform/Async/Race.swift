@@ -1,11 +1,11 @@
-/// Runs the jobs until the first one ends or fails. The others are cancelled, and awaited.
+/// Runs the jobs concurrently until the first one returns or throws. The others are then cancelled and awaited.
 ///
-/// - Parameter executor: `nil`: the one that the caller prefers.
+/// - Parameter executor: The executor for the jobs, or `nil` for the one that the calling task prefers.
 public func race(on executor: (any TaskExecutor)? = nil, _ jobs: [@Sendable () async throws -> Void]) async throws {
   try await first(of: jobs, on: executor)
 }
 
-/// The same for two that have a result.
+/// Runs two jobs concurrently, and returns the result of the one that ends first. The other is cancelled and awaited.
 public func race<Value: Sendable>(
   _ one: @escaping @Sendable () async throws -> Value, against other: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
@@ -23,9 +23,9 @@ private func first<Value: Sendable>(
   }
 }
 
-/// The time does not pass while the host is suspended.
+/// Runs `work` with a timeout. Time during which the host is suspended does not count.
 ///
-/// - Returns: `nil` if it takes longer; `work` is cancelled then.
+/// - Returns: The result, or `nil` if the timeout expired and `work` was cancelled.
 @discardableResult
 public func atMost<Value: Sendable>(
   _ time: Duration, _ work: @escaping @Sendable () async throws -> Value
@@ -37,12 +37,21 @@ public func atMost<Value: Sendable>(
   }
 }
 
-/// Waits for work that others share: a caller who is cancelled leaves, and the work goes on.
+/// Runs `work` in a task of its own and waits for the result.
+///
+/// If the caller is cancelled, it stops waiting but the work continues. Use this for work that others also wait for.
 public func leavable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
-  let (results, result) = AsyncThrowingStream.makeStream(of: Value.self)
-  Task { do { result.yield(try await work()) } catch { result.finish(throwing: error) } }
+  let (results, continuation) = AsyncThrowingStream.makeStream(of: Value.self)
+  Task {
+    do {
+      continuation.yield(try await work())
+    } catch {
+      continuation.finish(throwing: error)
+    }
+  }
   for try await value in results { return value }
   throw CancellationError()
 }
 
+/// Suspends until the task is cancelled, and then throws `CancellationError`.
 public func untilCancelled() async throws { try await Latch().wait() }

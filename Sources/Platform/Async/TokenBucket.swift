@@ -1,18 +1,21 @@
-/// A rate limit. It starts full. Rate and capacity are parameters, so that they can change and take no memory for each bucket.
-/// Times are nanoseconds of a monotonic clock.
+/// A token bucket for rate limiting, which starts full. Times are nanoseconds of a monotonic clock.
+///
+/// The rate and the capacity are parameters of each call, so that they can change and take no memory in each bucket.
 public struct TokenBucket: Sendable {
-  /// Negative after more was taken than there was.
+  /// The available tokens. The number is negative after more tokens were reserved than the bucket had.
   public var tokens = Double.infinity
+  /// The time of the last refill.
   public private(set) var filledAt: Int64 = 0
 
   public init() {}
 
+  /// Adds the tokens that have accrued since the last refill, up to `burst`.
   public mutating func refill(perSecond: Double, burst: Double, now: Int64) {
     tokens = min(burst, tokens + perSecond * Double(max(0, now - filledAt)) / 1e9)
     filledAt = now
   }
 
-  /// - Returns: false if there is not enough; nothing is taken then.
+  /// Takes `amount` tokens. If there are not enough, it takes none and returns `false`.
   public mutating func take(_ amount: Double = 1, perSecond: Double, burst: Double, now: Int64) -> Bool {
     refill(perSecond: perSecond, burst: burst, now: now)
     // Fractions that add up to the amount may fall short of it by rounding.
@@ -21,9 +24,7 @@ public struct TokenBucket: Sendable {
     return true
   }
 
-  /// Takes the amount in any case.
-  ///
-  /// - Returns: how long to wait before it is used.
+  /// Takes `amount` tokens even if there are not enough, and returns how long the caller must wait before using them.
   public mutating func reserve(_ amount: Double = 1, perSecond: Double, burst: Double, now: Int64) -> Duration {
     refill(perSecond: perSecond, burst: burst, now: now)
     tokens -= amount

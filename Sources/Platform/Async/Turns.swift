@@ -1,38 +1,40 @@
 import Synchronization
 
-/// Lets a number of tasks in at a time, in the order of their arrival. A task that is cancelled waits on.
+/// An asynchronous counting semaphore that admits tasks in the order of their arrival. A cancelled task keeps waiting.
 public final class Turns: Sendable {
   private struct State {
-    var free: Int
-    var arriving: [CheckedContinuation<Void, Never>] = []
-    /// Last first.
-    var next: [CheckedContinuation<Void, Never>] = []
+    var freePermits: Int
+    /// The back of the queue, with the oldest waiter first.
+    var newWaiters: [CheckedContinuation<Void, Never>] = []
+    /// The front of the queue, with the oldest waiter last.
+    var oldWaiters: [CheckedContinuation<Void, Never>] = []
 
-    mutating func take() -> Bool {
-      guard free > 0 else { return false }
-      free -= 1
+    mutating func takePermit() -> Bool {
+      guard freePermits > 0 else { return false }
+      freePermits -= 1
       return true
     }
   }
 
   private let state: Mutex<State>
 
-  public init(_ count: Int) { state = Mutex(State(free: count)) }
+  public init(_ count: Int) { state = Mutex(State(freePermits: count)) }
 
-  /// Does not suspend if there is room.
+  /// Takes a permit, and suspends only if none is free.
   public func enter(isolation: isolated (any Actor)? = #isolation) async {
-    if state.withLock({ $0.take() }) { return }
+    if state.withLock({ $0.takePermit() }) { return }
     await withCheckedContinuation { continuation in
       state.withLock { state in
-        if state.take() { continuation.resume() } else { state.arriving.append(continuation) }
+        if state.takePermit() { continuation.resume() } else { state.newWaiters.append(continuation) }
       }
     }
   }
 
+  /// Returns a permit, which goes to the task that has waited longest.
   public func leave() {
     state.withLock { state in
-      if state.next.isEmpty { state.next = exchange(&state.arriving, with: []).reversed() }
-      if let waiting = state.next.popLast() { waiting.resume() } else { state.free += 1 }
+      if state.oldWaiters.isEmpty { state.oldWaiters = exchange(&state.newWaiters, with: []).reversed() }
+      if let waiter = state.oldWaiters.popLast() { waiter.resume() } else { state.freePermits += 1 }
     }
   }
 }

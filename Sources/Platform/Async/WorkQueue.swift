@@ -1,7 +1,9 @@
 import Synchronization
 
-/// Wakes one consumer, and tells it which keys need work. What arrives during a round is merged into one further round.
-/// A consumer that looks at everything has the key `Never`.
+/// Wakes one consumer and tells it which keys need work. Keys that arrive during a round are merged into one more
+/// round.
+///
+/// A consumer that always looks at everything uses `Never` as the key.
 public final class WorkQueue<Key: Hashable & Sendable>: Sendable {
   private let keys = Mutex<Set<Key>>([])
   private let wakeups = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -14,16 +16,17 @@ public final class WorkQueue<Key: Hashable & Sendable>: Sendable {
     if !added.isEmpty { wake() }
   }
 
+  /// Requests a round without adding a key.
   @Sendable public func wake() { wakeups.continuation.yield() }
 
   /// Ends ``run(pause:isolation:_:)`` after the round that is pending.
   public func finish() { wakeups.continuation.finish() }
 
-  /// Until the task is cancelled, or ``finish()``. May be called once.
+  /// Runs rounds until the task is cancelled or ``finish()`` is called. Call this method only once.
   ///
   /// - Parameters:
-  ///   - pause: after each round, so that changes that come faster are handled together.
-  ///   - round: returns after which time it must run again, even if nothing wakes it.
+  ///   - pause: The time to wait after each round, so that rapid changes are handled together.
+  ///   - round: Handles the keys. It returns the time after which it must run again even if nothing wakes it.
   public func run(
     pause: Duration = .zero, isolation: isolated (any Actor)? = #isolation, _ round: (Set<Key>) async -> Duration?
   ) async {

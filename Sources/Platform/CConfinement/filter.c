@@ -1,5 +1,5 @@
-// The seccomp filter of a child: all that is not listed fails with ENOSYS. None can start a program or a process, signal
-// another one, or open a Unix socket.
+// The seccomp filter of a confined child. Every system call that is not listed fails with ENOSYS. No child can start a
+// program or a process, signal another process, or open a Unix socket.
 #define _GNU_SOURCE
 #include "CConfinement.h"
 
@@ -17,6 +17,7 @@
 
 #include "CLinux.h"
 
+// Each list of system calls ends with -1.
 static const int always[] = {
     SYS_read, SYS_write, SYS_readv, SYS_writev, SYS_pread64, SYS_recvfrom, SYS_recvmsg, SYS_recvmmsg, SYS_accept4,
     SYS_listen, SYS_shutdown, SYS_getsockopt, SYS_setsockopt, SYS_getsockname, SYS_getpeername, SYS_epoll_create1,
@@ -53,61 +54,63 @@ static const int machine_code[] = {
 static struct sock_filter program[512];
 static unsigned short length;
 
-static void add(uint16_t code, uint32_t operand, uint8_t if_true, uint8_t if_false) {
+// Appends one BPF instruction to `program`.
+static void emit(uint16_t code, uint32_t operand, uint8_t if_true, uint8_t if_false) {
   program[length++] = (struct sock_filter){code, if_true, if_false, operand};
 }
 
-static void load(size_t offset) { add(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offset, 0, 0); }
+static void load(size_t offset) { emit(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offset, 0, 0); }
 
 static void allow_if_equal(uint32_t value) {
-  add(BPF_JMP | BPF_JEQ | BPF_K, value, 0, 1);
-  add(BPF_RET | BPF_K, SECCOMP_RET_ALLOW, 0, 0);
+  emit(BPF_JMP | BPF_JEQ | BPF_K, value, 0, 1);
+  emit(BPF_RET | BPF_K, SECCOMP_RET_ALLOW, 0, 0);
 }
 
 static void allow(const int *calls) {
   for (; *calls >= 0; calls++) allow_if_equal((uint32_t)*calls);
 }
 
-// If these bits of the argument's lower half have that value.
-static void allow_with(uint32_t call, size_t argument, uint32_t mask, uint32_t value) {
-  add(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 5);
+// Allows the call if the bits `mask` in the lower half of its argument number `argument` equal `value`.
+static void allow_if_argument(uint32_t call, size_t argument, uint32_t mask, uint32_t value) {
+  emit(BPF_JMP | BPF_JEQ | BPF_K, call, 0, 5);
   load(offsetof(struct seccomp_data, args) + 8 * argument);
-  add(BPF_ALU | BPF_AND | BPF_K, mask, 0, 0);
+  emit(BPF_ALU | BPF_AND | BPF_K, mask, 0, 0);
   allow_if_equal(value);
   load(offsetof(struct seccomp_data, nr));
 }
 
 int confine_calls(int groups) {
   load(offsetof(struct seccomp_data, arch));
-  add(BPF_JMP | BPF_JEQ | BPF_K, clinux_audit_arch, 1, 0);
-  add(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS, 0, 0);
+  emit(BPF_JMP | BPF_JEQ | BPF_K, clinux_audit_arch, 1, 0);
+  emit(BPF_RET | BPF_K, SECCOMP_RET_KILL_PROCESS, 0, 0);
   load(offsetof(struct seccomp_data, nr));
-  // That flag would connect. First, since the kernel caches the verdict only for calls without conditions.
-  allow_with(SYS_sendto, 3, MSG_FASTOPEN, 0);
-  allow_with(SYS_sendmsg, 2, MSG_FASTOPEN, 0);
+  // MSG_FASTOPEN would open a connection. These rules come first for speed: the kernel caches its verdict only for
+  // calls without conditions, so these calls run the filter every time.
+  allow_if_argument(SYS_sendto, 3, MSG_FASTOPEN, 0);
+  allow_if_argument(SYS_sendmsg, 2, MSG_FASTOPEN, 0);
   allow(always);
   if (groups & CONFINE_FILES) allow(files);
   if (groups & CONFINE_MACHINE_CODE) allow(machine_code);
   if (groups & CONFINE_SPECIAL_FILES) {
     allow(special_files);
-    allow_with(SYS_unshare, 0, ~0u, CLONE_FS);
+    allow_if_argument(SYS_unshare, 0, ~0u, CLONE_FS);
   }
   if (groups & CONFINE_NETWORK) {
     allow(network);
-    allow_with(SYS_socket, 0, ~0u, AF_INET);
-    allow_with(SYS_socket, 0, ~0u, AF_INET6);
-    // For getifaddrs(3).
-    allow_with(SYS_socket, 0, ~0u, AF_NETLINK);
+    allow_if_argument(SYS_socket, 0, ~0u, AF_INET);
+    allow_if_argument(SYS_socket, 0, ~0u, AF_INET6);
+    // getifaddrs(3) needs netlink.
+    allow_if_argument(SYS_socket, 0, ~0u, AF_NETLINK);
   }
-  allow_with(SYS_mmap, 2, PROT_EXEC, 0);
-  allow_with(SYS_mprotect, 2, PROT_EXEC, 0);
-  allow_with(SYS_clone, 0, CLONE_THREAD, CLONE_THREAD);
-  allow_with(SYS_tgkill, 0, ~0u, (uint32_t)getpid());
-  allow_with(SYS_prlimit64, 0, ~0u, 0);
-  allow_with(SYS_prctl, 0, ~0u, PR_SET_NAME);
-  allow_with(SYS_ioctl, 1, ~0u, FIONREAD);
-  allow_with(SYS_ioctl, 1, ~0u, TIOCOUTQ);
-  add(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS, 0, 0);
+  allow_if_argument(SYS_mmap, 2, PROT_EXEC, 0);
+  allow_if_argument(SYS_mprotect, 2, PROT_EXEC, 0);
+  allow_if_argument(SYS_clone, 0, CLONE_THREAD, CLONE_THREAD);
+  allow_if_argument(SYS_tgkill, 0, ~0u, (uint32_t)getpid());
+  allow_if_argument(SYS_prlimit64, 0, ~0u, 0);
+  allow_if_argument(SYS_prctl, 0, ~0u, PR_SET_NAME);
+  allow_if_argument(SYS_ioctl, 1, ~0u, FIONREAD);
+  allow_if_argument(SYS_ioctl, 1, ~0u, TIOCOUTQ);
+  emit(BPF_RET | BPF_K, SECCOMP_RET_ERRNO | ENOSYS, 0, 0);
   struct sock_fprog filter = {length, program};
   if (prctl(PR_SET_NO_NEW_PRIVS, 1, 0, 0, 0)) return -errno;
   return syscall(SYS_seccomp, SECCOMP_SET_MODE_FILTER, SECCOMP_FILTER_FLAG_TSYNC, &filter) ? -errno : 0;

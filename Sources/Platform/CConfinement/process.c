@@ -20,7 +20,7 @@
 #include <sys/syscall.h>
 #include <unistd.h>
 
-// With any pid added, it stays below the ids of cells (UserRanges.swift).
+// A child's user ID is FIRST_USER plus its pid, which always stays below the IDs of cells (UserRanges.swift).
 enum { FIRST_USER = 0x77000000, NOBODY = 65534, DETACH = 2 /* MNT_DETACH */ };
 
 int confine_spawn(char *const *arguments, char *const *environment, int output, int channel) {
@@ -38,7 +38,7 @@ int confine_spawn(char *const *arguments, char *const *environment, int output, 
   sigfillset(&signals);
   posix_spawnattr_setsigdefault(&attributes, &signals);
   posix_spawnattr_setflags(&attributes, POSIX_SPAWN_SETSID | POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF);
-  // Not by its path, where an upgrade may have put another version.
+  // The program is not started by its path, because an upgrade may have put another version there.
   int error = posix_spawn(&pid, "/proc/self/exe", &actions, &attributes, arguments, environment);
   posix_spawnattr_destroy(&attributes);
   posix_spawn_file_actions_destroy(&actions);
@@ -64,6 +64,7 @@ void confine_begin(const char *name) {
   setrlimit(RLIMIT_NOFILE, &files);
 }
 
+// Enters a new mount namespace. Without root, that also needs a user namespace. Returns nonzero on failure.
 static int enter_namespaces(void) {
   char users[32], groups[32];
   if (!geteuid()) return unshare(CLONE_NEWNS);
@@ -78,8 +79,9 @@ static long restrict_mount(const char *path, uint64_t flags, unsigned depth) {
   return syscall(SYS_mount_setattr, AT_FDCWD, path, depth, &attributes, sizeof attributes);
 }
 
-// `target` is absolute in the new root, which is the working directory.
-static int show(const char *source, const char *target, uint64_t flags) {
+// Bind-mounts `source` at `target`, an absolute path in the new root, which must be the working directory. A missing
+// source is skipped. Returns nonzero on failure.
+static int bind_into_root(const char *source, const char *target, uint64_t flags) {
   char path[PATH_MAX];
   struct stat status;
   if (stat(source, &status)) return errno != ENOENT;
@@ -93,19 +95,22 @@ static int show(const char *source, const char *target, uint64_t flags) {
   return syscall(SYS_mount, source, path, NULL, MS_BIND | MS_REC, NULL) || restrict_mount(path, flags, AT_RECURSIVE);
 }
 
+// Builds a root on a tmpfs and enters it. Returns nonzero on failure, with the cause in errno.
 static int build_root(char *const *paths, int writable_count) {
   // Any folder that exists everywhere would do, unless it hides one of the paths.
-  const char *stage = "/proc/driver";
+  const char *mount_point = "/proc/driver";
   if (enter_namespaces() || syscall(SYS_mount, NULL, "/", NULL, MS_REC | MS_PRIVATE, NULL) ||
-      syscall(SYS_mount, "aether", stage, "tmpfs", 0, "mode=755") || chdir(stage))
+      syscall(SYS_mount, "aether", mount_point, "tmpfs", 0, "mode=755") || chdir(mount_point))
     return 1;
   for (int i = 0; paths[i]; i++)
-    if (show(paths[i], paths[i], i < writable_count ? 0 : MOUNT_ATTR_RDONLY)) return 1;
-  // libdispatch aborts unless it can read /proc/TID/stat of its threads. The links there would lead outside.
-  if (show("/proc/self/task", "/proc", MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOSYMFOLLOW)) return 1;
+    if (bind_into_root(paths[i], paths[i], i < writable_count ? 0 : MOUNT_ATTR_RDONLY)) return 1;
+  // libdispatch aborts unless it can read /proc/TID/stat of its threads. Symbolic links there would point outside the
+  // root, so they are not followed.
+  if (bind_into_root("/proc/self/task", "/proc", MOUNT_ATTR_RDONLY | MOUNT_ATTR_NOSYMFOLLOW)) return 1;
   if (restrict_mount(".", MOUNT_ATTR_RDONLY, 0)) return 1;
-  // An initial RAM disk cannot be left by pivot_root(2).
-  return (syscall(SYS_pivot_root, ".", ".") ? chroot(".") : syscall(SYS_umount2, ".", DETACH)) || chdir("/");
+  // pivot_root(2) fails on an initial RAM disk, so chroot(2) is the fallback.
+  long failed = syscall(SYS_pivot_root, ".", ".") ? chroot(".") : syscall(SYS_umount2, ".", DETACH);
+  return failed || chdir("/");
 }
 
 int confine_files(char *const *paths, int writable_count) {
@@ -115,7 +120,7 @@ int confine_files(char *const *paths, int writable_count) {
   return status;
 }
 
-static int become(unsigned id) { return setresgid(id, id, id) || setresuid(id, id, id); }
+static int set_ids(unsigned id) { return setresgid(id, id, id) || setresuid(id, id, id); }
 
 int confine_user(uint64_t capabilities, int keeps_files) {
   struct __user_cap_header_struct header = {_LINUX_CAPABILITY_VERSION_3, 0};
@@ -123,9 +128,9 @@ int confine_user(uint64_t capabilities, int keeps_files) {
   if (geteuid()) {
     capabilities = 0;
   } else if (!prctl(PR_SET_SECUREBITS, SECBIT_NO_SETUID_FIXUP | SECBIT_NOROOT, 0, 0, 0)) {
-    // Inside a user namespace there are fewer ids, or only one, and groups may be fixed.
+    // A user namespace may have few IDs or only one, and may forbid changing the groups.
     if (setgroups(0, NULL) && errno != EPERM) return -errno;
-    if (become(FIRST_USER + (unsigned)getpid()) && become(NOBODY) && errno != EINVAL) return -errno;
+    if (set_ids(FIRST_USER + (unsigned)getpid()) && set_ids(NOBODY) && errno != EINVAL) return -errno;
     if (keeps_files) {
       setfsgid(0);
       setfsuid(0);

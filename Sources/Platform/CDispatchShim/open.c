@@ -10,7 +10,8 @@ int __real_open(const char *path, int flags, ...);
 int __wrap_open(const char *path, int flags, ...);
 
 // While tasks wait for a thread, libdispatch reads /proc/TID/stat of its threads every second, and traps if open returns
-// -1. It tolerates a descriptor that cannot be read. Our own calls are not affected, since they have O_CLOEXEC.
+// -1. It tolerates a descriptor that cannot be read, so this wrapper returns -2 instead. Our own calls are not affected,
+// since they have O_CLOEXEC.
 int __wrap_open(const char *path, int flags, ...) {
   mode_t mode = 0;
   if ((flags & O_CREAT) || (flags & O_TMPFILE) == O_TMPFILE) {

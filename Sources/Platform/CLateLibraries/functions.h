@@ -1,5 +1,5 @@
-// The functions that `aether` calls. Each takes integers and pointers only, and no variable arguments. One that is
-// missing here still works, but makes the linker load its library at the start again.
+// The library functions that `aether` calls. Each takes only integers and pointers, and no variable arguments. A function
+// that is missing here still works, but its library is then loaded whenever the program starts.
 SSL(ASN1_BIT_STRING_free) SSL(ASN1_BIT_STRING_new) SSL(ASN1_BIT_STRING_set_bit) SSL(ASN1_IA5STRING_new)
 SSL(ASN1_INTEGER_new) SSL(ASN1_INTEGER_set) SSL(ASN1_OCTET_STRING_new) SSL(ASN1_STRING_free) SSL(ASN1_STRING_get0_data)
 SSL(ASN1_STRING_length) SSL(ASN1_STRING_set) SSL(ASN1_STRING_to_UTF8) SSL(ASN1_TIME_set) SSL(ASN1_TIME_to_tm)

@@ -1,12 +1,12 @@
 import CZlib
 
-/// Compresses a stream piece by piece into one member of gzip (RFC 1952). Equal input gives equal bytes.
+/// Compresses a stream incrementally into one gzip member (RFC 1952). The same input always gives the same output.
 public final class GzipCompressor {
-  /// zlib remembers the address of its stream.
+  /// The stream is allocated separately, because zlib remembers its address.
   private let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
   private let buffer = UnsafeMutableBufferPointer<UInt8>.allocate(capacity: 256 << 10)
 
-  /// - Parameter level: from 1, the fastest, to 9, the smallest.
+  /// - Parameter level: The compression level, from 1 (fastest) to 9 (smallest).
   public init(level: Int32) {
     stream.initialize(to: z_stream())
     let status = deflateInit2_(
@@ -21,17 +21,19 @@ public final class GzipCompressor {
     buffer.deallocate()
   }
 
+  /// Compresses the next part of the input.
+  ///
   /// - Parameters:
-  ///   - bytes: less than 4 GiB.
-  ///   - output: takes the next compressed bytes; false gives up.
-  /// - Returns: false if `output` has given up.
+  ///   - bytes: The input, which must be smaller than 4 GiB.
+  ///   - output: Receives the compressed bytes, and returns `false` to abort.
+  /// - Returns: `false` if `output` has aborted.
   public func compress(_ bytes: UnsafeRawBufferPointer, to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
     stream.pointee.next_in = UnsafeMutablePointer(mutating: bytes.baseAddress?.assumingMemoryBound(to: UInt8.self))
     stream.pointee.avail_in = UInt32(bytes.count)
     return run(Z_NO_FLUSH, output)
   }
 
-  /// Writes what is left, and the checksum.
+  /// Writes the remaining output and the checksum. Returns `false` if `output` has aborted.
   public func finish(to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
     stream.pointee.avail_in = 0
     return run(Z_FINISH, output)

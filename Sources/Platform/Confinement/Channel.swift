@@ -4,20 +4,21 @@ import Glibc
 import JSON
 import Synchronization
 
-/// Messages and their answers, both ways between the daemon and a child.
+/// Carries messages and their answers in both directions between the daemon and a child.
 ///
-/// A frame is its length in 4 bytes, little endian, and the JSON `[kind, number, body]`. Descriptors come with its first byte.
+/// A frame consists of its length in 4 bytes, little-endian, and the JSON array `[kind, number, body]`. File
+/// descriptors are passed with the first byte of the frame.
 public final class Channel: Sendable {
-  /// The way back to the sender of a message.
+  /// A handle through which the receiver of a message answers it.
   public struct Call: Sendable {
     fileprivate let channel: Channel
-    /// 0: no answer is expected.
+    /// The number of the message, or 0 if the sender expects no answer.
     fileprivate let number: Int64
 
     public func answer(_ value: some Encodable) { if number != 0 { channel.send(.answer, number, value) } }
     public func fail(_ reason: String) { if number != 0 { channel.send(.failure, number, reason) } }
 
-    /// Answers from a new task.
+    /// Runs `work` in a new task, and sends its result or its error as the answer.
     @discardableResult
     public func run<Value: Encodable & Sendable>(
       on executor: (any TaskExecutor)? = nil, _ work: @escaping @Sendable () async throws -> Value
@@ -38,9 +39,10 @@ public final class Channel: Sendable {
     var isOpen = true
   }
 
-  /// Of a frame, and of all that wait to be written. The documents of an archive of images are the largest.
+  /// The largest size of a frame, and of all frames that wait to be written. The documents of an image archive are the
+  /// largest messages.
   private static let bytesMax = 96 << 20
-  private static let ended = ChildError("the process that does this has ended")
+  private static let closedError = ChildError("the process that does this has ended")
 
   private let socket: Descriptor
   private let state = Mutex(State())
@@ -50,34 +52,35 @@ public final class Channel: Sendable {
 
   public var isOpen: Bool { state.withLock { $0.isOpen } }
 
+  /// Closes the channel, and fails all calls that are waiting for an answer.
   public func close() {
     shutdown(socket.raw, Int32(SHUT_RDWR))
     let waiters = state.withLock { state in
       state.isOpen = false
       return exchange(&state.waiters, with: [:])
     }
-    for waiter in waiters.values { waiter(.failure(Self.ended)) }
+    for waiter in waiters.values { waiter(.failure(Self.closedError)) }
   }
 
   // MARK: Sending
 
-  /// Never blocks. Messages arrive in the order of the calls.
+  /// Sends a message without waiting for an answer. It never blocks, and messages arrive in the order of the calls.
   public func post(_ message: some Encodable) { send(.message, 0, message) }
 
-  /// How many bytes a value adds to a message.
+  /// Returns the number of bytes that a value adds to a message.
   public static func byteCount(of value: some Encodable) -> Int {
     let encoder = MessageEncoder()
-    // Sending it fails in the same way.
+    // The error can be ignored here, because sending the value fails in the same way.
     try? encoder.put(value)
     return encoder.json.bytes().count
   }
 
-  /// Blocks while the other side is behind.
+  /// Blocks until all queued messages have been written to the socket.
   public func flush() { writer.sync {} }
 
-  /// Calls `done` once, on any thread.
+  /// Sends a message, and calls `done` once with the answer or an error. `done` may run on any thread.
   public func ask<Answer: Decodable & Sendable>(
-    _ message: some Encodable, within limit: Duration? = nil,
+    _ message: some Encodable, within timeout: Duration? = nil,
     done: @escaping @Sendable (Result<Answer, ChildError>) -> Void
   ) {
     let number = state.withLock { state -> Int64? in
@@ -88,40 +91,43 @@ public final class Channel: Sendable {
       }
       return state.lastNumber
     }
-    guard let number else { return done(.failure(Self.ended)) }
+    guard let number else { return done(.failure(Self.closedError)) }
     send(.message, number, message)
-    guard let limit else { return }
-    Self.timers.asyncAfter(deadline: .now() + limit / .seconds(1)) { [weak self] in
-      self?.settle(number, .failure(ChildError("the process that does this gives no answer")))
+    guard let timeout else { return }
+    Self.timers.asyncAfter(deadline: .now() + timeout / .seconds(1)) { [weak self] in
+      self?.complete(number, .failure(ChildError("the process that does this gives no answer")))
     }
   }
 
   private static let timers = DispatchQueue(label: "aether.channel-timers")
 
+  /// Sends a message and waits for its answer.
   public func ask<Answer: Decodable & Sendable>(
-    _ message: some Encodable & Sendable, for type: Answer.Type = Answer.self, within limit: Duration? = nil
+    _ message: some Encodable & Sendable, for type: Answer.Type = Answer.self, within timeout: Duration? = nil
   ) async throws(ChildError) -> Answer {
-    try await withCheckedContinuation { (waiting: CheckedContinuation<Result<Answer, ChildError>, Never>) in
-      ask(message, within: limit) { waiting.resume(returning: $0) }
+    try await withCheckedContinuation { (continuation: CheckedContinuation<Result<Answer, ChildError>, Never>) in
+      ask(message, within: timeout) { continuation.resume(returning: $0) }
     }.get()
   }
 
-  /// Sends now. The result blocks until the answer is there.
+  /// Sends a message now, and returns a handle on which a thread can wait for the answer later.
   public func begin<Answer: Decodable & Sendable>(
-    _ message: some Encodable, for type: Answer.Type, within limit: Duration? = nil
+    _ message: some Encodable, for type: Answer.Type, within timeout: Duration? = nil
   ) -> Pending<Answer> {
     let pending = Pending<Answer>()
-    ask(message, within: limit) { (result: Result<Answer, ChildError>) in
+    ask(message, within: timeout) { (result: Result<Answer, ChildError>) in
       pending.result.withLock { $0 = result }
       pending.done.signal()
     }
     return pending
   }
 
+  /// An answer that may not have arrived yet.
   public final class Pending<Answer: Sendable>: Sendable {
-    fileprivate let result = Mutex<Result<Answer, ChildError>>(.failure(ended))
+    fileprivate let result = Mutex<Result<Answer, ChildError>>(.failure(closedError))
     fileprivate let done = DispatchSemaphore(value: 0)
 
+    /// Blocks until the answer has arrived. It may be called more than once.
     public func wait() throws(ChildError) -> Answer {
       done.wait()
       done.signal()
@@ -129,21 +135,24 @@ public final class Channel: Sendable {
     }
   }
 
+  /// Writes as much of a frame as the socket accepts now, and queues the rest. Closes the channel if the value cannot
+  /// be encoded or the queue is over its limit.
   private func send(_ kind: Kind, _ number: Int64, _ value: some Encodable) {
     let encoder = MessageEncoder()
     guard (try? encoder.put(value)) != nil else { return close() }
     var frame: [UInt8] = [0, 0, 0, 0]
     JSON.array([.integer(kind.rawValue), .integer(number), encoder.json]).write(to: &frame)
     for index in 0..<4 { frame[index] = UInt8(truncatingIfNeeded: (frame.count - 4) >> (8 * index)) }
-    let descriptors = encoder.attached.descriptors
-    let fits = state.withLock { state in
-      let passed = descriptors.map(\.raw)
+    let descriptors = encoder.attachments.descriptors
+    let isWithinLimit = state.withLock { state in
+      let rawDescriptors = descriptors.map(\.raw)
       let sent =
-        state.queuedBytes > 0 ? 0 : max(0, clinux_send(socket.raw, frame, frame.count, passed, Int32(passed.count)))
+        state.queuedBytes > 0
+        ? 0 : max(0, clinux_send(socket.raw, frame, frame.count, rawDescriptors, Int32(rawDescriptors.count)))
       guard sent < frame.count, state.isOpen else { return true }
       state.queuedBytes += frame.count - sent
       writer.async { [self, rest = frame[sent...]] in
-        // The reader finds out why a write has failed, after what was still on its way.
+        // After a failed write, the reader first receives what is still in transit, and then sees the end.
         if !rest.withUnsafeBytes({ socket.write($0, with: sent == 0 ? descriptors : []) }) {
           shutdown(socket.raw, Int32(SHUT_RDWR))
         }
@@ -151,39 +160,40 @@ public final class Channel: Sendable {
       }
       return state.queuedBytes <= Self.bytesMax
     }
-    if !fits { close() }
+    if !isWithinLimit { close() }
   }
 
   // MARK: Receiving
 
-  /// Blocks until the channel is closed. No answer arrives while `handle` runs.
+  /// Receives messages and answers, and blocks until the channel is closed. No answer arrives while `handle` runs.
   public func serve<Message: Decodable>(_ handle: (Message, Call) -> Void) {
     defer { close() }
     while let (kind, number, body) = nextFrame() {
       switch kind {
-      case .answer: settle(number, .success(body))
-      case .failure: settle(number, .failure(ChildError(String((body.json.stringValue ?? "").prefix(2000)))))
+      case .answer: complete(number, .success(body))
+      case .failure: complete(number, .failure(ChildError(String((body.json.stringValue ?? "").prefix(2000)))))
       case .message:
         let call = Call(channel: self, number: number)
-        // It may be of another version.
+        // A message that cannot be decoded only fails its call, because the peer may be of another version.
         do { handle(try body.decode(Message.self), call) } catch { call.fail("\(error)") }
       }
     }
   }
 
-  private func settle(_ number: Int64, _ result: Result<MessageDecoder, ChildError>) {
+  private func complete(_ number: Int64, _ result: Result<MessageDecoder, ChildError>) {
     state.withLock { $0.waiters.removeValue(forKey: number) }?(result)
   }
 
+  /// Blocks until a frame has arrived. Returns `nil` at the end of the stream, or if the frame is not valid.
   private func nextFrame() -> (Kind, Int64, MessageDecoder)? {
-    var head = [UInt8](repeating: 0, count: 4)
-    var passed = [Int32](repeating: -1, count: 16)
-    var passedCount = Int32(passed.count)
+    var header = [UInt8](repeating: 0, count: 4)
+    var rawDescriptors = [Int32](repeating: -1, count: 16)
+    var descriptorCount = Int32(rawDescriptors.count)
     socket.wait(for: POLLIN)
-    let received = clinux_receive(socket.raw, &head, head.count, &passed, &passedCount)
-    let descriptors = passed.prefix(Int(passedCount)).map(Descriptor.init(owning:))
-    guard received > 0, fill(&head, from: received) else { return nil }
-    let length = head.reversed().reduce(0) { $0 << 8 | Int($1) }
+    let received = clinux_receive(socket.raw, &header, header.count, &rawDescriptors, &descriptorCount)
+    let descriptors = rawDescriptors.prefix(Int(descriptorCount)).map(Descriptor.init(owning:))
+    guard received > 0, fill(&header, from: received) else { return nil }
+    let length = header.reversed().reduce(0) { $0 << 8 | Int($1) }
     guard length <= Self.bytesMax else { return nil }
     var bytes = [UInt8](repeating: 0, count: length)
     guard fill(&bytes, from: 0), let parts = try? JSON.parse(bytes, limits: JSONLimits(sizeMax: length)).arrayValue,
@@ -192,6 +202,7 @@ public final class Channel: Sendable {
     return (kind, number, MessageDecoder(json: parts[2], descriptors: descriptors))
   }
 
+  /// Reads until `bytes` is full. Returns `false` if the stream ends first.
   private func fill(_ bytes: inout [UInt8], from start: Int) -> Bool {
     bytes.withUnsafeMutableBytes { buffer in
       var done = start
@@ -201,12 +212,12 @@ public final class Channel: Sendable {
   }
 }
 
-/// An answer whose error keeps its type.
+/// A result that can be sent as an answer, so that its error keeps its type.
 public enum Outcome<Value: Codable & Sendable, Failure: Error & Codable>: Codable, Sendable {
   case success(Value)
   case failure(Failure)
 
-  /// Other errors are thrown on.
+  /// Captures the result of `work`. Errors of other types than `Failure` are rethrown.
   public init(of work: () async throws -> Value) async throws {
     do { self = .success(try await work()) } catch let error as Failure { self = .failure(error) }
   }

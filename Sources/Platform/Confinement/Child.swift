@@ -7,41 +7,49 @@ import Logging
 import Synchronization
 import System
 
-/// A confined child, as the daemon sees it. Nothing that it says is trusted.
+/// The daemon's handle on a confined child process. Nothing that the child sends is trusted.
 public final class Child: Sendable {
-  /// False in a program that has not called ``Role/enter(among:)``, such as a unit test: there a child is a thread.
-  static let areProcesses = Atomic(false)
+  /// Whether children run as processes. In a program that has not called ``Role/enter(among:)``, such as a unit test,
+  /// they run as threads.
+  static let usesProcesses = Atomic(false)
 
   private static let inheritedVariables = ["LD_LIBRARY_PATH", "OPENSSL_CONF", "SSL_CERT_FILE", "SSL_CERT_DIR"]
   private static let outputBytesMax = 16 << 10
   private static let logger = Logger("children")
 
   public let channel: Channel
+  /// The pidfd of the child, or `nil` if the child is a thread.
   private let process: Descriptor?
-  private let isEnding = Atomic(false)
+  private let isExitExpected = Atomic(false)
   private let running = DispatchGroup()
 
-  /// The paths are absolute, and the same inside. Those that do not exist are left out.
+  /// Starts a child that can reach only the given paths.
+  ///
+  /// The paths must be absolute, and are the same inside the child. Paths that do not exist are left out.
   public init(_ role: Role, writable: [String] = [], readable: [String] = []) throws(SystemError) {
-    let (near, far) = try Descriptor.pair()
-    channel = Channel(near)
-    guard Self.areProcesses.load(ordering: .relaxed) else {
+    let (daemonEnd, childEnd) = try Descriptor.pair()
+    channel = Channel(daemonEnd)
+    guard Self.usesProcesses.load(ordering: .relaxed) else {
       process = nil
-      try run { try? role.serve(Channel(far)) }
+      try startThread { try? role.serve(Channel(childEnd)) }
       return
     }
-    let output = try Descriptor.pair()
-    let environment = Self.inheritedVariables.compactMap { name in getenv(name).map { "\(name)=\(String(cString: $0))" }
+    let (outputReader, outputWriter) = try Descriptor.pair()
+    let environment = Self.inheritedVariables.compactMap { name in
+      getenv(name).map { "\(name)=\(String(cString: $0))" }
     }
-    let pid = withVector(["aether-" + role.name, Role.command, role.name] + writable + ["--"] + readable) { arguments in
-      withVector(environment + ["SWIFT_BACKTRACE=enable=no"]) { confine_spawn(arguments, $0, output.1.raw, far.raw) }
+    let commandLine: [String] = ["aether-" + role.name, Role.command, role.name] + writable + ["--"] + readable
+    let pid = withCStringArray(commandLine) { arguments in
+      withCStringArray(environment + ["SWIFT_BACKTRACE=enable=no"]) { variables in
+        confine_spawn(arguments, variables, outputWriter.raw, childEnd.raw)
+      }
     }
     guard pid > 0 else { throw SystemError("spawn", "aether-" + role.name, errno: -pid) }
     process = try Descriptor(result: clinux_pidfd_open(pid), of: "pidfd_open")
-    try run { [output = output.0] in self.watch(role.name, output) }
+    try startThread { self.supervise(role.name, outputReader) }
   }
 
-  /// One that an earlier daemon has left listening at this socket; `nil` if there is none.
+  /// Connects to a child that an earlier daemon left listening on this socket. Returns `nil` if there is none.
   public init?(listeningAt name: String, in folder: String) {
     var pid: Int32 = 0
     var user: UInt32 = 0
@@ -51,14 +59,14 @@ public final class Child: Sendable {
     else { return nil }
     self.process = process
     channel = Channel(socket)
-    try? run {
+    try? startThread {
       process.wait(for: POLLIN)
-      // After a restart in place it is still a child of this process.
+      // If the daemon has restarted in place, the process is still its child and must be reaped.
       _ = self.reap()
     }
   }
 
-  private func run(_ work: @escaping @Sendable () -> Void) throws(SystemError) {
+  private func startThread(_ work: @escaping @Sendable () -> Void) throws(SystemError) {
     running.enter()
     do {
       try Thread.start(name: "child", stackBytes: 8 << 20, takesSignals: false) {
@@ -72,19 +80,20 @@ public final class Child: Sendable {
     }
   }
 
-  private func watch(_ name: String, _ output: Descriptor) {
+  /// Logs what the child prints, up to a limit. Then waits for its exit, and logs an unexpected failure.
+  private func supervise(_ name: String, _ output: Descriptor) {
     var buffer = [UInt8](repeating: 0, count: 2048)
-    var left = Self.outputBytesMax
-    while left > 0, let count = buffer.withUnsafeMutableBytes(output.read) {
-      left -= count
+    var remainingBytes = Self.outputBytesMax
+    while remainingBytes > 0, let count = buffer.withUnsafeMutableBytes(output.read) {
+      remainingBytes -= count
       Self.logger.warning(
         "aether-\(name) reports", ["text": .string(String(decoding: buffer[..<count], as: UTF8.self))])
     }
-    guard let cause = reap(), !isEnding.load(ordering: .relaxed) else { return }
+    guard let cause = reap(), !isExitExpected.load(ordering: .relaxed) else { return }
     Self.logger.error("aether-\(name) has ended; it is started again when needed", ["cause": .string(cause)])
   }
 
-  /// - Returns: how it failed.
+  /// Waits for the process to exit. Returns the cause if it has failed.
   private func reap() -> String? {
     var code: Int32 = 0
     var signal: Int32 = 0
@@ -92,15 +101,18 @@ public final class Child: Sendable {
     return signal != 0 ? "signal \(signal)" : code != 0 ? "exit status \(code)" : nil
   }
 
-  /// Handles its messages on a thread, in their order. It is killed when it closes the channel or breaks the protocol.
+  /// Handles the child's messages in order on a new thread. The child is killed if it closes the channel or violates
+  /// the protocol.
   ///
-  /// - Parameter handle: must not block.
+  /// - Parameters:
+  ///   - handle: Handles one message. It must not block.
+  ///   - ended: Runs after the channel has closed.
   public func listen<Message: Decodable & Sendable>(
     _ handle: @escaping @Sendable (Message, Channel.Call) -> Void, ended: @escaping @Sendable () -> Void = {}
   ) throws(SystemError) {
     try Thread.start(name: "child-channel", stackBytes: 1 << 20, takesSignals: false) { [self] in
       channel.serve(handle)
-      if let process, !isEnding.load(ordering: .relaxed) { clinux_pidfd_signal(process.raw, SIGKILL) }
+      if let process, !isExitExpected.load(ordering: .relaxed) { clinux_pidfd_signal(process.raw, SIGKILL) }
       ended()
     }
   }
@@ -110,19 +122,20 @@ public final class Child: Sendable {
     if let process { clinux_pidfd_signal(process.raw, SIGKILL) }
   }
 
-  /// Closes the channel, and lets it decide when to exit.
+  /// Closes the channel without killing the child, which decides itself when to exit.
   public func leave() {
-    isEnding.store(true, ordering: .relaxed)
+    isExitExpected.store(true, ordering: .relaxed)
     channel.close()
   }
 
-  /// Blocks until it can no longer change any file.
+  /// Kills the child, and blocks until it can no longer change any file.
   public func killAndWait() {
     kill()
     running.wait()
   }
 }
 
+/// A failure of a child or of the channel to it.
 public struct ChildError: Error, CustomStringConvertible {
   public let description: String
 

@@ -2,7 +2,7 @@ import CLinux
 import Glibc
 import System
 
-/// An open file that can be part of a message; closed with the last reference.
+/// A file descriptor that can be sent in a message. It is closed when the last reference goes away.
 public final class Descriptor: Sendable, Codable {
   public let raw: Int32
 
@@ -10,6 +10,7 @@ public final class Descriptor: Sendable, Codable {
 
   public init(owning raw: Int32) { self.raw = raw }
 
+  /// Takes ownership of the result of a system call, or throws if the result is a negated error number.
   convenience init(result: Int32, of call: String) throws(SystemError) {
     guard result >= 0 else { throw SystemError(call, errno: -result) }
     self.init(owning: result)
@@ -20,10 +21,10 @@ public final class Descriptor: Sendable, Codable {
   public convenience init(from decoder: any Decoder) throws { throw ChildError("only a channel carries descriptors") }
   public func encode(to encoder: any Encoder) throws { throw ChildError("only a channel carries descriptors") }
 
-  /// For an owner that closes it; negative if there are no descriptors left.
+  /// Returns a duplicate that the caller must close. The result is negative if no descriptors are left.
   public func duplicate() -> Int32 { clinux_duplicate(raw, 3) }
 
-  /// Two connected sockets that do not block.
+  /// Returns two connected non-blocking sockets.
   public static func pair() throws(SystemError) -> (Descriptor, Descriptor) {
     var ends: [Int32] = [-1, -1]
     guard socketpair(AF_UNIX, Int32(SOCK_STREAM.rawValue | flags), 0, &ends) == 0 else {
@@ -32,7 +33,9 @@ public final class Descriptor: Sendable, Codable {
     return (Descriptor(owning: ends[0]), Descriptor(owning: ends[1]))
   }
 
-  /// For a child that outlives the daemon. It calls listen(2) itself, from which the next daemon learns its pid.
+  /// Returns a Unix socket that is bound to a file, for a child that outlives the daemon.
+  ///
+  /// The child must call listen(2) itself, so that the next daemon learns its pid from the socket's peer credentials.
   public static func bound(to name: String, in folder: String) throws(SystemError) -> Descriptor {
     unlink("\(folder)/\(name)")
     let socket = try unixSocket(name, in: folder, clinux_bind)
@@ -40,27 +43,28 @@ public final class Descriptor: Sendable, Codable {
     return socket
   }
 
-  static func unixSocket(_ name: String, in folder: String, _ use: (Int32, UnsafePointer<CChar>?) -> Int32)
+  static func unixSocket(_ name: String, in folder: String, _ bindOrConnect: (Int32, UnsafePointer<CChar>?) -> Int32)
     throws(SystemError) -> Descriptor
   {
-    // The path of the folder may be too long for an address.
+    // The socket is addressed through /proc/self/fd, because the path of the folder may be too long for an address.
     let directory = try FileDescriptor.directory(folder)
     let raw = socket(AF_UNIX, Int32(SOCK_STREAM.rawValue | flags), 0)
     let socket = try Descriptor(result: raw < 0 ? -errno : raw, of: "socket")
-    let status = "/proc/self/fd/\(directory.raw)/\(name)".withCString { use(raw, $0) }
+    let status = "/proc/self/fd/\(directory.raw)/\(name)".withCString { bindOrConnect(raw, $0) }
     withExtendedLifetime(directory) {}
     guard status >= 0 else { throw SystemError("open", "\(folder)/\(name)", errno: -status) }
     return socket
   }
 
-  // MARK: Sockets, for threads that may block
+  // MARK: Blocking socket calls
 
+  /// Blocks until one of the poll(2) events occurs or the time has passed. A time of -1 means no limit.
   public func wait(for events: Int32, milliseconds: Int32 = -1) {
-    var wanted = pollfd(fd: raw, events: Int16(events), revents: 0)
-    while poll(&wanted, 1, milliseconds) < 0, errno == EINTR {}
+    var request = pollfd(fd: raw, events: Int16(events), revents: 0)
+    while poll(&request, 1, milliseconds) < 0, errno == EINTR {}
   }
 
-  /// - Returns: the number of bytes; `nil` at the end.
+  /// Blocks until data has arrived. Returns the number of bytes, or `nil` at the end of the stream or after an error.
   public func read(into buffer: UnsafeMutableRawBufferPointer) -> Int? {
     while true {
       let count = recv(raw, buffer.baseAddress, buffer.count, 0)
@@ -70,14 +74,15 @@ public final class Descriptor: Sendable, Codable {
     }
   }
 
-  /// - Returns: false if the reader is gone.
+  /// Blocks until all bytes are written. Returns `false` if that fails, for example because the reader is gone.
   public func write(_ bytes: UnsafeRawBufferPointer, with descriptors: [Descriptor] = []) -> Bool {
-    var done = 0
-    while let base = bytes.baseAddress, done < bytes.count {
-      let passed = done == 0 ? descriptors.map(\.raw) : []
-      let count = clinux_send(raw, base + done, bytes.count - done, passed, Int32(passed.count))
+    var sentBytes = 0
+    while let base = bytes.baseAddress, sentBytes < bytes.count {
+      let rawDescriptors = sentBytes == 0 ? descriptors.map(\.raw) : []
+      let count = clinux_send(
+        raw, base + sentBytes, bytes.count - sentBytes, rawDescriptors, Int32(rawDescriptors.count))
       guard count > 0 || count == -Int(EAGAIN) else { return false }
-      if count > 0 { done += count } else { wait(for: POLLOUT) }
+      if count > 0 { sentBytes += count } else { wait(for: POLLOUT) }
     }
     withExtendedLifetime(descriptors) {}
     return true

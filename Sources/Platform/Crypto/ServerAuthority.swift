@@ -1,4 +1,4 @@
-/// A root that signs only certificates of servers, with keys of P-256.
+/// A root CA that issues only server certificates. The keys that it generates are P-256 keys.
 public struct ServerAuthority: Sendable {
   public let certificate: Certificate
   public let key: PrivateKey
@@ -8,6 +8,7 @@ public struct ServerAuthority: Sendable {
     self.key = key
   }
 
+  /// Creates a CA with a new key and a self-signed certificate.
   public init(named name: String, from start: UnixTime, until end: UnixTime) throws(CryptoError) {
     key = try PrivateKey.generate(.p256)
     certificate = try CertificateTemplate(
@@ -15,14 +16,14 @@ public struct ServerAuthority: Sendable {
     ).selfSigned(by: key)
   }
 
-  /// With a new key.
+  /// Generates a key for a server, and issues a certificate for it.
   public func issue(named name: String, for host: SubjectAltName, from start: UnixTime, until end: UnixTime)
     throws(CryptoError) -> (certificate: Certificate, key: PrivateKey)
   {
-    let own = try PrivateKey.generate(.p256)
+    let serverKey = try PrivateKey.generate(.p256)
     let template = CertificateTemplate(
       subject: DistinguishedName(commonName: name), altNames: [host], role: .leaf([.serverAuth]), notBefore: start,
       notAfter: end)
-    return (try template.issued(for: own.publicKey, by: certificate, key: key), own)
+    return (try template.issued(for: serverKey.publicKey, by: certificate, key: key), serverKey)
   }
 }

@@ -3,9 +3,10 @@ import HTTPClient
 import Net
 
 extension Dialer {
-  /// Makes the options of one request lead only where the scope allows. A redirect needs new ones.
+  /// Changes the options of one request so that it can only connect where the scope allows. Redirects are turned off,
+  /// because each target needs its own check.
   ///
-  /// - Parameter authority: `HOST` or `HOST:PORT`, exactly as in the URL.
+  /// - Parameter authority: The `HOST` or `HOST:PORT` of the request, exactly as in its URL.
   public func confine(_ options: inout HTTPClient.Options, to authority: String, isSecure: Bool, _ scope: Scope)
     async throws(HTTPClientError)
   {
@@ -15,10 +16,10 @@ extension Dialer {
     options.redirectsMax = 0
     options.tls.authority = options.tls.authority ?? authorities.map(HTTPClient.PEM.file)
     do {
-      // A proxy that the caller has chosen gets all requests.
+      // A proxy that the caller has chosen gets all requests. The host is still checked if it can be resolved here.
       guard options.proxy == nil else {
-        if let found = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)) {
-          _ = try allowed(found, scope)
+        if let resolved = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)) {
+          _ = try allowed(resolved, scope)
         }
         return
       }
@@ -26,7 +27,7 @@ extension Dialer {
     } catch { throw HTTPClientError(error is Refusal ? .invalidRequest : .nameResolution, "\(authority): \(error)") }
   }
 
-  /// The same for the URL of a request.
+  /// Returns the request with options that let it connect only where the scope allows.
   public func confined(_ request: HTTPClient.Request, _ options: HTTPClient.Options, _ scope: Scope)
     async throws(HTTPClientError) -> HTTPClient.Request
   {
@@ -38,13 +39,13 @@ extension Dialer {
     return request
   }
 
-  /// For a URL that the administrator has chosen; `nil`: it is reached directly.
+  /// Returns the proxy for a URL that the administrator has chosen, or `nil` if the URL is reached directly.
   ///
-  /// - Throws: if it is in `outbound.deny`.
+  /// - Throws: A ``Refusal`` if the host is in `outbound.deny`.
   public func proxyURL(for url: String) async throws(Refusal) -> String? {
     if !denied.isEmpty, let (host, port) = Self.split(Self.authority(of: url), standard: 443),
-      let found = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)),
-      found.compactMap({ IPNetwork($0.host) }).contains(where: denies)
+      let resolved = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)),
+      resolved.compactMap({ IPNetwork($0.host) }).contains(where: denies)
     {
       throw Refusal(description: "\(host) is in outbound.deny of the daemon's configuration")
     }
@@ -52,14 +53,19 @@ extension Dialer {
     return try? await confined(.init("GET", url), .init(), .init(.node)).options?.proxy
   }
 
+  /// Returns the `HOST` or `HOST:PORT` of a URL, without its user information.
   private static func authority(of url: String) -> String {
     String(
       url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(separator: "@", maxSplits: 1).last ?? "")
   }
 
+  /// Puts an IPv6 address in brackets, as a URL needs it. Other hosts are returned unchanged.
   public static func bracketed(_ host: String) -> String { host.contains(":") ? "[\(host)]" : host }
 
-  /// `nil` for anything that another parser of URLs might read differently.
+  /// Splits an authority into its host and port. Returns `nil` for anything that another URL parser might read
+  /// differently.
+  ///
+  /// - Parameter standard: The port to use if the authority has none.
   public static func split(_ authority: String, standard: UInt16) -> (host: String, port: UInt16)? {
     var rest = Substring(authority)
     var port = standard
@@ -79,31 +85,34 @@ extension Dialer {
 }
 
 extension Dialer.Route {
-  /// Makes libcurl take this route.
+  /// Sets the options that make libcurl take this route.
   public func lead(_ options: inout HTTPClient.Options, to host: String, port: UInt16) {
     switch self {
     case .direct(let addresses):
       let list = addresses.map { Dialer.bracketed($0.host) }.joined(separator: ",")
       options.resolved = IPNetwork(host) == nil ? "\(host):\(port):\(list)" : nil
     case .through(let proxy):
-      let login = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
+      let percentEncoded = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
         $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
       }
-      options.proxy =
-        "http://\(login.map { $0.joined(separator: ":") + "@" } ?? "")\(Dialer.bracketed(proxy.host)):\(proxy.port)"
+      let userInfo: String = percentEncoded.map { $0.joined(separator: ":") + "@" } ?? ""
+      options.proxy = "http://\(userInfo)\(Dialer.bracketed(proxy.host)):\(proxy.port)"
     }
   }
 }
 
 extension HTTPClient {
-  /// For a URL that the administrator has chosen: it is not restricted, but uses the daemon's proxy and authorities.
+  /// Returns the request with the daemon's proxy and CAs. It is for URLs that the administrator has chosen, so the
+  /// destination is not restricted.
   public func outbound(_ request: Request) async -> Request {
     var request = request
-    var own = request.options ?? options
+    var requestOptions = request.options ?? options
     let dialer = Dialer.shared
-    own.tls.authority = own.tls.authority ?? dialer.authorities.map(PEM.file)
-    if dialer.proxy != nil { own.proxy = try? await dialer.confined(request, own, .init(.node)).options?.proxy }
-    request.options = own
+    requestOptions.tls.authority = requestOptions.tls.authority ?? dialer.authorities.map(PEM.file)
+    if dialer.proxy != nil {
+      requestOptions.proxy = try? await dialer.confined(request, requestOptions, .init(.node)).options?.proxy
+    }
+    request.options = requestOptions
     return request
   }
 }

@@ -1,9 +1,12 @@
 import Net
 import Synchronization
 
-/// Decides where the daemon connects when a user names a host. Connections go to the very addresses that were checked, so
-/// that a name cannot lead elsewhere afterwards.
+/// Decides where the daemon connects when a user names a host.
+///
+/// Connections go to exactly the addresses that were checked, so that a name cannot resolve to another address
+/// afterwards.
 public struct Dialer: Sendable {
+  /// The reason why a connection is not allowed.
   public struct Refusal: Error, CustomStringConvertible {
     public let description: String
   }
@@ -12,7 +15,7 @@ public struct Dialer: Sendable {
   public struct Proxy: Sendable {
     public var host: String
     public var port: UInt16
-    /// `USER:PASSWORD`.
+    /// The credentials in the form `USER:PASSWORD`.
     public var credentials: String?
 
     public init(host: String, port: UInt16, credentials: String?) {
@@ -22,38 +25,42 @@ public struct Dialer: Sendable {
     }
   }
 
-  /// How far one call may go.
+  /// The kinds of addresses that a connection may go to.
   public struct Scope: Sendable {
     let reach: Reach
     let remedy: String
 
-    /// - Parameter remedy: what a host beyond that needs, such as `private: true`.
+    /// - Parameters:
+    ///   - reach: The most sensitive kind of address that is allowed.
+    ///   - remedy: The setting that a refused host would need, such as `private: true`. Error messages quote it.
     public init(_ reach: Reach, beyond remedy: String = "") {
       self.reach = reach
       self.remedy = remedy
     }
   }
 
+  /// The way to a host: directly to addresses that were checked, or through a proxy.
   public enum Route: Sendable {
     case direct([SocketAddress])
     case through(Proxy)
   }
 
-  /// For hosts on the Internet.
+  /// The proxy for hosts on the Internet.
   public var proxy: Proxy?
-  /// Domains, with all below them, and networks that are reached without it.
+  /// The domains, including their subdomains, and the networks that are reached without the proxy.
   public var direct: [String] = []
+  /// The networks in `outbound.deny`.
   public var denied: [IPNetwork] = []
-  /// Whether an address is that of a cell, which counts as the node's.
+  /// Returns whether an address belongs to a cell. Such an address counts as one of the node.
   public var isInside: @Sendable (IPNetwork) -> Bool = { _ in false }
-  /// A file with all trusted certificate authorities; `nil`: those of the system.
+  /// The path of a file with all trusted CA certificates, or `nil` to use those of the system.
   public var authorities: String?
-  /// Those of the company alone, as PEM.
+  /// The CA certificates that the daemon's configuration adds to those of the system, as PEM.
   public var companyAuthorities: String?
 
   private static let current = Mutex(Dialer())
 
-  /// That of the daemon's configuration.
+  /// The dialer that follows the daemon's configuration.
   public static var shared: Dialer {
     get { current.withLock { $0 } }
     set { current.withLock { $0 = newValue } }
@@ -61,22 +68,23 @@ public struct Dialer: Sendable {
 
   public init() {}
 
+  /// Whether the address, or the IPv4 address that it is translated to, is in a denied network.
   public func denies(_ address: IPNetwork) -> Bool {
     denied.contains { $0.contains(address) || $0.contains(address.target) }
   }
 
-  /// - Returns: at least one.
+  /// Returns the addresses that the scope allows. Throws if there are none.
   public func allowed(_ addresses: [SocketAddress], _ scope: Scope) throws(Refusal) -> [SocketAddress] {
     var reason = "has a link-local, multicast or metadata address"
     let allowed = addresses.filter { address in
-      guard let ip = IPNetwork(address.host), case let reach = max(ip.reach, isInside(ip.target) ? .node : .internet),
-        reach != .forbidden
-      else { return false }
+      guard let ip = IPNetwork(address.host) else { return false }
+      let reach: Reach = max(ip.reach, isInside(ip.target) ? .node : .internet)
+      guard reach != .forbidden else { return false }
       if denies(ip) {
         reason = "is in outbound.deny of the daemon's configuration"
       } else if reach > scope.reach {
-        reason =
-          "is \(reach == .node ? "the node itself or one of its cells" : "in a private network"), which needs \(scope.remedy)"
+        let location = reach == .node ? "the node itself or one of its cells" : "in a private network"
+        reason = "is \(location), which needs \(scope.remedy)"
       } else {
         return true
       }
@@ -86,11 +94,12 @@ public struct Dialer: Sendable {
     return allowed
   }
 
-  /// For protocols that do not go through the proxy.
+  /// Resolves a host and returns its allowed addresses. Use it for protocols that do not go through the proxy.
   public func addresses(of host: String, port: UInt16, _ scope: Scope) async throws -> [SocketAddress] {
     try allowed(await Resolver.addresses(of: host, port: port, by: .now + .seconds(15)), scope)
   }
 
+  /// Checks a host against the scope, and chooses between a direct connection and the proxy.
   public func route(to host: String, port: UInt16, _ scope: Scope) async throws -> Route {
     // Proxies drop the dots at the end of a name.
     let name = String(host.lowercased().reversed().drop { $0 == "." }.reversed())
@@ -98,18 +107,18 @@ public struct Dialer: Sendable {
       return .direct(try await addresses(of: host, port: port, scope))
     }
     // Often only the proxy can resolve names of the Internet.
-    guard let found = try? await Resolver.addresses(of: name, port: port, by: .now + .seconds(2)) else {
-      // The proxy would read these as addresses, or as its own host.
+    guard let resolved = try? await Resolver.addresses(of: name, port: port, by: .now + .seconds(2)) else {
+      // The proxy would read other names as numeric addresses, or as its own host.
       guard let last = name.split(separator: ".").last, last.first?.isLetter == true, last != "localhost" else {
         throw Refusal(description: "the host has no address")
       }
       return .through(proxy)
     }
-    let allowed = try allowed(found, scope)
-    let isNear = allowed.compactMap { IPNetwork($0.host) }.contains { address in
+    let allowed = try allowed(resolved, scope)
+    let bypassesProxy = allowed.compactMap { IPNetwork($0.host) }.contains { address in
       address.reach != .internet || direct.contains { IPNetwork($0)?.contains(address) == true }
     }
-    // The proxy might choose an address that was left out.
-    return isNear || allowed.count < found.count ? .direct(allowed) : .through(proxy)
+    // If some addresses were refused, the connection is direct, because the proxy might choose one of those.
+    return bypassesProxy || allowed.count < resolved.count ? .direct(allowed) : .through(proxy)
   }
 }

@@ -1,12 +1,12 @@
 import Glibc
 
-/// Where an address is, seen from this machine; from the least guarded to the most.
+/// The kind of an address as seen from this host, ordered from the least sensitive to the most sensitive.
 public enum Reach: Sendable, Comparable {
   case internet
   case privateNetwork
-  /// This machine.
+  /// An address of this host.
   case node
-  /// Link-local, multicast, or cloud metadata.
+  /// A link-local or multicast address, or that of a cloud metadata service.
   case forbidden
 }
 
@@ -14,28 +14,30 @@ extension IPNetwork {
   private static func list(_ texts: String...) -> [IPNetwork] { texts.compactMap { IPNetwork($0) } }
 
   private static let loopback = list("127.0.0.0/8", "::1")
-  /// Multicast and broadcast.
-  private static let many = list("224.0.0.0/4", "240.0.0.0/4", "ff00::/8")
-  /// These lead to the IPv4 address that follows their prefix: RFC 4291, NAT64 (RFC 6052), 6to4 (RFC 3056).
+  /// The multicast and broadcast networks.
+  private static let multicast = list("224.0.0.0/4", "240.0.0.0/4", "ff00::/8")
+  /// The prefixes that route to the IPv4 address that follows them: RFC 4291, NAT64 (RFC 6052) and 6to4 (RFC 3056).
   private static let translated = list("::/96", "64:ff9b::/96", "2002::/16")
 
-  /// Never outside addresses: this machine, link-local and multicast networks, and the addresses of cloud metadata
-  /// services, which return credentials.
+  /// The networks that never count as outside: this host, link-local and multicast networks, and the addresses of cloud
+  /// metadata services, which return credentials.
   public static let guarded =
     list(
       "0.0.0.0/8", "127.0.0.0/8", "169.254.0.0/16", "100.100.100.200", "168.63.129.16", "192.0.0.0/24", "::/127",
-      "fe80::/10", "fec0::/10", "fd00:ec2::/32", "fd20:ce::254", "64:ff9b::a9fe:0/112") + many
-  /// Private networks (RFC 1918, 6598, 4193): `all` does not include them.
+      "fe80::/10", "fec0::/10", "fd00:ec2::/32", "fd20:ce::254", "64:ff9b::a9fe:0/112") + multicast
+  /// The private networks (RFC 1918, 6598 and 4193). An egress rule for `all` does not include them.
   public static let `private` = list("10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "fc00::/7")
 
-  /// The address that a connection to this one ends at.
+  /// The address at which a connection to this one arrives: the embedded IPv4 address if it is translated, or else
+  /// itself.
   public var target: IPNetwork {
     guard !isLoopback, let prefix = Self.translated.first(where: { $0.contains(self) }) else { return self }
     return IPNetwork(Array(address.dropFirst(prefix.length / 8).prefix(4)))
   }
 
   private var isLoopback: Bool { Self.loopback.contains { $0.contains(self) } }
-  public var isForMany: Bool { Self.many.contains { $0.contains(target) } }
+  /// Whether this is a multicast or broadcast address.
+  public var isForMany: Bool { Self.multicast.contains { $0.contains(target) } }
 
   public var reach: Reach {
     let target = target
@@ -44,7 +46,7 @@ extension IPNetwork {
     return Self.private.contains { $0.contains(target) } ? .privateNetwork : .internet
   }
 
-  /// Whether a link of this machine has it.
+  /// Whether a network interface of this host has this address.
   public var isOwn: Bool {
     var first: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&first) == 0 else { return false }
@@ -56,12 +58,12 @@ extension IPNetwork {
       let bytes: [UInt8]
       switch Int32(raw.pointee.sa_family) {
       case AF_INET:
-        bytes = raw.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { four in
-          withUnsafeBytes(of: four.pointee.sin_addr) { Array($0) }
+        bytes = raw.withMemoryRebound(to: sockaddr_in.self, capacity: 1) { ipv4 in
+          withUnsafeBytes(of: ipv4.pointee.sin_addr) { Array($0) }
         }
       case AF_INET6:
-        bytes = raw.withMemoryRebound(to: sockaddr_in6.self, capacity: 1) { six in
-          withUnsafeBytes(of: six.pointee.sin6_addr) { Array($0) }
+        bytes = raw.withMemoryRebound(to: sockaddr_in6.self, capacity: 1) { ipv6 in
+          withUnsafeBytes(of: ipv6.pointee.sin6_addr) { Array($0) }
         }
       default: continue
       }

@@ -1,7 +1,7 @@
 import Net
 import Synchronization
 
-/// The ports on which this daemon listens, now or later. No workload gets one, whoever comes first.
+/// The ports on which this daemon listens now or will listen later. A workload never gets one, even if it asks first.
 public enum ReservedPorts {
   private struct Entry: Hashable {
     var purpose: String
@@ -10,29 +10,33 @@ public enum ReservedPorts {
     var holder: String?
   }
 
-  private static let all = Mutex<Set<Entry>>([])
+  private static let reservations = Mutex<Set<Entry>>([])
 
+  /// Reserves an address that a setting of the daemon names.
   public static func reserve(_ address: SocketAddress, isUDP: Bool, for setting: String) {
-    _ = all.withLock { $0.insert(Entry(purpose: setting + " in its configuration", address: address, isUDP: isUDP)) }
+    _ = reservations.withLock {
+      $0.insert(Entry(purpose: setting + " in its configuration", address: address, isUDP: isUDP))
+    }
   }
 
-  /// Ports of loopback that the daemon has chosen itself, and takes again after a restart.
+  /// Reserves loopback ports that the daemon has chosen itself and uses again after a restart.
   ///
-  /// - Parameter holder: its earlier ports become free.
+  /// - Parameter holder: The owner of the reservation. Its earlier ports are released.
   public static func keep(_ ports: [UInt16], isUDP: Bool = false, for purpose: String, holder: String) {
     let entries = ports.map { Entry(purpose: purpose, address: .loopback(port: $0), isUDP: isUDP, holder: holder) }
-    all.withLock { $0 = $0.filter { $0.holder != holder }.union(entries) }
+    reservations.withLock { $0 = $0.filter { $0.holder != holder }.union(entries) }
   }
 
-  /// Why a workload cannot have the port; `nil`: it can.
+  /// Returns the reason why a workload cannot have the port, or `nil` if it can.
   ///
-  /// - Parameter isUDP: `nil`: either protocol.
+  /// - Parameter isUDP: The protocol to check, or `nil` to check both.
   public static func reason(against port: UInt16, at host: String = "::", isUDP: Bool? = nil) -> String? {
-    let found = all.withLock { $0 }.first { own in
-      guard own.address.port == port, own.isUDP == isUDP ?? own.isUDP else { return false }
-      let both = Set([own.address.host, host].map { IPNetwork($0) })
-      return both.count == 1 || both.contains { $0?.address.allSatisfy { $0 == 0 } ?? true }
+    let conflict = reservations.withLock { $0 }.first { entry in
+      guard entry.address.port == port, entry.isUDP == isUDP ?? entry.isUDP else { return false }
+      // Two addresses overlap if they are equal, or if one is the wildcard address or cannot be parsed.
+      let addresses = Set([entry.address.host, host].map { IPNetwork($0) })
+      return addresses.count == 1 || addresses.contains { $0?.address.allSatisfy { $0 == 0 } ?? true }
     }
-    return found.map { "port \(port) is the daemon's own (\($0.purpose)); choose another" }
+    return conflict.map { "port \(port) is the daemon's own (\($0.purpose)); choose another" }
   }
 }

@@ -1,6 +1,7 @@
-/// The values that options of `docker run` and fields of Compose files have in common. `nil` stands for invalid text.
+/// Parses the values that options of `docker run` and fields of Compose files share. A parser returns `nil` for invalid
+/// text.
 public enum DockerSyntax {
-  /// `SOURCE[:TARGET][:PERMISSIONS]`, or a CDI name, which may contain colons.
+  /// Parses `SOURCE[:TARGET][:PERMISSIONS]`, or a CDI name, which may contain colons.
   public static func device(_ text: String) -> (source: String, target: String, permissions: String)? {
     if isDeviceName(text) { return (text, text, "rwm") }
     var parts = text.split(separator: ":").map(String.init)
@@ -10,23 +11,23 @@ public enum DockerSyntax {
     return (parts[0], parts[parts.count - 1], permissions)
   }
 
-  /// `NAME=ADDRESS` or `NAME:ADDRESS`. An IPv6 address may be in brackets.
+  /// Parses `NAME=ADDRESS` or `NAME:ADDRESS`. An IPv6 address may be in brackets.
   public static func host(_ text: String) -> (name: String, address: String)? {
     let parts = text.split(separator: text.contains("=") ? "=" : ":", maxSplits: 1)
     guard parts.count == 2 else { return nil }
     return (String(parts[0]), String(parts[1].filter { $0 != "[" && $0 != "]" }))
   }
 
-  /// `TARGET[:OPTION,...]`. What holds for a tmpfs of a cell anyway is `nil`.
+  /// A tmpfs mount in the form `TARGET[:OPTION,...]`. A property is `nil` where the default of a cell's tmpfs applies.
   public struct Tmpfs: Sendable {
     public let target: String
     public private(set) var size: String?
-    /// In octal.
+    /// The mode in octal digits.
     public private(set) var permissions: String?
     public private(set) var user: Int64?
     public private(set) var group: Int64?
     public private(set) var noexec: Bool?
-    /// Options that are unknown, or have no valid value.
+    /// The options that are unknown or have no valid value.
     public private(set) var others: [String] = []
 
     public init(_ text: String) {
@@ -48,15 +49,17 @@ public enum DockerSyntax {
       }
     }
 
+    /// Returns a mode as four octal digits, or `nil` for the default mode 1777.
     public static func permissions(_ mode: Int64) -> String? {
       mode == 0o1777 ? nil : String(String(0o10000 | mode & 0o7777, radix: 8).dropFirst())
     }
   }
 
-  /// The cgroup weight for a positive number of CPU shares. 1024 shares and a weight of 100 are the defaults.
+  /// Returns the cgroup weight for a positive number of CPU shares. The defaults, 1024 shares and a weight of 100,
+  /// correspond.
   public static func cpuWeight(shares: Int64) -> Int64 { max(1, min(shares, 102_400) * 100 / 1024) }
 
-  /// Whether `OS[/ARCHITECTURE[/VARIANT]]` fits a Linux image of that architecture, which may be unknown and empty.
+  /// Whether `OS[/ARCHITECTURE[/VARIANT]]` matches a Linux image. `architecture` is empty if the image's is unknown.
   public static func isPlatform(_ text: String, of architecture: String) -> Bool {
     let parts = text.lowercased().split(separator: "/").map {
       ["x86_64": "amd64", "aarch64": "arm64"][$0] ?? String($0)
@@ -67,38 +70,41 @@ public enum DockerSyntax {
 
   // MARK: Security
 
-  /// What user 0 has in an image unless `capabilities` is given.
+  /// The capabilities that root has in an image unless `capabilities` is given.
   private static let defaultCapabilities: Set = [
     "CHOWN", "DAC_OVERRIDE", "FOWNER", "FSETID", "KILL", "NET_BIND_SERVICE", "NET_RAW", "SETFCAP", "SETGID", "SETPCAP",
     "SETUID", "SYS_CHROOT",
   ]
 
-  /// In upper case, and without `CAP_`.
-  public static func capabilityNames(_ words: [String]) -> Set<String> {
-    Set(words.map { String($0.uppercased().trimmingPrefix("CAP_")) })
+  /// Returns the names in upper case and without the prefix `CAP_`.
+  public static func capabilityNames(_ names: [String]) -> Set<String> {
+    Set(names.map { String($0.uppercased().trimmingPrefix("CAP_")) })
   }
 
-  /// The capabilities of a process in an image.
+  /// Returns the capabilities of a process in an image.
   ///
-  /// - Parameter user: `USER[:GROUP]`; empty for root.
+  /// - Parameter user: The process's `USER[:GROUP]`. An empty string means root.
   public static func capabilities(adding added: Set<String>, dropping dropped: Set<String>, user: String) -> [String] {
-    // Other users would really get what is listed, while in Docker they get nothing of the default set.
+    // Only root keeps the default set. Aether would really grant it to other users, whereas Docker gives them none of
+    // it.
     let keepsDefault = ["", "0", "root"].contains(user.prefix { $0 != ":" }) && !dropped.contains("ALL")
     return (keepsDefault ? defaultCapabilities : []).subtracting(dropped).union(added).subtracting(["ALL"]).sorted()
   }
 
-  /// What `sudo` gives a process in an image beyond its `capabilities`: the rest of those that root would have.
+  /// Returns the capabilities that `sudo` adds to a process in an image: those that root would have and the process
+  /// lacks.
   public static func setuidCapabilities(adding added: Set<String>, dropping dropped: Set<String>, user: String)
     -> [String]
   {
-    let own = capabilities(adding: added, dropping: dropped, user: user)
-    return capabilities(adding: added, dropping: dropped, user: "").filter { !own.contains($0) }
+    let granted = capabilities(adding: added, dropping: dropped, user: user)
+    return capabilities(adding: added, dropping: dropped, user: "").filter { !granted.contains($0) }
   }
 
+  /// A value of `--security-opt` or of `security_opt` in a Compose file.
   public enum SecurityOption: Sendable {
     case unconfinedSeccomp
     case noNewPrivileges
-    /// It asks for what holds anyway.
+    /// The option asks for what is already the default.
     case redundant
 
     public static let accepted = "seccomp=unconfined, no-new-privileges, label=disable, apparmor=unconfined"

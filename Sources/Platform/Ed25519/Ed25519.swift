@@ -2,11 +2,11 @@ import Bytes
 import CSodium
 import Crypto
 
-/// Ed25519 with the signatures and verdicts of `Crypto`, at the speed of libsodium.
+/// Ed25519 at the speed of libsodium, with the same signatures and verification results as the module `Crypto`.
 public enum Ed25519 {
   /// Signs with one private key.
   public struct Signer: Sendable {
-    /// The seed, then the public key.
+    /// The seed followed by the public key, as libsodium expects them.
     private let secret: Secret
 
     public init(_ key: PrivateKey) throws(CryptoError) {
@@ -14,23 +14,24 @@ public enum Ed25519 {
         throw .invalidKey("is \(key.algorithm), not Ed25519")
       }
       precondition(isInitialized, "libsodium cannot be initialized")
-      var point = [UInt8](repeating: 0, count: keyBytes)
-      var pair = [UInt8](repeating: 0, count: 2 * keyBytes)
-      defer { sodium_memzero(&pair, 2 * keyBytes) }
+      var derivedPublicKey = [UInt8](repeating: 0, count: keyBytes)
+      var keyPair = [UInt8](repeating: 0, count: 2 * keyBytes)
+      defer { sodium_memzero(&keyPair, 2 * keyBytes) }
       // The seed is the end of the encoding (RFC 8410, section 7).
       var seed = try key.der().withBytes { Array($0.suffix(keyBytes)) }
       defer { sodium_memzero(&seed, keyBytes) }
-      guard crypto_sign_ed25519_seed_keypair(&point, &pair, seed) == 0, point == expected else {
+      guard crypto_sign_ed25519_seed_keypair(&derivedPublicKey, &keyPair, seed) == 0, derivedPublicKey == expected
+      else {
         throw .invalidKey("its seed does not give its public key")
       }
-      secret = Secret(pair)
+      secret = Secret(keyPair)
     }
 
     public func sign(_ message: [UInt8]) -> [UInt8] {
       var signature = [UInt8](repeating: 0, count: signatureBytes)
       secret.withBytes { secret in
-        guard let pair = secret.assumingMemoryBound(to: UInt8.self).baseAddress else { return }
-        crypto_sign_ed25519_detached(&signature, nil, message, UInt64(message.count), pair)
+        guard let keyPair = secret.assumingMemoryBound(to: UInt8.self).baseAddress else { return }
+        crypto_sign_ed25519_detached(&signature, nil, message, UInt64(message.count), keyPair)
       }
       return signature
     }
@@ -40,8 +41,10 @@ public enum Ed25519 {
   private static let signatureBytes = 64
   private static let isInitialized = sodium_init() >= 0
 
-  /// Whether libsodium accepts nothing that OpenSSL refuses. That holds while it checks the equation without the
-  /// cofactor, as OpenSSL does; RFC 8032, section 5.1.7, allows both. This signature is valid only with the cofactor.
+  /// Whether libsodium accepts no signature that OpenSSL rejects.
+  ///
+  /// That is true as long as libsodium checks the equation without the cofactor, as OpenSSL does. RFC 8032, section
+  /// 5.1.7, allows both. The test signature here is valid only with the cofactor.
   static let isSodiumStrict: Bool = {
     let key = try? Hex.decode("aeae40a263ec0295d8c55577fc9930479e2c47f364e4341f134565b5beeba183")
     let signature = try? Hex.decode(
@@ -51,10 +54,10 @@ public enum Ed25519 {
     return !sodiumVerifies(signature, of: [], by: key)
   }()
 
-  /// Exactly what `PublicKey.verifies` says, also about crafted keys and signatures.
+  /// Verifies a signature with exactly the result of `PublicKey.verifies`, even for crafted keys and signatures.
   ///
-  /// libsodium refuses points of small order and keys that are not canonical, which OpenSSL accepts. So OpenSSL decides
-  /// about all that libsodium refuses.
+  /// libsodium rejects points of small order and non-canonical keys, which OpenSSL accepts. OpenSSL therefore has the
+  /// last word on everything that libsodium rejects.
   public static func verifies(_ signature: [UInt8], of message: [UInt8], by key: [UInt8]) -> Bool {
     if isSodiumStrict, sodiumVerifies(signature, of: message, by: key) { return true }
     return (try? PublicKey(ed25519: key))?.verifies(signature, of: message) == true

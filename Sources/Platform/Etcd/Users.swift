@@ -1,4 +1,4 @@
-/// The users of etcd. The common name of a client's certificate is its user.
+/// Manages the users of etcd. A client's user is the common name of its certificate.
 extension EtcdClient {
   public enum UserState: Sendable {
     /// etcd admits every client that passes TLS.
@@ -9,8 +9,10 @@ extension EtcdClient {
     case present
   }
 
+  /// Returns whether a user exists, or why that cannot be determined.
   public func state(ofUser name: String) async throws(EtcdError) -> UserState {
-    // etcd 3.4 has no call for this. No user has the empty name, and the texts are part of its API.
+    // etcd 3.4 has no call that tells whether authentication is enabled, so this tries to log in with the empty name,
+    // which no user has. The error texts are part of etcd's API.
     do {
       _ = try await call { try await EtcdV3.AuthClient($0).authenticate(.init(), options: $1) }
     } catch {
@@ -27,7 +29,7 @@ extension EtcdClient {
     }
   }
 
-  /// Succeeds if there is no such user.
+  /// Deletes a user. A user that does not exist is not an error.
   public func deleteUser(_ name: String) async throws(EtcdError) {
     do {
       _ = try await call { try await EtcdV3.AuthClient($0).userDelete(.init(name: name), options: $1) }

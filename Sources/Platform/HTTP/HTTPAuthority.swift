@@ -17,8 +17,9 @@ public enum HTTPAuthority {
     var isLowercase = true
     for byte in name {
       switch byte {
-      case 0x61...0x7A, 0x30...0x39, UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: "_"): break
-      case 0x41...0x5A: isLowercase = false
+      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"): break
+      case UInt8(ascii: "."), UInt8(ascii: "-"), UInt8(ascii: "_"): break
+      case UInt8(ascii: "A")...UInt8(ascii: "Z"): isLowercase = false
       default: return nil
       }
     }

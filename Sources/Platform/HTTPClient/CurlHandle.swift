@@ -2,13 +2,14 @@ import CCurl
 import CCurlShim
 import Glibc
 
-/// A handle of libcurl with what all protocols share: where it connects, whom it trusts, and how long it waits.
+/// A libcurl easy handle with the options that all protocols share: the destination, the TLS settings and the timeouts.
 class CurlHandle {
   static let isLoaded = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
   static let notLoaded = HTTPClientError(
     .other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
 
   let easy: UnsafeMutableRawPointer
+  /// The lists that were passed as options. libcurl does not copy them, so they live as long as the handle.
   private var lists: [UnsafeMutablePointer<curl_slist>?] = []
   private let errorBuffer: UnsafeMutablePointer<CChar>
 
@@ -28,7 +29,7 @@ class CurlHandle {
     try set(CURLOPT_BUFFERSIZE, 16 << 10)
     if let path = options.unixSocketPath { try set(CURLOPT_UNIX_SOCKET_PATH, path) }
     if let address = options.connectTo { try set(CURLOPT_CONNECT_TO, list: ["::" + address]) }
-    // With + it expires like other entries of the cache.
+    // The prefix + makes the entry expire like other entries of the DNS cache.
     if let entry = options.resolved { try set(CURLOPT_RESOLVE, list: ["+" + entry]) }
     if options.alwaysTunnels { try set(CURLOPT_HTTPPROXYTUNNEL, 1) }
     try configureTimeouts(options)
@@ -41,6 +42,7 @@ class CurlHandle {
     errorBuffer.deallocate()
   }
 
+  /// Collects what libcurl knows about a failed transfer, so that ``CurlFailure`` can classify it.
   func facts(_ code: CURLcode, hasAnswer: Bool) -> CurlFailure.Facts {
     let detail = String(cString: errorBuffer)
     return CurlFailure.Facts(
@@ -90,7 +92,7 @@ class CurlHandle {
     try set(CURLOPT_SSL_VERIFYPEER, 1)
     try set(CURLOPT_SSL_VERIFYHOST, tls.verifiesHostName ? 2 : 0)
     try setPEM(tls.authority, file: CURLOPT_CAINFO, blob: CURLOPT_CAINFO_BLOB)
-    // With a custom authority, those of the system must not be trusted in addition.
+    // With a custom CA, the system's CAs must not be trusted as well.
     if tls.authority != nil { try set(CURLOPT_CAPATH, nil) }
     try setPEM(tls.certificate, file: CURLOPT_SSLCERT, blob: CURLOPT_SSLCERT_BLOB)
     try setPEM(tls.key, file: CURLOPT_SSLKEY, blob: CURLOPT_SSLKEY_BLOB)

@@ -5,9 +5,9 @@ import System
 
 /// A program of the host that Aether calls, and the versions of it that work. ``all`` lists them.
 public struct HostProgram: Sendable {
-  /// The name of its file.
+  /// The file name of the program.
   public let name: String
-  /// Where Aether looks for it, in this order.
+  /// The folders in which Aether looks for the program, in this order.
   var folders = Self.systemFolders
   /// The name of its package in Debian, or `nil` if distributions do not have one.
   let package: String?
@@ -37,10 +37,10 @@ public struct HostProgram: Sendable {
   /// - Returns: `nil` if it does not start, fails, or prints no version that can be compared with the minimum.
   public func version(at path: String) -> ProgramVersion? {
     guard let input = try? FileDescriptor.open("/dev/null") else { return nil }
-    let words = [path, versionArgument].map { (word: String) in strdup(word) } + [nil]
-    defer { for word in words { free(word) } }
+    let arguments = [path, versionArgument].map { (argument: String) in strdup(argument) } + [nil]
+    defer { for argument in arguments { free(argument) } }
     var output: Int32 = -1
-    let status = clinux_run_in(-1, path, words, input.raw, &output)
+    let status = clinux_run_in(-1, path, arguments, input.raw, &output)
     guard status >= 0, let bytes = try? FileDescriptor(owning: output).readAll(limit: 1000) else { return nil }
     // An error of the dynamic loader may name the version of a library.
     return status == 0 ? version(inOutput: String(decoding: bytes, as: UTF8.self)) : nil
@@ -59,7 +59,7 @@ public struct HostProgram: Sendable {
     return "\(minimum) or later" + (broken.isEmpty ? "" : ", except \(exceptions)")
   }
 
-  /// A command for root's shell that installs an accepted version.
+  /// Returns a command for root's shell that installs an accepted version.
   public func upgradeCommand(on distribution: Distribution) -> String {
     guard let package else { return "install NEWER-FILE \(Self.localFolder)/\(name)  # \(acceptedVersions)" }
     let alternative =

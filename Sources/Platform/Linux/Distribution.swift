@@ -1,32 +1,32 @@
 import Glibc
 import System
 
-/// The family of a Linux distribution, which decides what an administrator has to type.
+/// The family of a Linux distribution. It determines which commands Aether suggests to an administrator.
 public enum Distribution: Sendable {
   case ubuntu(release: String)
   case debian, fedora, suse, arch
 
-  /// By os-release(5); an unknown one counts as Debian.
+  /// The distribution of this host according to os-release(5). An unknown distribution counts as Debian.
   public static var current: Distribution {
     let lines = ((try? Files.text("/etc/os-release")) ?? "").split(separator: "\n")
-    func words(_ name: String) -> [Substring] {
+    func values(_ name: String) -> [Substring] {
       lines.first { $0.hasPrefix(name + "=") }?.dropFirst(name.count + 1).split { " \"'".contains($0) } ?? []
     }
-    let names = words("ID") + words("ID_LIKE")
-    if names.first == "ubuntu" { return .ubuntu(release: words("VERSION_ID").joined()) }
+    let names = values("ID") + values("ID_LIKE")
+    if names.first == "ubuntu" { return .ubuntu(release: values("VERSION_ID").joined()) }
     if names.contains("fedora") || names.contains("rhel") { return .fedora }
     if names.contains("suse") { return .suse }
     return names.contains("arch") ? .arch : .debian
   }
 
-  /// As `uname -m` prints it.
+  /// The processor architecture, as `uname -m` prints it.
   public static var architecture: String {
     var names = utsname()
     uname(&names)
     return withUnsafeBytes(of: names.machine) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
   }
 
-  /// - Parameter packages: by their names in Debian.
+  /// Returns the command that installs these packages, which are given by their Debian names.
   public func install(_ packages: [String]) -> String {
     let names = packages.joined(separator: " ")
     switch self {
@@ -38,6 +38,7 @@ public enum Distribution: Sendable {
     }
   }
 
+  /// The command that installs a newer kernel and reboots.
   public var kernelUpgrade: String {
     switch self {
     case .ubuntu(let release): "apt-get install linux-generic-hwe-\(release) && reboot"
@@ -48,9 +49,9 @@ public enum Distribution: Sendable {
     }
   }
 
-  /// Adds words to the kernel's command line.
+  /// Returns the command that adds arguments to the kernel's command line and reboots.
   public func boot(with arguments: String) -> String {
-    // Raspberry Pi OS has no boot loader.
+    // Raspberry Pi OS has no GRUB, and reads the command line from a file.
     if let file = ["/boot/firmware/cmdline.txt", "/boot/cmdline.txt"].first(where: Files.exists) {
       return "sed -i '1 s/$/ \(arguments)/' \(file) && reboot"
     }

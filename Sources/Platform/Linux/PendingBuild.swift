@@ -1,17 +1,18 @@
 import Glibc
 import System
 
-/// A part that `make run` builds while the daemon is running already (scripts/building/build-later).
+/// A component that `make run` builds while the daemon is already running (scripts/building/build-later).
 public struct PendingBuild: Sendable {
   private let file: String
 
-  /// - Parameter part: its name in `.build/pending`, two folders above the running program.
+  /// - Parameter part: The component's file name in `.build/pending`, which is found two folders above the running
+  ///   program.
   public init(_ part: String) {
     file = "\(Files.programFolder)/../../pending/\(part)"
   }
 
-  /// The step that the build is at; `nil` if none is under way. A build holds a lock on its file, so one that was killed
-  /// does not count.
+  /// The current step of the build, or `nil` if no build is running. A build holds a lock on its file, so a build that
+  /// was killed does not count.
   public var progress: String? {
     guard let descriptor = try? FileDescriptor.open(file), flock(descriptor.raw, LOCK_SH | LOCK_NB) != 0,
       let bytes = try? descriptor.readAll()
@@ -19,7 +20,7 @@ public struct PendingBuild: Sendable {
     return bytes.split(separator: 0x0A).last.map { String(decoding: $0, as: UTF8.self) } ?? "waiting"
   }
 
-  /// Returns when no build is under way.
+  /// Waits until no build is running.
   public func wait() async throws {
     while progress != nil { try await Task.sleep(for: .milliseconds(250)) }
   }

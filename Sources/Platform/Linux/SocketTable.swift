@@ -1,27 +1,27 @@
 import Glibc
 import System
 
-/// The sockets of this network namespace as /proc shows them, and the processes that have them open. Blocks.
+/// The sockets in this network namespace as /proc shows them, and the processes that have them open. All calls block.
 public enum SocketTable {
   struct Row {
-    /// `ADDRESS:PORT` in hexadecimal; the address in words of 32 bits in this machine's byte order.
+    /// The local `ADDRESS:PORT` in hexadecimal. The address consists of 32-bit words in the host's byte order.
     var local: Substring
     var remote: Substring
     var state: Substring
     var user: uid_t?
-    /// What a descriptor of it links to.
+    /// The target of the links in /proc/PID/fd that refer to this socket.
     var link: String
 
     var localPort: UInt16? { UInt16(local.suffix(4), radix: 16) }
     var remotePort: UInt16? { UInt16(remote.suffix(4), radix: 16) }
   }
 
-  /// - Parameter transport: `tcp` or `udp`.
+  /// Returns the IPv4 and IPv6 sockets of a transport, which is `tcp` or `udp`.
   static func rows(_ transport: String) throws(SystemError) -> [Row] {
     let limit = 256 << 20
-    let four = try Files.read("/proc/net/\(transport)", limit: limit)
-    let six = try Files.readIfPresent("/proc/net/\(transport)6", limit: limit) ?? []
-    return String(decoding: four + six, as: UTF8.self).split(separator: "\n").compactMap { line in
+    let ipv4 = try Files.read("/proc/net/\(transport)", limit: limit)
+    let ipv6 = try Files.readIfPresent("/proc/net/\(transport)6", limit: limit) ?? []
+    return String(decoding: ipv4 + ipv6, as: UTF8.self).split(separator: "\n").compactMap { line in
       let columns = line.split(separator: " ")
       guard columns.count > 9 else { return nil }
       return Row(
@@ -32,7 +32,7 @@ public enum SocketTable {
 
   static var processes: [Int32] { ((try? Files.names(in: "/proc")) ?? []).compactMap { Int32($0) }.sorted() }
 
-  /// What the descriptors of a process link to; `nil` if the caller may not see that.
+  /// Returns the link targets of a process's descriptors, or `nil` if the caller may not read them.
   static func links(of pid: Int32) -> Set<String>? {
     let descriptors: [String]
     do { descriptors = try Files.names(in: "/proc/\(pid)/fd") } catch { return error.errno == ENOENT ? [] : nil }
@@ -47,33 +47,33 @@ public enum SocketTable {
   }
 
   private static func parent(of pid: Int32) -> Int32? {
-    // The name before these fields may contain anything.
+    // The fields are read after the last parenthesis, because the process name before it may contain any character.
     let fields = (try? Files.read("/proc/\(pid)/stat"))?.split(separator: UInt8(ascii: ")")).last?.split(separator: 32)
     return fields?.dropFirst().first.flatMap { Int32(String(decoding: $0, as: UTF8.self)) }
   }
 
-  /// Whether a TCP connection that this process has accepted comes from itself or from one of its children. In doubt,
-  /// it does.
+  /// Whether a TCP connection that this process has accepted comes from the process itself or from one of its children.
+  /// If that cannot be determined, the result is `true`.
   ///
-  /// - Parameter port: the client's.
+  /// - Parameter port: The client's port.
   public static func isOwnClient(port: UInt16) throws(SystemError) -> Bool {
-    // /proc may be that of another pid namespace, in which this process has another number.
-    guard let own = Files.resolved("/proc/self").split(separator: "/").last.flatMap({ Int32($0) }),
-      let ownLinks = links(of: own)
+    // /proc may belong to another pid namespace, in which this process has a different pid.
+    guard let ownPID = Files.resolved("/proc/self").split(separator: "/").last.flatMap({ Int32($0) }),
+      let ownLinks = links(of: ownPID)
     else { return true }
     let rows = try rows("tcp")
-    // The kernel gives one port to connections with different destinations.
+    // The kernel can give the same client port to connections with different destinations.
     let serverPorts = rows.filter { $0.remotePort == port && ownLinks.contains($0.link) }.map(\.localPort)
     let clients = rows.filter { $0.localPort == port && serverPorts.contains($0.remotePort) }
-    let all = processes
-    let family = all.filter { $0 == own || parent(of: $0) == own }
+    let allProcesses = processes
+    let family = allProcesses.filter { $0 == ownPID || parent(of: $0) == ownPID }
     let familyLinks = family.map(links)
     return clients.contains { client in
       if familyLinks.contains(where: { $0?.contains(client.link) == true }) { return true }
       guard familyLinks.contains(nil) else { return false }
-      // Only root sees the descriptors of a confined child, so the client has to be shown to be somebody else.
+      // Only root sees the descriptors of a confined child, so there must be proof that the client is another process.
       if geteuid() != 0, client.user != geteuid() { return false }
-      return !all.contains { links(of: $0)?.contains(client.link) == true }
+      return !allProcesses.contains { links(of: $0)?.contains(client.link) == true }
     }
   }
 }

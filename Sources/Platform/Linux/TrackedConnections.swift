@@ -12,21 +12,21 @@ public enum TrackedConnections {
 
   /// Removes the connections from and to an address, before or after its translation.
   public static func remove(of address: [UInt8]) throws(SystemError) {
-    // 12: NETLINK_NETFILTER.
+    // The family 12 is NETLINK_NETFILTER.
     let socket = try NetlinkSocket(namespace: nil, family: 12)
-    // IPCTNL_MSG_CT_GET, with a struct nfgenmsg.
+    // The type 0x101 is IPCTNL_MSG_CT_GET, whose body is a struct nfgenmsg.
     let list = NetlinkMessage(type: 0x101, [.request, .dump], body: [NetworkLinks.family(address), 0, 0, 0])
     for entry in try socket.dump(list, "list tracked connections") {
       let attributes = entry.attributes(from: 4)
-      // CTA_TUPLE_ORIG and CTA_TUPLE_REPLY, each with the two addresses in CTA_TUPLE_IP.
-      let isChosen = [attributes[1], attributes[2]].contains { tuple in
+      // The attributes 1 and 2 are CTA_TUPLE_ORIG and CTA_TUPLE_REPLY. Each has its two addresses in CTA_TUPLE_IP.
+      let hasAddress = [attributes[1], attributes[2]].contains { tuple in
         tuple?.attributes(from: 0)[1]?.attributes(from: 0).values.contains(address) == true
       }
-      guard isChosen else { continue }
-      // IPCTNL_MSG_CT_DELETE takes an entry as it was listed.
+      guard hasAddress else { continue }
+      // The type 0x102 is IPCTNL_MSG_CT_DELETE, which takes an entry as it was listed.
       let removal = NetlinkMessage(type: 0x102, [.request, .acknowledge], body: entry)
       do throws(SystemError) { try socket.perform(removal, removalStep, "") } catch {
-        // It may have expired meanwhile.
+        // The connection may have expired since it was listed.
         guard error.errno == ENOENT else { throw error }
       }
     }

@@ -6,7 +6,7 @@ public struct DiskSpace: Sendable {
   public let freeBytes: Int64
   public let totalBytes: Int64
 
-  /// `nil` if the file system does not report a size.
+  /// Reads the space of the file system at `path`. Returns `nil` if the file system does not report a size.
   public init?(at path: String) {
     var status = statvfs()
     guard statvfs(path, &status) == 0, status.f_blocks > 0 else { return nil }
@@ -14,8 +14,9 @@ public struct DiskSpace: Sendable {
     totalBytes = Int64(clamping: status.f_blocks * status.f_frsize)
   }
 
-  /// The store refuses new resources.
+  /// Whether so little space is free that the store refuses new resources.
   public var isFull: Bool { freeBytes < 16 << 20 }
+  /// Whether the disk is full, or has less than 5% and less than 1 GiB free.
   public var isUnderPressure: Bool { isFull || freeBytes < min(totalBytes / 20, 1 << 30) }
   public var summary: String { "\(freeBytes >> 20) of \(totalBytes >> 20) MiB are free" }
 }
@@ -27,14 +28,15 @@ public enum DiskReserve {
   private struct State {
     var descriptor: Int32
     var folder: String
-    var wantedBytes: Int64
+    var targetBytes: Int64
+    /// The number of writes that are using borrowed space.
     var borrowers = 0
 
     var bytes: Int64 { max(0, Int64(lseek(descriptor, 0, SEEK_END))) }
 
-    /// Takes as much of it as the disk has.
-    func grow(by wanted: Int64) {
-      let end = min(bytes + wanted, wantedBytes)
+    /// Grows the file by up to `amount` bytes, as far as its target size and the free space allow.
+    func grow(by amount: Int64) {
+      let end = min(bytes + amount, targetBytes)
       var step = end - bytes
       while step >= 4096, bytes < end {
         if posix_fallocate(descriptor, off_t(bytes), off_t(min(step, end - bytes))) != 0 { step /= 2 }
@@ -51,14 +53,14 @@ public enum DiskReserve {
   public static func open(in folder: String) throws(SystemError) {
     guard let space = DiskSpace(at: folder) else { return }
     let file = try FileDescriptor.open("\(folder)/\(fileName)", O_RDWR | O_CREAT | O_NOFOLLOW, mode: 0o600).release()
-    state.withLock { $0 = State(descriptor: file, folder: folder, wantedBytes: min(bytesMax, space.totalBytes / 8)) }
+    state.withLock { $0 = State(descriptor: file, folder: folder, targetBytes: min(bytesMax, space.totalBytes / 8)) }
     refill()
   }
 
-  /// From 0 to 1; 0 without a reserve.
-  public static var level: Double { state.withLock { $0.map { Double($0.bytes) / Double($0.wantedBytes) } ?? 0 } }
+  /// How full the reserve is, from 0 to 1. It is 0 if there is no reserve.
+  public static var level: Double { state.withLock { $0.map { Double($0.bytes) / Double($0.targetBytes) } ?? 0 } }
 
-  /// Replaces what has been used, unless that would fill the disk.
+  /// Grows the reserve back to its target size, as far as that leaves 32 MiB free.
   public static func refill() {
     state.withLock { state in
       guard let state, state.borrowers == 0, let space = DiskSpace(at: state.folder) else { return }
@@ -66,13 +68,13 @@ public enum DiskReserve {
     }
   }
 
-  /// Frees up to `bytes`.
+  /// Frees up to `bytes` of the reserve.
   ///
-  /// - Returns: takes back what is left of them.
+  /// - Returns: A function that reclaims as much of the freed space as is still available.
   public static func borrow(_ bytes: Int64) -> () -> Void {
     let freed = state.withLock { state -> Int64? in
-      guard let present = state, case let freed = min(bytes, present.bytes),
-        ftruncate(present.descriptor, off_t(present.bytes - freed)) == 0
+      guard let current = state, case let freed = min(bytes, current.bytes),
+        ftruncate(current.descriptor, off_t(current.bytes - freed)) == 0
       else { return nil }
       state?.borrowers += 1
       return freed

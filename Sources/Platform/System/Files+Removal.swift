@@ -1,6 +1,9 @@
 import Glibc
 
 extension Files {
+  /// The depth at which `removeTree` stops descending, and moves a folder up instead.
+  private static let removalDepthMax = 64
+
   /// Removes a file, or a directory with its contents, whose names need not be UTF-8. It follows no symbolic link, and fails
   /// with EBUSY at a mount point without entering it. A missing path is not an error.
   public static func removeTree(_ path: String) throws(SystemError) {
@@ -8,10 +11,12 @@ extension Files {
     if error != 0 { throw SystemError("remove", path, errno: error) }
   }
 
-  /// A cell can nest folders until neither descriptors nor the stack would suffice. So those below a certain depth are
-  /// moved up into the outermost folder, which is then read again.
+  /// Removes the entry `name` of an open folder, with its contents.
   ///
-  /// - Returns: an error number; 0: done.
+  /// A cell can nest folders so deeply that neither descriptors nor the stack would suffice. Folders below a certain
+  /// depth are therefore moved up into the outermost folder, which is then read again.
+  ///
+  /// - Returns: 0 on success, or an error number.
   public static func removeTree(_ name: UnsafePointer<CChar>, in folder: Int32) -> Int32 {
     var hasMoved = false
     while true {
@@ -20,6 +25,7 @@ extension Files {
     }
   }
 
+  /// Makes one pass over a tree, and sets `hasMoved` if it moved a folder up. Returns 0 or an error number.
   private static func remove(
     _ name: UnsafePointer<CChar>, in folder: Int32, depth: Int, outermost: Int32, _ hasMoved: inout Bool
   ) -> Int32 {
@@ -30,14 +36,14 @@ extension Files {
     guard error == ENOTEMPTY || error == EEXIST else { return error }
     // Without root, a folder that its owner cannot write to cannot be emptied.
     if geteuid() != 0 { fchmodat(folder, name, 0o700, 0) }
-    if depth == 64 {
+    if depth == removalDepthMax {
       hasMoved = true
       return renameat(folder, name, outermost, ".deep-\(UInt64.random(in: 0 ... .max))") == 0 ? 0 : errno
     }
-    let inside = openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
-    guard inside >= 0 else { return errno == ENOENT ? 0 : errno }
-    guard let stream = fdopendir(inside) else {
-      close(inside)
+    let directory = openat(folder, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+    guard directory >= 0 else { return errno == ENOENT ? 0 : errno }
+    guard let stream = fdopendir(directory) else {
+      close(directory)
       return errno
     }
     defer { closedir(stream) }
@@ -45,7 +51,7 @@ extension Files {
       error = withUnsafePointer(to: &entry.pointee.d_name) { field in
         let name = UnsafeRawPointer(field).assumingMemoryBound(to: CChar.self)
         if strcmp(name, ".") == 0 || strcmp(name, "..") == 0 { return 0 }
-        return remove(name, in: inside, depth: depth + 1, outermost: depth == 0 ? inside : outermost, &hasMoved)
+        return remove(name, in: directory, depth: depth + 1, outermost: depth == 0 ? directory : outermost, &hasMoved)
       }
       if error != 0 { return error }
     }

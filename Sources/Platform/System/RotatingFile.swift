@@ -1,8 +1,8 @@
 import Glibc
 
-/// A log with mode 0600 that only grows at its end, and rotates by size: `path`, `path.1` and so on.
+/// An append-only log with mode 0600 that rotates by size, from `path` to `path.1` and so on.
 public struct RotatingFile: ~Copyable, Sendable {
-  /// The newest file first.
+  /// The paths of all files of the log, the newest first.
   public let paths: [String]
   private let sizeMax: Int
   private var file: FileDescriptor
@@ -27,16 +27,16 @@ public struct RotatingFile: ~Copyable, Sendable {
     if end < length { ftruncate(file.raw, end) }
   }
 
-  /// Writes all bytes to one file, or none.
+  /// Appends either all of the bytes or none. They are never split between two files.
   public mutating func append(_ bytes: [UInt8]) throws(SystemError) {
-    let present = length
-    if present > 0, present + bytes.count > sizeMax { rotate() }
+    let currentLength = length
+    if currentLength > 0, currentLength + bytes.count > sizeMax { rotate() }
     try file.appendWhole(bytes)
   }
 
   private mutating func rotate() {
     for (newer, older) in zip(paths, paths.dropFirst()).reversed() { rename(newer, older) }
-    // Without a new file, such as when descriptors have run out, the old one grows on.
+    // If no new file can be opened, for example because descriptors have run out, the old file keeps growing.
     if let next = try? Self.open(paths[0]) { file = next }
   }
 }
