@@ -23,6 +23,7 @@ struct FileEmbedder: BuildToolPlugin {
     ]
   }
 
+  /// Returns the files to embed in a target.
   private func files(of target: any Target) throws -> [URL] {
     if target.name == "AppSDK" { return Self.appSDKFiles.map { target.directoryURL.appending(path: $0) } }
     var files: [URL] = []

@@ -3,7 +3,7 @@ import Port
 
 /// The pins, converters and buses of the port.
 final class PortPeripherals: Peripherals {
-  /// By pin; looked up once, since apps poll pins in tight loops.
+  /// Whether each pin is free for workloads. The port is asked only once, because apps poll pins in tight loops.
   private let isFree = (0..<port_pin_count()).map { port_pin_is_free($0) }
 
   override var pinCount: Int { isFree.count }
@@ -29,8 +29,8 @@ final class PortPeripherals: Peripherals {
   override var hasI2C: Bool { port_i2c_transfer(0, nil, 0, nil, 0) }
 
   override func transferI2C(address: UInt8, _ bytes: [UInt8], reading count: Int) -> [UInt8]? {
-    var answer = [UInt8](repeating: 0, count: count)
-    return port_i2c_transfer(address, bytes, bytes.count, &answer, count) ? answer : nil
+    var received = [UInt8](repeating: 0, count: count)
+    return port_i2c_transfer(address, bytes, bytes.count, &received, count) ? received : nil
   }
 
   override func transferSPI(_ bytes: inout [UInt8]) -> Bool {
@@ -45,6 +45,6 @@ final class PortPeripherals: Peripherals {
   }
 }
 
-/// A sleep outside of the main loop may have used up the interrupt that was to end the main loop's. The firmware has one
-/// thread, and no interrupt handler uses this.
+/// Whether the firmware has slept outside the main loop. Such a sleep may have consumed the interrupt that was meant to
+/// wake the main loop. The variable is safe, because the firmware has one thread and no interrupt handler uses it.
 nonisolated(unsafe) var hasSlept = false

@@ -5,31 +5,34 @@ import Flash
 import Port
 import Update
 
-/// `board test`: checks what the firmware relies on in a port. It changes no setting, file or image.
+/// The shell command `board test`, which checks what the firmware relies on in a port. It changes no setting, file or
+/// image.
 struct SelfTest {
   let device: Device
   private var layout: FlashLayout { device.board.traits.layout }
 
-  /// - Parameter pin: one that is not connected to anything.
-  /// - Returns: whether all checks have passed.
+  /// Runs the checks, appends a line for each to `output`, and returns whether all have passed.
+  ///
+  /// - Parameter pin: A pin to test, which must not be connected to anything.
   func run(pin: Int?, _ output: inout [UInt8]) -> Bool {
-    var isPassed = true
-    func report(_ name: StaticString, _ isRight: Bool) {
-      output += .text("%: %\n", .text(name), .text(isRight ? "ok" : "FAILED"))
-      isPassed = isPassed && isRight
+    var hasPassed = true
+    func report(_ name: StaticString, _ isOK: Bool) {
+      output += .text("%: %\n", .text(name), .text(isOK ? "ok" : "FAILED"))
+      hasPassed = hasPassed && isOK
     }
-    report("layout", hasSoundLayout)
+    report("layout", hasValidLayout)
     report("name", layout.board.isEmpty || layout.board == device.board.traits.name)
-    report("clock", sleeps())
-    report("arithmetic", computes(with: layout.sectorSize))
-    report("flash", layout.hasSlots ? (try? rewritesSpareBlock()) == true : (try? reusesStorage()) == true)
-    report("files", (try? keepsFile()) == true)
+    report("clock", checkSleep())
+    report("arithmetic", checkArithmetic(with: layout.sectorSize))
+    report("flash", layout.hasSlots ? (try? checkSpareBlock()) == true : (try? checkStorageReuse()) == true)
+    report("files", (try? checkFileRoundTrip()) == true)
     report("noise", noise() != noise())
-    if let pin { report("pin", follows(pin)) }
-    return isPassed
+    if let pin { report("pin", checkPin(pin)) }
+    return hasPassed
   }
 
-  private var hasSoundLayout: Bool {
+  /// Whether the regions of the flash are aligned to sectors, large enough, and do not overlap.
+  private var hasValidLayout: Bool {
     let regions = [
       layout.bootloader, layout.keys, layout.record, layout.primary, layout.secondary, layout.storage, layout.seed,
     ]
@@ -45,20 +48,23 @@ struct SelfTest {
       && min(layout.storage.size, layout.seed.size) >= 2 * size
   }
 
-  /// Faults if the floating-point unit is off. The compiler must not know the number, which is a power of two.
-  private func computes(with number: Int) -> Bool {
+  /// Checks floating-point arithmetic, and faults if the floating-point unit is off.
+  ///
+  /// - Parameter number: A power of two that the compiler does not know.
+  private func checkArithmetic(with number: Int) -> Bool {
     (Float(number) * Float(number)).squareRoot() == Float(number) && (Double(number) + 0.25).rounded() == Double(number)
   }
 
-  /// A port that never wakes up is reset by the watchdog.
-  private func sleeps() -> Bool {
+  /// Checks that a short sleep ends in time. If the port never wakes up, the watchdog resets the board.
+  private func checkSleep() -> Bool {
     let start = port_milliseconds()
     device.board.peripherals.wait(milliseconds: 50)
     return port_milliseconds() - start < 500
   }
 
-  /// That block only has content during a swap.
-  private func rewritesSpareBlock() throws(FlashError) -> Bool {
+  /// Erases, writes and reads the spare block of the primary slot. That is safe, because it holds data only during a
+  /// swap.
+  private func checkSpareBlock() throws(FlashError) -> Bool {
     let flash = device.board.flash
     let start = layout.primary.offset + layout.imageBytesMax
     let pattern = device.board.cryptography.random(1024)
@@ -75,14 +81,14 @@ struct SelfTest {
   }
 
   /// Writes more than the storage holds, so that sectors are erased and written again.
-  private func reusesStorage() throws(StorageError) -> Bool {
+  private func checkStorageReuse() throws(StorageError) -> Bool {
     for _ in 0...layout.storage.size / 1000 {
-      guard try keepsFile() else { return false }
+      guard try checkFileRoundTrip() else { return false }
     }
     return true
   }
 
-  private func keepsFile() throws(StorageError) -> Bool {
+  private func checkFileRoundTrip() throws(StorageError) -> Bool {
     let name = [UInt8].text("sys.test")
     let content = device.board.cryptography.random(1001)
     try device.files.write(name, content)
@@ -96,7 +102,8 @@ struct SelfTest {
     return bytes
   }
 
-  private func follows(_ pin: Int) -> Bool {
+  /// Checks that a pin reads back the levels that are written to it.
+  private func checkPin(_ pin: Int) -> Bool {
     let pins = device.board.peripherals
     guard !device.boundLines.contains(.pin(pin)) else { return false }
     defer { _ = pins.configure(pin: pin, as: .input) }
@@ -104,7 +111,7 @@ struct SelfTest {
       pins.wait(milliseconds: 1)
       return pins.read(pin: pin) == isHigh
     }
-    // The level written to an input is the one with which it becomes an output.
+    // A pin that becomes an output must start with the level that was written while it was an input.
     return pins.configure(pin: pin, as: .input) && !pins.write(pin: pin, true) && pins.configure(pin: pin, as: .output)
       && reads(true) && pins.write(pin: pin, false) && reads(false)
   }

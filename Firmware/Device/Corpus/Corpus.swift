@@ -1,8 +1,10 @@
 import Port
 import Runner
 
-/// An image for tests, in place of the application: it answers `Runner` requests on the console. A request is its length
-/// (u32, little-endian) and its bytes; an answer is the same after the line `answer`.
+/// A test image that replaces the application and answers `Runner` requests on the console.
+///
+/// A request consists of its length (u32, little-endian) and its bytes. An answer has the same form, and follows the
+/// line `answer`.
 @main struct Corpus {
   static func main() {
     while true {
@@ -13,23 +15,24 @@ import Runner
     }
   }
 
-  /// Says `ready` while nothing arrives, since a USB port drops what is written before a host has opened it.
+  /// Reads `count` bytes. While nothing arrives, it prints `ready` repeatedly, because a USB port drops what is written
+  /// before a host has opened it.
   private static func read(_ count: Int) -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: count)
-    var done = 0
-    var heardAt = port_milliseconds()
-    while done < count {
+    var filledCount = 0
+    var lastPromptAt = port_milliseconds()
+    while filledCount < count {
       port_feed_watchdog()
-      let got = bytes.withUnsafeMutableBufferPointer {
-        port_serial_read(0, $0.baseAddress.map { $0 + done }, count - done)
+      let receivedCount = bytes.withUnsafeMutableBufferPointer {
+        port_serial_read(0, $0.baseAddress.map { $0 + filledCount }, count - filledCount)
       }
-      done += got
-      guard got == 0 else { continue }
-      if port_milliseconds() >= heardAt + 200 {
+      filledCount += receivedCount
+      guard receivedCount == 0 else { continue }
+      if port_milliseconds() >= lastPromptAt + 200 {
         write(Array("ready\n".utf8))
-        heardAt = port_milliseconds()
+        lastPromptAt = port_milliseconds()
       }
-      port_sleep(heardAt + 200)
+      port_sleep(lastPromptAt + 200)
     }
     return bytes
   }

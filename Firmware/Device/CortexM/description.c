@@ -1,4 +1,4 @@
-// The port's layout.h, as the firmware and `aether firmware` read it.
+// Turns the port's layout.h into the description that the firmware and `aether firmware` read.
 #include "cortex-m.h"
 
 static const port_description description = {

@@ -4,11 +4,11 @@
 volatile bool was_interrupted;
 
 void port_sleep(uint64_t until) {
-  uint64_t from = port_milliseconds();
+  uint64_t now = port_milliseconds();
   // A pending interrupt ends `wfi` even while it is masked, so none is missed between the test and the sleep.
   mask_interrupts();
-  if (!was_interrupted && until > from) {
-    chip_wake_after(until - from < WATCHDOG_MS / 4 ? (uint32_t)(until - from) : WATCHDOG_MS / 4);
+  if (!was_interrupted && until > now) {
+    chip_wake_after(until - now < WATCHDOG_MS / 4 ? (uint32_t)(until - now) : WATCHDOG_MS / 4);
     __asm volatile("dsb\n wfi");
   }
   unmask_interrupts();
@@ -16,27 +16,27 @@ void port_sleep(uint64_t until) {
   was_interrupted = false;
 }
 
-static bool await(const volatile uint32_t *value, uint32_t bits, bool is_set, uint32_t milliseconds) {
+static bool await_bits(const volatile uint32_t *value, uint32_t bits, bool is_set, uint32_t milliseconds) {
   if (((*value & bits) != 0) == is_set) return true;
-  uint64_t limit = port_milliseconds() + milliseconds;
+  uint64_t deadline = port_milliseconds() + milliseconds;
   for (;;) {
     // The time is read first, so that a long interrupt does not look like a timeout.
-    bool is_late = port_milliseconds() > limit;
+    bool is_late = port_milliseconds() > deadline;
     if (((*value & bits) != 0) == is_set) return true;
     if (is_late) return false;
   }
 }
 
 bool await_set(const volatile uint32_t *value, uint32_t bits, uint32_t milliseconds) {
-  return await(value, bits, true, milliseconds);
+  return await_bits(value, bits, true, milliseconds);
 }
 
 bool await_clear(const volatile uint32_t *value, uint32_t bits, uint32_t milliseconds) {
-  return await(value, bits, false, milliseconds);
+  return await_bits(value, bits, false, milliseconds);
 }
 
 void delay(uint32_t milliseconds) {
-  uint64_t limit = port_milliseconds() + milliseconds;
-  while (port_milliseconds() <= limit) {
+  uint64_t deadline = port_milliseconds() + milliseconds;
+  while (port_milliseconds() <= deadline) {
   }
 }

@@ -1,4 +1,4 @@
-// Takes the place of this folder and of lwIP on a board without a network.
+// On a board without a network, this file replaces lwIP and the other files of this folder.
 #include "network.h"
 
 #pragma clang diagnostic ignored "-Wunused-parameter"

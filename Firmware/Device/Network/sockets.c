@@ -1,5 +1,5 @@
-// Sockets that cannot starve the link to the server: what arrives is copied out of lwIP's memory at once, and each has a
-// fixed share of it for sending.
+// TCP and UDP sockets on lwIP. They cannot starve the link to the server: received data is copied out of lwIP's memory at
+// once, and each socket has a fixed share of that memory for sending.
 #include <stdlib.h>
 #include <string.h>
 
@@ -10,40 +10,44 @@
 
 enum { SOCKETS = 14, UNACCEPTED_MAX = 3, QUERIES_MAX = 2, LINGER_MILLISECONDS = 5000 };
 enum { UNSENT_BYTES_MAX = 2 * TCP_MSS, UNSENT_SEGMENTS_MAX = 3, DATAGRAM_BYTES_MAX = 1500 };
-// As Linux numbers them.
+// These are negated Linux error numbers.
 enum {
   NOT_FOUND = -2, TRY_AGAIN = -11, NO_MEMORY = -12, DENIED = -13, INVALID = -22, TOO_MANY = -24, TOO_LONG = -90, IN_USE = -98,
   UNREACHABLE = -101, RESET = -104, NOT_CONNECTED = -107, TIMED_OUT = -110, REFUSED = -111,
 };
 
 typedef struct socket {
+  // A socket is WAITING until its DNS query can start, and LINGERING while it sends its last data after being closed.
   enum { UNUSED, IDLE, WAITING, RESOLVING, CONNECTING, OPEN, LISTENING, ENDED, LINGERING } phase;
   int32_t error;
   struct tcp_pcb *tcp;
   struct udp_pcb *udp;
-  // Until it is accepted.
+  // The listening socket that received this connection, until the connection is accepted.
   struct socket *listener;
   ip_addr_t peer;
   uint16_t port;
-  // RESOLVING: the number of its query. LINGERING: when that began.
+  // While RESOLVING, this is the number of the DNS query. While LINGERING, it is the time at which the socket was
+  // closed.
   uint32_t mark;
-  // TCP_WND bytes. Each datagram follows its length. While WAITING, the name of the host.
+  // The receive buffer of TCP_WND bytes, in which each datagram is preceded by its length. While WAITING, it holds the
+  // name of the host.
   uint8_t *buffer;
   uint16_t filled;
 } socket;
 
 static socket sockets[SOCKETS];
-static uint32_t queries, last_query;
+static uint32_t pending_queries, last_query;
 
-#define EACH(s) for (socket *s = sockets; s < sockets + SOCKETS; s++)
+#define FOR_EACH_SOCKET(s) for (socket *s = sockets; s < sockets + SOCKETS; s++)
 
 static int32_t unsent_segments(const socket *s) { return s->tcp && s->tcp->state != LISTEN ? tcp_sndqueuelen(s->tcp) : 0; }
 
-static void end(socket *s, int32_t error) {
+static void mark_ended(socket *s, int32_t error) {
   s->phase = ENDED;
   s->error = error;
 }
 
+// Frees a socket. A connection with unsent data is aborted.
 static void release(socket *s) {
   if (s->udp) udp_remove(s->udp);
   if (s->tcp) {
@@ -60,11 +64,11 @@ static void release(socket *s) {
 
 // lwIP's callbacks
 
-static err_t receive_stream(void *argument, struct tcp_pcb *tcp, struct pbuf *packet, err_t error) {
+static err_t on_stream_data(void *argument, struct tcp_pcb *tcp, struct pbuf *packet, err_t error) {
   (void)error;
   socket *s = argument;
   if (!packet) {
-    if (s->phase != LINGERING) end(s, 0);
+    if (s->phase != LINGERING) mark_ended(s, 0);
     return ERR_OK;
   }
   if (s->phase == LINGERING) tcp_recved(tcp, packet->tot_len);
@@ -74,21 +78,22 @@ static err_t receive_stream(void *argument, struct tcp_pcb *tcp, struct pbuf *pa
   return ERR_OK;
 }
 
-// lwIP has freed the connection.
-static void broken(void *argument, err_t error) {
+// When lwIP calls this, it has already freed the connection.
+static void on_error(void *argument, err_t error) {
   socket *s = argument;
   s->tcp = NULL;
   if (s->phase == LINGERING || s->phase == ENDED) return;
-  end(s, error != ERR_RST ? TIMED_OUT : s->phase == CONNECTING ? REFUSED : RESET);
+  int32_t reset_error = s->phase == CONNECTING ? REFUSED : RESET;
+  mark_ended(s, error == ERR_RST ? reset_error : TIMED_OUT);
 }
 
-static err_t connected(void *argument, struct tcp_pcb *tcp, err_t error) {
+static err_t on_connected(void *argument, struct tcp_pcb *tcp, err_t error) {
   (void)tcp, (void)error;
   ((socket *)argument)->phase = OPEN;
   return ERR_OK;
 }
 
-static void receive_datagram(void *argument, struct udp_pcb *udp, struct pbuf *packet, const ip_addr_t *from, u16_t port) {
+static void on_datagram(void *argument, struct udp_pcb *udp, struct pbuf *packet, const ip_addr_t *from, u16_t port) {
   (void)udp;
   socket *s = argument;
   uint16_t count = packet->tot_len;
@@ -102,8 +107,8 @@ static void receive_datagram(void *argument, struct udp_pcb *udp, struct pbuf *p
   pbuf_free(packet);
 }
 
-static socket *take_unused(void) {
-  EACH(s) {
+static socket *allocate_socket(void) {
+  FOR_EACH_SOCKET(s) {
     if (s->phase != UNUSED) continue;
     if (!(s->buffer = malloc(TCP_WND))) return NULL;
     s->phase = IDLE;
@@ -115,18 +120,18 @@ static socket *take_unused(void) {
 static void attach(socket *s, struct tcp_pcb *tcp) {
   s->tcp = tcp;
   tcp_arg(tcp, s);
-  // If lwIP runs out of connections, the link gets one of these.
+  // If lwIP runs out of connections, it drops one with this priority in favour of the link to the server.
   tcp_setprio(tcp, TCP_PRIO_MIN);
   tcp_nagle_disable(tcp);
   ip_set_option(tcp, SOF_REUSEADDR);
-  tcp_recv(tcp, receive_stream);
-  tcp_err(tcp, broken);
+  tcp_recv(tcp, on_stream_data);
+  tcp_err(tcp, on_error);
 }
 
-static err_t accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
+static err_t on_accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
   int waiting = 0;
-  EACH(s) waiting += s->listener == listener;
-  socket *s = listener && tcp && error == ERR_OK && waiting < UNACCEPTED_MAX ? take_unused() : NULL;
+  FOR_EACH_SOCKET(s) waiting += s->listener == listener;
+  socket *s = listener && tcp && error == ERR_OK && waiting < UNACCEPTED_MAX ? allocate_socket() : NULL;
   if (!s) return ERR_MEM;
   attach(s, tcp);
   s->phase = OPEN;
@@ -137,36 +142,38 @@ static err_t accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
 // Connecting
 
 static void connect_to(socket *s, const ip_addr_t *address) {
-  if (!address) return end(s, NOT_FOUND);
-  uint8_t first = ip4_addr1(address);
-  if (first == 0 || first == 127 || first >= 224 || ip4_addr_islinklocal(address) || ip4_addr_isbroadcast(address, netif_default)) {
-    return end(s, DENIED);
+  if (!address) return mark_ended(s, NOT_FOUND);
+  uint8_t first_octet = ip4_addr1(address);
+  // Unspecified, loopback, multicast, link-local and broadcast addresses are not allowed.
+  if (first_octet == 0 || first_octet == 127 || first_octet >= 224 || ip4_addr_islinklocal(address) ||
+      ip4_addr_isbroadcast(address, netif_default)) {
+    return mark_ended(s, DENIED);
   }
   s->peer = *address;
   s->phase = s->udp ? OPEN : CONNECTING;
-  err_t result = s->udp ? udp_connect(s->udp, address, s->port) : tcp_connect(s->tcp, address, s->port, connected);
-  if (result != ERR_OK) end(s, result == ERR_MEM ? NO_MEMORY : UNREACHABLE);
+  err_t result = s->udp ? udp_connect(s->udp, address, s->port) : tcp_connect(s->tcp, address, s->port, on_connected);
+  if (result != ERR_OK) mark_ended(s, result == ERR_MEM ? NO_MEMORY : UNREACHABLE);
 }
 
-// A query cannot be cancelled, so its socket may be gone.
-static void resolved(const char *name, const ip_addr_t *address, void *query) {
+// A DNS query cannot be cancelled, so the socket that started it may have been closed.
+static void on_resolved(const char *name, const ip_addr_t *address, void *query) {
   (void)name;
-  queries--;
-  EACH(s) if (s->phase == RESOLVING && s->mark == (uintptr_t)query) connect_to(s, address);
+  pending_queries--;
+  FOR_EACH_SOCKET(s) if (s->phase == RESOLVING && s->mark == (uintptr_t)query) connect_to(s, address);
 }
 
 static void resolve(socket *s) {
   ip_addr_t address;
   s->phase = RESOLVING;
   s->mark = ++last_query;
-  queries++;
-  err_t result = dns_gethostbyname((const char *)s->buffer, &address, resolved, (void *)(uintptr_t)s->mark);
-  if (result != ERR_INPROGRESS) resolved(NULL, result == ERR_OK ? &address : NULL, (void *)(uintptr_t)s->mark);
+  pending_queries++;
+  err_t result = dns_gethostbyname((const char *)s->buffer, &address, on_resolved, (void *)(uintptr_t)s->mark);
+  if (result != ERR_INPROGRESS) on_resolved(NULL, result == ERR_OK ? &address : NULL, (void *)(uintptr_t)s->mark);
 }
 
 void sockets_poll(void) {
-  EACH(s) {
-    if (s->phase == WAITING && queries < QUERIES_MAX && network_address()) resolve(s);
+  FOR_EACH_SOCKET(s) {
+    if (s->phase == WAITING && pending_queries < QUERIES_MAX && network_address()) resolve(s);
     if (s->phase == LINGERING && (unsent_segments(s) == 0 || sys_now() - s->mark >= LINGER_MILLISECONDS)) release(s);
   }
 }
@@ -174,11 +181,11 @@ void sockets_poll(void) {
 // The interface
 
 int32_t socket_open(bool is_udp) {
-  socket *s = take_unused();
+  socket *s = allocate_socket();
   if (!s) return TOO_MANY;
   struct tcp_pcb *tcp = is_udp ? NULL : tcp_new();
   if (tcp) attach(s, tcp);
-  if (is_udp && (s->udp = udp_new())) udp_recv(s->udp, receive_datagram, s);
+  if (is_udp && (s->udp = udp_new())) udp_recv(s->udp, on_datagram, s);
   if (s->tcp || s->udp) return s - sockets;
   release(s);
   return TOO_MANY;
@@ -209,16 +216,16 @@ int32_t socket_listen(int32_t number) {
   if (!listener) return error == ERR_USE ? IN_USE : TOO_MANY;
   s->tcp = listener;
   s->phase = LISTENING;
-  // lwIP has raised it.
+  // lwIP gives a new listener the normal priority.
   listener->prio = TCP_PRIO_MIN;
-  tcp_accept(listener, accepted);
+  tcp_accept(listener, on_accepted);
   free(s->buffer);
   s->buffer = NULL;
   return 0;
 }
 
 int32_t socket_accept(int32_t number) {
-  EACH(s) {
+  FOR_EACH_SOCKET(s) {
     if (s->listener != &sockets[number]) continue;
     s->listener = NULL;
     return s - sockets;
@@ -229,7 +236,8 @@ int32_t socket_accept(int32_t number) {
 int32_t socket_state(int32_t number) {
   socket *s = &sockets[number];
   if (s->phase == ENDED) return s->error;
-  return s->phase == IDLE || s->phase == LISTENING ? SOCKET_IDLE : s->phase == OPEN ? SOCKET_OPEN : SOCKET_CONNECTING;
+  if (s->phase == IDLE || s->phase == LISTENING) return SOCKET_IDLE;
+  return s->phase == OPEN ? SOCKET_OPEN : SOCKET_CONNECTING;
 }
 
 int32_t socket_send(int32_t number, const uint8_t *bytes, size_t count) {
@@ -257,7 +265,8 @@ size_t socket_available(int32_t number) {
 
 void socket_receive(int32_t number, uint8_t *bytes, size_t count) {
   socket *s = &sockets[number];
-  size_t start = s->udp ? 2 : 0, taken = s->udp ? start + socket_available(number) : count;
+  size_t start = s->udp ? 2 : 0;
+  size_t taken = s->udp ? start + socket_available(number) : count;
   memcpy(bytes, s->buffer + start, count);
   s->filled -= taken;
   memmove(s->buffer, s->buffer + taken, s->filled);
@@ -266,8 +275,8 @@ void socket_receive(int32_t number, uint8_t *bytes, size_t count) {
 
 void socket_close(int32_t number) {
   socket *s = &sockets[number];
-  EACH(other) if (other->listener == s) release(other);
-  // With bytes left in its window, lwIP would reset the connection.
+  FOR_EACH_SOCKET(other) if (other->listener == s) release(other);
+  // Unread bytes are reported as read, because lwIP would otherwise reset the connection.
   if (s->tcp && s->filled) tcp_recved(s->tcp, s->filled);
   if (s->phase == CONNECTING || unsent_segments(s) == 0) return release(s);
   free(s->buffer);

@@ -21,12 +21,12 @@
 #define SEED_OFFSET 0x340000
 #define SEED_SIZE 0x8000
 
-// Of the board's 4 MiB, less than 1 MB is used.
+// The firmware uses less than 1 MB of the board's 4 MiB.
 #define RAM_ADDRESS 0x20000000
 #define RAM_SIZE 0xF0000
 #define STACK_SIZE 0x18000
 
 #define SERIAL_LINES 2
 #define WATCHDOG_MS 4000
-// The NMI.
+// The watchdog raises the NMI.
 #define WATCHDOG_EXCEPTION 2

@@ -21,12 +21,12 @@ bool chip_serial_send(uint32_t line, uint8_t byte) {
   return true;
 }
 
-// Its interrupts are raised once for each byte, so they can stay on.
+// This UART raises its interrupts only once for each byte, so they can stay enabled.
 void chip_serial_listen(uint32_t line, bool can_receive, bool has_more) { (void)line, (void)can_receive, (void)has_more; }
 
 void serial_interrupt(void) {
   for (uint32_t line = 0; line < SERIAL_LINES; line++) {
-    // First, or the interrupt of a byte that arrives meanwhile is lost.
+    // The interrupts are cleared first, or that of a byte that arrives during the exchange would be lost.
     UART_CLEAR(line) = 3;
     serial_exchange(line);
   }

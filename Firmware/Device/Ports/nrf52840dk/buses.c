@@ -42,10 +42,10 @@ static void start_i2c(void) {
   TWI0_ENABLE = TWI0_ENABLE_ENABLE_Enabled;
 }
 
-// Waits for the event and clears it; false after a NACK.
-static bool happens(volatile uint32_t *event) {
-  uint64_t limit = port_milliseconds() + STEP_MS_MAX;
-  while (!*event && !TWI0_EVENTS_ERROR && port_milliseconds() <= limit) {
+// Waits for an I2C event and clears it. Returns false after a NACK or a timeout.
+static bool await_event(volatile uint32_t *event) {
+  uint64_t deadline = port_milliseconds() + STEP_MS_MAX;
+  while (!*event && !TWI0_EVENTS_ERROR && port_milliseconds() <= deadline) {
   }
   bool has_happened = *event && !TWI0_EVENTS_ERROR;
   *event = 0;
@@ -57,7 +57,7 @@ static bool send(const uint8_t *bytes, size_t count) {
   TWI0_TASKS_STARTTX = 1;
   for (size_t i = 0; i < count; i++) {
     TWI0_TXD = bytes[i];
-    if (!happens(&TWI0_EVENTS_TXDSENT)) return false;
+    if (!await_event(&TWI0_EVENTS_TXDSENT)) return false;
   }
   return true;
 }
@@ -68,7 +68,7 @@ static bool receive(uint8_t *bytes, size_t count) {
     TWI0_SHORTS = i + 1 < count ? TWI0_SHORTS_BB_SUSPEND : TWI0_SHORTS_BB_STOP;
     if (i == 0) TWI0_TASKS_STARTRX = 1;
     else TWI0_TASKS_RESUME = 1;
-    if (!happens(&TWI0_EVENTS_RXDREADY)) return false;
+    if (!await_event(&TWI0_EVENTS_RXDREADY)) return false;
     bytes[i] = (uint8_t)TWI0_RXD;
   }
   return true;
@@ -84,14 +84,15 @@ bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, 
   TWI0_EVENTS_RXDREADY = 0;
   TWI0_EVENTS_ERROR = 0;
   TWI0_TASKS_RESUME = 1;
-  bool is_done = (sent_count == 0 || send(sent, sent_count)) && receive(received, received_count);
-  if (!is_done || received_count == 0) {
+  bool succeeded = (sent_count == 0 || send(sent, sent_count)) && receive(received, received_count);
+  if (!succeeded || received_count == 0) {
     TWI0_TASKS_RESUME = 1;
     TWI0_TASKS_STOP = 1;
   }
-  is_done = await_set(&TWI0_EVENTS_STOPPED, 1, STEP_MS_MAX) && is_done && !TWI0_EVENTS_ERROR;
+  succeeded = await_set(&TWI0_EVENTS_STOPPED, 1, STEP_MS_MAX) && succeeded && !TWI0_EVENTS_ERROR;
+  // Writing the error bits back clears them.
   TWI0_ERRORSRC = TWI0_ERRORSRC;
-  is_started = is_done;
-  if (!is_done) TWI0_ENABLE = 0;
-  return is_done;
+  is_started = succeeded;
+  if (!succeeded) TWI0_ENABLE = 0;
+  return succeeded;
 }

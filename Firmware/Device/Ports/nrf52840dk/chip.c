@@ -7,7 +7,8 @@ static uint64_t ticks;
 static bool is_sending;
 
 static void start_time(void) {
-  // LFCLKSTAT would not tell: after a reset by software, the watchdog keeps a clock running that the RTC does not get.
+  // LFCLKSTAT cannot be used here: after a software reset, the watchdog keeps a clock running that the RTC does not
+  // get.
   if (!CLOCK_LFCLKRUN) {
     CLOCK_LFCLKSRC = CLOCK_LFCLKSRC_SRC_Xtal;
     CLOCK_TASKS_LFCLKSTART = 1;
@@ -21,7 +22,7 @@ static void start_time(void) {
   await_set(&CLOCK_EVENTS_HFCLKSTARTED, 1, 10);
 }
 
-// It runs on over a reset by software, and cannot be configured while it does.
+// The watchdog keeps running across a software reset, and cannot be configured while it runs.
 static void start_watchdog(void) {
   WDT_INTENSET = WDT_INTENSET_TIMEOUT;
   if (!WDT_RUNSTATUS) {
@@ -44,7 +45,7 @@ static void start_serial(void) {
     UART0_TASKS_STARTRX = 1;
     UART0_TASKS_STARTTX = 1;
   } else {
-    // The last byte of the bootloader.
+    // This lets the UART finish sending the bootloader's last byte.
     delay(1);
   }
   UART0_EVENTS_TXDRDY = 0;
@@ -52,11 +53,11 @@ static void start_serial(void) {
   enable_interrupt(UARTE0_UART0_IRQn);
 }
 
-// Its interrupt cannot preempt a handler that hangs.
+// This is needed because the watchdog's interrupt cannot preempt a handler that hangs.
 bool chip_was_reset_by_watchdog(void) {
-  bool was = POWER_RESETREAS & POWER_RESETREAS_DOG;
+  bool was_watchdog = POWER_RESETREAS & POWER_RESETREAS_DOG;
   POWER_RESETREAS = ~0u;
-  return was;
+  return was_watchdog;
 }
 
 void chip_start(void) {
@@ -104,7 +105,7 @@ void port_noise(uint8_t bytes[16]) {
 bool chip_serial_receive(uint32_t line, uint8_t *byte) {
   (void)line;
   if (!UART0_EVENTS_RXDRDY) return false;
-  // First, since reading brings the next byte and its event.
+  // The event is cleared first, because reading the byte brings in the next byte and its event.
   UART0_EVENTS_RXDRDY = 0;
   *byte = (uint8_t)UART0_RXD;
   return true;

@@ -1,4 +1,5 @@
-// The chip's own flash, and behind it the board's, with the commands that all serial NOR flash has.
+// Drives the chip's internal flash and the board's external flash, whose offsets follow those of the internal one. The
+// external flash is used only with commands that every serial NOR flash has.
 #include <string.h>
 
 #include "nrf.h"
@@ -10,19 +11,20 @@ enum { STATUS_BUSY = 1, BUSY_MS_MAX = 1000 };
 
 static uint8_t frame[HEADER_SIZE + PAGE_SIZE];
 
-// Sends `count` bytes of `frame`, and leaves the answer there.
+// Puts the command code and the address into `frame`, sends its first `count` bytes, and leaves the response in
+// `frame`.
 static bool command(uint8_t code, uint32_t address, size_t count) {
   frame[0] = code;
   for (int i = 1; i < HEADER_SIZE; i++) frame[i] = (uint8_t)(address >> 8 * (3 - i));
   port_pin_write(PIN_FLASH_SELECT, false);
-  bool is_done = spi_exchange(BUS, frame, count);
+  bool succeeded = spi_exchange(BUS, frame, count);
   port_pin_write(PIN_FLASH_SELECT, true);
-  return is_done;
+  return succeeded;
 }
 
 static bool await_idle(void) {
-  uint64_t limit = port_milliseconds() + BUSY_MS_MAX;
-  while (command(READ_STATUS, 0, 2) && port_milliseconds() < limit)
+  uint64_t deadline = port_milliseconds() + BUSY_MS_MAX;
+  while (command(READ_STATUS, 0, 2) && port_milliseconds() < deadline)
     if (!(frame[1] & STATUS_BUSY)) return true;
   return false;
 }
@@ -32,32 +34,32 @@ void flash_start(void) {
   pin_drive(PIN_FLASH_PROTECT, true);
   pin_drive(PIN_FLASH_HOLD, true);
   spi_start(BUS, PIN_FLASH_CLOCK, PIN_FLASH_OUT, PIN_FLASH_IN);
-  // A reset of the processor does not reach it: it may be asleep, or still erasing.
+  // A reset of the processor does not reset the external flash, which may be asleep or still erasing.
   command(WAKE, 0, 1);
   delay(1);
   await_idle();
 }
 
-// As much as fits the page.
-static size_t part_of(uint32_t offset, size_t count) {
+// Returns how many of `count` bytes at `offset` fit into the rest of that page.
+static size_t bytes_within_page(uint32_t offset, size_t count) {
   size_t room = PAGE_SIZE - offset % PAGE_SIZE;
   return count < room ? count : room;
 }
 
 void port_flash_read(uint32_t offset, void *bytes, size_t count) {
   for (size_t part; count > 0; offset += part, bytes = (uint8_t *)bytes + part, count -= part) {
-    part = part_of(offset, count);
+    part = bytes_within_page(offset, count);
     if (offset >= EXTERNAL && !command(READ, offset - EXTERNAL, HEADER_SIZE + part)) __builtin_trap();
     memcpy(bytes, offset < EXTERNAL ? (const void *)offset : frame + HEADER_SIZE, part);
   }
 }
 
-// The processor stands still while its flash is busy.
+// Waits for the internal flash and makes it read-only again. The processor stalls while that flash is busy.
 static bool finish_internal(void) {
-  bool is_done = await_set(&NVMC_READY, NVMC_READY_READY, BUSY_MS_MAX);
+  bool succeeded = await_set(&NVMC_READY, NVMC_READY_READY, BUSY_MS_MAX);
   NVMC_CONFIG = NVMC_CONFIG_WEN_Ren;
   synchronize();
-  return is_done;
+  return succeeded;
 }
 
 static bool write_internal(uint32_t offset, const uint8_t *bytes, size_t count) {
@@ -74,11 +76,11 @@ static bool write_internal(uint32_t offset, const uint8_t *bytes, size_t count) 
 bool port_flash_write(uint32_t offset, const void *bytes, size_t count) {
   if (offset < EXTERNAL) return write_internal(offset, bytes, count);
   for (size_t part; count > 0; offset += part, bytes = (const uint8_t *)bytes + part, count -= part) {
-    part = part_of(offset, count);
+    part = bytes_within_page(offset, count);
     if (!command(ENABLE_WRITING, 0, 1)) return false;
     memcpy(frame + HEADER_SIZE, bytes, part);
     if (!command(PROGRAM, offset - EXTERNAL, HEADER_SIZE + part) || !await_idle()) return false;
-    // Flash that is protected, worn out or missing reports no error.
+    // The data is read back, because flash that is protected, worn out or missing reports no error.
     if (!command(READ, offset - EXTERNAL, HEADER_SIZE + part) || memcmp(frame + HEADER_SIZE, bytes, part) != 0) return false;
   }
   return true;

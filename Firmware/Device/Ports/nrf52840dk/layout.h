@@ -27,5 +27,5 @@
 
 #define SERIAL_LINES 1
 #define WATCHDOG_MS 8000
-// The interrupt WDT.
+// The watchdog raises the interrupt WDT.
 #define WATCHDOG_EXCEPTION 32

@@ -1,4 +1,5 @@
-// Shared by the files of this port. Sequences follow the nRF52840 Product Specification, and pins the DK's user guide.
+// Declarations that the files of this port share. Register sequences follow the nRF52840 Product Specification, and pin
+// assignments follow the DK's user guide.
 #pragma once
 #include "cortex-m.h"
 #include "registers.h"
@@ -22,9 +23,10 @@ enum {
 
 #define PIN_CONFIGURATION(pin) SHIFTED(P0_PIN_CNF, (pin) / 32 * (P1_BASE - P0_BASE) + (pin) % 32 * 4)
 
+// Makes a pin an output that starts with this level.
 void pin_drive(uint32_t pin, bool is_high);
-// `instance` is the distance of its registers from those of SPIM0.
+// Starts an SPI controller unless it is running. `instance` is the offset of its registers from those of SPIM0.
 void spi_start(uint32_t instance, uint32_t clock_pin, uint32_t out_pin, uint32_t in_pin);
-// The bytes must be in RAM, and are replaced with those received.
+// Sends the bytes and replaces them with the bytes received. They must be in RAM.
 bool spi_exchange(uint32_t instance, uint8_t *bytes, size_t count);
 void flash_start(void);

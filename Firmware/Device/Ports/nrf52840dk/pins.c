@@ -5,7 +5,7 @@
 
 enum { PINS = 48, CHANNELS = 4, PULSE_CLOCK_HZ = 16000000, PRESCALER_MAX = 7, TOP_MIN = 3, TOP_MAX = 32767, STARTS_HIGH = 0x8000 };
 
-// A0 to A3.
+// The analog channels are the header's pins A0 to A3.
 static const struct {
   uint8_t pin, input;
 } analog[CHANNELS] = {
@@ -14,7 +14,7 @@ static const struct {
     {28, SAADC_CH_PSELP_PSELP_AnalogInput4},
     {29, SAADC_CH_PSELP_PSELP_AnalogInput5}};
 
-// D3, D5, D6 and D9.
+// The PWM channels are the header's pins D3, D5, D6 and D9.
 static const struct {
   uint8_t pin;
   uint32_t base;
@@ -25,9 +25,9 @@ uint32_t port_pin_count(void) { return PINS; }
 bool port_pin_is_free(uint32_t pin) {
   for (int channel = 0; channel < CHANNELS; channel++)
     if (pin == analog[channel].pin || pin == pulses[channel].pin) return false;
-  // The crystal; the debug probe's UART and NFC; the flash and the reset button.
-  bool is_the_boards = pin <= 1 || (pin >= 5 && pin <= 10) || (pin >= PIN_FLASH_SELECT && pin <= PIN_FLASH_HOLD);
-  return !is_the_boards && pin != PIN_SDA && pin != PIN_SCL && pin < PIN_MOSI;
+  // The three ranges belong to the crystal, to the debug probe's UART and NFC, and to the flash and the reset button.
+  bool is_used_by_board = pin <= 1 || (pin >= 5 && pin <= 10) || (pin >= PIN_FLASH_SELECT && pin <= PIN_FLASH_HOLD);
+  return !is_used_by_board && pin != PIN_SDA && pin != PIN_SCL && pin < PIN_MOSI;
 }
 
 bool port_pin_configure(uint32_t pin, bool is_output) {
@@ -58,7 +58,8 @@ void pin_drive(uint32_t pin, bool is_high) {
   port_pin_configure(pin, true);
 }
 
-static bool completes(volatile uint32_t *task, volatile uint32_t *event) {
+// Triggers a task and waits for its event. Returns false after a timeout.
+static bool run_task(volatile uint32_t *task, volatile uint32_t *event) {
   *event = 0;
   *task = 1;
   return await_set(event, 1, 10);
@@ -74,15 +75,17 @@ int32_t port_analog_read(uint32_t channel) {
   SAADC_RESULT_PTR = (uintptr_t)&sample;
   SAADC_RESULT_MAXCNT = 1;
   SAADC_ENABLE = SAADC_ENABLE_ENABLE;
-  bool is_done = completes(&SAADC_TASKS_START, &SAADC_EVENTS_STARTED) && completes(&SAADC_TASKS_SAMPLE, &SAADC_EVENTS_END);
-  completes(&SAADC_TASKS_STOP, &SAADC_EVENTS_STOPPED);
+  bool succeeded = run_task(&SAADC_TASKS_START, &SAADC_EVENTS_STARTED) && run_task(&SAADC_TASKS_SAMPLE, &SAADC_EVENTS_END);
+  run_task(&SAADC_TASKS_STOP, &SAADC_EVENTS_STOPPED);
   SAADC_ENABLE = 0;
   int32_t value = sample * 3600 / 3300;
-  return !is_done ? -1 : value < 0 ? 0 : value > 4095 ? 4095 : value;
+  if (!succeeded) return -1;
+  if (value < 0) return 0;
+  return value > 4095 ? 4095 : value;
 }
 
 bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
-  static volatile uint16_t compared[CHANNELS];
+  static volatile uint16_t compare_values[CHANNELS];
   if (channel >= CHANNELS) return false;
   uint32_t instance = pulses[channel].base - PWM0_BASE;
   if (hertz == 0) {
@@ -91,10 +94,11 @@ bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
     SHIFTED(PWM0_ENABLE, instance) = 0;
     return true;
   }
-  uint32_t prescaler = 0, top = PULSE_CLOCK_HZ / hertz;
+  uint32_t prescaler = 0;
+  uint32_t top = PULSE_CLOCK_HZ / hertz;
   for (; top > TOP_MAX; top /= 2) prescaler++;
   if (prescaler > PRESCALER_MAX || top < TOP_MIN) return false;
-  compared[channel] = (uint16_t)(STARTS_HIGH | (top * duty + 0x7FFF) / 0xFFFF);
+  compare_values[channel] = (uint16_t)(STARTS_HIGH | (top * duty + 0x7FFF) / 0xFFFF);
   if (!SHIFTED(PWM0_ENABLE, instance)) {
     pin_drive(pulses[channel].pin, duty >= 0x8000);
     SHIFTED(PWM0_PSEL_OUT, instance) = pulses[channel].pin;
@@ -103,7 +107,7 @@ bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
   SHIFTED(PWM0_PRESCALER, instance) = prescaler;
   SHIFTED(PWM0_COUNTERTOP, instance) = top;
   // The last value of a sequence stays in effect.
-  SHIFTED(PWM0_SEQ_PTR, instance) = (uintptr_t)&compared[channel];
+  SHIFTED(PWM0_SEQ_PTR, instance) = (uintptr_t)&compare_values[channel];
   SHIFTED(PWM0_SEQ_CNT, instance) = 1;
   synchronize();
   SHIFTED(PWM0_TASKS_SEQSTART, instance) = 1;

@@ -2,7 +2,7 @@
 #include "stm32.h"
 
 enum { FUNCTION_I2C1 = 4, FUNCTION_SPI1 = 5, STEP_MS_MAX = 10, PART_SIZE_MAX = 255 };
-// 100 kHz from 64 MHz: the timings that RM0433 gives for 4 MHz, with a prescaler of 16.
+// This gives 100 kHz from 64 MHz. It has the timings that RM0433 lists for 4 MHz, with a prescaler of 16.
 #define TIMING_100_KHZ 0xF0420F13
 
 static void start_i2c(void) {
@@ -14,55 +14,57 @@ static void start_i2c(void) {
   I2C1_CR1 = I2C_CR1_PE;
 }
 
-static bool happens(uint32_t flag) {
+// Waits for an I2C status flag. Returns false after a NACK, a bus error or a timeout.
+static bool await_flag(uint32_t flag) {
   uint32_t failures = I2C_ISR_NACKF | I2C_ISR_ARLO | I2C_ISR_BERR;
   return await_set(&I2C1_ISR, flag | failures, STEP_MS_MAX) && !(I2C1_ISR & failures);
 }
 
-// Sends a start and the address, and moves the bytes. The controller counts at most 255 at a time.
-static bool move(uint8_t address, const uint8_t *sent, uint8_t *received, size_t count) {
+// Sends a start condition and the address, and then writes `sent`, or reads if that is NULL. The controller counts at
+// most 255 bytes at a time.
+static bool transfer_bytes(uint8_t address, const uint8_t *sent, uint8_t *received, size_t count) {
   uint32_t control = (uint32_t)address << 1 | (sent ? 0 : I2C_CR2_RD_WRN);
   for (size_t i = 0; i < count; i++) {
     if (i % PART_SIZE_MAX == 0) {
-      if (i > 0 && !happens(I2C_ISR_TCR)) return false;
+      if (i > 0 && !await_flag(I2C_ISR_TCR)) return false;
       uint32_t size = count - i > PART_SIZE_MAX ? I2C_CR2_NBYTES | I2C_CR2_RELOAD : (count - i) << I2C_CR2_NBYTES_Pos;
       I2C1_CR2 = control | size | (i == 0 ? I2C_CR2_START : 0);
     }
-    if (!happens(sent ? I2C_ISR_TXIS : I2C_ISR_RXNE)) return false;
+    if (!await_flag(sent ? I2C_ISR_TXIS : I2C_ISR_RXNE)) return false;
     if (sent) I2C1_TXDR = sent[i];
     else received[i] = (uint8_t)I2C1_RXDR;
   }
-  return count == 0 || happens(I2C_ISR_TC);
+  return count == 0 || await_flag(I2C_ISR_TC);
 }
 
 bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count) {
   static bool is_started;
   if (sent_count + received_count == 0) return true;
   if (!is_started) start_i2c();
-  bool is_done = move(address, sent, NULL, sent_count) && move(address, NULL, received, received_count);
-  // After a NACK it sends the stop by itself.
-  if (is_done) I2C1_CR2 |= I2C_CR2_STOP;
-  is_done = await_set(&I2C1_ISR, I2C_ISR_STOPF, is_done ? STEP_MS_MAX : 1) && is_done;
+  bool succeeded = transfer_bytes(address, sent, NULL, sent_count) && transfer_bytes(address, NULL, received, received_count);
+  // After a NACK, the controller sends the stop condition by itself.
+  if (succeeded) I2C1_CR2 |= I2C_CR2_STOP;
+  succeeded = await_set(&I2C1_ISR, I2C_ISR_STOPF, succeeded ? STEP_MS_MAX : 1) && succeeded;
   I2C1_ICR = I2C_ICR_STOPCF;
-  is_started = is_done;
-  // This resets its state and flags.
-  if (!is_done) I2C1_CR1 = 0;
-  return is_done;
+  is_started = succeeded;
+  // Disabling the controller resets its state and flags.
+  if (!succeeded) I2C1_CR1 = 0;
+  return succeeded;
 }
 
 static void start_spi(void) {
-  // The default of its clock is a PLL, which is off.
+  // The default clock source of SPI1 is a PLL, which is off.
   RCC_D2CCIP1R |= RCC_D2CCIP1R_SPI123SEL_2;
   enable_clock(&RCC_APB2ENR, RCC_APB2ENR_SPI1EN);
-  // First, or it would take itself for deselected, and stop being the master.
+  // SSI is set first, or the controller would see a mode fault and stop being the master.
   SPI1_CR1 = SPI_CR1_SSI;
-  // Frames of 8 bits, at an eighth of the clock.
+  // Frames have 8 bits, and the bus runs at an eighth of the clock.
   SPI1_CFG1 = SPI_CFG1_MBR_1 | 7 << SPI_CFG1_DSIZE_Pos;
   SPI1_CFG2 = SPI_CFG2_MASTER | SPI_CFG2_SSM | SPI_CFG2_AFCNTR;
   pin_connect(PIN_SCK, FUNCTION_SPI1, false);
   pin_connect(PIN_MISO, FUNCTION_SPI1, false);
   pin_connect(PIN_MOSI, FUNCTION_SPI1, false);
-  // Without a size, the transfer never ends.
+  // No transfer size is set, so this one transfer never ends.
   SPI1_CR1 = SPI_CR1_SSI | SPI_CR1_SPE;
   SPI1_CR1 = SPI_CR1_SSI | SPI_CR1_SPE | SPI_CR1_CSTART;
 }

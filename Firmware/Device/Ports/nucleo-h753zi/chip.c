@@ -44,15 +44,15 @@ static void start_serial(void) {
   enable_interrupt(USART3_IRQn);
 }
 
-// The first write confirms the internal regulator as the supply, and ends the state of power-on.
+// The first write to PWR_CR3 confirms the internal regulator as the supply, and ends the power-on state.
 void chip_power_up(void) {
   PWR_CR3 = PWR_CR3_LDOEN;
-  for (int turn = 0; turn < 10000 && !(PWR_CSR1 & PWR_CSR1_ACTVOSRDY); turn++) {
+  for (int attempt = 0; attempt < 10000 && !(PWR_CSR1 & PWR_CSR1_ACTVOSRDY); attempt++) {
   }
 }
 
 void chip_start(void) {
-  // The bootloader may have replaced the code.
+  // The instruction cache is invalidated, because the bootloader may have replaced the code.
   INVALIDATE_INSTRUCTIONS = 0;
   synchronize();
   CACHE_CONTROL |= INSTRUCTION_CACHE;
@@ -67,9 +67,9 @@ void chip_start(void) {
 }
 
 bool chip_was_reset_by_watchdog(void) {
-  bool was = RCC_RSR & RCC_RSR_IWDG1RSTF;
+  bool was_watchdog = RCC_RSR & RCC_RSR_IWDG1RSTF;
   RCC_RSR = RCC_RSR_RMVF;
-  return was;
+  return was_watchdog;
 }
 
 void chip_interrupt(uint32_t number) {
@@ -83,14 +83,18 @@ void chip_interrupt(uint32_t number) {
   }
 }
 
-uint64_t port_milliseconds(void) { return now += TIM2_CNT - (uint32_t)now; }
+// Extends the timer's 32 bits to 64.
+uint64_t port_milliseconds(void) {
+  now += TIM2_CNT - (uint32_t)now;
+  return now;
+}
 
 void chip_wake_after(uint32_t milliseconds) {
-  uint32_t from = TIM2_CNT;
+  uint32_t start = TIM2_CNT;
   TIM2_SR = 0;
-  TIM2_CCR1 = from + milliseconds;
+  TIM2_CCR1 = start + milliseconds;
   TIM2_DIER = TIM_DIER_CC1IE;
-  if (TIM2_CNT - from >= milliseconds) TIM2_EGR = TIM_EGR_CC1G;
+  if (TIM2_CNT - start >= milliseconds) TIM2_EGR = TIM_EGR_CC1G;
 }
 
 void port_feed_watchdog(void) { IWDG1_KR = WATCHDOG_RELOAD; }

@@ -3,20 +3,20 @@
 
 #include "stm32.h"
 
-enum { FUNCTION_ETHERNET = 11, BUFFER_SIZE = 1536, RECEIVING = 8, SENDING = 4, CHECKSUM_SIZE = 4, LINK_CHECK_MS = 1000 };
-// The last word of a descriptor.
+enum { FUNCTION_ETHERNET = 11, BUFFER_SIZE = 1536, RX_RING_SIZE = 8, TX_RING_SIZE = 4, CHECKSUM_SIZE = 4, LINK_CHECK_MS = 1000 };
+// These are the bits in the last word of a descriptor.
 enum { OWNED_BY_DMA = 1u << 31, INTERRUPTS = 1 << 30, FIRST = 1 << 29, LAST = 1 << 28, HAS_BUFFER = 1 << 24, HAS_ERROR = 1 << 15, LENGTH = 0x7FFF };
-// IEEE 802.3, clause 22.
+// These PHY registers and bits are defined in IEEE 802.3, clause 22.
 enum { PHY_ADVERTISED = 4, PHY_PARTNER = 5, FULL_10 = 1 << 6, HALF_100 = 1 << 7, FULL_100 = 1 << 8 };
 
 typedef volatile struct {
   uint32_t buffer, unused, size, state;
 } descriptor;
 
-// In each ring, one descriptor is never the DMA's, since its tail pointer names that one.
-static descriptor receiving[RECEIVING], sending[SENDING];
-static _Alignas(4) uint8_t received[RECEIVING][BUFFER_SIZE], sent[SENDING][BUFFER_SIZE];
-static uint32_t next_received, next_sent;
+// In each ring, the DMA never owns the descriptor that the tail pointer points to.
+static descriptor rx_ring[RX_RING_SIZE], tx_ring[TX_RING_SIZE];
+static _Alignas(4) uint8_t rx_buffers[RX_RING_SIZE][BUFFER_SIZE], tx_buffers[TX_RING_SIZE][BUFFER_SIZE];
+static uint32_t rx_next, tx_next;
 
 static uint32_t read_phy(uint32_t number) {
   ETH_MACMDIOAR = number << ETH_MACMDIOAR_RDA_Pos | ETH_MACMDIOAR_CR_DIV42 | ETH_MACMDIOAR_MOC_RD | ETH_MACMDIOAR_MB;
@@ -24,22 +24,24 @@ static uint32_t read_phy(uint32_t number) {
 }
 
 // The PHY negotiates by itself, and the MAC must be told the result.
-static void follow_link(void) {
+static void apply_link_mode(void) {
   uint32_t common = read_phy(PHY_ADVERTISED) & read_phy(PHY_PARTNER);
-  bool is_fast = common & (FULL_100 | HALF_100), is_full = common & (is_fast ? FULL_100 : FULL_10);
-  uint32_t control = ETH_MACCR_RE | ETH_MACCR_TE | (is_fast ? ETH_MACCR_FES : 0) | (is_full ? ETH_MACCR_DM : 0);
+  bool is_fast = common & (FULL_100 | HALF_100);
+  bool is_full_duplex = common & (is_fast ? FULL_100 : FULL_10);
+  uint32_t control = ETH_MACCR_RE | ETH_MACCR_TE | (is_fast ? ETH_MACCR_FES : 0) | (is_full_duplex ? ETH_MACCR_DM : 0);
   if (ETH_MACCR != control) ETH_MACCR = control;
 }
 
-static void offer(uint32_t index) {
-  receiving[index].buffer = (uintptr_t)received[index];
-  receiving[index].size = 0;
-  receiving[index].state = OWNED_BY_DMA | INTERRUPTS | HAS_BUFFER;
+// Hands a receive descriptor and its buffer to the DMA.
+static void give_to_dma(uint32_t index) {
+  rx_ring[index].buffer = (uintptr_t)rx_buffers[index];
+  rx_ring[index].size = 0;
+  rx_ring[index].state = OWNED_BY_DMA | INTERRUPTS | HAS_BUFFER;
   synchronize();
-  ETH_DMACRDTPR = (uintptr_t)&receiving[(index + 1) % RECEIVING];
+  ETH_DMACRDTPR = (uintptr_t)&rx_ring[(index + 1) % RX_RING_SIZE];
 }
 
-// Locally administered, from the FNV-1a hash of the chip's serial number.
+// Derives a locally administered MAC address from the FNV-1a hash of the chip's serial number.
 static void choose_address(uint8_t address[6]) {
   uint64_t hash = 0xCBF29CE484222325;
   for (int i = 0; i < 12; i += 4) hash = (hash ^ REGISTER(UID_BASE + i)) * 0x100000001B3;
@@ -64,17 +66,17 @@ bool port_ethernet_start(uint8_t address[6]) {
   ETH_MACA0LR = address[0] | address[1] << 8 | address[2] << 16 | (uint32_t)address[3] << 24;
   ETH_MTLTQOMR |= ETH_MTLTQOMR_TSF;
   ETH_MTLRQOMR |= ETH_MTLRQOMR_RSF;
-  // Counters that are half full would raise the interrupt.
+  // The statistics counters are masked, because they would raise the interrupt when they are half full.
   ETH_MMCRIMR = ~0u;
   ETH_MMCTIMR = ~0u;
-  ETH_DMACTDLAR = (uintptr_t)sending;
-  ETH_DMACTDRLR = SENDING - 1;
-  ETH_DMACTDTPR = (uintptr_t)sending;
-  ETH_DMACRDLAR = (uintptr_t)receiving;
-  ETH_DMACRDRLR = RECEIVING - 1;
-  for (uint32_t index = 0; index < RECEIVING - 1; index++) offer(index);
+  ETH_DMACTDLAR = (uintptr_t)tx_ring;
+  ETH_DMACTDRLR = TX_RING_SIZE - 1;
+  ETH_DMACTDTPR = (uintptr_t)tx_ring;
+  ETH_DMACRDLAR = (uintptr_t)rx_ring;
+  ETH_DMACRDRLR = RX_RING_SIZE - 1;
+  for (uint32_t index = 0; index < RX_RING_SIZE - 1; index++) give_to_dma(index);
   ETH_DMACIER = ETH_DMACIER_NIE | ETH_DMACIER_RIE;
-  follow_link();
+  apply_link_mode();
   ETH_DMACTCR = ETH_DMACTCR_TPBL_32PBL | ETH_DMACTCR_ST;
   ETH_DMACRCR = ETH_DMACRCR_RPBL_32PBL | BUFFER_SIZE << ETH_DMACRCR_RBSZ_Pos | ETH_DMACRCR_SR;
   enable_interrupt(ETH_IRQn);
@@ -90,30 +92,31 @@ size_t port_ethernet_receive(uint8_t *frame, size_t capacity) {
   static uint64_t checked_at;
   if (port_milliseconds() - checked_at >= LINK_CHECK_MS) {
     checked_at = port_milliseconds();
-    follow_link();
+    apply_link_mode();
   }
-  for (uint32_t state; !((state = receiving[next_received].state) & OWNED_BY_DMA);) {
+  for (uint32_t state; !((state = rx_ring[rx_next].state) & OWNED_BY_DMA);) {
     size_t size = state & LENGTH;
-    bool is_good = (state & (FIRST | LAST | HAS_ERROR)) == (FIRST | LAST) && size > CHECKSUM_SIZE && size <= capacity;
+    bool is_valid = (state & (FIRST | LAST | HAS_ERROR)) == (FIRST | LAST) && size > CHECKSUM_SIZE && size <= capacity;
     synchronize();
-    if (is_good) memcpy(frame, received[next_received], size);
-    offer((next_received + RECEIVING - 1) % RECEIVING);
-    next_received = (next_received + 1) % RECEIVING;
-    if (is_good) return size - CHECKSUM_SIZE;
+    if (is_valid) memcpy(frame, rx_buffers[rx_next], size);
+    give_to_dma((rx_next + RX_RING_SIZE - 1) % RX_RING_SIZE);
+    rx_next = (rx_next + 1) % RX_RING_SIZE;
+    if (is_valid) return size - CHECKSUM_SIZE;
   }
   return 0;
 }
 
 bool port_ethernet_send(const uint8_t *frame, size_t count) {
-  uint32_t index = next_sent, after = (index + 1) % SENDING;
-  if (count > BUFFER_SIZE || !await_clear(&sending[after].state, OWNED_BY_DMA, 2)) return false;
-  memcpy(sent[index], frame, count);
-  sending[index].buffer = (uintptr_t)sent[index];
-  sending[index].size = count;
+  uint32_t index = tx_next;
+  uint32_t next = (index + 1) % TX_RING_SIZE;
+  if (count > BUFFER_SIZE || !await_clear(&tx_ring[next].state, OWNED_BY_DMA, 2)) return false;
+  memcpy(tx_buffers[index], frame, count);
+  tx_ring[index].buffer = (uintptr_t)tx_buffers[index];
+  tx_ring[index].size = count;
   synchronize();
-  sending[index].state = OWNED_BY_DMA | FIRST | LAST | count;
+  tx_ring[index].state = OWNED_BY_DMA | FIRST | LAST | count;
   synchronize();
-  ETH_DMACTDTPR = (uintptr_t)&sending[after];
-  next_sent = after;
+  ETH_DMACTDTPR = (uintptr_t)&tx_ring[next];
+  tx_next = next;
   return true;
 }

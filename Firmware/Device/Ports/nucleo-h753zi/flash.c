@@ -1,4 +1,4 @@
-// Images lie in the flash as they are. The trailers of their slots and the small stores lie in the journal.
+// Images are stored directly in the flash. The trailers of their slots and the small stores are kept in the journal.
 #include <string.h>
 
 #include "journal.h"
@@ -6,7 +6,7 @@
 
 #define BANK(register, physical) SHIFTED(register, (physical) / BANK_SIZE * 0x100)
 #define CONFIGURATION_CONTROL REGISTER(0xE000ED14)
-// In SRAM1.
+// The journal keeps its content in SRAM1.
 #define JOURNAL_CONTENT ((uint8_t *)D2_AHBSRAM_BASE)
 
 enum { BANK_SIZE = 1 << 20, JOURNAL_START = BANK_SIZE + IMAGE_SIZE, TRAILER = SLOT_SIZE - SECTOR_SIZE, IGNORE_BUS_FAULTS = 1 << 8 };
@@ -18,7 +18,8 @@ enum {
 
 _Static_assert(2 * SECTOR_SIZE + FLASH_SIZE - RECORD_OFFSET == JOURNAL_SIZE, "the stores must fill the journal");
 
-// A word whose programming or erasure was cut short has a wrong ECC, and reading it would be a bus fault.
+// Reads from flash, and returns false after an ECC error. A word whose programming or erasure was interrupted has a
+// wrong ECC, so the bus fault that reading it would cause is ignored here.
 static bool read(uint32_t physical, void *bytes, size_t count) {
   BANK(FLASH_CCR1, physical) = FLASH_SR_DBECCERR;
   __asm volatile("cpsid f" ::: "memory");
@@ -31,18 +32,19 @@ static bool read(uint32_t physical, void *bytes, size_t count) {
   return !(BANK(FLASH_SR1, physical) & FLASH_SR_DBECCERR);
 }
 
-static void begin(uint32_t physical, uint32_t operation) {
+// Unlocks the bank, clears its flags, and selects an operation.
+static void begin_operation(uint32_t physical, uint32_t operation) {
   if (BANK(FLASH_CR1, physical) & FLASH_CR_LOCK) {
     BANK(FLASH_KEYR1, physical) = KEY_1;
     BANK(FLASH_KEYR1, physical) = KEY_2;
   }
   BANK(FLASH_CCR1, physical) = FLAGS;
-  // 64 bits at a time, which the board's 3.3 V allow.
+  // The flash is programmed 64 bits at a time, which the board's 3.3 V allow.
   BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE | operation;
   synchronize();
 }
 
-static bool succeeds(uint32_t physical) {
+static bool await_operation(uint32_t physical) {
   synchronize();
   return await_clear(&BANK(FLASH_SR1, physical), FLASH_SR_QW, BUSY_MS_MAX) && !(BANK(FLASH_SR1, physical) & ERRORS);
 }
@@ -53,66 +55,71 @@ static void lock(uint32_t physical) {
 }
 
 static bool program(uint32_t physical, const uint8_t *bytes, size_t count) {
-  bool is_done = physical % JOURNAL_WORD_SIZE == 0;
-  begin(physical, FLASH_CR_PG);
-  for (size_t done = 0; is_done && done < count; done += JOURNAL_WORD_SIZE) {
+  bool succeeded = physical % JOURNAL_WORD_SIZE == 0;
+  begin_operation(physical, FLASH_CR_PG);
+  for (size_t done = 0; succeeded && done < count; done += JOURNAL_WORD_SIZE) {
     uint32_t word[JOURNAL_WORD_SIZE / 4], written[JOURNAL_WORD_SIZE / 4];
     memset(word, 0xFF, sizeof word);
     memcpy(word, bytes + done, count - done < sizeof word ? count - done : sizeof word);
     for (size_t i = 0; i < sizeof word / 4; i++) REGISTER(FLASH_ADDRESS + physical + done + 4 * i) = word[i];
-    is_done = succeeds(physical) && read(physical + done, written, sizeof word) && memcmp(word, written, sizeof word) == 0;
+    succeeded = await_operation(physical) && read(physical + done, written, sizeof word) &&
+                memcmp(word, written, sizeof word) == 0;
   }
   lock(physical);
-  return is_done;
+  return succeeded;
 }
 
-// Takes up to four seconds.
+// Erases a block, which takes up to four seconds.
 static bool erase(uint32_t physical) {
   if (physical % BLOCK_SIZE != 0) return false;
   port_feed_watchdog();
-  begin(physical, FLASH_CR_SER | physical % BANK_SIZE / BLOCK_SIZE << FLASH_CR_SNB_Pos);
+  begin_operation(physical, FLASH_CR_SER | physical % BANK_SIZE / BLOCK_SIZE << FLASH_CR_SNB_Pos);
   BANK(FLASH_CR1, physical) |= FLASH_CR_START;
-  bool is_done = succeeds(physical);
+  bool succeeded = await_operation(physical);
   lock(physical);
   port_feed_watchdog();
-  return is_done;
+  return succeeded;
 }
 
 bool journal_read_flash(uint32_t offset, void *bytes, size_t count) { return read(JOURNAL_START + offset, bytes, count); }
 bool journal_program_flash(uint32_t offset, const void *bytes, size_t count) { return program(JOURNAL_START + offset, bytes, count); }
 bool journal_erase_flash(uint32_t offset) { return erase(JOURNAL_START + offset); }
 
-// A programmer leaves the journal alone. Each file of `aether device image` has another seed beside the keys, and so finds it empty.
+// Flashing the board does not erase the journal. But each file of `aether device image` has a different seed in the
+// sector of the keys, and that sector is the journal's owner, so a newly flashed board finds the journal empty.
 void flash_start(void) { journal_open(JOURNAL_CONTENT, (const void *)(FLASH_ADDRESS + KEYS_OFFSET), SECTOR_SIZE); }
 
 typedef struct {
   enum { NOWHERE, IN_FLASH, IN_JOURNAL } kind;
   uint32_t offset;
-} place;
+} location;
 
-static place place_of(uint32_t offset) {
-  if (offset < BANK_SIZE) return (place){IN_FLASH, offset};
-  if (offset - SECONDARY_OFFSET < IMAGE_SIZE) return (place){IN_FLASH, BANK_SIZE + offset - SECONDARY_OFFSET};
-  if (offset - (PRIMARY_OFFSET + TRAILER) < SECTOR_SIZE) return (place){IN_JOURNAL, offset % SECTOR_SIZE};
-  if (offset - (SECONDARY_OFFSET + TRAILER) < SECTOR_SIZE) return (place){IN_JOURNAL, SECTOR_SIZE + offset % SECTOR_SIZE};
-  if (offset >= RECORD_OFFSET) return (place){IN_JOURNAL, 2 * SECTOR_SIZE + offset - RECORD_OFFSET};
-  return (place){NOWHERE, 0};
+// Maps an offset of layout.h to the physical flash or to the journal.
+static location locate(uint32_t offset) {
+  if (offset < BANK_SIZE) return (location){IN_FLASH, offset};
+  if (offset - SECONDARY_OFFSET < IMAGE_SIZE) return (location){IN_FLASH, BANK_SIZE + offset - SECONDARY_OFFSET};
+  if (offset - (PRIMARY_OFFSET + TRAILER) < SECTOR_SIZE) return (location){IN_JOURNAL, offset % SECTOR_SIZE};
+  if (offset - (SECONDARY_OFFSET + TRAILER) < SECTOR_SIZE) return (location){IN_JOURNAL, SECTOR_SIZE + offset % SECTOR_SIZE};
+  if (offset >= RECORD_OFFSET) return (location){IN_JOURNAL, 2 * SECTOR_SIZE + offset - RECORD_OFFSET};
+  return (location){NOWHERE, 0};
 }
 
-// What is unreadable fails the digest of its image.
+// Read errors are not reported here. Unreadable data makes the digest of its image fail.
 void port_flash_read(uint32_t offset, void *bytes, size_t count) {
-  place p = place_of(offset);
-  if (p.kind == IN_JOURNAL) memcpy(bytes, JOURNAL_CONTENT + p.offset, count);
-  else if (p.kind == IN_FLASH) read(p.offset, bytes, count);
+  location target = locate(offset);
+  if (target.kind == IN_JOURNAL) memcpy(bytes, JOURNAL_CONTENT + target.offset, count);
+  else if (target.kind == IN_FLASH) read(target.offset, bytes, count);
   else memset(bytes, 0xFF, count);
 }
 
 bool port_flash_write(uint32_t offset, const void *bytes, size_t count) {
-  place p = place_of(offset);
-  return p.kind == IN_JOURNAL ? journal_write(p.offset, bytes, count) : p.kind == IN_FLASH && program(p.offset, bytes, count);
+  location target = locate(offset);
+  if (target.kind == IN_JOURNAL) return journal_write(target.offset, bytes, count);
+  return target.kind == IN_FLASH && program(target.offset, bytes, count);
 }
 
 bool port_flash_erase(uint32_t offset) {
-  place p = place_of(offset);
-  return p.kind == IN_JOURNAL ? journal_erase(p.offset) : p.kind == IN_FLASH && erase(p.offset);
+  location target = locate(offset);
+  if (target.kind == IN_JOURNAL) return journal_erase(target.offset);
+  return target.kind == IN_FLASH && erase(target.offset);
 }

@@ -8,17 +8,18 @@ enum { MODE_INPUT, MODE_OUTPUT, MODE_ALTERNATE, MODE_ANALOG };
 enum { PULL_NONE, PULL_UP, PULL_DOWN };
 enum { SPEED_HIGH = 2, SAMPLE_387_CYCLES = 6, PWM_MODE_1 = TIM_CCMR1_OC1M_2 | TIM_CCMR1_OC1M_1 };
 
-// A0, A1 and A3.
+// The analog channels are the header's pins A0, A1 and A3.
 static const struct {
   uint8_t pin, input;
 } analog[] = {{PA + 3, 15}, {PC + 0, 10}, {PB + 1, 5}};
 
-// Channel 1 of a timer each, so that their frequencies are independent.
+// Each PWM channel is channel 1 of its own timer, so that the frequencies are independent.
 static const struct {
   uint8_t pin, function;
   uint32_t base;
 } pulses[] = {{PE + 9, 1, TIM1_BASE}, {PC + 6, 2, TIM3_BASE}, {PD + 12, 2, TIM4_BASE}, {PE + 5, 4, TIM15_BASE}};
 
+// Sets field number `index` in a register that consists of fields of `width` bits.
 static void set_field(volatile uint32_t *fields, uint32_t index, uint32_t width, uint32_t value) {
   *fields = (*fields & ~(((1u << width) - 1) << index * width)) | value << index * width;
 }
@@ -37,7 +38,7 @@ uint32_t port_pin_count(void) { return PINS; }
 
 bool port_pin_is_free(uint32_t pin) {
   static const uint8_t ethernet[] = ETHERNET_PINS;
-  // The debug port, some of whose pins are pulled up at each reset, and the crystal; then the buses.
+  // These pins belong to the debug port, which pulls some of them up at each reset, to the crystal, and to the buses.
   static const uint8_t others[] = {
       PA + 13, PA + 14, PA + 15, PB + 3, PB + 4, PC + 14, PC + 15, PIN_TX, PIN_RX, PIN_SCL, PIN_SDA, PIN_SCK, PIN_MISO, PIN_MOSI};
   bool is_used = false;
@@ -72,12 +73,12 @@ bool port_pin_read(uint32_t pin) {
 }
 
 static bool start_analog(void) {
-  // The default of its clock is a PLL, which is off.
+  // The default clock source of the ADC is a PLL, which is off.
   RCC_D3CCIPR |= RCC_D3CCIPR_ADCSEL_1;
   enable_clock(&RCC_AHB1ENR, RCC_AHB1ENR_ADC12EN);
-  // 64 MHz / 16, which needs no boost.
+  // The ADC runs at 64 MHz / 16, which needs no boost mode.
   ADC12_COMMON_CCR = ADC_CCR_PRESC_2 | ADC_CCR_PRESC_1 | ADC_CCR_PRESC_0;
-  // Leaves deep power-down.
+  // This leaves deep power-down.
   ADC1_CR = 0;
   ADC1_CR = ADC_CR_ADVREGEN;
   delay(1);
@@ -99,7 +100,7 @@ int32_t port_analog_read(uint32_t channel) {
   if (!is_started) return -1;
   ADC1_SQR1 = (uint32_t)analog[channel].input << ADC_SQR1_SQ1_Pos;
   ADC1_CR = ADC_CR_ADVREGEN | ADC_CR_ADSTART;
-  // It has 16 bits.
+  // The ADC has 16 bits, of which the upper 12 are returned.
   return await_set(&ADC1_ISR, ADC_ISR_EOC, 10) ? (int32_t)(ADC1_DR >> 4) : -1;
 }
 
@@ -113,8 +114,9 @@ bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
     SHIFTED(TIM1_CR1, instance) = 0;
     return true;
   }
-  uint32_t divider = CLOCK_HZ / hertz / 0xFFFF + 1, period = CLOCK_HZ / hertz / divider;
-  // All three take effect with the next period.
+  uint32_t divider = CLOCK_HZ / hertz / 0xFFFF + 1;
+  uint32_t period = CLOCK_HZ / hertz / divider;
+  // The divider, the period and the duty cycle all take effect with the next period.
   SHIFTED(TIM1_CCMR1, instance) = PWM_MODE_1 | TIM_CCMR1_OC1PE;
   SHIFTED(TIM1_PSC, instance) = divider - 1;
   SHIFTED(TIM1_ARR, instance) = period - 1;

@@ -2,7 +2,7 @@
 #pragma once
 
 #define BOARD_NAME "pico"
-// The family RP2040 of UF2.
+// This is the UF2 family ID of the RP2040.
 #define BOARD_FILE 0xE48BFF56
 
 #define FLASH_ADDRESS 0x10000000

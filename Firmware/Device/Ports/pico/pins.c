@@ -10,7 +10,7 @@
 enum { PIN_SDA = 4, PIN_SCL = 5, PIN_MISO = 16, PIN_SCK = 18, PIN_MOSI = 19, PIN_POWER_SAVING = 23, PIN_USB_POWER = 24 };
 enum { FIRST_ANALOG = 26, ANALOG_CHANNELS = 3, PULSE_CHANNELS = 4, DIVIDER_MAX = 255 };
 
-// Each in a slice of its own, so that their frequencies are independent.
+// Each PWM channel has its own slice, so that the frequencies are independent.
 static const uint8_t pulses[PULSE_CHANNELS] = {6, 8, 10, 14};
 
 uint32_t port_pin_count(void) { return FIRST_ANALOG; }
@@ -44,7 +44,8 @@ bool port_pin_read(uint32_t pin) {
   // After a reset, the input of an RP2350 is off.
   if (gpio_get_function(pin) == GPIO_FUNC_NULL) gpio_set_function(pin, GPIO_FUNC_SIO);
   if (!gpio_is_pulled_down(pin) || gpio_is_dir_out(pin)) return gpio_get(pin);
-  // Erratum RP2350-E9: an input that is on leaks more than the resistor can pull down.
+  // The input is enabled only briefly. By erratum RP2350-E9, an enabled input leaks more than the resistor can pull
+  // down.
   gpio_set_input_enabled(pin, true);
   busy_wait_at_least_cycles(10);
   bool is_high = gpio_get(pin);
@@ -62,13 +63,16 @@ int32_t port_analog_read(uint32_t channel) {
 
 bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
   if (channel >= PULSE_CHANNELS) return false;
-  uint32_t pin = pulses[channel], slice = pwm_gpio_to_slice_num(pin);
+  uint32_t pin = pulses[channel];
+  uint32_t slice = pwm_gpio_to_slice_num(pin);
   if (hertz == 0) {
     port_pin_configure(pin, false);
     pwm_set_enabled(slice, false);
     return true;
   }
-  uint32_t cycles = clock_get_hz(clk_sys) / hertz, divider = cycles / 0xFFFF + 1, period = cycles / divider;
+  uint32_t cycles = clock_get_hz(clk_sys) / hertz;
+  uint32_t divider = cycles / 0xFFFF + 1;
+  uint32_t period = cycles / divider;
   if (divider > DIVIDER_MAX || period < 2) return false;
   pwm_set_clkdiv_int_frac4(slice, (uint8_t)divider, 0);
   pwm_set_wrap(slice, (uint16_t)(period - 1));
@@ -78,8 +82,8 @@ bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
   return true;
 }
 
-// Twice the time that the bytes take, and 10 ms.
-static uint32_t microseconds_for(size_t count) { return 10000 + 180 * count; }
+// The timeout is twice the time that the bytes take, plus 10 ms.
+static uint32_t timeout_us_for(size_t count) { return 10000 + 180 * count; }
 
 bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count) {
   static bool is_started;
@@ -90,12 +94,13 @@ bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, 
     gpio_set_function(PIN_SCL, GPIO_FUNC_I2C);
     gpio_set_function(PIN_SDA, GPIO_FUNC_I2C);
   }
-  bool is_done = sent_count == 0 ||
-      i2c_write_timeout_us(i2c0, address, sent, sent_count, received_count > 0, microseconds_for(sent_count)) == (int)sent_count;
-  if (is_done && received_count > 0)
-    is_done = i2c_read_timeout_us(i2c0, address, received, received_count, false, microseconds_for(received_count)) == (int)received_count;
-  is_started = is_done;
-  return is_done;
+  bool succeeded = sent_count == 0 ||
+      i2c_write_timeout_us(i2c0, address, sent, sent_count, received_count > 0, timeout_us_for(sent_count)) == (int)sent_count;
+  if (succeeded && received_count > 0)
+    succeeded = i2c_read_timeout_us(i2c0, address, received, received_count, false,
+                                    timeout_us_for(received_count)) == (int)received_count;
+  is_started = succeeded;
+  return succeeded;
 }
 
 bool port_spi_transfer(uint8_t *bytes, size_t count) {

@@ -4,7 +4,7 @@
 #include "hardware/flash.h"
 #include "tusb.h"
 
-// Raspberry Pi allows these for the serial port of any program on its chips.
+// Raspberry Pi allows these IDs for the serial port of any program on its chips.
 #if PICO_RP2040
 enum { VENDOR = 0x2E8A, PRODUCT = 0x000A };
 #else
@@ -14,7 +14,7 @@ enum { STRING_LANGUAGES, STRING_MAKER, STRING_PRODUCT, STRING_SERIAL, STALL_MS =
 
 static char serial_number[2 * FLASH_UNIQUE_ID_SIZE_BYTES + 1];
 
-// `chip_interrupt` calls TinyUSB's handler.
+// TinyUSB does not need to register its interrupt handler, because `chip_interrupt` calls it.
 void __wrap_irq_add_shared_handler(void) {}
 
 const uint8_t *tud_descriptor_device_cb(void) {
@@ -49,7 +49,9 @@ const uint16_t *tud_descriptor_string_cb(uint8_t index, uint16_t language) {
   (void)language;
   if (index == STRING_LANGUAGES) return english;
   if (index > STRING_SERIAL) return NULL;
-  const char *text = index == STRING_MAKER ? "Aether" : index == STRING_PRODUCT ? BOARD_NAME : serial_number;
+  const char *text = serial_number;
+  if (index == STRING_MAKER) text = "Aether";
+  else if (index == STRING_PRODUCT) text = BOARD_NAME;
   size_t count = 0;
   while (*text) string[++count] = (uint8_t)*text++;
   string[0] = (uint16_t)(TUSB_DESC_STRING << 8 | (2 * count + 2));
@@ -74,13 +76,14 @@ size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count) {
   return done;
 }
 
-// Waits until the buffer has that much room. A host that has stopped reading is not waited for again until it reads.
-static bool has_room(uint32_t count) {
+// Waits until the send buffer has room for `count` bytes, and returns whether it has. If the host has stopped reading,
+// later calls do not wait until it reads again.
+static bool await_room(uint32_t count) {
   static bool has_stalled;
-  uint64_t limit = port_milliseconds() + (has_stalled ? 0 : STALL_MS);
+  uint64_t deadline = port_milliseconds() + (has_stalled ? 0 : STALL_MS);
   while (tud_inited() && tud_cdc_connected()) {
     has_stalled = tud_cdc_write_available() < count;
-    if (!has_stalled || port_milliseconds() >= limit) return !has_stalled;
+    if (!has_stalled || port_milliseconds() >= deadline) return !has_stalled;
     tud_task();
     tud_cdc_write_flush();
     // `tud_task` may have received bytes, which the main loop must not sleep over.
@@ -91,12 +94,12 @@ static bool has_room(uint32_t count) {
 
 void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count) {
   (void)line;
-  for (size_t done = 0; done < count && has_room(1); tud_cdc_write_flush()) done += tud_cdc_write(bytes + done, count - done);
+  for (size_t done = 0; done < count && await_room(1); tud_cdc_write_flush()) done += tud_cdc_write(bytes + done, count - done);
 }
 
 void serial_drain(void) {
   // The last packet leaves the buffer before the host has fetched it.
-  if (has_room(CFG_TUD_CDC_TX_BUFSIZE)) delay(10);
+  if (await_room(CFG_TUD_CDC_TX_BUFSIZE)) delay(10);
   // A reset or the image follows, which the host must take for a new device.
   if (tud_inited() && tud_disconnect()) delay(20);
 }

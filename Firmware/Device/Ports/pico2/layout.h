@@ -2,7 +2,7 @@
 #pragma once
 
 #define BOARD_NAME "pico2"
-// The family "RP2350, Arm, secure" of UF2.
+// This is the UF2 family ID for "RP2350, Arm, secure".
 #define BOARD_FILE 0xE48BFF59
 
 #define FLASH_ADDRESS 0x10000000
