@@ -8,9 +8,9 @@ import VolumeCommands
 
 /// The volumes that services have without naming them. Each has a fixed name, by which the next `up` finds it.
 enum AnonymousVolumes {
-  /// Those of the project that no workload mounts.
+  /// Returns the project's volumes among `names` that no workload mounts, and warns about the others.
   ///
-  /// - Parameter pods: these do not count.
+  /// - Parameter pods: Pods whose use of a volume is ignored.
   static func unused(_ names: [String], besides pods: [Pod], in application: Application) async throws -> [V1.Resource]
   {
     guard !names.isEmpty else { return [] }
@@ -22,10 +22,10 @@ enum AnonymousVolumes {
     }
   }
 
-  /// `up -V`: deletes them with the pods that mount them, so that both are created again. Docker keeps the old volumes,
-  /// so their data goes to volumes outside the project first.
+  /// Implements `up -V`: deletes the anonymous volumes and the pods that mount them, so that both are recreated. Docker
+  /// keeps the old volumes, so their data is first copied to volumes outside the project.
   ///
-  /// - Parameter services: only theirs; empty: those of all the workloads.
+  /// - Parameter services: The services whose volumes are renewed. An empty list means all services of the workloads.
   static func renew(
     of workloads: [Translation.Workload], services: [String], grace: Int64?, in application: Application
   )
@@ -40,12 +40,13 @@ enum AnonymousVolumes {
     let volumes = try await unused(names, besides: recreated, in: application)
     let pods = recreated.filter { pod in volumes.contains { pod.resource.uses.contains($0.identity) } }
     try await application.stop(pods, grace: grace)
-    for volume in volumes { try await keepData(of: volume, in: application) }
+    for volume in volumes { try await saveCopy(of: volume, in: application) }
     try await application.delete(pods.map(\.resource))
     try await application.delete(volumes)
   }
 
-  private static func keepData(of volume: V1.Resource, in application: Application) async throws {
+  /// Copies the files of a volume to a new volume outside the project.
+  private static func saveCopy(of volume: V1.Resource, in application: Application) async throws {
     let name = Names.resource("\(volume.name)-old-\(String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16))")
     let client = application.client
     func files(_ volume: String) -> Transfer { Transfer(Application.path(V1.Volume.kind, volume) + "/files", client) }
@@ -59,7 +60,7 @@ enum AnonymousVolumes {
         }
       }
     } catch {
-      // The first error is the one to tell.
+      // A failure of the cleanup is ignored, so that the original error is reported.
       _ = try? await client.call("DELETE", Application.path(V1.Volume.kind, name) + "?purge=true")
       throw error
     }

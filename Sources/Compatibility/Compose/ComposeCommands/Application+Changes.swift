@@ -6,28 +6,29 @@ import HTTP
 import Model
 import WebSocket
 
-/// Following a project for a long time, also while the daemon restarts.
+/// Methods that follow a project for a long time, even while the daemon restarts.
 extension Application {
-  /// Longer than an upgrade of the daemon takes.
+  /// How long the daemon may be down. This is longer than an upgrade of the daemon takes.
   private static let outageMax = Duration.seconds(120)
 
-  /// Calls `wake` whenever its pods or their processes may have changed, until the task is cancelled.
-  func watch(_ wake: () -> Void) async throws {
+  /// Calls `onChange` whenever the project's pods or their processes may have changed, until the task is cancelled.
+  func watch(_ onChange: () -> Void) async throws {
     let sockets = try SocketClient(client)
     let path = "/v1/watch?kinds=pods,processes&selector=" + PercentCoding.encode("\(Names.projectLabel)=\(name)")
     while true {
-      // The next listing tells what is wrong. If access rules forbid only the watch, this polls.
+      // Errors are ignored, because the caller's next listing reports them. If access rules forbid only the watch, this
+      // loop polls.
       if let socket = try? await sockets.connect(path) {
-        while (try? await socket.receive()) != nil { wake() }
+        while (try? await socket.receive()) != nil { onChange() }
       }
-      wake()
+      onChange()
       try await Task.sleep(for: .seconds(1))
     }
   }
 
-  /// Its pods, as soon as the daemon answers.
+  /// Returns the project's pods, and retries while the daemon is down.
   ///
-  /// - Throws: if the daemon refuses the caller, or stays down.
+  /// - Throws: If the daemon refuses the caller, or stays down for longer than ``outageMax``.
   func podsAfterOutage() async throws -> [Pod] {
     while true {
       do {
@@ -36,15 +37,15 @@ extension Application {
         return found
       } catch {
         try Task.checkCancellation()
-        let known = error as? APIError
-        if known?.code == .unauthenticated || known?.code == .forbidden { throw error }
-        let earlier: ContinuousClock.Instant? = outageDeadline.update { deadline in
+        let apiError = error as? APIError
+        if apiError?.code == .unauthenticated || apiError?.code == .forbidden { throw error }
+        let earlierDeadline: ContinuousClock.Instant? = outageDeadline.update { deadline in
           defer { deadline = deadline ?? .now + Self.outageMax }
           return deadline
         }
-        if let earlier, earlier < .now { throw error }
-        if earlier == nil {
-          Progress.warn("\(known?.message ?? "\(error)"); retrying for \(Self.outageMax.components.seconds) seconds")
+        if let earlierDeadline, earlierDeadline < .now { throw error }
+        if earlierDeadline == nil {
+          Progress.warn("\(apiError?.message ?? "\(error)"); retrying for \(Self.outageMax.components.seconds) seconds")
         }
       }
       try await Task.sleep(for: .seconds(1))

@@ -29,7 +29,7 @@ public enum ComposeCommands {
           Option.flag("compatibility", nil, "Accepted for compatibility; deploy always applies").beforeOperands
         ],
         subcommands: subcommands.map(Progress.configuring))
-    ], manifests: MistakenFile())
+    ], manifests: ComposeFileHint())
 
   private static let subcommands: [Command] = [
     UpCommand.command, DownCommand.command, ContainerList.command, ServiceLogs.command, ExecCommands.exec,

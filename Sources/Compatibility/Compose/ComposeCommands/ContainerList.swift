@@ -7,9 +7,9 @@ import ContainersSchema
 import JSON
 import Model
 
-/// `aether compose ps`
+/// The `aether compose ps` command.
 enum ContainerList {
-  private static let states = ["created", "starting", "running", "restarting", "stopping", "stopped", "exited"]
+  private static let statusChoices = ["created", "starting", "running", "restarting", "stopping", "stopped", "exited"]
 
   static let command = Command(
     "ps", "List the containers of the services, including exited ones",
@@ -19,20 +19,22 @@ enum ContainerList {
         "format", nil, "FORMAT", "As --output; JSON also has the members that Docker Compose prints",
         choices: ["text", "table", "json"]),
       .flag("quiet", "q", "Print only the cell names"), .flag("services", nil, "Print only the service names"),
-      .value("status", nil, "STATUS", "Only containers with this status", choices: states, isRepeatable: true),
+      .value("status", nil, "STATUS", "Only containers with this status", choices: statusChoices, isRepeatable: true),
       .value(
-        "filter", nil, "status=STATUS", "The same as --status", choices: states.map { "status=" + $0 },
+        "filter", nil, "status=STATUS", "The same as --status", choices: statusChoices.map { "status=" + $0 },
         isRepeatable: true),
       .flag("all", "a", "Accepted for compatibility; all containers are always listed"),
       .flag("no-trunc", nil, "Accepted for compatibility; nothing is truncated"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
     let scope = try await Scope(arguments)
-    let wanted = Set(arguments.all("status") + arguments.all("filter").map { String($0.trimmingPrefix("status=")) })
+    let wantedStates = Set(
+      arguments.all("status") + arguments.all("filter").map { String($0.trimmingPrefix("status=")) })
     let rows = try await scope.pods().flatMap(Row.all).filter { row in
-      scope.includes(row.service) && (wanted.isEmpty || !wanted.isDisjoint(with: [row.state, row.dockerState]))
+      scope.includes(row.service)
+        && (wantedStates.isEmpty || !wantedStates.isDisjoint(with: [row.state, row.dockerState]))
     }.sorted { ($0.service, $0.cell ?? "") < ($1.service, $1.cell ?? "") }
-    let isDocker = arguments.value("format") == "json"
+    let usesDockerFormat = arguments.value("format") == "json"
     let json: JSON
     let text: String
     if arguments.flag("quiet") || arguments.flag("services") {
@@ -45,26 +47,30 @@ enum ContainerList {
         let ports = row.portTexts.joined(separator: ", ")
         table.add([row.service, row.cell ?? "", row.image ?? "", row.status, String(row.restarts), ports])
       }
-      json = .array(rows.map { isDocker ? $0.dockerJSON(of: scope.application.name) : $0.json })
+      json = .array(rows.map { usesDockerFormat ? $0.dockerJSON(of: scope.application.name) : $0.json })
       text = table.text
     }
-    try Output.write(isDocker || arguments.wantsJSON ? json.text(.pretty) + "\n" : text)
+    try Output.write(usesDockerFormat || arguments.wantsJSON ? json.text(.pretty) + "\n" : text)
     return 0
   }
 
+  /// One line of the list: a container, or a service that has no container.
   struct Row {
-    private static let states = [
+    private static let statesByPhase = [
       "Running": "running", "Unready": "running", "BackOff": "restarting", "Completed": "exited", "Failed": "exited",
       "Stopped": "stopped", "Stopping": "stopping", "Terminating": "stopping",
     ]
 
-    let service, state: String
-    let cell, image, health: String?
+    let service: String
+    let state: String
+    let cell: String?
+    let image: String?
+    let health: String?
     let restarts: Int64
-    private let lastStatus: Int64?
+    private let lastExitStatus: Int64?
     private let ports: [V1.Pod.Spec.Port]
 
-    /// One for each container, and one for a service that has none.
+    /// Returns a row for each container of the pod, and one for each service that has no container.
     static func all(of pod: Pod) -> [Row] {
       pod.services.flatMap { (service: String) -> [Row] in
         pod.processes(of: [service]).map { Row(service, $0, pod) }.nonEmpty ?? [Row(service, nil, pod)]
@@ -75,24 +81,31 @@ enum ContainerList {
       let container = pod.container(of: service)
       let phase = process?.phase ?? (pod.resource.phase == "Stopped" ? "Stopped" : "Pending")
       self.service = service
-      state = Self.states[phase] ?? "starting"
+      state = Self.statesByPhase[phase] ?? "starting"
       cell = process?.cell
       image = container?.image
-      let isChecked = state == "running" && container?.probes?.readiness != nil
-      let unready = process?.isHealthStarting == true ? "starting" : "unhealthy"
-      health = isChecked ? phase == "Running" ? "healthy" : unready : nil
-      lastStatus = (process?.processStatus.lastExit).map { Int64($0.status) }
+      let hasHealthCheck = state == "running" && container?.probes?.readiness != nil
+      if !hasHealthCheck {
+        health = nil
+      } else if phase == "Running" {
+        health = "healthy"
+      } else {
+        health = process?.isHealthStarting == true ? "starting" : "unhealthy"
+      }
+      lastExitStatus = (process?.processStatus.lastExit).map { Int64($0.status) }
       restarts = process?.processStatus.restarts ?? 0
       ports = service == pod.services.first ? pod.resource.podSpec.ports : []
     }
 
-    private var exitCode: Int64? { state == "exited" || state == "restarting" ? lastStatus : nil }
+    private var exitCode: Int64? { state == "exited" || state == "restarting" ? lastExitStatus : nil }
 
+    /// The state followed by the health or the exit code, such as `running (healthy)`.
     var status: String {
       let detail = health ?? exitCode.map { String($0) }
       return state + (detail.map { " (\($0))" } ?? "")
     }
 
+    /// The name that Docker has for the state.
     var dockerState: String {
       switch state {
       case "starting": "created"
@@ -104,9 +117,13 @@ enum ContainerList {
 
     var portTexts: [String] {
       ports.map { port in
-        let address = port.hostAddress
-        let shown = address == "::" ? "*" : address.contains(":") ? "[\(address)]" : address
-        return "\(shown):\(port.hostPort)->\(port.port)/\(port.protocol)"
+        var address = port.hostAddress
+        if address == "::" {
+          address = "*"
+        } else if address.contains(":") {
+          address = "[\(address)]"
+        }
+        return "\(address):\(port.hostPort)->\(port.port)/\(port.protocol)"
       }
     }
 
@@ -117,6 +134,7 @@ enum ContainerList {
       ])
     }
 
+    /// Returns ``json`` together with the members that Docker Compose prints.
     func dockerJSON(of project: String) -> JSON {
       let publishers = ports.map { (port: V1.Pod.Spec.Port) -> JSON in
         [
@@ -125,7 +143,7 @@ enum ContainerList {
         ]
       }
       let name = JSON.string(cell ?? "")
-      let code: Int64 = state == "running" ? 0 : lastStatus ?? 0
+      let code: Int64 = state == "running" ? 0 : lastExitStatus ?? 0
       return json.with([
         "ID": name, "Name": name, "Project": project.json, "Service": service.json, "Image": image?.json,
         "State": dockerState.json, "Status": status.json, "Health": JSON.string(health ?? ""), "ExitCode": code.json,
@@ -136,7 +154,8 @@ enum ContainerList {
 }
 
 extension V1.Pod.Spec.Port {
-  /// `::` takes IPv4 too, and scripts split at the first colon.
+  /// The host address as Docker prints it. `::` becomes `0.0.0.0`, since it accepts IPv4 too, and scripts split the
+  /// address at the first colon.
   var dockerAddress: String { hostAddress == "::" ? "0.0.0.0" : hostAddress }
   var transport: String { self.protocol == .udp ? "udp" : "tcp" }
 }

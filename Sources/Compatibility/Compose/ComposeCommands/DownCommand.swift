@@ -41,7 +41,9 @@ enum DownCommand {
       }
       pods.removeAll { !file.declares($0) }
     }
-    if named.isEmpty, file == nil || removesOrphans { try await application.delete(OneOff.cells(of: application)) }
+    if named.isEmpty, file == nil || removesOrphans {
+      try await application.delete(OneOffContainer.cells(of: application))
+    }
     if let grace { try await application.stop(pods, grace: grace) }
     for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
     var declared = try await application.declared(withVolumes: arguments.flag("volumes"))

@@ -76,7 +76,7 @@ enum ExecCommands {
     ], operands: operands, runsCommand: true
   ) { arguments in
     let service = arguments.operand("SERVICE") ?? ""
-    let run = try OneOff(service, arguments)
+    let run = try OneOffContainer(service, arguments)
     let preparation = try await Preparation(try await run.project(), arguments)
     let (application, workloads) = (preparation.application, preparation.translation.workloads)
     guard let workload = workloads.first(where: { $0.services.contains { $0.name == service } }) else { return 1 }
@@ -103,7 +103,7 @@ enum ExecCommands {
       var startup = Startup(application)
       try await startup.run(steps, goal: .started)
     }
-    return try await volumes.provide(keeps: arguments.flag("detach")) {
+    return try await volumes.withVolumes(keepsOnSuccess: arguments.flag("detach")) {
       if arguments.flag("detach") {
         try await run.detach(name, cell, process, like: workload.spec.containers.first ?? .empty, in: application)
         try Output.write(name + "\n")

@@ -7,7 +7,8 @@ import Dispatch
 import Glibc
 import Model
 
-/// `up` without `-d`: shows the output until all services have ended, or a signal or an exit stops them.
+/// Implements `up` without `-d`: shows the output until all services have ended, or until a signal or an exit stops
+/// them.
 struct Foreground: Sendable {
   static let options: [Option] =
     [
@@ -20,15 +21,15 @@ struct Foreground: Sendable {
       .flag("timestamps", nil, "Print a timestamp before each line"),
       .flag("watch", "w", "Update the services when their files change, as watch does"),
     ] + ServiceLogs.styleOptions
-  /// These make no sense in the background.
-  static let ownOptions = [
+  /// The names of the options that cannot be used when the services run in the background.
+  static let foregroundOnlyOptions = [
     "abort-on-container-exit", "abort-on-container-failure", "exit-code-from", "attach", "attach-dependencies", "watch",
   ]
 
   private let arguments: ParsedArguments
-  private let shown: [String]
+  private let attachedServices: [String]
   private let grace: Int64?
-  private let abort: Abort?
+  private let abort: AbortOnExit?
   private let watch: ProjectWatch?
 
   /// Checks the options before anything is changed.
@@ -44,16 +45,19 @@ struct Foreground: Sendable {
     let main = named.isEmpty || arguments.flag("attach-dependencies") ? all : named
     let wanted = arguments.all("attach").nonEmpty ?? main.filter { project.service($0)?["attach"]?.flag != false }
     self.arguments = arguments
-    shown = wanted.filter { !arguments.all("no-attach").contains($0) }
+    attachedServices = wanted.filter { !arguments.all("no-attach").contains($0) }
     grace = try arguments.graceSeconds()
-    abort = Abort(arguments, watching: named.nonEmpty ?? shown.nonEmpty ?? all)
+    abort = AbortOnExit(arguments, watching: named.nonEmpty ?? attachedServices.nonEmpty ?? all)
     watch = arguments.flag("watch") ? try ProjectWatch(project, named, arguments) : nil
   }
 
-  /// A second signal ends this program at once.
+  /// Starts the services and follows their output. The first SIGINT or SIGTERM stops the services, and a second one
+  /// ends this program at once.
+  ///
+  /// - Returns: The exit status of the command.
   func run(_ steps: [Startup.Step], _ startup: Startup) async throws -> Int32 {
     let (signals, continuation) = AsyncStream.makeStream(of: Int32.self)
-    // One that is ignored stays so, as with nohup(1).
+    // A signal that is already ignored stays ignored, as under nohup(1).
     let sources = [SIGINT, SIGTERM].filter { signal($0, SIG_IGN) == nil }.map { number in
       let source = DispatchSource.makeSignalSource(signal: number)
       source.setEventHandler {
@@ -67,29 +71,30 @@ struct Foreground: Sendable {
     let status = Monitor<Int32>(0)
     let application = startup.application
     let services = steps.flatMap(\.services)
-    var logs = ServiceLogs(application, shown.nonEmpty ?? services, arguments, since: .now())
-    logs.isSilent = shown.isEmpty
-    let received: Int32? = try await race {
+    var logs = ServiceLogs(application, attachedServices.nonEmpty ?? services, arguments, since: .now())
+    logs.isSilent = attachedServices.isEmpty
+    let receivedSignal: Int32? = try await race {
       for await number in signals { return number }
       return nil
     } against: { [logs] in
       try await logs.follow {
-        let code = try await work(steps, startup)
+        let code = try await startServices(steps, startup)
         status.update { $0 = code }
       }
       return nil
     }
-    guard let received else { return status.value }
+    guard let receivedSignal else { return status.value }
     try await application.stop(application.pods(), services: services, grace: grace)
-    return 128 + received
+    return 128 + receivedSignal
   }
 
-  private func work(_ steps: [Startup.Step], _ startup: Startup) async throws -> Int32 {
+  /// Starts the services, and then watches their files or waits for the abort, if the options ask for that.
+  private func startServices(_ steps: [Startup.Step], _ startup: Startup) async throws -> Int32 {
     let application = startup.application
     let watching: @Sendable () async throws -> Void = { try await watch?.run(in: application) }
     if let abort { return try await abort.run(steps, startup, grace: grace, then: watching) }
-    var own = startup
-    try await own.run(steps, goal: .started)
+    var runningStartup = startup
+    try await runningStartup.run(steps, goal: .started)
     try await watching()
     return 0
   }

@@ -15,9 +15,9 @@ final class BuiltImages: Sendable {
 }
 
 extension Images {
-  /// The `additional_contexts` of a service, for ``ImageBuild/contexts``.
+  /// Returns the `additional_contexts` of a service, in the form of ``ImageBuild/contexts``.
   ///
-  /// - Parameter build: builds the image of a service that is among them.
+  /// - Parameter build: Builds the image of another service that is used as a context.
   func contexts(of service: Value.Member, build: (Value.Member) async throws -> Void) async throws -> [String: String] {
     built.states.withLock { $0[service.name] = .waitsForContexts }
     var contexts: [String: String] = [:]
@@ -36,7 +36,7 @@ extension Images {
       guard case .built(let digest) = built.states.withLock({ $0[other] }) else {
         throw APIError(.invalid, "\(context.place): \(service.name) and \(other) are built from each other")
       }
-      // By its digest, since `pull` would look for a name in a registry.
+      // The image is referenced by digest, since `pull` would look up a name in a registry.
       contexts[name] = "docker-image://" + digest
     }
     return contexts

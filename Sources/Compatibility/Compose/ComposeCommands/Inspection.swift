@@ -9,7 +9,8 @@ import JSON
 import Model
 import Version
 
-/// `aether compose version`, `ls`, `port` and `images`, in the forms that scripts expect of Docker Compose.
+/// The `aether compose` commands `version`, `ls`, `port` and `images`, with the output that scripts expect from Docker
+/// Compose.
 enum Inspection {
   /// The release of Docker Compose whose files and command line these commands follow. Scripts compare it with a minimum.
   private static let followedVersion = "2.40.0"
@@ -47,9 +48,9 @@ enum Inspection {
       }
       return pattern
     }
-    let everything = try await Application("", arguments)
-    let resources = try await everything.listAll(V1.Pod.kind)
-    let processes = Dictionary(grouping: try await everything.listAll(V1.Process.kind)) { $0.label("aether/pod") }
+    let application = try await Application("", arguments)
+    let resources = try await application.listAll(V1.Pod.kind)
+    let processes = Dictionary(grouping: try await application.listAll(V1.Process.kind)) { $0.label("aether/pod") }
     let pods = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
     let projects = Dictionary(grouping: pods) { $0.resource.label(Names.projectLabel) }
     var table = Table(["NAME", "STATUS", "CONFIG FILES"])
@@ -69,8 +70,7 @@ enum Inspection {
       names += name + "\n"
       items.append(["Name": .string(name), "Status": .string(status), "ConfigFiles": .string(files)])
     }
-    try Output.write(
-      arguments.flag("quiet") ? names : arguments.wantsJSON ? JSON.array(items).text() + "\n" : table.text)
+    try writeList(items, quietText: names, table: table, arguments)
     return 0
   }
 
@@ -111,13 +111,13 @@ enum Inspection {
     var digests: [Substring] = []
     var items: [JSON] = []
     for pod in try await scope.pods().sorted(by: { $0.name < $1.name }) {
-      // The name may stand for a newer image by now.
-      let used = pod.resource.annotation(Names.imagesAnnotation).split(separator: " ").map(String.init)
+      // The digests come from the pod, because an image's name may refer to a newer image by now.
+      let recordedDigests = pod.resource.annotation(Names.imagesAnnotation).split(separator: " ").map(String.init)
       for (index, service) in pod.services.enumerated() where scope.includes(service) {
         let name = pod.container(of: service)?.image ?? ""
-        let known = used.count == pod.services.count ? used[index] : nil
-        let image = try await Images.find(known ?? name, scope.application.client)
-        let digest = image?.digest ?? known ?? ""
+        let recordedDigest = recordedDigests.count == pod.services.count ? recordedDigests[index] : nil
+        let image = try await Images.find(recordedDigest ?? name, scope.application.client)
+        let digest = image?.digest ?? recordedDigest ?? ""
         let id = digest.trimmingPrefix("sha256:")
         if !id.isEmpty, !digests.contains(id) { digests.append(id) }
         let (repository, tag) = parts(of: name)
@@ -136,10 +136,22 @@ enum Inspection {
       }
     }
     let ids = digests.map { "\($0)\n" }.joined()
-    try Output.write(arguments.flag("quiet") ? ids : arguments.wantsJSON ? JSON.array(items).text() + "\n" : table.text)
+    try writeList(items, quietText: ids, table: table, arguments)
     return 0
   }
 
+  /// Prints `quietText`, the items as JSON, or the table, as the options ask.
+  private static func writeList(_ items: [JSON], quietText: String, table: Table, _ arguments: ParsedArguments) throws {
+    if arguments.flag("quiet") {
+      try Output.write(quietText)
+    } else if arguments.wantsJSON {
+      try Output.write(JSON.array(items).text() + "\n")
+    } else {
+      try Output.write(table.text)
+    }
+  }
+
+  /// Splits an image reference into its repository and tag, and drops its digest.
   private static func parts(of image: String) -> (repository: String, tag: String) {
     let name = image.prefix { $0 != "@" }
     // The colon of a registry's port has a slash after it.

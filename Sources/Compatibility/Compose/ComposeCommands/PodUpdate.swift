@@ -7,19 +7,19 @@ import ContainersSchema
 import JSON
 import Model
 
-/// Brings one pod to what the file says.
+/// Creates or updates one pod so that it matches the Compose file.
 struct PodUpdate: Sendable {
-  /// The Compose files of a pod, for `ls`.
+  /// The annotation that lists the Compose files of a pod, which `ls` prints.
   static let filesAnnotation = "compose/files"
 
   private let workload: Translation.Workload
   private let application: Application
   private let files: [String]
-  /// Even if nothing has changed.
+  /// Whether the pod is recreated even if nothing has changed.
   var recreates = false
-  /// A pod that exists takes nothing but its number of replicas from the file.
+  /// Whether an existing pod takes only its number of replicas from the file.
   var keepsExisting = false
-  /// The seconds that containers get to end when they are replaced, instead of their own.
+  /// The grace period in seconds for containers that are replaced. It overrides their own.
   var grace: Int64?
 
   init(_ workload: Translation.Workload, _ preparation: Preparation) {
@@ -30,15 +30,18 @@ struct PodUpdate: Sendable {
 
   private var name: String { workload.name }
 
+  /// The step of the startup that updates and starts the pod.
   var step: Startup.Step {
     Startup.Step(pod: name, services: workload.services.map(\.name), dependencies: workload.dependencies) {
       try await start(restarts: $0)
     }
   }
 
-  private func present() async throws -> Pod? { try await application.pods().first { $0.name == name } }
+  private func currentPod() async throws -> Pod? { try await application.pods().first { $0.name == name } }
 
-  /// - Returns: the results for its values, and then for the pod.
+  /// Applies the pod together with its secrets and configs.
+  ///
+  /// - Returns: The results for the secrets and configs, followed by the result for the pod.
   private func declare(over before: Pod?, isStopped: Bool = false, isDryRun: Bool = false) async throws
     -> [V1.ApplyResults.Result]
   {
@@ -46,7 +49,7 @@ struct PodUpdate: Sendable {
     var pod = workload.pod
     var spec = workload.spec
     if before?.resource.annotation(Self.filesAnnotation) != "" {
-      // A pod that was declared in another way is not changed just for this.
+      // An existing pod without the annotation was declared in another way, and is not changed just to add it.
       pod.metadata.annotations[Self.filesAnnotation] = files.joined(separator: ",")
     }
     spec.stopped = isStopped ? true : nil
@@ -54,7 +57,8 @@ struct PodUpdate: Sendable {
     return try await application.apply(workload.values + [pod], isDryRun: isDryRun)
   }
 
-  /// Not by `apply`, which would roll new images out.
+  /// Sets the number of replicas and whether the pod is stopped. It does not use `apply`, which would roll out new
+  /// images.
   private func scale(_ before: Pod, isStopped: Bool, isDryRun: Bool) async throws -> V1.ApplyResults.Result {
     var pod = before.resource.without(.status)
     pod.podSpec[.replicas] = workload.spec[.replicas]
@@ -64,14 +68,15 @@ struct PodUpdate: Sendable {
     return .init(action: after.spec == before.resource.spec ? "unchanged" : "updated", resource: after)
   }
 
+  /// Returns whether applying the file would replace the pod's cells.
   private func wouldReplace(_ pod: Pod) async throws -> Bool {
     let results = try await declare(over: pod, isDryRun: true)
     return PodChange(pod, results: results, recreates: recreates, restarts: false).replacesCells
   }
 
-  /// Declares it without starting it. One that has not changed stays as it is.
+  /// Declares the pod without starting it. A pod that has not changed stays as it is.
   func create() async throws {
-    var before = try await present()
+    var before = try await currentPod()
     if let pod = before, try await wouldReplace(pod) {
       if let grace { try await application.stop([pod], grace: grace) }
       try await application.delete([pod.resource])
@@ -85,10 +90,12 @@ struct PodUpdate: Sendable {
     Progress.print("pod \(name) \(results.last?.action ?? "created")")
   }
 
-  /// - Parameter restarts: something that it restarts with has changed.
-  /// - Returns: whether it has changed.
+  /// Updates the pod and starts its containers.
+  ///
+  /// - Parameter restarts: Whether a dependency that restarts this pod has changed.
+  /// - Returns: Whether the pod has changed.
   private func start(restarts: Bool) async throws -> Bool {
-    let before = try await present()
+    let before = try await currentPod()
     if let before, let grace, try await wouldReplace(before) { try await application.stop([before], grace: grace) }
     let results = try await declare(over: before)
     let change = PodChange(before, results: results, recreates: recreates, restarts: restarts)
@@ -96,7 +103,7 @@ struct PodUpdate: Sendable {
     case .created: Progress.print("pod \(name) created")
     case .updated: Progress.print("pod \(name) updated")
     case .scaled(let pod):
-      try await startSurvivors(of: pod)
+      try await startRemainingReplicas(of: pod)
       Progress.print("pod \(name) updated")
     case .replaced(let pod):
       try await replace(pod)
@@ -108,7 +115,7 @@ struct PodUpdate: Sendable {
     return change.isChange
   }
 
-  /// Begins a revision, whose cells get the images and values that there are now.
+  /// Starts a new revision of the pod, whose cells get the current images, secrets and configs.
   private func replace(_ pod: Pod) async throws {
     _ = try await application.client.call(
       "POST", Application.path(V1.Pod.kind, name) + "/control", body: ["action": "restart"])
@@ -118,15 +125,17 @@ struct PodUpdate: Sendable {
     }
   }
 
-  /// Starts the containers that were at rest, once the daemon has chosen the replicas that stay.
-  private func startSurvivors(of before: Pod) async throws {
-    let resting = Set(before.processes(of: [], toRestart: false).map(\.metadata.uid))
-    guard !resting.isEmpty else { return }
+  /// Waits until the daemon has chosen the replicas that remain after scaling, and starts those of their containers
+  /// that were not running.
+  private func startRemainingReplicas(of before: Pod) async throws {
+    let stoppedProcesses = Set(before.processes(of: [], toRestart: false).map(\.metadata.uid))
+    guard !stoppedProcesses.isEmpty else { return }
     var pod = before
     try await Waiting.poll(before.deadline) {
-      pod = try await present() ?? before
+      pod = try await currentPod() ?? before
       return (pod.isSettled, "pod \(name) is not being scaled: \(pod.resource.message)")
     }
-    try await application.control("start", pod.processes(of: []).filter { resting.contains($0.metadata.uid) }, of: pod)
+    try await application.control(
+      "start", pod.processes(of: []).filter { stoppedProcesses.contains($0.metadata.uid) }, of: pod)
   }
 }

@@ -7,12 +7,14 @@ import Glibc
 import JSON
 import Model
 
-/// `aether compose top`. It reads `/proc` inside each container, which works on every kind of node, and needs no `ps`.
+/// The `aether compose top` command. It reads `/proc` inside each container, which works on every kind of node and
+/// needs no `ps`.
 enum ProcessTable {
   private static let titles = ["SERVICE", "#", "UID", "PID", "PPID", "C", "STIME", "TTY", "TIME", "CMD"]
   /// `USER_HZ`, the unit of times in `/proc`.
   private static let ticksPerSecond = 100
-  /// `$0` separates the files. The shell lists the processes before it starts any.
+  /// Prints the uptime and three files for each process, separated by `$0`. The shell lists the processes before it
+  /// starts any of its own.
   private static let script = """
     cat /proc/uptime || exit
     for p in /proc/[0-9]*; do
@@ -41,6 +43,7 @@ enum ProcessTable {
     return 0
   }
 
+  /// Returns a row for each process in the container of `process`, sorted by PID, without the first two columns.
   private static func list(beside process: V1.Resource, _ application: Application) async throws -> [[String]] {
     let separator = "<\(UInt64.random(in: 0 ... .max))>"
     let output: [UInt8]
@@ -48,8 +51,8 @@ enum ProcessTable {
       as APIError where error.code != .unavailable
     {
       Progress.warn("only the main process of \(process.cell) is shown: \(error.message)")
-      let words = process.processSpec.command + process.processSpec.args
-      return [Array(repeating: "", count: titles.count - 3) + [words.joined(separator: " ")]]
+      let command = process.processSpec.command + process.processSpec.args
+      return [Array(repeating: "", count: titles.count - 3) + [command.joined(separator: " ")]]
     }
     let files = output.split(separator: Array(separator.utf8), omittingEmptySubsequences: false).map {
       String(decoding: $0, as: UTF8.self)
@@ -60,30 +63,37 @@ enum ProcessTable {
     }.sorted { Int($0[1]) ?? 0 < Int($1[1]) ?? 0 }
   }
 
-  /// As `ps -ef` prints it; see proc_pid_stat(5). `nil` for the supervisor, and for a process that has just ended.
+  /// Returns the columns that `ps -ef` prints for a process; see proc_pid_stat(5). Returns `nil` for the supervisor,
+  /// and for a process that has just exited.
   private static func row(stat: String, status: String, commandLine: String, uptime: Int) -> [String]? {
     guard let open = stat.firstIndex(of: "("), let close = stat.lastIndex(of: ")"), open < close else { return nil }
     let name = stat[open..<close].dropFirst()
     let pid = String(stat.prefix(while: \.isNumber))
-    // From the third field on. The container decides what they are, so they are kept too small to overflow.
+    // The array begins with the third field. The container controls the values, so they are capped to prevent overflow.
     let fields = stat[close...].dropFirst().split(separator: " ").map { Int(min(UInt64($0) ?? 0, 1 << 48)) }
     guard fields.count > 19, name != "aether-init" else { return nil }
     let user = status.split(separator: "\n").first { $0.hasPrefix("Uid:") }?.split(separator: "\t").dropFirst(2).first
-    let ticks = fields[11] + fields[12]
-    let age = max(uptime - fields[19] / ticksPerSecond, 0)
+    let parentPID = fields[1]
+    let terminal = fields[4]
+    let userTicks = fields[11]
+    let systemTicks = fields[12]
+    let startTicks = fields[19]
+    let ticks = userTicks + systemTicks
+    let age = max(uptime - startTicks / ticksPerSecond, 0)
     var start = time(nil) - age
     var clock = tm()
     localtime_r(&start, &clock)
     let seconds = ticks / ticksPerSecond
-    let words = commandLine.split(separator: "\0").joined(separator: " ")
+    let command = commandLine.split(separator: "\0").joined(separator: " ")
     return [
-      String(user ?? ""), pid, String(fields[1]), String(ticks / max(age, 1)),
-      digits([Int(clock.tm_hour), Int(clock.tm_min)]), fields[4] == 0 ? "?" : "pts/\(fields[4] & 0xFF)",
-      digits([seconds / 3600, seconds / 60 % 60, seconds % 60]), words.isEmpty ? "[\(name)]" : words,
+      String(user ?? ""), pid, String(parentPID), String(ticks / max(age, 1)),
+      clockText([Int(clock.tm_hour), Int(clock.tm_min)]), terminal == 0 ? "?" : "pts/\(terminal & 0xFF)",
+      clockText([seconds / 3600, seconds / 60 % 60, seconds % 60]), command.isEmpty ? "[\(name)]" : command,
     ]
   }
 
-  private static func digits(_ parts: [Int]) -> String {
+  /// Joins the numbers with colons, with at least two digits each.
+  private static func clockText(_ parts: [Int]) -> String {
     parts.map { $0 < 10 ? "0\($0)" : "\($0)" }.joined(separator: ":")
   }
 }

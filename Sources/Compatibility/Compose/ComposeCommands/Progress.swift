@@ -4,7 +4,8 @@ import Glibc
 import JSON
 import Synchronization
 
-/// What the commands say about their work, on standard error. The work goes on if nobody reads it.
+/// Prints the progress of the commands on standard error. Write errors are ignored, so a command continues if nobody
+/// reads its output.
 enum Progress {
   private enum Style: String { case tty, plain, json, quiet }
 
@@ -17,7 +18,7 @@ enum Progress {
 
   private static let style = Mutex(Style.tty)
 
-  /// The command, which first takes the style from its arguments.
+  /// Returns a copy of the command that sets the progress style from its arguments before it runs.
   static func configuring(_ command: Command) -> Command {
     guard let run = command.run else { return command }
     var configured = command
@@ -33,7 +34,7 @@ enum Progress {
 
   /// Whether a line of a terminal may be overwritten.
   static var mayRedraw: Bool { style.withLock { $0 == .tty } }
-  /// Whether the output of builds may stand among its lines.
+  /// Whether progress is printed as text, so that the output of builds can be mixed with it.
   static var isText: Bool { style.withLock { $0 == .tty || $0 == .plain } }
 
   static func print(_ line: String) {
@@ -43,8 +44,13 @@ enum Progress {
   static func warn(_ line: String) { write(line, level: "warning") }
 
   private static func write(_ line: String, level: String) {
-    let json: JSON = ["level": .string(level), "text": .string(line)]
-    let text = style.withLock { $0 == .json } ? json.text() : level == "info" ? line : "\(level): \(line)"
+    let text: String
+    if style.withLock({ $0 == .json }) {
+      let json: JSON = ["level": .string(level), "text": .string(line)]
+      text = json.text()
+    } else {
+      text = level == "info" ? line : "\(level): \(line)"
+    }
     try? Output.write(text + "\n", to: STDERR_FILENO)
   }
 }

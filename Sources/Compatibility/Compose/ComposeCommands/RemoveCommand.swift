@@ -7,7 +7,7 @@ import ComposeTranslation
 import ContainersSchema
 import Model
 
-/// `aether compose rm`
+/// The `aether compose rm` command.
 enum RemoveCommand {
   static let command = Command(
     "rm", "Delete the containers of stopped services",
@@ -18,7 +18,7 @@ enum RemoveCommand {
     ], operands: [ComposeCommands.services]
   ) { arguments in
     var scope = try await Scope(arguments, deletes: true)
-    // Neither the services of other files, nor those of profiles that are not active.
+    // The command leaves the services of other files and of inactive profiles alone.
     if let file = scope.file, let other = scope.named.first(where: { file.service($0) == nil }) {
       throw APIError(.notFound, "the Compose file has no service \(other)")
     }
@@ -28,7 +28,7 @@ enum RemoveCommand {
     }
     let application = scope.application
     if arguments.flag("stop") { try await application.stop(scope.pods(), services: scope.named, grace: nil) }
-    let chosen = try await stopped(in: scope)
+    let chosen = try await stoppedPods(in: scope)
     guard !chosen.isEmpty else {
       Progress.print("No stopped containers")
       return 0
@@ -36,7 +36,7 @@ enum RemoveCommand {
     let question = "Going to remove " + chosen.flatMap(\.services).sorted().joined(separator: ", ")
     try Output.write(question + (arguments.flag("force") ? "\n" : "\nAre you sure? [y/N] "))
     guard arguments.flag("force") || ["y", "yes"].contains(readLine()?.lowercased()) else { return 0 }
-    // One may have been started while the question was open.
+    // A pod may have been started while the user was being asked.
     let idle = Set(try await scope.pods().filter(isIdle).map(\.resource.metadata.uid))
     let pods = chosen.filter { idle.contains($0.resource.metadata.uid) }
     try await application.delete(pods.map(\.resource))
@@ -52,8 +52,9 @@ enum RemoveCommand {
     pod.isSettled && pod.processes.allSatisfy { $0.isAtRest && $0.isObserved }
   }
 
-  /// A pod is deleted as a whole, so all of its containers must be meant, and at rest.
-  private static func stopped(in scope: Scope) async throws -> [Pod] {
+  /// Returns the pods that can be removed. A pod is deleted as a whole, so all of its containers must be selected and
+  /// not running.
+  private static func stoppedPods(in scope: Scope) async throws -> [Pod] {
     try await scope.pods().filter { pod in
       if isIdle(pod), pod.services.allSatisfy(scope.includes) { return true }
       if pod.processes(of: scope.named).contains(where: \.isAtRest) {

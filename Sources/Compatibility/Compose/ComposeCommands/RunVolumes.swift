@@ -6,19 +6,19 @@ import JSON
 import Model
 import NodeClient
 
-/// The anonymous volumes of one `compose run`. They are its own, since the service may be using the service's.
+/// The anonymous volumes of one `compose run`. The run gets its own, since the service may be using the regular ones.
 struct RunVolumes {
-  /// Those of the service, with these volumes.
+  /// The mounts of the service, with its anonymous volumes replaced by those of this run.
   private(set) var mounts: [V1.Cell.Spec.Mount] = []
   private var volumes: [V1.Manifest] = []
   private let application: Application
 
   init(of workload: Translation.Workload, in application: Application) {
     self.application = application
-    let run = UInt64.random(in: 0 ... .max)
+    let runID = UInt64.random(in: 0 ... .max)
     for var mount in workload.spec.containers.first?.mounts ?? [] {
       if mount.volume == Names.anonymousVolume(of: workload.name, mount.target) {
-        let name = Names.anonymousVolume(of: workload.name, "\(mount.target) \(run)")
+        let name = Names.anonymousVolume(of: workload.name, "\(mount.target) \(runID)")
         let metadata = V1.Manifest.Metadata(
           name: name, labels: [Names.projectLabel: application.name], annotations: ["aether/purge": "true"])
         volumes.append(V1.Manifest(kind: V1.Volume.kind, metadata: metadata))
@@ -28,18 +28,19 @@ struct RunVolumes {
     }
   }
 
-  /// Creates them for the time of `run`. If this process is killed, `down -v` deletes them.
+  /// Creates the volumes, calls `body`, and deletes them. If this process is killed first, `down -v` deletes them.
   ///
-  /// - Parameter keeps: they stay if `run` succeeds, since its container goes on.
-  func provide(keeps: Bool, to run: () async throws -> Int32) async throws -> Int32 {
-    guard !volumes.isEmpty else { return try await run() }
+  /// - Parameter keepsOnSuccess: Whether the volumes stay if `body` does not throw, because the container keeps
+  ///   running.
+  func withVolumes(keepsOnSuccess: Bool, _ body: () async throws -> Int32) async throws -> Int32 {
+    guard !volumes.isEmpty else { return try await body() }
     let created = try await application.apply(volumes).map(\.resource)
     let status: Result<Int32, any Error>
     do {
       for volume in created { try await NamedVolume(volume.name, application.client).untilReady() }
-      status = .success(try await run())
+      status = .success(try await body())
     } catch { status = .failure(error) }
-    if keeps, case .success(let code) = status { return code }
+    if keepsOnSuccess, case .success(let code) = status { return code }
     try await application.delete(created)
     return try status.get()
   }

@@ -2,48 +2,52 @@ import Arguments
 import ComposeFormat
 import ComposePlanning
 
-/// The services that a command about an existing project means.
+/// The services of an existing project that a command applies to.
 struct Scope {
   let application: Application
-  /// Empty: all.
+  /// The services named on the command line. An empty list means all services.
   var named: [String]
-  /// Several files can share the name of a project. `nil`: only that name is known, which means the whole project.
+  /// The Compose file that limits the scope, since several files can share a project name. If it is `nil`, only the
+  /// name is known, and the scope is the whole project.
   let file: Project?
-  /// These may be named although they have not been created.
-  private let declared: [String]
+  /// The services in the file. They may be named even if they have not been created.
+  private let declaredServices: [String]
 
-  /// - Parameter deletes: a file that cannot be read is an error, and does not stand for the whole project.
+  /// - Parameter deletes: Whether the command deletes resources. An unreadable file is then an error, instead of
+  ///   widening the scope to the whole project.
   init(_ arguments: ParsedArguments, deletes: Bool = false) async throws {
     named = arguments.allOperands("SERVICE")
-    // Read only once, since it may be standard input.
+    // The file is read only once, since it may be standard input.
     let project = try Project(arguments, services: named)
-    let isChosen =
+    let isFileGiven =
       ["file", "project-directory"].contains(where: arguments.isGiven) || project.variables["COMPOSE_FILE"] != nil
-    let isMeant = isChosen || !arguments.isGiven("project-name") && !project.files.isEmpty
-    let isUnsure = project.allServices.isEmpty || arguments.flag("volumes") || arguments.isGiven("rmi")
-    if deletes, isMeant, isUnsure, !project.findings.errors.isEmpty {
+    let usesFile = isFileGiven || !arguments.isGiven("project-name") && !project.files.isEmpty
+    let needsValidFile = project.allServices.isEmpty || arguments.flag("volumes") || arguments.isGiven("rmi")
+    if deletes, usesFile, needsValidFile, !project.findings.errors.isEmpty {
       if named.isEmpty, arguments.path.last == "down" {
         Progress.print("note: `aether compose -p NAME down` deletes a whole project without a file")
       }
       try project.findings.check()
     }
-    file = isMeant && !project.allServices.isEmpty ? project : nil
-    declared = project.allServices.map(\.name)
+    file = usesFile && !project.allServices.isEmpty ? project : nil
+    declaredServices = project.allServices.map(\.name)
     application = try await Application(try project.checkedName(arguments), arguments)
   }
 
   func includes(_ service: String) -> Bool { named.isEmpty || named.contains(service) }
 
-  /// The pods of the named services, or all of the project.
+  /// Returns the pods of the named services, or all pods of the project if none is named.
   func pods() async throws -> [Pod] {
     let all = try await application.pods()
-    let unknown = named.filter { name in !declared.contains(name) && !all.contains { $0.services.contains(name) } }
-    // This says which services there are.
+    let unknown = named.filter { name in
+      !declaredServices.contains(name) && !all.contains { $0.services.contains(name) }
+    }
+    // This call throws an error that lists the existing services.
     if !unknown.isEmpty { _ = try await application.pods(of: unknown) }
     return all.filter { named.isEmpty || $0.services.contains(where: named.contains) }
   }
 
-  /// The same without those of other files, unless they are named.
+  /// Returns ``pods()`` without the pods of other Compose files, unless their services are named.
   func ownPods() async throws -> [Pod] {
     try await pods().filter { !named.isEmpty || file?.declares($0) != false }
   }

@@ -41,7 +41,7 @@ enum UpCommand {
     discussion: "Without -d or --wait, it follows their logs until they exit. Ctrl-C stops them.",
     options: startOptions + creationOptions + Foreground.options, operands: [ComposeCommands.services]
   ) { arguments in
-    for option in Foreground.ownOptions { try arguments.refuse(option, with: "detach", "wait", "no-start") }
+    for option in Foreground.foregroundOnlyOptions { try arguments.refuse(option, with: "detach", "wait", "no-start") }
     try arguments.refuse("no-start", with: "wait")
     let named = arguments.allOperands("SERVICE")
     let project = try project(arguments, named, scales: arguments.all("scale"))

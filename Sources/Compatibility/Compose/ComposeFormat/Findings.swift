@@ -1,7 +1,9 @@
 import Spelling
 
-/// Everything that is wrong with a project, or differs from Docker, so that its author learns it at once. Since it
-/// passes through every step, it also counts the work, which a small file can multiply with aliases and variables.
+/// Collects a project's errors and its differences from Docker, so that its author sees them all at once.
+///
+/// Since it is passed through every step, it also limits the cost of processing, which a small file can multiply with
+/// aliases and variables.
 public struct Findings: Sendable {
   public struct Finding: Sendable, CustomStringConvertible {
     public var place: Place
@@ -10,7 +12,7 @@ public struct Findings: Sendable {
     public var description: String { place.file.isEmpty ? message : "\(place): \(message)" }
   }
 
-  /// Of one value, besides the bytes of its text.
+  /// The cost of one value, in addition to the bytes of its text.
   public static let valueCost = 200
   private static let countMax = 200
 
@@ -18,15 +20,15 @@ public struct Findings: Sendable {
   public private(set) var warnings: [Finding] = []
   /// The variables that the Compose files need and that have no value, with their first use.
   public private(set) var unsetVariables: [String: Place] = [:]
-  private var costLeft: Int
+  private var remainingCost: Int
 
-  /// - Parameter costMax: roughly in bytes.
-  public init(costMax: Int = .max) { costLeft = costMax }
+  /// - Parameter costMax: The budget for processing the project, roughly in bytes.
+  public init(costMax: Int = .max) { remainingCost = costMax }
 
-  /// The project is too large, and the rest of it is left out.
-  public var isExhausted: Bool { costLeft < 0 }
+  /// Whether the budget is used up. The rest of the project is then skipped.
+  public var isExhausted: Bool { remainingCost < 0 }
 
-  /// Errors about what has been left out would mislead, and are dropped.
+  /// Records an error. It is dropped once the budget is used up, since errors about skipped parts would mislead.
   public mutating func error(_ place: Place?, _ message: String) {
     if !isExhausted { Self.add(place, message, to: &errors) }
   }
@@ -39,11 +41,13 @@ public struct Findings: Sendable {
     if unsetVariables.count < Self.countMax, unsetVariables[variable] == nil { unsetVariables[variable] = place }
   }
 
-  /// - Returns: whether the work may be done; if not, there is an error.
+  /// Charges `cost` to the budget, and records an error when that uses it up.
+  ///
+  /// - Returns: Whether the work may be done.
   @discardableResult
   public mutating func spend(_ cost: @autoclosure () -> Int, at place: Place?) -> Bool {
     guard !isExhausted else { return false }
-    costLeft -= cost()
+    remainingCost -= cost()
     guard isExhausted else { return true }
     let message =
       "the project is too large for the API once its aliases, variables and other files are expanded; "
@@ -52,13 +56,14 @@ public struct Findings: Sendable {
     return false
   }
 
-  /// The name that was probably meant.
+  /// Returns the name among `names` that was probably meant, and charges the search to the budget.
   mutating func nearest(to name: String, among names: some Collection<String>, at place: Place?) -> String? {
     spend(min(name.utf8.count, Spelling.lengthMax) * names.count * 32, at: place)
       ? Spelling.nearest(to: name, among: names.sorted()) : nil
   }
 
-  /// A line that several services share through an anchor or `extends` is reported once.
+  /// Adds a finding unless it is a duplicate, so that a line that several services share through an anchor or `extends`
+  /// is reported once.
   private static func add(_ place: Place?, _ message: String, to all: inout [Finding]) {
     let place = place ?? Place(file: "")
     guard all.count < countMax,

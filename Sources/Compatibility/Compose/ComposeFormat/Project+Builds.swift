@@ -1,11 +1,11 @@
-/// Services whose images are contexts of other builds.
+/// Finds the services whose images are contexts of other builds.
 extension Project {
-  /// The service that an entry of `additional_contexts` names, if it has the form `service:NAME`.
+  /// Returns the service that an entry of `additional_contexts` names, if it has the form `service:NAME`.
   public static func service(ofContext context: Value) -> String? {
     context.text.flatMap { $0.hasPrefix("service:") ? String($0.dropFirst("service:".count)) : nil }
   }
 
-  /// Those that are not selected, but have to be built for one that is.
+  /// The services that are not selected, but have to be built for a service that is.
   public var buildDependencies: [Value.Member] {
     var all = services
     var names = Set(services.map(\.name))

@@ -6,21 +6,23 @@ import JSON
 import Model
 import Synchronization
 
-/// The daemon's API, called within the process with the credentials of one request, so that access rules, quotas and
-/// the audit log apply as they do to the command line.
+/// Calls the daemon's API within the process with the credentials of one request, so that access rules, quotas and the
+/// audit log apply as they do to the command line.
 struct CallersAPI: ProjectAPI {
-  private static let answerBytesMax = 64 << 20
+  private static let responseBytesMax = 64 << 20
   private static let attemptsMax = 5
 
+  /// The name of the project.
   var name: String
   let router: Router
+  /// The request whose credentials are used.
   let origin: HTTPRequestHead
   let context: HTTPContext
 
   func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON {
-    let answer = try await send(method == "GET" ? .get : .post, path, body, accept: "application/json")
+    let responseBody = try await send(method == "GET" ? .get : .post, path, body, accept: "application/json")
     return try await Gateway.compute {
-      try JSON.parse(answer, limits: JSONLimits(depthMax: 128, sizeMax: Self.answerBytesMax))
+      try JSON.parse(responseBody, limits: JSONLimits(depthMax: 128, sizeMax: Self.responseBytesMax))
     }
   }
 
@@ -28,6 +30,7 @@ struct CallersAPI: ProjectAPI {
     String(decoding: try await send(.get, path, .none, accept: "text/plain"), as: UTF8.self)
   }
 
+  /// Sends a request, and returns the body of a successful response. It retries if the caller is rate limited.
   private func send(_ method: HTTPMethod, _ path: String, _ body: JSON?, accept: String) async throws -> [UInt8] {
     let content = body == .none ? [] : try await Gateway.compute { body?.bytes() ?? [] }
     var headers: HTTPHeaders = [
@@ -42,10 +45,10 @@ struct CallersAPI: ProjectAPI {
       let response = try await router.respond(
         to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,
         admission: context[Admission.self])
-      let answer = try await Self.content(of: response)
-      if response.status.isSuccess { return answer }
+      let responseBody = try await Self.content(of: response)
+      if response.status.isSuccess { return responseBody }
       let error =
-        APIError(envelope: try JSON.parse(answer)) ?? APIError(.internal, "the API answers \(response.status)")
+        APIError(envelope: try JSON.parse(responseBody)) ?? APIError(.internal, "the API answers \(response.status)")
       // A large project takes more requests than the caller's rate limit allows at once.
       guard error.code == .rateLimited, attempt < Self.attemptsMax else { throw error }
       try await Task.sleep(for: .seconds(min(error.retryAfterSeconds ?? 1, 5)))
@@ -57,8 +60,8 @@ struct CallersAPI: ProjectAPI {
     let content = Mutex<[UInt8]>([])
     try await response.read { piece in
       try content.withLock {
-        guard $0.count + piece.count <= answerBytesMax else {
-          throw APIError(.tooLarge, "an answer of the API exceeds \(answerBytesMax) bytes")
+        guard $0.count + piece.count <= responseBytesMax else {
+          throw APIError(.tooLarge, "an answer of the API exceeds \(responseBytesMax) bytes")
         }
         $0 += piece
       }

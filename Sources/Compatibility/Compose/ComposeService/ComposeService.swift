@@ -10,13 +10,13 @@ import Model
 import Net
 import Synchronization
 
-/// Tells clients without the command line, such as the console, what `aether compose` would do. It changes nothing, and
-/// reads only what the caller may read. Described in `schemas/compose.yaml`.
+/// Tells clients other than the command line, such as the console, what `aether compose` would do. It changes nothing,
+/// and reads only what the caller may read. `schemas/compose.yaml` describes its routes.
 public final class ComposeService: Service {
   public static var contract: [UInt8] { PackageResources.compose_yaml }
 
   private let hasIPv6 = Surroundings.hostHasIPv6
-  /// While the API accepts requests.
+  /// The router for calls to the daemon's own API. It is set only while the API accepts requests.
   private let router = Mutex<Router?>(nil)
 
   public init(_ settings: NoSettings, _ context: ServiceContext) {}
@@ -29,13 +29,14 @@ public final class ComposeService: Service {
   }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
-    let made = gateway.router()
-    router.withLock { $0 = made }
+    let newRouter = gateway.router()
+    router.withLock { $0 = newRouter }
     return { [self] in router.withLock { $0 = nil } }
   }
 
   public func stop(endsWork: Bool) {}
 
+  /// Returns a client of the daemon's API that uses the credentials of `request`.
   private func api(_ project: String, as request: HTTPRequest, _ context: HTTPContext) throws(APIError) -> CallersAPI {
     guard let router = router.withLock({ $0 }) else {
       throw APIError(.unavailable, "the daemon is starting or stopping")
@@ -43,22 +44,24 @@ public final class ComposeService: Service {
     return CallersAPI(name: project, router: router, origin: request.head, context: context)
   }
 
+  /// Responds with the steps that the requested action would take.
   private func plan(_ request: HTTPRequest, _ context: HTTPContext, _ gateway: Gateway) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let wanted = try await request.withDocument { try PlanRequest($0) }
-    var planner = Planner(api: try api(wanted.name ?? "", as: request, context))
-    switch wanted.action {
+    let planRequest = try await request.withDocument { try PlanRequest($0) }
+    var planner = Planner(api: try api(planRequest.name ?? "", as: request, context))
+    switch planRequest.action {
     case .up:
       try gateway.authorize(.apply, kind: V1.Pod.kind, .some, by: try context.caller())
-      try await planner.up(wanted, hasIPv6: hasIPv6)
-    case .start, .restart: try await planner.start(wanted.services, restarts: wanted.action == .restart)
-    case .stop: try await planner.stop(wanted.services)
-    case .down: try await planner.down(withVolumes: wanted.removesVolumes)
+      try await planner.up(planRequest, hasIPv6: hasIPv6)
+    case .start, .restart: try await planner.start(planRequest.services, restarts: planRequest.action == .restart)
+    case .stop: try await planner.stop(planRequest.services)
+    case .down: try await planner.down(withVolumes: planRequest.removesVolumes)
     }
     return try .json(text: try await Gateway.compute { [planner] in planner.plan.json.bytes() })
   }
 
+  /// Responds with whether a service has reached a condition, is still on its way, or has failed.
   @Sendable private func progress(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["condition", "stage", "waited"])
     try request.requireAccept("application/json")

@@ -14,23 +14,23 @@ struct PlanRequest: Sendable {
   private static let nameCountMax = 256
 
   let action: Action
-  /// `nil` only with `up`.
+  /// The name of the project. Only `up` may leave it out.
   let name: String?
   private(set) var removesOrphans = false
   private(set) var services: [String] = []
   private(set) var removesVolumes = false
-  /// By their relative paths.
+  /// The contents of the uploaded files, by relative path.
   private var files: [String: [UInt8]] = [:]
   private var variables: [String: String] = [:]
   private var profiles: [String] = []
 
-  /// Fields of other actions are refused.
+  /// Parses a request. Fields that belong to other actions are refused.
   init(_ json: JSON) throws(APIError) {
     var reader = try FieldReader(json, path: "")
-    let word = try reader.string("action")
-    guard let action = Action(rawValue: word) else {
+    let actionName = try reader.string("action")
+    guard let action = Action(rawValue: actionName) else {
       let accepted = Action.allCases.map(\.rawValue).joined(separator: ", ")
-      throw .invalid("action", "is \"\(word.prefix(80))\"", accepted: accepted)
+      throw .invalid("action", "is \"\(actionName.prefix(80))\"", accepted: accepted)
     }
     self.action = action
     let given = action == .up ? try reader.optionalString("name") : try reader.string("name")
@@ -38,29 +38,29 @@ struct PlanRequest: Sendable {
     switch action {
     case .up:
       let items = try reader.array("files")
-      try Self.limit(items.count, of: "files", to: Self.fileCountMax)
-      for (index, item) in items.enumerated() { try add(item, field: "files[\(index)]") }
+      try Self.checkCount(items.count, of: "files", atMost: Self.fileCountMax)
+      for (index, item) in items.enumerated() { try addFile(item, field: "files[\(index)]") }
       variables = try reader.stringMap("variables")
-      try Self.limit(variables.count, of: "variables", to: Self.variableCountMax)
+      try Self.checkCount(variables.count, of: "variables", atMost: Self.variableCountMax)
       profiles = try reader.stringArray("profiles")
-      try Self.limit(profiles.count, of: "profiles", to: Self.nameCountMax)
+      try Self.checkCount(profiles.count, of: "profiles", atMost: Self.nameCountMax)
       removesOrphans = try reader.optionalBool("removeOrphans") ?? false
     case .start, .stop, .restart:
       services = try reader.stringArray("services")
-      try Self.limit(services.count, of: "services", to: Self.nameCountMax)
+      try Self.checkCount(services.count, of: "services", atMost: Self.nameCountMax)
     case .down: removesVolumes = try reader.optionalBool("volumes") ?? false
     }
-    try Self.refuseRest(of: json, reader)
+    try Self.refuseUnknownAndNullFields(of: json, reader)
   }
 
-  private static func refuseRest(of json: JSON, _ reader: FieldReader) throws(APIError) {
+  private static func refuseUnknownAndNullFields(of json: JSON, _ reader: FieldReader) throws(APIError) {
     try reader.refuseUnknown()
     for member in json.objectValue?.members ?? [] where member.value.isNull {
       throw .invalid(reader.path(member.name), "is null", accepted: "a value, or no such field")
     }
   }
 
-  /// The name of a project, which becomes part of a label selector.
+  /// Validates and returns the name of a project, which becomes part of a label selector.
   static func checked(_ name: String, field: String) throws(APIError) -> String {
     guard name.utf8.count <= Labels.lengthMax, !name.isEmpty, name == Project.normalized(name) else {
       throw .invalid(
@@ -69,11 +69,11 @@ struct PlanRequest: Sendable {
     return name
   }
 
-  private static func limit(_ count: Int, of field: String, to countMax: Int) throws(APIError) {
+  private static func checkCount(_ count: Int, of field: String, atMost countMax: Int) throws(APIError) {
     if count > countMax { throw .invalid(field, "has \(count) items", accepted: "up to \(countMax)") }
   }
 
-  private mutating func add(_ item: JSON, field: String) throws(APIError) {
+  private mutating func addFile(_ item: JSON, field: String) throws(APIError) {
     var reader = try FieldReader(item, path: field)
     let path = try reader.string("path")
     guard !path.isEmpty, path.utf8.count <= Self.pathBytesMax, Paths.resolved(path) == "/" + path else {
@@ -91,10 +91,10 @@ struct PlanRequest: Sendable {
       files[path] = bytes
     default: throw .invalid(field, "needs its content", accepted: "either text or base64")
     }
-    try Self.refuseRest(of: item, reader)
+    try Self.refuseUnknownAndNullFields(of: item, reader)
   }
 
-  /// Read from the request's files and variables, and from nothing else.
+  /// The project, loaded only from the request's files and variables.
   var project: Project {
     var selection = Project.Selection()
     selection.name = name
@@ -102,7 +102,7 @@ struct PlanRequest: Sendable {
     return Project(selection, in: Workspace(uploaded: files, environment: variables))
   }
 
-  /// With the request's files, and no others.
+  /// The surroundings for a translation that can read only the request's files.
   var surroundings: Surroundings {
     var surroundings = Surroundings()
     surroundings.read = { [files] path throws(APIError) in

@@ -8,9 +8,9 @@ import Gateway
 import JSON
 import Model
 
-/// Writes down, one after the other, the requests that the commands of `aether compose` would send.
+/// Builds a plan: the requests that a command of `aether compose` would send, in order.
 struct Planner: Sendable {
-  /// Each costs requests to the API.
+  /// The maximum number of resources in a project, since each one costs requests to the API.
   private static let resourceCountMax = 1024
 
   private var api: CallersAPI
@@ -37,38 +37,39 @@ struct Planner: Sendable {
     }
   }
 
+  /// Plans `up`. If the project has errors, the plan has only findings.
   mutating func up(_ request: PlanRequest, hasIPv6: Bool) async throws {
     guard var translation = try await translate(request, hasIPv6: hasIPv6) else { return }
     let dryRun = try await translation.check(with: api)
     findings = translation.findings
     guard findings.errors.isEmpty else { return }
-    let left = try await Orphans(of: translation, api, removes: request.removesOrphans)
-    orphans = left.services
-    for resources in left.deleted { add("delete", resources) }
+    let orphaned = try await Orphans(of: translation, api, removes: request.removesOrphans)
+    orphans = orphaned.services
+    for resources in orphaned.deleted { addStep("delete", resources) }
     if !dryRun.declared.isEmpty { steps.append(V1.ComposeStep(action: "apply", resources: dryRun.declared)) }
     results = dryRun.shared
     let pods = Dictionary(try await api.pods().map { ($0.name, $0) }) { $1 }
     var changed = Set<String>()
-    var shown = Set<String>()
+    var listed = Set<String>()
     for workload in translation.workloads {
       let service = workload.services[0].name
-      let own = dryRun.workloads[workload.name] ?? []
-      results += own.filter { shown.insert($0.resource.identity).inserted }
+      let workloadResults = dryRun.workloads[workload.name] ?? []
+      results += workloadResults.filter { listed.insert($0.resource.identity).inserted }
       wait(for: workload.dependencies, before: service)
       steps.append(V1.ComposeStep(action: "apply", resources: workload.resources, service: service))
       let restarts = workload.dependencies.contains { $0.restarts && changed.contains($0.pod) }
-      let change = PodChange(pods[workload.name], results: own, restarts: restarts)
+      let change = PodChange(pods[workload.name], results: workloadResults, restarts: restarts)
       switch change {
       case .created, .updated, .scaled: break
-      case .replaced(let pod): add("restart", [pod.resource], of: service)
-      case .kept(let pod, let processes): add(restarts ? "restart" : "start", processes, of: service, in: pod)
+      case .replaced(let pod): addStep("restart", [pod.resource], of: service)
+      case .kept(let pod, let processes): addStep(restarts ? "restart" : "start", processes, of: service, in: pod)
       }
       if change.isChange { changed.insert(workload.name) }
     }
     waitUntilStarted(translation.workloads.flatMap { $0.services.map(\.name) })
   }
 
-  /// - Returns: `nil` if the findings have an error.
+  /// Loads the project and translates it to resources. Returns `nil` if the findings contain an error.
   private mutating func translate(_ request: PlanRequest, hasIPv6: Bool) async throws -> Translation? {
     let project = try await Gateway.compute { request.project }
     api.name = String(project.name.prefix(Labels.lengthMax))
@@ -80,13 +81,14 @@ struct Planner: Sendable {
     }
     var translation = try await Gateway.compute { [surroundings] in Translation(project, surroundings) }
     if project.findings.errors.isEmpty {
-      plan(project.neededImages(besides: surroundings.images), &translation.findings)
+      planPulls(project.neededImages(besides: surroundings.images), &translation.findings)
     }
     for service in project.services where surroundings.images[project.image(of: service)] != nil {
       guard let build = service.value["build"] else { continue }
       translation.findings.warn(build.place, "the image on the node is used; aether compose up --build builds it again")
     }
-    if translation.workloads.reduce(translation.shared.count, { $0 + $1.resources.count }) > Self.resourceCountMax {
+    let resourceCount = translation.workloads.reduce(translation.shared.count) { $0 + $1.resources.count }
+    if resourceCount > Self.resourceCountMax {
       translation.findings.error(
         nil, "the project has more than \(Self.resourceCountMax) resources; use aether compose up")
     }
@@ -94,7 +96,8 @@ struct Planner: Sendable {
     return findings.errors.isEmpty ? translation : nil
   }
 
-  private mutating func plan(_ images: [NeededImage], _ findings: inout Findings) {
+  /// Adds the images that can be pulled to the plan, and records an error for each of the others.
+  private mutating func planPulls(_ images: [NeededImage], _ findings: inout Findings) {
     for image in images {
       let build = image.service.value["build"]?.place
       if image.pulls {
@@ -109,7 +112,7 @@ struct Planner: Sendable {
     }
   }
 
-  /// - Parameter named: empty: all.
+  /// Plans `start` or `restart` for the named services, or for all services if `named` is empty.
   mutating func start(_ named: [String], restarts: Bool) async throws {
     let given = Set(try await api.pods(of: named).map(\.name))
     let all = try await api.pods()
@@ -120,38 +123,43 @@ struct Planner: Sendable {
       let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
       wait(for: pod.dependencies.filter { chosen.contains($0.pod) }, before: services.first)
       if pod.resource.podSpec.stopped == true {
-        add("start", [pod.resource], of: services.first)
+        addStep("start", [pod.resource], of: services.first)
       } else {
         let processes = pod.processes(of: services, toRestart: restarts)
-        add(restarts ? "restart" : "start", processes, of: services.first, in: pod)
+        addStep(restarts ? "restart" : "start", processes, of: services.first, in: pod)
       }
       started += services
     }
     waitUntilStarted(started)
   }
 
-  /// - Parameter named: empty: all.
+  /// Plans `stop` for the named services, or for all services if `named` is empty.
   mutating func stop(_ named: [String]) async throws {
     for pod in try await api.pods(of: named).waves.joined() {
       for service in pod.services.reversed() where named.isEmpty || named.contains(service) {
-        add("stop", pod.active(of: service), of: service, in: pod)
+        addStep("stop", pod.active(of: service), of: service, in: pod)
       }
     }
   }
 
+  /// Plans `down`. Resources that other workloads use are kept.
   mutating func down(withVolumes: Bool) async throws {
     let pods = try await api.pods()
-    for wave in pods.waves { add("delete", wave.map(\.resource)) }
+    for wave in pods.waves { addStep("delete", wave.map(\.resource)) }
     let declared = try await api.declared(withVolumes: withVolumes)
     let users = try await api.users(besides: pods)
     for resource in declared {
       if let user = users[resource.identity] { findings.warn(nil, "\(resource.identity) is kept: \(user) uses it") }
     }
-    add("delete", declared.filter { users[$0.identity] == nil })
+    addStep("delete", declared.filter { users[$0.identity] == nil })
   }
 
-  /// - Parameter pod: the one that the targets are processes of.
-  private mutating func add(_ action: String, _ targets: [V1.Resource], of service: String? = nil, in pod: Pod? = nil) {
+  /// Adds a step that applies an action to the targets, unless there are none.
+  ///
+  /// - Parameter pod: The pod that the targets belong to, if they are processes.
+  private mutating func addStep(
+    _ action: String, _ targets: [V1.Resource], of service: String? = nil, in pod: Pod? = nil
+  ) {
     let pods = pod.map { [$0] } ?? targets.map { Pod(resource: $0, processes: []) }
     guard !targets.isEmpty, let time = pods.map(\.controlTime).max() else { return }
     steps.append(

@@ -4,12 +4,13 @@ import DockerSyntax
 import JSON
 import Model
 
-/// Devices and GPUs.
+/// Translates the devices and GPUs of a service.
 extension Translation {
+  /// Returns the container devices for a service's `devices`, `gpus` and device reservations.
   mutating func devices(of service: Value) -> [JSON] {
     let requests = (service["gpus"]?.items ?? []) + (service.at("deploy.resources.reservations.devices")?.items ?? [])
     var all = (service["devices"]?.items ?? []).map { device($0) }
-    for request in requests { all += names(of: request).map { Container.Device(source: $0).json } }
+    for request in requests { all += gpuDeviceNames(of: request).map { Container.Device(source: $0).json } }
     return all
   }
 
@@ -23,7 +24,8 @@ extension Translation {
     ]).json
   }
 
-  private mutating func names(of request: Value) -> [String] {
+  /// Returns the CDI device names for a request for GPUs.
+  private mutating func gpuDeviceNames(of request: Value) -> [String] {
     var gpus = DockerSyntax.GPURequest()
     gpus.driver = request["driver"]?.text ?? ""
     gpus.count = request["count"]?.filled?.text

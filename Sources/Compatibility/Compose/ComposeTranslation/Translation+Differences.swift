@@ -3,10 +3,10 @@ import ContainersSchema
 import DockerSyntax
 import OperationsSchema
 
-/// What is accepted, but deliberately does not behave as in Docker. The manual has a table of these, against which
-/// compose_differential.py checks the messages.
+/// Warnings about fields that are accepted, but deliberately behave differently than in Docker. The manual has a table
+/// of them, against which compose_differential.py checks the messages.
 extension Translation {
-  /// For the differences that no field asks for, and that every project therefore meets.
+  /// The note about the differences that affect every project, whatever fields it uses.
   public static let noteOfDefaults = "a few defaults are not Docker's; see \"Differences from Docker\" in the manual"
 
   mutating func warnOfDifferences(in member: Member) {

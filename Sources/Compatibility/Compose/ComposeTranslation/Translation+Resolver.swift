@@ -6,12 +6,12 @@ import JSON
 import Model
 import OperationsSchema
 
-/// `dns`, `dns_search` and `dns_opt`. As in Docker, a service asks the node, which knows the other services and forwards
-/// the remaining queries.
+/// Translates `dns`, `dns_search` and `dns_opt`. As in Docker, a service queries the node, which resolves the names of
+/// other services and forwards the remaining queries.
 extension Translation {
   private static let nameServersMax = 3
 
-  /// `spec.network.dns` of a pod.
+  /// Returns the pod's `spec.network.dns`, or `nil` if the service names no usable server.
   mutating func nameServers(of service: Value) -> JSON? {
     var servers: [IPNetwork] = []
     for item in service["dns"]?.items ?? [] {
@@ -25,20 +25,20 @@ extension Translation {
       } else if servers.count == Self.nameServersMax {
         findings.warn(item.place, "has no effect: the first \(Self.nameServersMax) servers are asked")
       } else {
-        if let advice = obstacle(to: server, from: service) { findings.warn(item.place, advice) }
+        if let warning = unreachableWarning(about: server, from: service) { findings.warn(item.place, warning) }
         servers.append(server)
       }
     }
     return JSON.words(servers.map(\.description)).unlessEmpty
   }
 
-  /// Why a service will probably not reach a server.
-  private func obstacle(to server: IPNetwork, from service: Value) -> String? {
+  /// Returns a warning if the service will probably not reach the server.
+  private func unreachableWarning(about server: IPNetwork, from service: Value) -> String? {
     let subnets = (service["networks"]?.members ?? []).flatMap { key, _ in
       project.declarations["networks"]?[key]?.at("ipam.config")?.items ?? []
     }
-    let own = ["127.0.0.0/8", "::1"] + subnets.compactMap { $0["subnet"]?.text }
-    if own.contains(where: { IPNetwork($0)?.contains(server) == true }) { return nil }
+    let reachableNetworks = ["127.0.0.0/8", "::1"] + subnets.compactMap { $0["subnet"]?.text }
+    if reachableNetworks.contains(where: { IPNetwork($0)?.contains(server) == true }) { return nil }
     if server.isGuarded { return "is closed to services, unless network.allow in aetherd.yaml has it" }
     guard IPNetwork.private.contains(where: { $0.contains(server) }), service.at("x-aether.network.egress") == nil
     else { return nil }
@@ -47,12 +47,12 @@ extension Translation {
       + "x-aether: {network: {egress: [{to: 0.0.0.0/0}, {to: \"::/0\"}]}}"
   }
 
-  /// `/etc/resolv.conf`, where the node's does not do.
-  mutating func resolver(_ name: String, _ own: Value) -> Mount? {
-    // The file belongs to the network.
-    let mode = own["network_mode"]?.text ?? ""
-    let isShared = mode.hasPrefix("service:") && own["dns_search"] == nil && own["dns_opt"] == nil
-    let service = (isShared ? project.service(String(mode.trimmingPrefix("service:"))) : nil) ?? own
+  /// Returns a mount for `/etc/resolv.conf`, or `nil` if the file that the node provides is sufficient.
+  mutating func resolver(_ name: String, _ ownService: Value) -> Mount? {
+    // A service that shares another service's network also shares its resolver settings.
+    let mode = ownService["network_mode"]?.text ?? ""
+    let isShared = mode.hasPrefix("service:") && ownService["dns_search"] == nil && ownService["dns_opt"] == nil
+    let service = (isShared ? project.service(String(mode.trimmingPrefix("service:"))) : nil) ?? ownService
     let domains = service["dns_search"]?.words.filter { !["", "."].contains($0) } ?? []
     var options = service["dns_opt"]?.words.filter { !$0.isEmpty } ?? []
     var servers = ["127.0.0.53"]
@@ -76,7 +76,7 @@ extension Translation {
     let config = Names.resource(project.pod(of: name) + "-resolver")
     values.append(
       resource(
-        V1.Config.kind, config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: own.bare,
+        V1.Config.kind, config, Self.spec(Array(lines.joined().utf8)), for: "the DNS of \(name)", of: ownService.bare,
         service: name))
     return Mount(fields: [.config: .string(config), .key: Self.valueKey, .target: "/etc/resolv.conf"])
   }

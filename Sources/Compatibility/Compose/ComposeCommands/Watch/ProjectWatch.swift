@@ -9,7 +9,7 @@ import Model
 import NodeClient
 import WebSocket
 
-/// `aether compose watch` and `up --watch`: carries out the rules of `develop.watch` when files change.
+/// Implements `aether compose watch` and `up --watch`: applies the rules of `develop.watch` when files change.
 struct ProjectWatch: Sendable {
   static let command = Command(
     "watch", "Start the services, and update them when the files in develop.watch change",
@@ -32,7 +32,7 @@ struct ProjectWatch: Sendable {
   private let rules: [WatchRule]
   private let changes: FileChanges
 
-  /// Notes changes from now on, so that none is missed while the services are built and started.
+  /// Starts to record changes at once, so that none is missed while the services are built and started.
   init(_ project: Project, _ named: [String], _ arguments: ParsedArguments) throws {
     if !project.findings.errors.isEmpty { try project.findings.check() }
     var findings = Findings()
@@ -49,41 +49,43 @@ struct ProjectWatch: Sendable {
     self.arguments = arguments
     self.rules = rules
     changes = try FileChanges(
-      Set(rules.map(\.root)), enters: { folder in rules.contains { $0.enters(folder) } },
-      matters: { path in rules.contains { $0.matches(path) } })
+      Set(rules.map(\.root)), shouldWatch: { folder in rules.contains { $0.mayContainMatches(folder) } },
+      shouldReport: { path in rules.contains { $0.matches(path) } })
   }
 
-  /// Ends only when it is cancelled, or can watch no longer.
+  /// Updates the services after each change, until the task is cancelled or watching fails.
   func run(in application: Application) async throws {
-    for rule in rules where rule.syncs && rule.syncsFirst {
-      try await attempt(rule.service.name) { try await sync(rule, nil, application) }
+    for rule in rules where rule.syncs && rule.syncsInitially {
+      try await warningOnFailure(rule.service.name) { try await sync(rule, nil, application) }
     }
     Progress.print("watching for changes")
     while true {
       let changed = try await changes.next()
       for service in project.services {
-        let due = rules.filter { $0.service.name == service.name }.map { ($0, changed.filter($0.matches)) }.filter {
-          !$0.1.isEmpty
+        let serviceRules = rules.filter { $0.service.name == service.name }
+        let triggered = serviceRules.map { ($0, changed.filter($0.matches)) }.filter { !$0.1.isEmpty }
+        if !triggered.isEmpty {
+          try await warningOnFailure(service.name) { try await update(service, triggered, application) }
         }
-        if !due.isEmpty { try await attempt(service.name) { try await update(service, due, application) } }
       }
     }
   }
 
-  /// A build that fails is mended by the next change, so the watch goes on.
-  private func attempt(_ service: String, _ work: () async throws -> Void) async throws {
+  /// Runs `work`, and prints a warning if it fails. The watch continues, since the next change may fix a failed build.
+  private func warningOnFailure(_ service: String, _ work: () async throws -> Void) async throws {
     do { try await work() } catch {
       try Task.checkCancellation()
       Progress.warn("service \(service) is not updated: \((error as? APIError)?.message ?? "\(error)")")
     }
   }
 
-  private func update(_ service: Value.Member, _ due: [(WatchRule, Set<String>)], _ application: Application)
+  /// Runs the actions of the triggered rules in this order: rebuild, sync, restart, exec.
+  private func update(_ service: Value.Member, _ triggered: [(WatchRule, Set<String>)], _ application: Application)
     async throws
   {
-    let actions = due.map(\.0.action)
-    if actions.contains("rebuild") { try await attempt(service.name) { try await rebuild(service) } }
-    for (rule, paths) in due where rule.syncs { try await sync(rule, paths, application) }
+    let actions = triggered.map(\.0.action)
+    if actions.contains("rebuild") { try await warningOnFailure(service.name) { try await rebuild(service) } }
+    for (rule, paths) in triggered where rule.syncs { try await sync(rule, paths, application) }
     if actions.contains(where: { $0.hasSuffix("restart") }) {
       for pod in try await application.pods(of: [service.name]) {
         try await application.control("restart", pod.processes(of: [service.name]), of: pod)
@@ -93,7 +95,7 @@ struct ProjectWatch: Sendable {
       }
       Progress.print("service \(service.name) restarted")
     }
-    for (rule, _) in due where rule.action == "sync+exec" { try await exec(rule, application) }
+    for (rule, _) in triggered where rule.action == "sync+exec" { try await exec(rule, application) }
   }
 
   private func rebuild(_ service: Value.Member) async throws {
@@ -106,17 +108,20 @@ struct ProjectWatch: Sendable {
     Progress.print("service \(service.name) rebuilt")
   }
 
-  /// - Parameter changed: `nil`: all files.
+  /// Copies files into all replicas of the rule's service.
+  ///
+  /// - Parameter changed: The changed paths, or `nil` for all files.
   private func sync(_ rule: WatchRule, _ changed: Set<String>?, _ application: Application) async throws {
     let image = try await Images.find(project.image(of: rule.service), application.client)
     let user = rule.service.value["user"]?.text?.nonEmpty ?? image?.configuration.user?.nonEmpty
-    // Also to a container that has crashed, which this change may mend.
+    // Crashed containers get the files too, since this change may fix them.
     for process in try await application.replicas(of: rule.service.name, arguments, mustRun: false) {
       try await FileSync(rule: rule, process: process, user: user, application: application).run(changed)
     }
     Progress.print("service \(rule.service.name) synced: \(rule.target)")
   }
 
+  /// Runs the rule's `exec` command in every running replica.
   private func exec(_ rule: WatchRule, _ application: Application) async throws {
     guard let hook = rule.exec, let command = hook["command"]?.words else { return }
     let variables = (hook["environment"]?.members ?? []).compactMap { name, value in

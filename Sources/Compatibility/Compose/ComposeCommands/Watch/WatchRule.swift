@@ -5,26 +5,27 @@ import System
 
 /// An item of `develop.watch`.
 struct WatchRule: Sendable {
-  /// Files of version control and editors.
+  /// The patterns for the files of version control and editors.
   private static let alwaysIgnored = [
     ".git", ".idea", "*~", "*.swp", "*.swx", "4913", ".#*", "#*#", "*___jb_*___", "*.kate-swp",
   ].map { "**/" + $0 }
 
   let service: Value.Member
   let action: String
-  /// Without symbolic links.
+  /// The local path to watch, with symbolic links resolved.
   let path: String
-  /// In the container.
+  /// The path in the container that files are copied to.
   let target: String
-  /// When the watch began.
+  /// Whether ``path`` was a folder when the watch began.
   let wasFolder: Bool
-  let syncsFirst: Bool
+  let syncsInitially: Bool
   let exec: Value?
   private let include: IgnoreRules?
-  /// Each with the folder at which its patterns begin.
-  private var ignored: [(base: String, rules: IgnoreRules)] = []
-  /// The container sees these anyway, and a copy would come back as another change.
-  private var mounted: [String] = []
+  /// The ignore rules, each with the folder that its patterns are relative to.
+  private var ignoreRules: [(base: String, rules: IgnoreRules)] = []
+  /// The local paths that the service mounts. They are not synced: the container sees them anyway, and a copy would
+  /// come back as another change.
+  private var bindMountSources: [String] = []
 
   var syncs: Bool { action.hasPrefix("sync") }
 
@@ -37,24 +38,25 @@ struct WatchRule: Sendable {
     }
     self.service = service
     action = item["action"]?.text ?? ""
-    path = Self.real(item["path"]?.text ?? "/")
+    path = Self.realPath(item["path"]?.text ?? "/")
     target = Paths.resolved(item["target"]?.text ?? "")
     wasFolder = Files.isDirectory(path)
-    syncsFirst = item["initial_sync"]?.flag == true
+    syncsInitially = item["initial_sync"]?.flag == true
     exec = item["exec"]
     include = item["include"].flatMap { $0.words.isEmpty ? nil : patterns($0.words, at: $0.place) }
-    ignored = [Self.alwaysIgnored, item["ignore"]?.words ?? []].map { [path] in (path, patterns($0, at: item.place)) }
+    let patternLists: [[String]] = [Self.alwaysIgnored, item["ignore"]?.words ?? []]
+    ignoreRules = patternLists.map { [path] in (path, patterns($0, at: item.place)) }
     if let build = service.value["build"], let context = build["context"]?.text {
       let file = Paths.resolved(build["dockerfile"]?.text ?? "Dockerfile", in: context)
       let candidates = [file, context + "/"].flatMap { [$0 + ".containerignore", $0 + ".dockerignore"] }
       if let found = candidates.first(where: Files.exists) {
-        do { ignored.append((Self.real(context), patterns([try Files.text(found)], at: build.place))) } catch {
+        do { ignoreRules.append((Self.realPath(context), patterns([try Files.text(found)], at: build.place))) } catch {
           findings.error(build.place, "\(error)")
         }
       }
     }
     let binds = (service.value["volumes"]?.items ?? []).filter { $0["type"]?.text == "bind" }
-    if syncs { mounted = binds.compactMap { $0["source"]?.text }.map(Self.real) }
+    if syncs { bindMountSources = binds.compactMap { $0["source"]?.text }.map(Self.realPath) }
     check(item, &findings)
   }
 
@@ -72,34 +74,37 @@ struct WatchRule: Sendable {
     if isMounted(path) { findings.warn(item.place, "is not watched, since the service mounts this path") }
   }
 
-  /// Also for a path whose end does not exist yet.
-  private static func real(_ path: String) -> String {
+  /// Resolves the symbolic links in a path, even if its last components do not exist yet.
+  private static func realPath(_ path: String) -> String {
     guard path.hasPrefix("/"), path != "/", !Files.exists(path) else { return Files.resolved(path) }
-    return Paths.resolved(String(path.split(separator: "/").last ?? ""), in: real(Paths.parent(path)))
+    return Paths.resolved(String(path.split(separator: "/").last ?? ""), in: realPath(Paths.parent(path)))
   }
 
-  /// The nearest folder above its path that exists. From there the path is seen to appear, or to be replaced.
+  /// The nearest existing folder above ``path``. Watching it shows when the path is created or replaced.
   var root: String {
     sequence(first: Paths.parent(path), next: Paths.parent).first { $0 == "/" || Files.isDirectory($0) } ?? "/"
   }
 
-  private func isMounted(_ path: String) -> Bool { mounted.contains { Paths.parts(of: path, below: $0) != nil } }
-
-  /// What the patterns that ignore a path say about it.
-  private func objections(to path: String) -> [IgnoreRules.Place] {
-    ignored.compactMap { base, rules in Paths.parts(of: path, below: base).map(rules.place) }.filter(\.isIgnored)
+  private func isMounted(_ path: String) -> Bool {
+    bindMountSources.contains { Paths.parts(of: path, below: $0) != nil }
   }
 
+  /// Returns the match of each set of ignore rules that ignores the path.
+  private func ignoreMatches(for path: String) -> [IgnoreRules.Place] {
+    ignoreRules.compactMap { base, rules in Paths.parts(of: path, below: base).map(rules.place) }.filter(\.isIgnored)
+  }
+
+  /// Returns whether a change of the given path triggers the rule.
   func matches(_ changed: String) -> Bool {
     guard let parts = Paths.parts(of: changed, below: path), !isMounted(changed) else { return false }
-    return parts.isEmpty || objections(to: changed).isEmpty && include?.place(of: parts).isIgnored != false
+    return parts.isEmpty || ignoreMatches(for: changed).isEmpty && include?.place(of: parts).isIgnored != false
   }
 
-  /// Whether something in the folder may match.
-  func enters(_ folder: String) -> Bool {
+  /// Returns whether the rule may match something in the folder.
+  func mayContainMatches(_ folder: String) -> Bool {
     if Paths.parts(of: path, below: folder) != nil { return true }
     return Paths.parts(of: folder, below: path) != nil && !isMounted(folder)
-      && objections(to: folder).allSatisfy(\.mayHaveExceptions)
+      && ignoreMatches(for: folder).allSatisfy(\.mayHaveExceptions)
   }
 }
 
@@ -108,7 +113,7 @@ extension IgnoreRules {
 }
 
 extension Paths {
-  /// The names that lead from a folder to a path; `nil` if the path is neither the folder nor in it.
+  /// Returns the components of `path` relative to `folder`, or `nil` if the path is neither the folder nor inside it.
   static func parts(of path: String, below folder: String) -> [Substring]? {
     let all = path.split(separator: "/")
     let above = folder.split(separator: "/")

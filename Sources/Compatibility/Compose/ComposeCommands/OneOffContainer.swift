@@ -11,8 +11,8 @@ import Model
 import NodeClient
 
 /// The container of one `compose run`.
-struct OneOff {
-  /// On the cell of `run -d`, with the name of its service.
+struct OneOffContainer {
+  /// The label on the cell of a `run -d`. Its value is the name of the service.
   private static let label = "compose/run"
 
   private let service: String
@@ -29,28 +29,30 @@ struct OneOff {
     }
   }
 
-  /// Those that `run -d` has left.
+  /// Returns the cells that `run -d` has left in the project.
   static func cells(of application: Application) async throws -> [V1.Resource] {
     try await application.list(V1.Cell.kind).filter { !$0.label(label).isEmpty }
   }
 
+  /// Returns the name from `--name`, or a random name that begins with the name of the service's pod.
   func name(beside pod: String) -> String {
     Names.resource(
       arguments.value("name") ?? "\(pod)-run-\(String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16))")
   }
 
-  /// With the options as fields of the service. Volumes that the file does not declare are created outside the project.
+  /// Loads the project with the options of `run` merged into the service. Named volumes that the file does not declare
+  /// are created outside the project.
   func project() async throws -> Project {
     let directory = try File.absolute(".")
-    // Relative to the shell, and not to the file.
+    // Relative paths are resolved against the working directory, not against the Compose file.
     let mounts = arguments.all("volume").map { (text: String) -> String in
       let source = String(text.prefix { $0 != ":" })
       return source.hasPrefix(".") ? Paths.resolved(source, in: directory) + text.dropFirst(source.count) : text
     }
-    let keys = mounts.filter { $0.contains(":") && !["/", "~", ":"].contains($0.prefix(1)) }.map {
+    let namedVolumes = mounts.filter { $0.contains(":") && !["/", "~", ":"].contains($0.prefix(1)) }.map {
       String($0.prefix { $0 != ":" })
     }
-    var foreign: [String] = []
+    var undeclaredVolumes: [String] = []
     let project = try Project(arguments, services: [service]) { project in
       let lists = [
         ("volumes", mounts), ("ports", arguments.publishedPorts), ("cap_add", arguments.all("cap-add")),
@@ -58,20 +60,20 @@ struct OneOff {
       ].filter { !$0.1.isEmpty }
       guard !lists.isEmpty else { return [] }
       var documents = arguments.publishedPorts.isEmpty ? [] : ["services: {\"\(service)\": {ports: !reset []}}"]
-      foreign = Set(keys).subtracting(project.volumeKeys).sorted()
-      let volumes = JSONObject(foreign.map { ($0, JSON.object(["external": true])) })
-      if !foreign.isEmpty { documents.append(JSON.object(["volumes": .object(volumes)]).text()) }
+      undeclaredVolumes = Set(namedVolumes).subtracting(project.volumeKeys).sorted()
+      let volumes = JSONObject(undeclaredVolumes.map { ($0, JSON.object(["external": true])) })
+      if !undeclaredVolumes.isEmpty { documents.append(JSON.object(["volumes": .object(volumes)]).text()) }
       return documents + Project.override([(service, .object(JSONObject(lists.map { ($0.0, $0.1.json) })))])
     }
-    guard project.findings.errors.isEmpty, !foreign.isEmpty else { return project }
+    guard project.findings.errors.isEmpty, !undeclaredVolumes.isEmpty else { return project }
     let application = try await Application(project.name, arguments)
-    for name in foreign.map(Names.resource) where try await application.get(V1.Volume.kind, name) == nil {
+    for name in undeclaredVolumes.map(Names.resource) where try await application.get(V1.Volume.kind, name) == nil {
       try await NamedVolume(name, application.client).create(isShared: true)
     }
     return project
   }
 
-  /// Returns when the command has started. If it cannot, nothing is left.
+  /// Runs the command in the background, and returns when it has started. If it cannot start, its cell is removed.
   func detach(
     _ name: String, _ cell: V1.Cell.Spec, _ command: V1.Process.Spec, like container: V1.Pod.Spec.Container,
     in application: Application
