@@ -20,7 +20,7 @@ struct E2BAPI: Sendable {
   ]
 
   let agents: AgentAPI
-  let builds: Builds
+  let builds: BuildRegistry
 
   var gateway: Gateway { agents.gateway }
   var fleet: AgentFleet { agents.fleet }

@@ -6,17 +6,18 @@ import JSON
 import Model
 import Synchronization
 
-/// The daemon's own API, called with the credentials of a request, so that access rules, quotas and the audit log apply.
+/// Calls the daemon's own API with the credentials of a request, so that access rules, quotas and the audit log apply.
 struct E2BCalls: Sendable {
   let router: Router
+  /// The request whose credentials are used.
   let origin: HTTPRequestHead
   let context: HTTPContext
 
-  /// - Throws: the error of a response that is no success.
-  func send(_ method: HTTPMethod, _ target: String, _ own: HTTPHeaders, body: HTTPRequestBody = .empty) async throws
-    -> HTTPResponse
+  /// - Throws: The API's error if the response is not successful.
+  func send(_ method: HTTPMethod, _ target: String, _ extraHeaders: HTTPHeaders, body: HTTPRequestBody = .empty)
+    async throws -> HTTPResponse
   {
-    var headers = own
+    var headers = extraHeaders
     for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
     let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
     let head = HTTPRequestHead(
@@ -28,6 +29,7 @@ struct E2BCalls: Sendable {
     throw APIError(envelope: answer) ?? APIError(.unavailable, answer["message"]?.stringValue ?? "\(response.status)")
   }
 
+  /// Sends a JSON request, and returns the JSON response.
   @discardableResult
   func call(_ method: HTTPMethod, _ target: String, _ body: JSON? = .none) async throws -> JSON {
     let content = body?.bytes() ?? []
@@ -38,13 +40,17 @@ struct E2BCalls: Sendable {
   /// Runs the image builder.
   ///
   /// - Parameters:
-  ///   - files: the context, a tar archive that may be compressed.
-  ///   - take: gets each line of progress.
-  func buildImage(_ options: JSON, files: HTTPRequestBody? = nil, _ take: @escaping @Sendable (JSON) -> Void = { _ in })
+  ///   - files: The build context, as a tar archive that may be compressed.
+  ///   - onProgress: Receives each line of progress.
+  func buildImage(
+    _ options: JSON, files: HTTPRequestBody? = nil, _ onProgress: @escaping @Sendable (JSON) -> Void = { _ in }
+  )
     async throws
   {
+    let lineFeed = UInt8(ascii: "\n")
+    // Two zero blocks of 512 bytes end a tar archive.
     let emptyArchive = HTTPRequestBody(content: [UInt8](repeating: 0, count: 1024))
-    let content = Prefixed(options.bytes() + [10], files ?? emptyArchive)
+    let content = PrefixedBody(options.bytes() + [lineFeed], files ?? emptyArchive)
     let response = try await send(
       .post, "/v1/image-builds", ["accept": "application/x-ndjson", "content-type": "application/octet-stream"],
       body: HTTPRequestBody(source: content.next))
@@ -52,10 +58,10 @@ struct E2BCalls: Sendable {
     try await response.read { piece in
       try state.withLock { state in
         state.rest += piece
-        while let end = state.rest.firstIndex(of: 10) {
+        while let end = state.rest.firstIndex(of: lineFeed) {
           state.last = try JSON.parse(Array(state.rest[..<end]))
           state.rest.removeFirst(end + 1)
-          take(state.last)
+          onProgress(state.last)
         }
       }
     }
@@ -64,19 +70,19 @@ struct E2BCalls: Sendable {
     throw APIError(envelope: last) ?? APIError(.unavailable, "the build has ended early")
   }
 
-  /// Sends the content of one response as that of another request.
+  /// Streams the body of a response into a `PUT` request.
   func pipe(_ source: HTTPResponse, to target: String, type: String) async throws {
-    // An empty piece is the end.
-    let waiting = Monitor<[UInt8]?>(nil)
+    // An empty piece marks the end of the body.
+    let nextPiece = Monitor<[UInt8]?>(nil)
     @Sendable func offer(_ piece: [UInt8]) async throws {
-      try await waiting.when { slot -> Bool? in
+      try await nextPiece.when { slot -> Bool? in
         guard slot == nil else { return nil }
         slot = piece
         return true
       }
     }
     let body = HTTPRequestBody {
-      let piece = try await waiting.when { slot in slot == [] ? [] : slot.take() }
+      let piece = try await nextPiece.when { slot in slot == [] ? [] : slot.take() }
       return piece.isEmpty ? nil : piece
     }
     try await race([
@@ -96,9 +102,9 @@ struct E2BCalls: Sendable {
   }
 }
 
-/// Some bytes, and then a body.
-private final class Prefixed: @unchecked Sendable {
-  // Sendable: a body has one reader, which asks for one piece after the other.
+/// A source for a request body that yields some bytes, followed by another body.
+private final class PrefixedBody: @unchecked Sendable {
+  // It is safe to send, because a body has one reader, which asks for one piece at a time.
   private var first: [UInt8]?
   private var rest: HTTPRequestBody.AsyncIterator
 
@@ -114,6 +120,7 @@ private final class Prefixed: @unchecked Sendable {
 }
 
 extension E2BAPI {
+  /// Returns a client of the daemon's API that uses the credentials of `request`.
   func calls(_ request: HTTPRequest, _ context: HTTPContext) throws -> E2BCalls {
     E2BCalls(router: try fleet.gateway().router, origin: request.head, context: context)
   }

@@ -75,7 +75,7 @@ extension E2BAPI {
       // The sandbox would wait for it.
       _ = try await calls(request, context).call(.get, Self.path(ofVolume: volume))
     }
-    let origin = try await origin(of: wanted.template, calls(request, context), patience: Self.firstUsePatience)
+    let origin = try await origin(of: wanted.template, calls(request, context), timeout: Self.firstUsePatience)
     let environment = await variables(of: origin, for: caller).merging(wanted.spec["environment"] ?? [:])
     let spec = origin.spec.merging(wanted.spec).with(["e2b": e2b, "environment": environment])
     return .json(try await start(spec, timeout: wanted.timeout, request, context), status: .created)

@@ -3,14 +3,15 @@ import Gateway
 import HTTPServer
 import Synchronization
 
-/// E2B's API in front of agents. Its settings are those of `agents.e2b`.
+/// Serves E2B's API, backed by this daemon's agents. Its settings are under `agents.e2b`.
 public final class E2BService: Service {
-  /// E2B describes the routes.
+  /// The contract is empty, because E2B publishes the description of these routes.
   public static let contract: [UInt8] = []
 
-  /// Known with the routes: agents start after this service, so that their adapter comes after this one.
+  /// The agents, which are set when the routes are created. The agent service starts after this one, so that its
+  /// adapter runs after this service's.
   private let fleet = Mutex<AgentFleet?>(nil)
-  private let builds = Builds()
+  private let builds = BuildRegistry()
 
   public init(_ settings: NoSettings, _ context: ServiceContext) {}
 

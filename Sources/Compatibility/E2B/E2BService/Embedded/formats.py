@@ -1,4 +1,4 @@
-"""An extension of IPython for the results that E2B's clients know beyond Jupyter's: tables, charts and plain data."""
+"""An IPython extension for the result formats that E2B's clients support beyond Jupyter's: tables, charts and JSON."""
 
 import functools
 import json
@@ -14,12 +14,12 @@ from PIL import Image
 MEDIA_TYPE = "application/vnd.aether.e2b+json"
 
 
-def plain(value: Any) -> Any:
-    """As JSON can hold it."""
+def to_json_value(value: Any) -> Any:
+    """Returns the value converted to types that JSON can hold."""
     if isinstance(value, dict):
-        return {str(key): plain(item) for key, item in value.items()}
+        return {str(key): to_json_value(item) for key, item in value.items()}
     if isinstance(value, (list, tuple)):
-        return [plain(item) for item in value]
+        return [to_json_value(item) for item in value]
     if isinstance(value, float):
         return float(value) if math.isfinite(value) else None
     if value is None or isinstance(value, (str, int)):
@@ -28,24 +28,26 @@ def plain(value: Any) -> Any:
         return None
     if hasattr(value, "isoformat"):
         return value.isoformat()
-    return plain(value.tolist()) if hasattr(value, "tolist") else str(value)
+    return to_json_value(value.tolist()) if hasattr(value, "tolist") else str(value)
 
 
 def is_instance(value: object, module: str, name: str) -> bool:
-    """Imports nothing, which would slow down every start."""
+    """Checks the type without importing its module, since the import would slow down every start."""
     return isinstance(value, getattr(sys.modules.get(module), name, ()))
 
 
 def fields_of(value: Any) -> dict[str, Any] | None:
+    """Returns the fields that E2B's result has for a value, or None if it has none."""
     if is_instance(value, "pandas", "DataFrame"):
         # A named index, as after groupby, is data too.
-        table = value.reset_index() if any(value.index.names) and not set(value.index.names) & set(value.columns) else value
-        return {"data": plain(table.to_dict("list"))}
+        has_named_index = any(value.index.names) and not set(value.index.names) & set(value.columns)
+        table = value.reset_index() if has_named_index else value
+        return {"data": to_json_value(table.to_dict("list"))}
     if is_instance(value, "matplotlib.figure", "Figure"):
         from e2b_charts import chart_figure_to_dict
 
         chart = chart_figure_to_dict(value)
-        return {"chart": plain(chart)} if chart else None
+        return {"chart": to_json_value(chart)} if chart else None
     if isinstance(value, (dict, list)):
         return {"json": json.loads(json.dumps(value, allow_nan=False))}
     return None
@@ -60,6 +62,7 @@ class Formatter(BaseFormatter):  # type: ignore[misc]
 
 
 def show_saved_images() -> None:
+    """Makes Pillow display every image that is saved to a file."""
     save = Image.Image.save
 
     @functools.wraps(save)

@@ -26,8 +26,8 @@ START_SECONDS = 300
 INTERRUPT_SECONDS = 30
 LANGUAGES = {"py": "python", "js": "javascript", "ts": "typescript", "sh": "bash"}
 KERNELS = {"python": "python3", "javascript": "deno", "typescript": "deno"}
-# These describe the kernel's own process.
-OWN_VARIABLES = {"HOME", "USER", "LOGNAME", "PWD"}
+# These variables describe the kernel's own process, and are not taken from the sandbox.
+PROCESS_VARIABLES = {"HOME", "USER", "LOGNAME", "PWD"}
 FORMATS = {
     "text/plain": "text",
     "text/html": "html",
@@ -40,9 +40,9 @@ FORMATS = {
     "application/json": "json",
     "application/javascript": "javascript",
 }
-# See formats.py.
-OWN_FORMAT = "application/vnd.aether.e2b+json"
-# By the language of a kernel: the code that sets a variable, and the code that removes one.
+# The media type that formats.py produces.
+E2B_FORMAT = "application/vnd.aether.e2b+json"
+# Maps a kernel's language to two functions, which return the code that sets a variable and the code that removes one.
 ASSIGNMENTS: dict[str, tuple[Callable[[str, str], str], Callable[[str], str]]] = {
     "python": (
         lambda name, value: f"__import__('os').environ[{name!r}] = {value!r}",
@@ -52,7 +52,10 @@ ASSIGNMENTS: dict[str, tuple[Callable[[str, str], str], Callable[[str], str]]] =
         lambda name, value: f"Deno.env.set({json.dumps(name)}, {json.dumps(value)});",
         lambda name: f"Deno.env.delete({json.dumps(name)});",
     ),
-    "bash": (lambda name, value: f"export {shlex.quote(name)}={shlex.quote(value)}", lambda name: f"unset {shlex.quote(name)}"),
+    "bash": (
+        lambda name, value: f"export {shlex.quote(name)}={shlex.quote(value)}",
+        lambda name: f"unset {shlex.quote(name)}",
+    ),
     "r": (
         lambda name, value: f"Sys.setenv({json.dumps(name)} = {json.dumps(value, ensure_ascii=False)})",
         lambda name: f"Sys.unsetenv({json.dumps(name)})",
@@ -60,29 +63,37 @@ ASSIGNMENTS: dict[str, tuple[Callable[[str, str], str], Callable[[str], str]]] =
 }
 
 
-class Refusal(web.HTTPError):  # type: ignore[misc]
+class RequestError(web.HTTPError):  # type: ignore[misc]
+    """An error that is sent to the client as plain text."""
+
     def __init__(self, status: int, text: str) -> None:
         super().__init__(status)
         self.text = text
 
 
 class KernelError(Exception):
-    """A kernel cannot go on."""
+    """A kernel has failed, or cannot do what a request needs."""
 
 
 async def sandbox_variables() -> dict[str, str]:
-    """Asked for each time: in a machine, this process is older than its sandbox."""
+    """Fetches the sandbox's environment. It is not cached, since in a machine this process is older than its sandbox."""
     response = await httpclient.AsyncHTTPClient().fetch(f"http://{os.environ['AETHER_AGENT_ADDRESS']}/envd/envs")
-    return {name: value for name, value in json.loads(response.body).items() if name not in OWN_VARIABLES}
+    return {name: value for name, value in json.loads(response.body).items() if name not in PROCESS_VARIABLES}
 
 
 def kernel_for(language: str) -> str:
+    """Returns the name of the installed Jupyter kernel for a language."""
     installed = {name: entry["spec"]["language"].lower() for name, entry in KernelSpecManager().get_all_specs().items()}
-    for name, spoken in installed.items():
-        if name == KERNELS.get(language, language) or (spoken == language and language not in KERNELS):
+    for name, kernel_language in installed.items():
+        if name == KERNELS.get(language, language) or (kernel_language == language and language not in KERNELS):
             return str(name)
     accepted = sorted(set(KERNELS) | set(installed.values()))
-    raise Refusal(400, f"language is {language!r}; accepted: {', '.join(accepted)}, or that of a Jupyter kernel that you install")
+    message = f"language is {language!r}; accepted: {', '.join(accepted)}, or that of a Jupyter kernel that you install"
+    raise RequestError(400, message)
+
+
+def is_valid_variable(name: str, value: object) -> bool:
+    return bool(name) and "=" not in name and isinstance(value, str) and "\0" not in name + value
 
 
 def without_colours(text: str) -> str:
@@ -90,9 +101,10 @@ def without_colours(text: str) -> str:
 
 
 def result_of(bundle: Message, is_main: bool) -> Message:
-    result: Message = {"type": "result", "is_main_result": is_main} | bundle.get(OWN_FORMAT, {})
+    """Converts a Jupyter MIME bundle to an E2B result."""
+    result: Message = {"type": "result", "is_main_result": is_main} | bundle.get(E2B_FORMAT, {})
     result |= {FORMATS[kind]: value for kind, value in bundle.items() if kind in FORMATS}
-    if extra := {kind: value for kind, value in bundle.items() if kind not in FORMATS and kind != OWN_FORMAT}:
+    if extra := {kind: value for kind, value in bundle.items() if kind not in FORMATS and kind != E2B_FORMAT}:
         result["extra"] = extra
     if isinstance(text := result.get("text"), str):
         text = without_colours(text)
@@ -107,7 +119,7 @@ def error_of(name: str, value: str, traceback: str = "") -> Message:
 
 
 def output_of(message: Message) -> Message | None:
-    """Translates what a kernel publishes."""
+    """Converts a kernel's message to an E2B output. Returns None for messages that clients do not need."""
     content = message["content"]
     match message["msg_type"]:
         case "stream":
@@ -122,7 +134,7 @@ def output_of(message: Message) -> Message | None:
 
 
 class Kernel:
-    """One process, from its start to its end."""
+    """One Jupyter kernel process, from its start to its exit."""
 
     def __init__(self, name: str, directory: str) -> None:
         self.manager = AsyncKernelManager(kernel_name=name)
@@ -135,13 +147,15 @@ class Kernel:
         environment = dict(os.environ) | self.variables
         arguments = []
         if self.manager.kernel_name == "python3":
-            load = f"__import__('sys').path.append({FOLDER!r}); get_ipython().run_line_magic('load_ext', 'aether_formats')"
+            load = (
+                f"__import__('sys').path.append({FOLDER!r}); get_ipython().run_line_magic('load_ext', 'aether_formats')"
+            )
             arguments = [f"--IPKernelApp.exec_lines={load}", "--HistoryManager.hist_file=:memory:"]
         if self.manager.kernel_name == "deno":
             environment |= {"NO_COLOR": "1", "DENO_NO_UPDATE_CHECK": "1"}
         await self.manager.start_kernel(cwd=directory, env=environment, extra_arguments=arguments)
         self.client = self.manager.client()
-        # Otherwise output is dropped while a slow client is waited for.
+        # Without an unlimited queue, output is dropped while this server waits for a slow client.
         self.client.context.setsockopt(zmq.RCVHWM, 0)
         self.client.start_channels(stdin=False, hb=False)
         await self.client.wait_for_ready(timeout=START_SECONDS)
@@ -160,46 +174,54 @@ class Kernel:
         return not self.is_ended and bool(await self.manager.is_alive())
 
     def submit(self, code: str, is_counted: bool) -> str:
+        """Sends code to the kernel and returns the request's ID. Counted code increases the execution count."""
         return str(self.client.execute(code, store_history=is_counted, allow_stdin=False, stop_on_error=False))
 
-    async def published(self) -> Message:
+    async def next_message(self) -> Message:
+        """Waits for the next message that the kernel publishes. Raises KernelError if the kernel has ended."""
         while True:
-            # Closing its sockets cancels the wait.
+            # Closing the kernel's sockets cancels the wait.
             with contextlib.suppress(queue.Empty, asyncio.CancelledError):
                 if not self.is_ended:
                     return dict(await self.client.get_iopub_msg(timeout=0.5))
             if not await self.is_alive():
-                raise KernelError("the kernel has ended and lost its variables; it may have run out of memory, or been restarted")
+                raise KernelError(
+                    "the kernel has ended and lost its variables; it may have run out of memory, or been restarted"
+                )
 
     async def run(self, code: str, is_counted: bool = True) -> AsyncIterator[Message]:
-        identity = self.submit(code, is_counted)
+        """Runs code and yields its outputs."""
+        request_id = self.submit(code, is_counted)
         while True:
-            message = await self.published()
-            if message["parent_header"].get("msg_id") == identity:
+            message = await self.next_message()
+            if message["parent_header"].get("msg_id") == request_id:
                 if message["content"].get("execution_state") == "idle":
                     break
                 if output := output_of(message):
                     yield output
         if self.manager.kernel_name == "deno":
-            # Deno may say that it is idle before it has published all output. That arrives before the next result.
+            # Deno may report that it is idle before it has published all output. The rest arrives before the next
+            # result.
             mark = str(uuid.uuid4())
             self.submit(json.dumps(mark), is_counted=False)
-            while mark not in str((message := await self.published())["content"].get("data")):
+            while mark not in str((message := await self.next_message())["content"].get("data")):
                 if message["msg_type"] != "execute_input" and (output := output_of(message)):
                     yield output
-        # Replies say nothing more, but would pile up.
+        # The replies carry no further information, but would pile up if they were not read.
         while await self.client.shell_channel.msg_ready():
             await self.client.get_shell_msg()
 
     async def set_variables(self, wanted: dict[str, str]) -> None:
+        """Changes the kernel's environment to `wanted`, by running code in it."""
         if wanted == self.variables:
             return
         language = self.manager.kernel_spec.language.lower()
         if language not in ASSIGNMENTS:
             raise KernelError(f"environment variables cannot be changed in a kernel for {language}")
         assign, remove = ASSIGNMENTS[language]
-        gone = [name for name in self.variables if name not in wanted]
-        lines = [assign(name, os.environ[name]) if name in OWN_VARIABLES & set(os.environ) else remove(name) for name in gone]
+        removed = [name for name in self.variables if name not in wanted]
+        restorable = PROCESS_VARIABLES & set(os.environ)
+        lines = [assign(name, os.environ[name]) if name in restorable else remove(name) for name in removed]
         lines += [assign(name, value) for name, value in wanted.items() if self.variables.get(name) != value]
         errors = [output async for output in self.run("\n".join(lines), is_counted=False) if output["type"] == "error"]
         self.variables = wanted
@@ -208,12 +230,12 @@ class Kernel:
 
 
 class Context:
-    """Runs code in turn. Its kernel starts on first use, and again after it has ended."""
+    """Runs one piece of code at a time. Its kernel starts on first use, and again after it has ended."""
 
-    def __init__(self, language: str, directory: str = HOME, identity: str = "") -> None:
+    def __init__(self, language: str, directory: str = HOME, context_id: str = "") -> None:
         self.kernel_name = kernel_for(language)
-        self.view = {"id": identity or str(uuid.uuid4()), "language": language, "cwd": directory}
-        self.turn = asyncio.Lock()
+        self.view = {"id": context_id or str(uuid.uuid4()), "language": language, "cwd": directory}
+        self.lock = asyncio.Lock()
         self.kernel: Kernel | None = None
         self.is_removed = False
         self.was_reset = False
@@ -242,44 +264,46 @@ contexts: dict[str, Context] = {}
 
 def default_context(language: str) -> Context:
     if language not in contexts:
-        contexts[language] = Context(language, identity=language)
+        contexts[language] = Context(language, context_id=language)
     return contexts[language]
 
 
-def find_context(identity: str) -> Context:
-    if identity not in contexts:
-        raise Refusal(404, f"context {identity} was not found")
-    return contexts[identity]
+def find_context(context_id: str) -> Context:
+    if context_id not in contexts:
+        raise RequestError(404, f"context {context_id} was not found")
+    return contexts[context_id]
 
 
 class Handler(web.RequestHandler):  # type: ignore[misc]
-    # The daemon names the token that a request had. Visitors of a public port have none, and those who are given the
-    # traffic token must not run code; clients send only that one for contexts.
+    # The daemon tells in a header which token a request had. Visitors of a public port have none. Holders of the
+    # traffic
+    # token must not run code, but the routes for contexts accept it, because clients send only that token there.
     tokens: tuple[str | None, ...] = ("sandbox", "traffic")
 
     def prepare(self) -> None:
         if self.request.headers.get("Aether-E2b-Token") not in self.tokens:
-            raise Refusal(401, "the sandbox's access token is missing")
+            raise RequestError(401, "the sandbox's access token is missing")
 
     def write_error(self, status_code: int, **details: Any) -> None:
         error = details.get("exc_info", (None, None))[1]
         self.set_header("content-type", "text/plain; charset=utf-8")
-        self.finish(error.text if isinstance(error, Refusal) else str(error))
+        self.finish(error.text if isinstance(error, RequestError) else str(error))
 
-    def answer(self, value: object) -> None:
+    def send_json(self, value: object) -> None:
         self.set_header("content-type", "application/json")
         self.finish(json.dumps(value))
 
     def fields(self, **kinds: type) -> Message:
+        """Returns the fields of the JSON body, checked against `kinds`, with the language in its canonical form."""
         try:
             given = json.loads(self.request.body or "{}").items()
         except (ValueError, AttributeError) as error:
-            raise Refusal(400, "the body is not a JSON object") from error
+            raise RequestError(400, "the body is not a JSON object") from error
         fields = {name: value for name, value in given if value is not None}
         for name, value in fields.items():
             if not isinstance(value, kinds.get(name, ())):
                 accepted = ", ".join(f"{name} ({kind.__name__})" for name, kind in kinds.items())
-                raise Refusal(400, f"{name} is not valid; accepted: {accepted}")
+                raise RequestError(400, f"{name} is not valid; accepted: {accepted}")
         language = fields.get("language", "python").strip().lower()
         return fields | {"language": LANGUAGES.get(language, language)}
 
@@ -288,54 +312,55 @@ class Health(Handler):
     tokens = (*Handler.tokens, None)
 
     async def get(self) -> None:
-        # So that the machine of a template is saved with a kernel that has started.
+        # Waiting ensures that a template's machine is saved with a kernel that has started.
         if (python := contexts.get("python")) and python.kernel:
             await asyncio.wait([python.kernel.started])
-        self.answer("OK")
+        self.send_json("OK")
 
 
 class Contexts(Handler):
     def get(self) -> None:
-        self.answer([context.view for context in contexts.values()])
+        self.send_json([context.view for context in contexts.values()])
 
     async def post(self) -> None:
         fields = self.fields(language=str, cwd=str)
         directory = os.path.join(HOME, fields["cwd"]) if "cwd" in fields else HOME
         if not os.path.isdir(directory):
-            raise Refusal(400, f"cwd {directory} is not a directory")
+            raise RequestError(400, f"cwd {directory} is not a directory")
         context = Context(fields["language"], directory)
         await context.ready_kernel()
         contexts[context.view["id"]] = context
-        self.answer(context.view)
+        self.send_json(context.view)
 
 
 class OneContext(Handler):
-    async def delete(self, identity: str) -> None:
-        context = find_context(identity)
-        del contexts[identity]
+    async def delete(self, context_id: str) -> None:
+        context = find_context(context_id)
+        del contexts[context_id]
         context.is_removed = True
         await context.end()
 
 
 class Restart(Handler):
-    async def post(self, identity: str) -> None:
-        context = find_context(identity)
+    async def post(self, context_id: str) -> None:
+        context = find_context(context_id)
         await context.end()
         await context.ready_kernel()
 
 
 class Execution(Handler):
     tokens = ("sandbox",)
-    has_left = False
+    is_client_gone = False
     running: tuple[Context, Kernel] | None = None
 
     def on_connection_close(self) -> None:
-        """A client that has timed out must not block the next one."""
-        self.has_left = True
+        """Interrupts the running code, so that a client that has timed out does not block the next one."""
+        self.is_client_gone = True
         if self.running:
             self.interruption = asyncio.create_task(self.interrupt(*self.running))
 
     async def interrupt(self, context: Context, kernel: Kernel) -> None:
+        """Interrupts the kernel, and ends it if the code is still running after INTERRUPT_SECONDS."""
         if await kernel.is_alive():
             await kernel.manager.interrupt_kernel()
         await asyncio.sleep(INTERRUPT_SECONDS)
@@ -344,27 +369,27 @@ class Execution(Handler):
             await context.end(kernel)
 
     async def send(self, output: Message) -> None:
-        if not self.has_left:
+        if not self.is_client_gone:
             self.write(json.dumps(output) + "\n")
             try:
                 await self.flush()
             except iostream.StreamClosedError:
-                self.has_left = True
+                self.is_client_gone = True
 
     async def post(self) -> None:
         fields = self.fields(code=str, context_id=str, language=str, env_vars=dict)
-        own = fields.get("env_vars", {})
-        if not all(name and "=" not in name and isinstance(value, str) and "\0" not in name + value for name, value in own.items()):
-            raise Refusal(400, "env_vars is not valid; accepted: texts without NUL, by names without =")
+        request_variables = fields.get("env_vars", {})
+        if not all(is_valid_variable(name, value) for name, value in request_variables.items()):
+            raise RequestError(400, "env_vars is not valid; accepted: texts without NUL, by names without =")
         context = find_context(fields["context_id"]) if "context_id" in fields else default_context(fields["language"])
         self.set_header("content-type", "application/x-ndjson")
         self.flush()
-        async with context.turn:
+        async with context.lock:
             kernel = None
             try:
                 kernel = await context.ready_kernel()
-                await kernel.set_variables(await sandbox_variables() | own)
-                if self.has_left:
+                await kernel.set_variables(await sandbox_variables() | request_variables)
+                if self.is_client_gone:
                     return
                 if context.was_reset:
                     context.was_reset = False

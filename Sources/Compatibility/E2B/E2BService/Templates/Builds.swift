@@ -5,10 +5,10 @@ import JSON
 import Model
 import Synchronization
 
-/// The build of a template, as its client follows it. It lasts only as long as the daemon runs.
+/// The progress and log of one template build, which its client polls. It is kept only in memory.
 final class Build: Sendable {
   enum Phase: Sendable, Equatable {
-    /// For its files and its steps.
+    /// The build waits for the client to send its files and steps.
     case waiting
     case building, ready
     case failed(String)
@@ -17,41 +17,43 @@ final class Build: Sendable {
   struct State: Sendable {
     var phase = Phase.waiting
     var changedAt = Timestamp.now()
-    var entries: [JSON] = []
-    /// As SDKs name it: `base`, a number, or `finalize`.
+    var logEntries: [JSON] = []
+    /// The current step, as SDKs name it: `base`, a number, or `finalize`.
     var step = "base"
     var title = ""
-    /// The last lines of the step, and the start of a further one.
-    fileprivate var tail: [String] = []
-    fileprivate var partial: [UInt8] = []
+    /// The last lines of the current step's output, which a failure message quotes.
+    fileprivate var lastLines: [String] = []
+    /// The output since the last line break.
+    fileprivate var partialLine: [UInt8] = []
 
-    var isOver: Bool { phase != .waiting && phase != .building }
+    var hasEnded: Bool { phase != .waiting && phase != .building }
 
     fileprivate mutating func add(_ message: String, level: JSON = "info") {
-      guard entries.count <= Build.entriesMax else { return }
-      let text = entries.count < Build.entriesMax ? message : "further output is left out"
-      entries.append([
+      guard logEntries.count <= Build.logEntriesMax else { return }
+      let text = logEntries.count < Build.logEntriesMax ? message : "further output is left out"
+      logEntries.append([
         "timestamp": .string(Timestamp.now().description), "level": level, "message": .string(text),
         "step": .string(step),
       ])
     }
 
+    /// Logs the output since the last line break as a line.
     fileprivate mutating func endLine() {
-      let line = String(decoding: exchange(&partial, with: []), as: UTF8.self)
+      let line = String(decoding: exchange(&partialLine, with: []), as: UTF8.self)
       guard !line.isEmpty else { return }
       add(line)
-      tail = tail.suffix(9) + [line]
+      lastLines = lastLines.suffix(9) + [line]
     }
   }
 
-  private static let entriesMax = 10_000
+  private static let logEntriesMax = 10_000
   private static let lineBytesMax = 1000
 
   let id = UUIDText.encode(SecureRandom.bytes(16))
   let owner: String
   let name: String
   let tags: [String]
-  /// Fields of an agent's specification.
+  /// The `cpu`, `memory` and `disk` fields for the specification of the template's agent.
   let size: JSON
   let isBuiltIn: Bool
   let state = Monitor(State())
@@ -64,32 +66,34 @@ final class Build: Sendable {
     self.isBuiltIn = isBuiltIn
   }
 
+  /// Makes the given step the current one and logs its title, unless it already is.
   func begin(step: String, _ title: String) {
     state.update { state in
       guard (state.step, state.title) != (step, title) else { return }
       state.endLine()
       state.step = step
       state.title = title
-      state.tail = []
+      state.lastLines = []
       state.add(title)
     }
   }
 
   func log(_ message: String) { state.update { $0.add(message) } }
 
+  /// Logs the output of a step line by line. Long lines are truncated.
   func add(output: some Collection<UInt8>) {
     state.update { state in
       for byte in output {
-        if byte == 10 || byte == 13 {
+        if byte == UInt8(ascii: "\n") || byte == UInt8(ascii: "\r") {
           state.endLine()
-        } else if state.partial.count < Self.lineBytesMax {
-          state.partial.append(byte)
+        } else if state.partialLine.count < Self.lineBytesMax {
+          state.partialLine.append(byte)
         }
       }
     }
   }
 
-  /// - Returns: false if it has been started before.
+  /// Marks the build as running. Returns `false` if it has been started before.
   func start() -> Bool {
     state.update { state in
       guard state.phase == .waiting else { return false }
@@ -98,6 +102,7 @@ final class Build: Sendable {
     }
   }
 
+  /// Marks the build as failed with `error`, or as ready if there is none.
   func end(_ error: (any Error)?) {
     state.update { state in
       state.endLine()
@@ -106,39 +111,42 @@ final class Build: Sendable {
       guard let error else { return }
       let reason = APIError(wrapping: error).message
       state.add(reason, level: "error")
-      state.phase = .failed((["\(state.title): \(reason)"] + state.tail).joined(separator: "\n"))
+      state.phase = .failed((["\(state.title): \(reason)"] + state.lastLines).joined(separator: "\n"))
     }
   }
 }
 
-/// The builds in progress, and the last ones.
-final class Builds: Sendable {
-  private static let keptTime = Duration.seconds(3600)
-  private static let openMax = 64
+/// The builds in progress, and those that have ended recently. The limits apply to each owner.
+final class BuildRegistry: Sendable {
+  private static let retentionTime = Duration.seconds(3600)
+  private static let unfinishedMax = 64
   private static let endedMax = 16
 
   private let all = Mutex<[Build]>([])
 
-  func of(_ owner: String) -> [Build] {
+  func ownedBy(_ owner: String) -> [Build] {
     all.withLock { all in
-      Self.forgetOld(&all)
+      Self.removeExpired(&all)
       return all.filter { $0.owner.isExactly(owner) }
     }
   }
 
-  func isInProgress(_ id: String) -> Bool { all.withLock { $0.contains { $0.id == id && !$0.state.value.isOver } } }
+  func isInProgress(_ id: String) -> Bool { all.withLock { $0.contains { $0.id == id && !$0.state.value.hasEnded } } }
 
-  /// - Returns: that one, or the one of the same built-in template that is in progress.
+  /// Adds a build and returns it. If the owner is already building the same built-in template, it returns that build
+  /// instead.
   func add(_ build: Build) throws(APIError) -> Build {
     try all.withLock { all throws(APIError) in
-      Self.forgetOld(&all)
-      let own = all.filter { $0.owner.isExactly(build.owner) }
-      let open = own.filter { !$0.state.value.isOver }
-      if build.isBuiltIn, let same = open.first(where: { $0.isBuiltIn && $0.name == build.name }) { return same }
-      guard open.count < Self.openMax else {
-        throw APIError(.rateLimited, "\(Self.openMax) builds of yours have not ended", retryAfterSeconds: 10)
+      Self.removeExpired(&all)
+      let ownersBuilds = all.filter { $0.owner.isExactly(build.owner) }
+      let unfinished = ownersBuilds.filter { !$0.state.value.hasEnded }
+      if build.isBuiltIn, let same = unfinished.first(where: { $0.isBuiltIn && $0.name == build.name }) { return same }
+      guard unfinished.count < Self.unfinishedMax else {
+        throw APIError(.rateLimited, "\(Self.unfinishedMax) builds of yours have not ended", retryAfterSeconds: 10)
       }
-      let ended = own.filter(\.state.value.isOver).sorted { $0.state.value.changedAt < $1.state.value.changedAt }
+      let ended = ownersBuilds.filter(\.state.value.hasEnded).sorted {
+        $0.state.value.changedAt < $1.state.value.changedAt
+      }
       let old = ended.dropLast(Self.endedMax)
       all.removeAll { build in old.contains { $0 === build } }
       all.append(build)
@@ -146,7 +154,7 @@ final class Builds: Sendable {
     }
   }
 
-  private static func forgetOld(_ all: inout [Build]) {
-    all.removeAll { $0.state.value.phase != .building && .now() - $0.state.value.changedAt > keptTime }
+  private static func removeExpired(_ all: inout [Build]) {
+    all.removeAll { $0.state.value.phase != .building && .now() - $0.state.value.changedAt > retentionTime }
   }
 }

@@ -8,13 +8,14 @@ import JSON
 import Model
 import Node
 
-/// A client names a build, uploads the files of each `COPY`, sends the steps, and follows the log.
+/// The routes for building templates. A client creates a build, uploads the files of each `COPY`, sends the steps, and
+/// polls the log.
 extension E2BAPI {
-  private static let entriesPerAnswerMax = 100
+  private static let logEntriesPerResponseMax = 100
 
   var buildRoutes: [Route] {
     [
-      Route(.post, "/e2b/v3/templates", nameBuild), Route(.get, "/e2b/templates/{name}/files/{hash}", offerUpload),
+      Route(.post, "/e2b/v3/templates", createBuild), Route(.get, "/e2b/templates/{name}/files/{hash}", offerUpload),
       Route(.put, "/e2b/uploads/{hash}", upload).with(.streamsBody),
       Route(.post, "/e2b/v2/templates/{name}/builds/{build}", startBuild),
       Route(.get, "/e2b/templates/{name}/builds/{build}/status", buildStatus),
@@ -22,7 +23,8 @@ extension E2BAPI {
     ]
   }
 
-  @Sendable private func nameBuild(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  /// Registers a build, which then waits for its files and steps.
+  @Sendable private func createBuild(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let caller = try context.caller()
     try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: caller)
     var reader = try await Self.fields(of: request)
@@ -31,7 +33,7 @@ extension E2BAPI {
       throw APIError.invalid("name", "is empty or too long", accepted: "NAME or NAME:TAG, with 1 to 128 characters")
     }
     let tags = try name.tags([name.givenTag].compactMap(\.self) + reader.stringArray("tags"))
-    // A tenth is for the file system.
+    // The disk gets a tenth more than the requested free space, for the overhead of the file system.
     let disk = try reader.integer("minFreeDiskMb", 0...90 << 10).map { ($0 * 11 / 10) << 20 }
     let size = JSON.null.with([
       "cpu": try reader.integer("cpuCount", 1...AgentSpec.millicores.upperBound / 1000).map(JSON.integer),
@@ -41,7 +43,7 @@ extension E2BAPI {
     for field in ["maxCpuCount", "maxMemoryMB"] { try reader.refuse(field, "a sandbox has one size") }
     try reader.refuseUnknown()
     let build = try builds.add(
-      Build(owner: caller.user, name: name.name, tags: tags.isEmpty ? [TemplateName.usualTag] : tags, size: size))
+      Build(owner: caller.user, name: name.name, tags: tags.isEmpty ? [TemplateName.defaultTag] : tags, size: size))
     return .json(
       [
         "templateID": .string(name.name), "buildID": .string(build.id), "public": false, "names": [name.name].json,
@@ -51,8 +53,10 @@ extension E2BAPI {
 
   // MARK: Files
 
+  /// Responds with whether the files of a `COPY` are already present, and with a URL to upload them to.
   @Sendable private func offerUpload(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (hash, caller) = (context.parameter("hash"), try context.caller())
+    let hash = context.parameter("hash")
+    let caller = try context.caller()
     try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: caller)
     let isPresent = await hasImage(try Recipe.imageName(ofUpload: hash), caller)
     let path = "/e2b/uploads/" + hash
@@ -61,7 +65,7 @@ extension E2BAPI {
     return .json(["present": .bool(isPresent), "url": .string(url)], status: .created)
   }
 
-  /// The files become an image, and so count towards the disk quota.
+  /// Stores the files of a `COPY` as an image, so that they count towards the disk quota.
   @Sendable private func upload(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let name = try Recipe.imageName(ofUpload: context.parameter("hash"))
     let options: JSON = ["containerfile": "FROM scratch\nCOPY . /\n", "tags": [.string(name)]]
@@ -72,15 +76,17 @@ extension E2BAPI {
   // MARK: Building
 
   private func findBuild(_ context: HTTPContext) throws -> Build? {
-    let (id, name) = (context.parameter("build"), context.parameter("name"))
-    return builds.of(try context.caller().user).first { $0.id == id && $0.name == name }
+    let id = context.parameter("build")
+    let name = context.parameter("name")
+    return builds.ownedBy(try context.caller().user).first { $0.id == id && $0.name == name }
   }
 
   private static func missingBuild(_ context: HTTPContext) -> APIError {
     APIError(.notFound, "there is no build \(context.parameter("build").prefix(80)); the daemon may have restarted")
   }
 
-  /// Does nothing for a build that has been started. The work goes on when the client leaves.
+  /// Runs `work` as the given build, unless that has already been started. The work continues if the client
+  /// disconnects.
   func run(_ build: Build, _ calls: E2BCalls, _ work: @escaping @Sendable () async throws -> Void) {
     guard build.start() else { return }
     Task(executorPreference: calls.context.peer.loop) {
@@ -94,7 +100,8 @@ extension E2BAPI {
   @Sendable private func startBuild(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: context.caller())
     guard let build = try findBuild(context), !build.isBuiltIn else { throw Self.missingBuild(context) }
-    let (recipe, calls): (Recipe, E2BCalls)
+    let recipe: Recipe
+    let calls: E2BCalls
     do {
       var reader = try await Self.fields(of: request)
       recipe = try Recipe(&reader)
@@ -103,27 +110,29 @@ extension E2BAPI {
       if build.start() { build.end(error) }
       throw error
     }
-    run(build, calls) { try await make(build, recipe, calls) }
+    run(build, calls) { try await buildTemplate(build, recipe, calls) }
     return HTTPResponse(status: .accepted)
   }
 
-  /// For `aether agent e2b-build`.
+  /// Starts the build of a built-in template, for `aether agent e2b-build`.
   @Sendable private func buildBuiltIn(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: context.caller())
-    guard let template = BuiltIn(rawValue: context.parameter("name")) else {
-      throw APIError.invalid("name", "is not a built-in template", accepted: BuiltIn.names)
+    guard let template = BuiltInTemplate(rawValue: context.parameter("name")) else {
+      throw APIError.invalid("name", "is not a built-in template", accepted: BuiltInTemplate.names)
     }
     return .json(["buildID": .string(try build(template, calls(request, context)).id)], status: .accepted)
   }
 
-  /// Steps on an image are the image builder's. Other bases are sandboxes, in a fork of which the steps run.
-  private func make(_ build: Build, _ recipe: Recipe, _ calls: E2BCalls) async throws {
-    let (caller, request) = (try calls.context.caller(), HTTPRequest(head: calls.origin))
+  /// Builds a template and leaves it as a hibernated agent. If the base is an image, the image builder runs the steps.
+  /// Any other base is a sandbox, and the steps run in a fork of it.
+  private func buildTemplate(_ build: Build, _ recipe: Recipe, _ calls: E2BCalls) async throws {
+    let caller = try calls.context.caller()
+    let request = HTTPRequest(head: calls.origin)
     build.begin(step: "base", "preparing the base image")
     var base: TemplateOrigin
     var needsBuilder = !recipe.steps.isEmpty || recipe.commands != [:]
     switch recipe.base {
-    case .template(let name): base = try await origin(of: name, calls, patience: .seconds(3600))
+    case .template(let name): base = try await origin(of: name, calls, timeout: .seconds(3600))
     case .image(let name, let credentials):
       base = origin(image: name)
       needsBuilder = needsBuilder || credentials != nil
@@ -134,7 +143,8 @@ extension E2BAPI {
     if let image = base.image {
       base =
         needsBuilder
-        ? try await built(recipe, on: image, base.process, build, calls) : origin(image: image, process: base.process)
+        ? try await buildOrigin(recipe, on: image, base.process, build, calls)
+        : origin(image: image, process: base.process)
     }
     // A start command replaces both commands of the base.
     let commands =
@@ -154,12 +164,13 @@ extension E2BAPI {
       _ = try await ready(agent, timeout: nil, request, calls.context)
       var prepared: JSON = [:]
       if isInSandbox {
-        var steps = SandboxSteps(api: self, agent: agent, build: build, calls: calls, place: StepPlace(process))
+        var steps = SandboxSteps(api: self, agent: agent, build: build, calls: calls, context: StepContext(process))
         try await steps.run(recipe.steps)
         build.begin(step: "finalize", "starting the template")
         let environment = (spec["environment"] ?? [:]).merging(steps.environment)
-        prepared = ["e2bProcess": steps.place.process.merging(commands), "environment": environment]
-        // In a cell, each sandbox runs the start command, and must not find what it has left here.
+        prepared = ["e2bProcess": steps.context.process.merging(commands), "environment": environment]
+        // In a cell, each sandbox runs the start command itself, and must not find what an earlier run has left. So
+        // only a machine runs it now.
         if await agent.isMachine {
           try await agent.take(update(agent.key, by: caller) { $0.merging(prepared) })
           _ = try await ready(agent, timeout: nil, request, calls.context)
@@ -172,30 +183,33 @@ extension E2BAPI {
       await agent.take(finished)
       _ = try await ready(agent, timeout: nil, request, calls.context)
     }
-    // The newest is used in any case.
+    // A failure is only logged, since the newest build is used in any case.
     do { try await supersedeEarlier(than: agent, by: caller) } catch {
       build.log("earlier builds are kept: \(APIError(wrapping: error).message)")
     }
   }
 
-  private func built(_ recipe: Recipe, on base: String, _ process: JSON, _ build: Build, _ calls: E2BCalls) async throws
+  /// Runs the recipe's steps on an image with the image builder, and returns the resulting image as an origin.
+  private func buildOrigin(_ recipe: Recipe, on base: String, _ process: JSON, _ build: Build, _ calls: E2BCalls)
+    async throws
     -> TemplateOrigin
   {
-    let file = RecipeFile(recipe, from: base, place: StepPlace(process), variables: settings.environment)
+    let file = RecipeFile(recipe, from: base, context: StepContext(process), variables: settings.environment)
     let name = TemplateImage.template.prefix + build.id
     try await buildImage(name, recipe, file, build, calls)
-    // The builder has replaced the variables in them.
+    // The user and the directory are read from the image, where the builder has expanded the variables in them.
     let defaults = ProcessDefaults(try await fleet.images.image(name, owner: build.owner, pull: .never).configuration)
-    var place = file.place
-    place.user = defaults.user ?? place.user
-    if place.directory != nil { place.directory = defaults.directory }
-    return origin(image: name, process: process.members("start", "ready").merging(place.process))
+    var stepContext = file.context
+    stepContext.user = defaults.user ?? stepContext.user
+    if stepContext.directory != nil { stepContext.directory = defaults.directory }
+    return origin(image: name, process: process.members("start", "ready").merging(stepContext.process))
   }
 
   // MARK: Status
 
   @Sendable private func buildStatus(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (id, caller) = (context.parameter("build"), try context.caller())
+    let id = context.parameter("build")
+    let caller = try context.caller()
     try gateway.authorize(.logs, kind: V1.Agent.kind, .some, by: caller)
     let offset = Int(try request.queryInteger("logsOffset", 0...1 << 31) ?? 0)
     var state = Build.State()
@@ -208,7 +222,7 @@ extension E2BAPI {
     } else {
       throw Self.missingBuild(context)
     }
-    let entries = Array(state.entries.dropFirst(offset).prefix(Self.entriesPerAnswerMax))
+    let entries = Array(state.logEntries.dropFirst(offset).prefix(Self.logEntriesPerResponseMax))
     let outcome: JSON =
       switch state.phase {
       case .waiting: ["status": "waiting"]
@@ -225,7 +239,7 @@ extension E2BAPI {
   }
 }
 
-extension StepPlace {
-  /// As in `spec.e2bProcess`.
+extension StepContext {
+  /// The user and the directory as fields of `spec.e2bProcess`.
   fileprivate var process: JSON { JSON.null.with(["user": .string(user), "directory": directory.map(JSON.string)]) }
 }

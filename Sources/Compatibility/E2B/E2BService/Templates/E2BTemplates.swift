@@ -11,9 +11,9 @@ import JSON
 import Model
 import Node
 
-/// `NAME` or `NAME:TAG`.
+/// The name of a template with an optional tag: `NAME` or `NAME:TAG`.
 struct TemplateName: Sendable, CustomStringConvertible {
-  static let usualTag = "default"
+  static let defaultTag = "default"
 
   let name: String
   let givenTag: String?
@@ -24,10 +24,11 @@ struct TemplateName: Sendable, CustomStringConvertible {
     givenTag = colon.map { String(text[$0...].dropFirst()) }
   }
 
-  var tag: String { givenTag ?? Self.usualTag }
-  var description: String { tag == Self.usualTag ? name : "\(name):\(tag)" }
+  var tag: String { givenTag ?? Self.defaultTag }
+  var description: String { tag == Self.defaultTag ? name : "\(name):\(tag)" }
 
-  /// Clients write `TAG` or `NAME:TAG`.
+  /// Validates tags, which clients write as `TAG` or `NAME:TAG`, and returns them without the name and without
+  /// duplicates.
   func tags(_ texts: [String]) throws(APIError) -> [String] {
     var tags: [String] = []
     for text in texts {
@@ -41,7 +42,7 @@ struct TemplateName: Sendable, CustomStringConvertible {
   }
 }
 
-/// A snapshot or a built template: a hibernating agent with `spec.e2bTemplate`, of which sandboxes are forks.
+/// A snapshot or a built template. It is a hibernated agent with `spec.e2bTemplate`, and sandboxes are forks of it.
 struct E2BTemplate: Sendable {
   static let buildPrefix = "template-"
 
@@ -53,9 +54,9 @@ struct E2BTemplate: Sendable {
   init?(_ resource: Resource) {
     guard let fields = resource.agentSpec.e2bTemplate else { return nil }
     self.resource = resource
-    let named = TemplateName(fields.name)
-    name = fields.has(.tags) ? fields.name : named.name
-    tags = fields.has(.tags) ? fields.tags : [named.tag]
+    let parsedName = TemplateName(fields.name)
+    name = fields.has(.tags) ? fields.name : parsedName.name
+    tags = fields.has(.tags) ? fields.tags : [parsedName.tag]
     isBuilding = fields.building == true
   }
 
@@ -63,7 +64,7 @@ struct E2BTemplate: Sendable {
 
   var isTaggedBuild: Bool { !isSnapshot && resource.agentSpec.e2bTemplate?.has(.tags) == true }
 
-  /// SDKs insist on a UUID.
+  /// The ID of the build as a UUID, which the SDKs require.
   var buildID: String {
     let id = resource.metadata.name.trimmingPrefix(Self.buildPrefix)
     return UUIDText.encode(UUIDText.decode(String(id)) ?? Array(Digest.sha256(id.utf8).prefix(16)))
@@ -72,18 +73,18 @@ struct E2BTemplate: Sendable {
   func matches(_ wanted: TemplateName) -> Bool { name == wanted.name && (tags + [buildID]).contains(wanted.tag) }
 }
 
-/// What a template gives to a sandbox, or to a template that is built on it.
+/// What a sandbox, or a template that is built on another, inherits from its template.
 struct TemplateOrigin: Sendable {
-  /// Its part of an agent's specification.
+  /// The fields that the template contributes to an agent's specification.
   var spec: JSON
-  /// The image, if that has all of its files.
+  /// The template's image, if that holds all of the template's files.
   var image: String?
-  /// As `spec.e2bProcess`.
+  /// The template's `spec.e2bProcess`.
   var process: JSON = [:]
   var environment: JSON = [:]
 }
 
-/// Finding, listing, tagging and deleting templates; snapshots.
+/// The routes for finding, listing, tagging and deleting templates, and for snapshots.
 extension E2BAPI {
   var templateRoutes: [Route] {
     [
@@ -97,32 +98,37 @@ extension E2BAPI {
 
   // MARK: Finding
 
-  /// The oldest first.
+  /// Returns the caller's templates and snapshots, oldest first.
   func templates(of caller: Caller) async throws -> [E2BTemplate] {
     try await resources(of: caller).sorted { $0.metadata.createdAt < $1.metadata.createdAt }.compactMap(
       E2BTemplate.init)
   }
 
-  /// - Returns: `nil` for other names, such as those of built-in templates.
+  /// Looks up a name among the caller's templates, the configured templates and the caller's images. Returns `nil` for
+  /// other names, such as those of built-in templates.
   private func ownOrigin(of wanted: TemplateName, for caller: Caller) async throws -> TemplateOrigin? {
     for template in try await templates(of: caller).reversed() where template.matches(wanted) && !template.isBuilding {
-      let (agent, spec) = (try await fleet.agent(template.resource), template.resource.agentSpec)
-      let isMade = await agent.isHere ? await agent.record.sandbox != nil : template.resource.agentStatus.has(.sandbox)
-      guard isMade else { continue }
+      let agent = try await fleet.agent(template.resource)
+      let spec = template.resource.agentSpec
+      let hasSandbox =
+        await agent.isHere ? await agent.record.sandbox != nil : template.resource.agentStatus.has(.sandbox)
+      guard hasSandbox else { continue }
       let image = spec.from == nil ? spec.image : nil
-      var own: JSON = ["from": ["agent": .string(agent.key.name)]]
-      // A cell runs the start command again, which must not find what it has left in the template.
+      var sandboxSpec: JSON = ["from": ["agent": .string(agent.key.name)]]
+      // A cell starts from the image, because it runs the start command again, which must not find what its earlier run
+      // has left in the template.
       if image != nil, spec.e2bProcess?.start != nil, await !agent.isMachine {
-        own = spec.only(.image, .cpu, .memory, .disk, .e2bProcess).json.with(["isolation": "cell"])
+        sandboxSpec = spec.only(.image, .cpu, .memory, .disk, .e2bProcess).json.with(["isolation": "cell"])
       }
       return TemplateOrigin(
-        spec: own, image: image, process: spec[.e2bProcess] ?? [:],
+        spec: sandboxSpec, image: image, process: spec[.e2bProcess] ?? [:],
         environment: image == nil ? spec[.environment] ?? [:] : [:])
     }
     let name = wanted.description
     if let image = settings.templates[name] { return origin(image: image) }
-    // A name that was meant for E2B must not fetch whatever a registry has under it.
-    return name != BuiltIn.base.rawValue ? await hasImage(name, caller) ? origin(image: name) : nil : nil
+    // Only local images count, so that a name that was meant for E2B does not pull an unrelated image from a registry.
+    guard name != BuiltInTemplate.base.rawValue, await hasImage(name, caller) else { return nil }
+    return origin(image: name)
   }
 
   func origin(image: String, process: JSON = [:]) -> TemplateOrigin {
@@ -130,7 +136,8 @@ extension E2BAPI {
     return TemplateOrigin(spec: spec, image: image, process: process)
   }
 
-  /// Those of the daemon's settings, unless the template sets them itself.
+  /// Returns the environment variables for a sandbox: those of the daemon's settings, unless the template sets them
+  /// itself.
   func variables(of origin: TemplateOrigin, for caller: Caller) async -> JSON {
     var variables = settings.variables
     if !settings.environment.isEmpty, let name = origin.image,
@@ -145,28 +152,31 @@ extension E2BAPI {
     (try? await fleet.images.image(name, owner: caller.user, pull: .never)) != nil
   }
 
-  /// - Parameter patience: for a built-in template that has to be built first.
-  func origin(of template: String, _ calls: E2BCalls, patience: Duration) async throws -> TemplateOrigin {
+  /// Returns the origin for a template name.
+  ///
+  /// - Parameter timeout: How long to wait for a built-in template that has to be built first.
+  func origin(of template: String, _ calls: E2BCalls, timeout: Duration) async throws -> TemplateOrigin {
     let wanted = TemplateName(template)
     if let own = try await ownOrigin(of: wanted, for: calls.context.caller()) { return own }
-    guard let builtIn = BuiltIn(rawValue: wanted.description) else { throw Self.missing(template) }
-    return try await origin(of: builtIn, calls, patience: patience)
+    guard let builtIn = BuiltInTemplate(rawValue: wanted.description) else { throw Self.notFound(template) }
+    return try await origin(of: builtIn, calls, timeout: timeout)
   }
 
-  private static func missing(_ template: String) -> APIError {
+  private static func notFound(_ template: String) -> APIError {
     APIError(
       .notFound,
-      "template \"\(template.prefix(200))\" was not found; accepted: \(BuiltIn.names), a built template, a snapshot, a "
+      "template \"\(template.prefix(200))\" was not found; accepted: \(BuiltInTemplate.names), a built template, a snapshot, a "
         + "name of agents.e2b.templates in the daemon's configuration, or an image of yours (aether image pull, or import)"
     )
   }
 
   @Sendable private func findAlias(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (text, caller) = (context.parameter("name"), try context.caller())
+    let text = context.parameter("name")
+    let caller = try context.caller()
     try gateway.authorize(.get, kind: V1.Agent.kind, .some, by: caller)
     let hasTags = try await templates(of: caller).contains { $0.name == text && !$0.isBuilding }
-    if !hasTags, BuiltIn(rawValue: TemplateName(text).description) == nil {
-      guard try await ownOrigin(of: TemplateName(text), for: caller) != nil else { throw Self.missing(text) }
+    if !hasTags, BuiltInTemplate(rawValue: TemplateName(text).description) == nil {
+      guard try await ownOrigin(of: TemplateName(text), for: caller) != nil else { throw Self.notFound(text) }
     }
     return .json(["templateID": .string(text), "public": false])
   }
@@ -184,22 +194,23 @@ extension E2BAPI {
       ]
       return (time, build, json.withSize(of: spec))
     }
-    let builtIn = settings.baseImage == nil ? [BuiltIn.base] : BuiltIn.allCases
+    let builtIn = settings.baseImage == nil ? [BuiltInTemplate.base] : BuiltInTemplate.allCases
     let configured = Set(settings.templates.keys).union(builtIn.map(\.rawValue)).map {
       item($0, build: $0, settings.size, Timestamp(milliseconds: 0), isReady: true)
     }
-    let made = try await templates(of: context.caller()).map {
+    let built = try await templates(of: context.caller()).map {
       item(
         $0.name, build: $0.buildID, $0.resource.spec, $0.resource.metadata.createdAt,
         isReady: !$0.isBuilding && $0.resource.agentStatus.has(.sandbox))
     }
-    return try Self.page(configured + made, request)
+    return try Self.page(configured + built, request)
   }
 
   // MARK: Deleting
 
   @Sendable private func deleteTemplate(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (wanted, caller) = (TemplateName(context.parameter("name")), try context.caller())
+    let wanted = TemplateName(context.parameter("name"))
+    let caller = try context.caller()
     // A name alone stands for all builds of a template, but only for the one snapshot that has it as its ID.
     let found = try await templates(of: caller).filter {
       $0.matches(wanted) || (wanted.givenTag == nil && $0.name == wanted.name && $0.isTaggedBuild)
@@ -225,12 +236,13 @@ extension E2BAPI {
     for template in templates { try await delete(fleet.agent(template.resource), by: caller) }
   }
 
-  /// A template that is complete takes its tags from the earlier ones of its name, and replaces those that have no others.
+  /// Moves the tags of a finished template from the earlier templates of the same name, and deletes those that have no
+  /// other tag or were never finished.
   func supersedeEarlier(than agent: Agent, by caller: Caller) async throws {
     let all = try await templates(of: caller)
-    guard let place = all.firstIndex(where: { $0.resource.metadata.uid == agent.uid }) else { return }
-    let new = all[place]
-    for old in all[..<place] where old.name == new.name && !builds.isInProgress(old.buildID) {
+    guard let position = all.firstIndex(where: { $0.resource.metadata.uid == agent.uid }) else { return }
+    let new = all[position]
+    for old in all[..<position] where old.name == new.name && !builds.isInProgress(old.buildID) {
       if old.isBuilding || old.tags.allSatisfy(new.tags.contains) {
         try await delete([old], by: caller)
       } else {
@@ -242,13 +254,14 @@ extension E2BAPI {
   // MARK: Tags
 
   private func retag(_ template: E2BTemplate, by caller: Caller, _ change: ([String]) -> [String]) async throws {
-    guard case let tags = change(template.tags), tags != template.tags else { return }
+    let tags = change(template.tags)
+    guard tags != template.tags else { return }
     try await update(template.resource.key, by: caller) { spec in
       spec.with(["e2bTemplate": spec["e2bTemplate"]?.with(["name": .string(template.name), "tags": tags.json])])
     }
   }
 
-  private func complete(named name: String, _ context: HTTPContext) async throws -> [E2BTemplate] {
+  private func finishedTemplates(named name: String, _ context: HTTPContext) async throws -> [E2BTemplate] {
     let found = try await templates(of: context.caller()).filter { $0.name == name && !$0.isBuilding }
     guard !found.isEmpty else { throw APIError(.notFound, "there is no built template \"\(name.prefix(200))\"") }
     return found
@@ -257,11 +270,12 @@ extension E2BAPI {
   @Sendable private func assignTags(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
     let wanted = TemplateName(try reader.string("target"))
-    let (tags, caller) = (try wanted.tags(reader.stringArray("tags")), try context.caller())
+    let tags = try wanted.tags(reader.stringArray("tags"))
+    let caller = try context.caller()
     try reader.refuseUnknown()
-    let all = try await complete(named: wanted.name, context)
-    guard let target = all.last(where: { $0.matches(wanted) }) else { throw Self.missing(wanted.description) }
-    try await retag(target, by: caller) { own in own + tags.filter { !own.contains($0) } }
+    let all = try await finishedTemplates(named: wanted.name, context)
+    guard let target = all.last(where: { $0.matches(wanted) }) else { throw Self.notFound(wanted.description) }
+    try await retag(target, by: caller) { existing in existing + tags.filter { !existing.contains($0) } }
     for other in all where other.buildID != target.buildID {
       try await retag(other, by: caller) { $0.filter { !tags.contains($0) } }
     }
@@ -273,14 +287,14 @@ extension E2BAPI {
     let wanted = TemplateName(try reader.string("name"))
     let tags = try wanted.tags(reader.stringArray("tags"))
     try reader.refuseUnknown()
-    for template in try await complete(named: wanted.name, context) {
+    for template in try await finishedTemplates(named: wanted.name, context) {
       try await retag(template, by: context.caller()) { $0.filter { !tags.contains($0) } }
     }
     return HTTPResponse(status: .noContent)
   }
 
   @Sendable private func listTags(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let items = try await complete(named: context.parameter("name"), context).flatMap { template in
+    let items = try await finishedTemplates(named: context.parameter("name"), context).flatMap { template in
       template.tags.map { tag -> JSON in
         [
           "tag": .string(tag), "buildID": .string(template.buildID),
@@ -301,7 +315,8 @@ extension E2BAPI {
     let name = TemplateName(try reader.optionalString("name") ?? id).description
     let keepsMemory = try reader.optionalBool("memory")
     try reader.refuseUnknown()
-    let (caller, source) = (try context.caller(), try await find(context, for: .exec, needsNode: false).sandbox.id)
+    let caller = try context.caller()
+    let source = try await find(context, for: .exec, needsNode: false).sandbox.id
     let spec: JSON = [
       "from": ["agent": .string(source)], "state": keepsMemory == false ? "stopped" : "hibernated",
       "sleepAfter": "5m", "e2bTemplate": ["name": .string(name)],
@@ -316,7 +331,8 @@ extension E2BAPI {
 
   @Sendable private func listSnapshots(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["sandboxID", "name", "limit", "nextToken"])
-    let (wanted, source) = (request.query("name").first.map(TemplateName.init), request.query("sandboxID").first)
+    let wanted = request.query("name").first.map(TemplateName.init)
+    let source = request.query("sandboxID").first
     let found = try await templates(of: context.caller()).filter {
       $0.isSnapshot && wanted.map($0.matches) != false && [nil, $0.resource.agentSpec.from?.agent].contains(source)
     }
@@ -329,6 +345,6 @@ extension E2BAPI {
 }
 
 extension Agent {
-  /// For one whose sandbox has been created.
+  /// Whether the agent runs in a machine. It is valid only once the agent's sandbox has been created.
   var isMachine: Bool { record.lineage?.isMachine ?? (resource.agentStatus.isolation == .machine) }
 }

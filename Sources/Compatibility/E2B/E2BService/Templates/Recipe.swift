@@ -2,10 +2,10 @@ import Images
 import JSON
 import Model
 
-/// How a template is made, as E2B's SDKs describe it.
+/// The instructions for building a template, as E2B's SDKs send them.
 struct Recipe: Sendable {
   enum Base: Sendable {
-    /// - Parameter credentials: by registry, for the image builder.
+    /// - Parameter credentials: The logins for the image builder, by registry.
     case image(String, credentials: JSON? = nil)
     case template(String)
   }
@@ -13,11 +13,12 @@ struct Recipe: Sendable {
   struct Copy: Sendable {
     /// The name of the image that holds the upload.
     var files: String
-    /// A file or folder in it. An upload has only what a pattern matched, so its folder stands for the pattern.
+    /// A file or folder in that image. An upload holds only what a pattern matched, so the pattern's folder stands for
+    /// the pattern.
     var source: String
     var destination: String
     var owner: String?
-    /// In octal.
+    /// The file mode in octal.
     var mode: String?
   }
 
@@ -31,20 +32,21 @@ struct Recipe: Sendable {
 
   struct Step: Sendable {
     var action: Action
-    /// For logs and errors.
+    /// The text that names the step in logs and errors.
     var title: String
-    /// It and the steps after it are not taken from the cache.
+    /// Whether this step and the following ones bypass the build cache.
     var isForced = false
   }
 
   private static let stepsMax = 500
-  /// Linux takes arguments of up to 128 KiB.
+  /// The maximum size of a step's argument. Linux accepts arguments of up to 128 KiB.
   private static let commandBytesMax = 120_000
 
   var base: Base
   var steps: [Step] = []
+  /// Whether all steps bypass the build cache.
   var isForced = false
-  /// `start` and `ready`, as in `spec.e2bProcess`.
+  /// The `start` and `ready` commands, as fields of `spec.e2bProcess`.
   var commands: JSON = [:]
 
   init(from image: String, _ steps: [Step]) {
@@ -78,6 +80,7 @@ struct Recipe: Sendable {
     try reader.refuseUnknown()
   }
 
+  /// Returns the name of the image that holds the uploaded files with the given hash.
   static func imageName(ofUpload hash: String) throws(APIError) -> String {
     guard (1...128).contains(hash.count), hash.allSatisfy({ $0.isASCII && $0.isHexDigit }) else {
       throw .invalid("filesHash", "is \"\(hash.prefix(80))\"", accepted: "up to 128 hexadecimal digits")
@@ -85,9 +88,11 @@ struct Recipe: Sendable {
     return TemplateImage.upload.prefix + hash
   }
 
+  /// Converts an E2B registry login to the image builder's credentials for the registry of `image`.
   private static func credentials(_ login: JSON, _ image: ImageReference) throws(APIError) -> JSON {
-    let (user, password) =
-      login["type"] == "gcp" ? ("_json_key", login["serviceAccountJson"]) : (login["username"], login["password"])
+    let isGoogle = login["type"] == "gcp"
+    let user: JSON? = isGoogle ? JSON.string("_json_key") : login["username"]
+    let password = isGoogle ? login["serviceAccountJson"] : login["password"]
     guard let user, let password else {
       throw .invalid(
         "fromImageRegistry", "has no user name and password", accepted: "for ECR, AWS and aws ecr get-login-password")
@@ -97,60 +102,68 @@ struct Recipe: Sendable {
 
   private static func step(_ json: JSON, path: String) throws(APIError) -> Step {
     var reader = try FieldReader(json, path: path)
-    let (type, words) = (try reader.string("type").uppercased(), try reader.stringArray("args"))
-    let (hash, isForced) = (try reader.optionalString("filesHash"), try reader.optionalBool("force") ?? false)
-    // The client has acted on it.
+    let type = try reader.string("type").uppercased()
+    let arguments = try reader.stringArray("args")
+    let hash = try reader.optionalString("filesHash")
+    let isForced = try reader.optionalBool("force") ?? false
+    // This field is ignored, because the client has already acted on it.
     _ = try reader.optionalBool("forceUpload")
     try reader.refuseUnknown()
-    func refusal(_ accepted: String) -> APIError {
+    func invalidArguments(_ accepted: String) -> APIError {
       .invalid(path + ".args", "is not valid for \(type)", accepted: accepted)
     }
-    guard words.allSatisfy({ !$0.utf8.contains(0) && $0.utf8.count <= commandBytesMax }) else {
-      throw refusal("texts of up to \(commandBytesMax) bytes, without NUL")
+    guard arguments.allSatisfy({ !$0.utf8.contains(0) && $0.utf8.count <= commandBytesMax }) else {
+      throw invalidArguments("texts of up to \(commandBytesMax) bytes, without NUL")
     }
-    func word(_ index: Int) -> String? { words.dropFirst(index).first.flatMap { $0.isEmpty ? nil : $0 } }
-    func isLine(_ text: String) -> Bool { !text.utf8.contains { $0 < 32 } }
-    func isName(_ text: String?) -> Bool {
+    func argument(_ index: Int) -> String? { arguments.dropFirst(index).first.flatMap { $0.isEmpty ? nil : $0 } }
+    func hasNoControlCharacters(_ text: String) -> Bool { !text.utf8.contains { $0 < 32 } }
+    func isUserName(_ text: String?) -> Bool {
       (text ?? "").allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber || "._-:@${}".contains($0)) }
     }
-    var title = "\(type) \(words.filter { !$0.isEmpty }.joined(separator: " "))"
+    var title = "\(type) \(arguments.filter { !$0.isEmpty }.joined(separator: " "))"
     let action: Action
     switch type {
     case "RUN":
-      guard let command = word(0), words.count <= 2, isName(word(1)) else { throw refusal("a command, and a user") }
-      action = .run(command, user: word(1))
+      guard let command = argument(0), arguments.count <= 2, isUserName(argument(1)) else {
+        throw invalidArguments("a command, and a user")
+      }
+      action = .run(command, user: argument(1))
       title = "RUN " + command
     case "COPY", "ADD":
-      guard let source = word(0), let destination = word(1), isLine(source + destination), isName(word(2)),
-        UInt16(word(3) ?? "0", radix: 8) ?? .max <= 0o7777, !source.split(separator: "/").contains("..")
-      else { throw refusal("a relative source, a destination, an owner, and a mode in octal") }
-      let fixed = source.split(separator: "/").prefix { !$0.contains(where: "*?[{".contains) }
+      guard let source = argument(0), let destination = argument(1), hasNoControlCharacters(source + destination),
+        isUserName(argument(2)), UInt16(argument(3) ?? "0", radix: 8) ?? .max <= 0o7777,
+        !source.split(separator: "/").contains("..")
+      else { throw invalidArguments("a relative source, a destination, an owner, and a mode in octal") }
+      let literalPrefix = source.split(separator: "/").prefix { !$0.contains(where: "*?[{".contains) }
       let files = try imageName(ofUpload: hash ?? "")
       action = .copy(
         Copy(
-          files: files, source: "/" + fixed.joined(separator: "/"), destination: destination, owner: word(2),
-          mode: word(3)))
+          files: files, source: "/" + literalPrefix.joined(separator: "/"), destination: destination,
+          owner: argument(2), mode: argument(3)))
     case "ENV", "ARG":
-      let pairs = stride(from: 0, to: words.count - 1, by: 2).map { (name: words[$0], value: words[$0 + 1]) }
-      guard !pairs.isEmpty, words.count % 2 == 0, pairs.allSatisfy({ isVariableName($0.name) }) else {
-        throw refusal("pairs of a name and a value")
+      let pairs = stride(from: 0, to: arguments.count - 1, by: 2).map {
+        (name: arguments[$0], value: arguments[$0 + 1])
+      }
+      guard !pairs.isEmpty, arguments.count % 2 == 0, pairs.allSatisfy({ isVariableName($0.name) }) else {
+        throw invalidArguments("pairs of a name and a value")
       }
       action = .environment(pairs)
       title = "ENV " + pairs.map(\.name).joined(separator: " ")
     case "WORKDIR":
-      guard let path = word(0), words.count == 1, isLine(path) else { throw refusal("a path") }
+      guard let path = argument(0), arguments.count == 1, hasNoControlCharacters(path) else {
+        throw invalidArguments("a path")
+      }
       action = .directory(path)
     case "USER":
-      guard let name = word(0), words.count == 1, isName(name) else { throw refusal("a user") }
+      guard let name = argument(0), arguments.count == 1, isUserName(name) else { throw invalidArguments("a user") }
       action = .user(name)
     default: throw .invalid(path + ".type", "is \(type.prefix(80))", accepted: "RUN, COPY, ENV, WORKDIR, USER")
     }
     return Step(action: action, title: String(title.prefix(300)), isForced: isForced)
   }
 
-  /// As on E2B, a user whom the image lacks is added.
-  ///
-  /// - Returns: `nil` for what is not a plain name.
+  /// Returns a script that adds a user if the image lacks it, as E2B does. Returns `nil` for root, and for anything
+  /// that is not a plain user name.
   static func script(addingUser name: String) -> String? {
     guard isVariableName(name), name.first?.isLetter == true, name != "root" else { return nil }
     return "name=\(name)\n" + String(decoding: PackageResources.user_sh, as: UTF8.self)
@@ -162,18 +175,20 @@ struct Recipe: Sendable {
 }
 
 /// The user and the working directory of the next step.
-struct StepPlace: Sendable {
+struct StepContext: Sendable {
+  /// The user name, optionally followed by `:GROUP`.
   var user: String
-  /// `nil`: the home of the user of each step.
+  /// The working directory. If it is `nil`, each step runs in the home directory of its user.
   var directory: String?
 
-  /// - Parameter process: of the template that it is built on.
+  /// - Parameter process: The `spec.e2bProcess` of the base template.
   init(_ process: JSON) {
     user = process["user"]?.stringValue ?? "user"
     directory = process["directory"]?.stringValue
   }
 
-  /// A path that begins with another variable is taken to be absolute.
+  /// Resolves a path against the working directory, and expands `~` and `$HOME`. A path that begins with another
+  /// variable is assumed to be absolute.
   func absolute(_ path: String) -> String {
     let name = user.prefix { $0 != ":" }
     let home = name == "root" || name == "0" ? "/root" : "/home/\(name)"
@@ -184,12 +199,13 @@ struct StepPlace: Sendable {
 }
 
 extension String {
-  /// As one word of a Containerfile or a shell, in which variables are replaced and nothing else is special.
+  /// Returns the string quoted as one word of a Containerfile or a shell, in which variables are expanded and nothing
+  /// else is special.
   func quotedWithVariables(forShell: Bool = false) -> String {
     let escaped = replacing("\\", with: "\\\\").replacing("\\\\$", with: "\\$").replacing("\"", with: "\\\"")
     return "\"" + (forShell ? escaped.replacing("`", with: "\\`").replacing("$(", with: "\\$(") : escaped) + "\""
   }
 
-  /// As one word of a Containerfile or a shell.
+  /// The string quoted as one word of a Containerfile or a shell, in which nothing is expanded.
   var quotedLiterally: String { "'" + replacing("'", with: #"'\''"#) + "'" }
 }

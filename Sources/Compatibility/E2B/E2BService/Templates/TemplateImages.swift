@@ -7,9 +7,9 @@ import JSON
 import Logging
 import Model
 
-/// The images that builds make for their owners.
+/// The kinds of images that builds create for their owners.
 enum TemplateImage: String, CaseIterable {
-  /// The files of one `COPY`.
+  /// An image that holds the files of one `COPY`.
   case upload = "e2b-files"
   case template = "e2b-template"
   case builtIn = "e2b-built-in"
@@ -18,6 +18,7 @@ enum TemplateImage: String, CaseIterable {
 }
 
 extension E2BAPI {
+  /// Builds the image `name` from a recipe's Containerfile, and logs the builder's progress in `build`.
   func buildImage(_ name: String, _ recipe: Recipe, _ file: RecipeFile, _ build: Build, _ calls: E2BCalls) async throws
   {
     var options = file.options.with(["tags": [.string(name)], "network": .string(settings.buildNetwork)])
@@ -45,23 +46,26 @@ extension E2BAPI {
     try await calls.call(.get, "/v1/images")["items"].items.flatMap { $0["names"].words }
   }
 
-  /// Removes the images that no agent names and no build needs. A sandbox holds the layers of its own.
+  /// Removes the template images that no agent refers to and no build needs. A sandbox keeps the layers of its image by
+  /// itself.
   ///
-  /// - Parameter ending: a build that is over but for this.
+  /// - Parameter ending: A build that counts as ended, because only this cleanup is left of it.
   func removeUnusedImages(_ calls: E2BCalls, ending: Build? = nil) async {
     do {
       let owner = try calls.context.caller().user
       let images = try await imageNames(calls)
       let agents = try await gateway.store.all(kind: V1.Agent.kind, owner: owner).filter { !$0.isDeleting }
       var used = Set(agents.compactMap(\.agentSpec.image))
-      for template in BuiltIn.allCases {
+      for template in BuiltInTemplate.allCases {
         let prefix = "\(TemplateImage.builtIn.prefix)\(template.rawValue)-"
-        let (own, current) = (images.filter { $0.hasPrefix(prefix) }, plan(of: template)?.image ?? "")
-        used.formUnion(own.contains(current) ? [current] : own)
+        let versions = images.filter { $0.hasPrefix(prefix) }
+        let current = plan(of: template)?.image ?? ""
+        // Older versions stay in use until the current one has been built.
+        used.formUnion(versions.contains(current) ? [current] : versions)
       }
       for name in images
       where TemplateImage.allCases.contains(where: { name.hasPrefix($0.prefix) }) && !used.contains(name) {
-        guard builds.of(owner).allSatisfy({ $0 === ending || $0.state.value.isOver }) else { return }
+        guard builds.ownedBy(owner).allSatisfy({ $0 === ending || $0.state.value.hasEnded }) else { return }
         try await calls.call(.delete, "/v1/images/\(PercentCoding.encode(name))?purge=true")
       }
     } catch { Logger("e2b").warning("cannot remove the images of old templates", ["error": .init(error)]) }

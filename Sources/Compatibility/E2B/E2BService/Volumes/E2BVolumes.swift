@@ -13,38 +13,39 @@ import Node
 import NodeAPI
 import System
 
-/// E2B's volumes are the daemon's, with their uids as IDs.
+/// The routes for E2B's volumes. They are the daemon's own volumes, and their UIDs serve as IDs.
 extension E2BAPI {
-  private static let contents = "/e2b/volumecontent/"
+  private static let contentPathPrefix = "/e2b/volumecontent/"
   private static let pieceBytes = 1 << 20
 
   var volumeRoutes: [Route] {
     [
       Route(.get, "/e2b/volumes") { .json(.array(try await volumes(of: $1.caller()).map(Self.view))) },
       Route(.post, "/e2b/volumes", createVolume),
-      Route(.get, "/e2b/volumes/{id}") { .json(try handle(ofVolume: await findVolume($1, for: .exec), $0)) },
+      Route(.get, "/e2b/volumes/{id}") { .json(try viewWithToken(ofVolume: await findVolume($1, for: .exec), $0)) },
       Route(.delete, "/e2b/volumes/{id}", deleteVolume),
-      content(.get, "path") { files, _ in .json(try await files.run { try $0.status() }) },
-      content(.patch, "path") { files, request in
+      contentRoute(.get, "path") { files, _ in .json(try await files.run { try $0.status() }) },
+      contentRoute(.patch, "path") { files, request in
         var reader = try await Self.fields(of: request)
         let attributes = try VolumeFiles.Attributes { name, range throws(APIError) in try reader.integer(name, range) }
         try reader.refuseUnknown()
         return .json(try await files.run { try $0.change(attributes) })
       },
-      content(.delete, "path") { files, _ in
+      contentRoute(.delete, "path") { files, _ in
         try await files.run { try $0.remove() }
         return HTTPResponse(status: .noContent)
       },
-      content(.get, "dir") { files, request in
+      contentRoute(.get, "dir") { files, request in
         let depth = Int(try request.queryInteger("depth", 1...512) ?? 1)
         return try .json(text: JSON.array(await files.run { try $0.list(depth: depth) }).bytes())
       },
-      content(.post, "dir") { files, request in
-        let (attributes, isForced) = (try VolumeFiles.Attributes(request.queryInteger), try request.queryFlag("force"))
+      contentRoute(.post, "dir") { files, request in
+        let attributes = try VolumeFiles.Attributes(request.queryInteger)
+        let isForced = try request.queryFlag("force")
         return .json(try await files.run { try $0.makeFolder(attributes, isForced: isForced) }, status: .created)
       },
-      content(.get, "file") { files, _ in try await Self.download(files) },
-      content(.put, "file", upload).with(.streamsBody),
+      contentRoute(.get, "file") { files, _ in try await Self.download(files) },
+      contentRoute(.put, "file", upload).with(.streamsBody),
     ]
   }
 
@@ -54,8 +55,8 @@ extension E2BAPI {
     ["volumeID": .string(volume.metadata.uid), "name": .string(volume.metadata.name)]
   }
 
-  private func handle(ofVolume volume: Resource, _ request: HTTPRequest) throws -> JSON {
-    let token = try E2BTicket.make(for: Self.contents + volume.metadata.uid, request, gateway)
+  private func viewWithToken(ofVolume volume: Resource, _ request: HTTPRequest) throws -> JSON {
+    let token = try E2BTicket.make(for: Self.contentPathPrefix + volume.metadata.uid, request, gateway)
     return Self.view(volume).with(["token": .string(token)])
   }
 
@@ -66,7 +67,8 @@ extension E2BAPI {
   }
 
   private func findVolume(_ context: HTTPContext, for action: AccessAction) async throws -> Resource {
-    let (id, caller) = (context.parameter("id"), try context.caller())
+    let id = context.parameter("id")
+    let caller = try context.caller()
     guard let volume = try await volumes(of: caller).first(where: { $0.metadata.uid == id }) else {
       throw APIError(.notFound, "volume \(id.prefix(80)) was not found")
     }
@@ -77,7 +79,8 @@ extension E2BAPI {
 
   @Sendable private func createVolume(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
-    let (name, caller) = (try reader.string("name"), try context.caller())
+    let name = try reader.string("name")
+    let caller = try context.caller()
     try reader.refuseUnknown()
     try gateway.authorize(.exec, kind: V1.Volume.kind, name: name, by: caller)
     let declared = Resource(
@@ -86,11 +89,11 @@ extension E2BAPI {
     let calls = try calls(request, context)
     do {
       _ = try await within(.seconds(50)) { try await gateway.store.wait(for: volume) { $0.phase == "Ready" } }
-      // Sandboxes write as a user whose number depends on their image.
-      try await calls.call(.patch, "\(Self.contents)\(volume.metadata.uid)/path?path=/", ["mode": 0o777])
-      return .json(try handle(ofVolume: volume, request), status: .created)
+      // Everyone may write, because the UID of a sandbox's user depends on its image.
+      try await calls.call(.patch, "\(Self.contentPathPrefix)\(volume.metadata.uid)/path?path=/", ["mode": 0o777])
+      return .json(try viewWithToken(ofVolume: volume, request), status: .created)
     } catch {
-      // The first error is the one to tell.
+      // A failure of the cleanup is ignored, so that the original error is reported.
       _ = await Task { try await calls.call(.delete, Self.path(ofVolume: name) + "?purge=true") }.result
       throw error
     }
@@ -99,19 +102,20 @@ extension E2BAPI {
   @Sendable private func deleteVolume(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let volume = try await findVolume(context, for: .delete)
     try await calls(request, context).call(.delete, Self.path(ofVolume: volume.metadata.name))
-    // So that its name is free. One that is mounted stays until its sandboxes end.
+    // Wait briefly, so that the name can be reused. A mounted volume stays until its sandboxes end.
     _ = try? await within(.seconds(5)) { try await gateway.store.wait(for: volume) }
     return HTTPResponse(status: .noContent)
   }
 
   // MARK: Contents
 
-  /// The request holds the volume as a workload would, so that it is not deleted, restored or moved meanwhile.
-  private func content(
+  /// Returns a route for the contents of a volume. A request holds the volume as a workload would, so that it is not
+  /// deleted, restored or moved in the meantime.
+  private func contentRoute(
     _ method: HTTPMethod, _ part: String,
     _ handler: @escaping @Sendable (VolumeFiles, HTTPRequest) async throws -> HTTPResponse
   ) -> Route {
-    let pattern = Self.contents + "{id}/" + part
+    let pattern = Self.contentPathPrefix + "{id}/" + part
     return Route(method, pattern) { request, context in
       let volume = try await findVolume(context, for: .exec)
       if let response = try await gateway.relay?.respond(to: request, context, route: pattern, about: volume) {
@@ -140,19 +144,20 @@ extension E2BAPI {
   }
 
   @Sendable private func upload(_ files: VolumeFiles, _ request: HTTPRequest) async throws -> HTTPResponse {
-    let (attributes, isForced) = (try VolumeFiles.Attributes(request.queryInteger), try request.queryFlag("force"))
-    var room = try await gateway.diskRoom(for: files.owner) ?? .max
+    let attributes = try VolumeFiles.Attributes(request.queryInteger)
+    let isForced = try request.queryFlag("force")
+    var remainingQuota = try await gateway.diskRoom(for: files.owner) ?? .max
     let file = try await files.run { try $0.beginFile(attributes, isForced: isForced) }
-    var waiting: [UInt8] = []
+    var buffered: [UInt8] = []
     for try await piece in request.body {
-      room -= Int64(piece.count)
-      guard room >= 0 else { throw APIError(.tooLarge, "the file exceeds your disk quota; see aether quota") }
-      waiting += piece
-      guard waiting.count >= Self.pieceBytes else { continue }
-      try await files.run { [bytes = exchange(&waiting, with: [])] _ in try file.descriptor.writeAll(bytes) }
+      remainingQuota -= Int64(piece.count)
+      guard remainingQuota >= 0 else { throw APIError(.tooLarge, "the file exceeds your disk quota; see aether quota") }
+      buffered += piece
+      guard buffered.count >= Self.pieceBytes else { continue }
+      try await files.run { [bytes = exchange(&buffered, with: [])] _ in try file.descriptor.writeAll(bytes) }
     }
-    let status = try await files.run { [waiting] files in
-      try file.descriptor.writeAll(waiting)
+    let status = try await files.run { [buffered] files in
+      try file.descriptor.writeAll(buffered)
       return try files.finish(file, isForced: isForced)
     }
     return .json(status, status: .created)

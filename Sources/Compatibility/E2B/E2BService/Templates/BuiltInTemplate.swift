@@ -4,15 +4,15 @@ import JSON
 import Logging
 import Model
 
-/// The templates that every daemon has. Each is an image, which is built for an owner at its first use.
-enum BuiltIn: String, CaseIterable, Sendable {
+/// A template that every daemon has. It is an image, which is built for each owner on first use.
+enum BuiltInTemplate: String, CaseIterable, Sendable {
   case base
   case interpreter = "code-interpreter-v1"
 
   static let names = allCases.map(\.rawValue).joined(separator: ", ")
   private static let folder = "/opt/interpreter"
 
-  /// As `spec.e2bProcess`. Kernels run as root, as on E2B.
+  /// The template's `spec.e2bProcess`. Kernels run as root, as on E2B.
   var process: JSON {
     guard self == .interpreter else { return [:] }
     return [
@@ -41,19 +41,21 @@ enum BuiltIn: String, CaseIterable, Sendable {
 }
 
 extension E2BAPI {
-  /// A node without access to a registry must not try again for each sandbox.
-  private static let retryTime = Duration.seconds(600)
+  /// The time before a failed build is retried, so that a node without access to a registry does not retry for each
+  /// sandbox.
+  private static let retryInterval = Duration.seconds(600)
 
-  /// - Returns: `nil` if they are not built on this daemon.
-  func plan(of template: BuiltIn) -> (recipe: Recipe, file: RecipeFile, image: String)? {
+  /// Returns what is needed to build a template, and the name of the resulting image. Returns `nil` if the settings
+  /// name no base image, in which case built-in templates are not built.
+  func plan(of template: BuiltInTemplate) -> (recipe: Recipe, file: RecipeFile, image: String)? {
     guard let base = settings.baseImage else { return nil }
     let recipe = Recipe(from: base, template.steps)
-    let file = RecipeFile(recipe, from: base, place: StepPlace([:]), variables: settings.environment)
+    let file = RecipeFile(recipe, from: base, context: StepContext([:]), variables: settings.environment)
     return (recipe, file, "\(TemplateImage.builtIn.prefix)\(template.rawValue)-\(file.digest)")
   }
 
-  /// Starts its build, unless that is in progress.
-  func build(_ template: BuiltIn, _ calls: E2BCalls) throws -> Build {
+  /// Starts the build of a template, unless one is in progress, and returns it.
+  func build(_ template: BuiltInTemplate, _ calls: E2BCalls) throws -> Build {
     guard let (recipe, file, image) = plan(of: template) else {
       throw APIError(.notFound, "template \(template.rawValue) was not found, since agents.e2b.baseImage is none")
     }
@@ -69,27 +71,30 @@ extension E2BAPI {
     return build
   }
 
-  /// `base` also works where it cannot be built, but is then only the node's programs or BusyBox.
-  func origin(of template: BuiltIn, _ calls: E2BCalls, patience: Duration) async throws -> TemplateOrigin {
-    let (caller, image) = (try calls.context.caller(), plan(of: template)?.image)
+  /// Returns the origin of a built-in template, and waits up to `timeout` if the template must be built first.
+  ///
+  /// `base` also works where it cannot be built, but then has only the node's programs or BusyBox.
+  func origin(of template: BuiltInTemplate, _ calls: E2BCalls, timeout: Duration) async throws -> TemplateOrigin {
+    let caller = try calls.context.caller()
+    let image = plan(of: template)?.image
     if let image, await hasImage(image, caller) { return origin(image: image, process: template.process) }
-    if image == nil, template == .base { return bareOrigin }
+    if image == nil, template == .base { return fallbackOrigin }
     try gateway.authorize(.apply, kind: "Agent", .some, by: caller)
-    let failure = builds.of(caller.user).filter { $0.isBuiltIn && $0.name == template.rawValue }.map(\.state.value)
-      .last { $0.isOver && $0.phase != .ready }
-    // What has served before goes on serving while the build is tried in the background.
+    let earlierBuilds = builds.ownedBy(caller.user).filter { $0.isBuiltIn && $0.name == template.rawValue }
+    let lastFailure = earlierBuilds.map(\.state.value).last { $0.hasEnded && $0.phase != .ready }
+    // An older image or the fallback stays in use while the build is tried in the background.
     let prefix = "\(TemplateImage.builtIn.prefix)\(template.rawValue)-"
-    let older = image == nil ? nil : try? await imageNames(calls).first { $0.hasPrefix(prefix) }
-    if older != nil || (failure != nil && template == .base) {
-      if failure.map({ .now() - $0.changedAt > Self.retryTime }) ?? true { _ = try build(template, calls) }
-      return older.map { origin(image: $0, process: template.process) } ?? bareOrigin
+    let olderImage = image == nil ? nil : try? await imageNames(calls).first { $0.hasPrefix(prefix) }
+    if olderImage != nil || (lastFailure != nil && template == .base) {
+      if lastFailure.map({ .now() - $0.changedAt > Self.retryInterval }) ?? true { _ = try build(template, calls) }
+      return olderImage.map { origin(image: $0, process: template.process) } ?? fallbackOrigin
     }
     let build = try build(template, calls)
-    _ = await build.state.wait(atMost: patience) { $0.isOver }
+    _ = await build.state.wait(atMost: timeout) { $0.hasEnded }
     let state = build.state.value
     switch state.phase {
     case .ready: return origin(image: image ?? "", process: template.process)
-    case .failed where template == .base: return bareOrigin
+    case .failed where template == .base: return fallbackOrigin
     case .failed(let reason): throw APIError(.failedPrecondition, "template \(build.name) cannot be built: \(reason)")
     case .waiting, .building:
       throw APIError(
@@ -99,8 +104,9 @@ extension E2BAPI {
     }
   }
 
-  private var bareOrigin: TemplateOrigin {
-    // Its rights depend on that, so it is not left for later.
+  /// The origin for `base` when it has no image.
+  private var fallbackOrigin: TemplateOrigin {
+    // The sandbox's permissions depend on its isolation, so that is decided now.
     let hasMachines = fleet.machines.buildProgress != nil || (try? fleet.machines.edition()) != nil
     let isCell = settings.size["isolation"] ?? "auto" == "auto" && !hasMachines
     return TemplateOrigin(spec: isCell ? settings.size.with(["isolation": "cell"]) : settings.size)
