@@ -6,7 +6,7 @@ extension Configuration {
   /// For `GET /v1/settings`: the file's sections, with the daemon's own settings as they are in effect.
   var json: JSON {
     var options: JSONObject = [:]
-    for option in Configuration.runOptions + AuraedOptions.own where arguments.isGiven(option.name) {
+    for option in Configuration.runOptions + AuraedOptions.auraedOptions where arguments.isGiven(option.name) {
       options["--" + option.name] = arguments.value(option.name).map { .string($0) } ?? true
     }
     return file.with([

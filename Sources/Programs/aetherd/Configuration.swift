@@ -92,7 +92,7 @@ extension Configuration {
     [
       .value("root", nil, "DIR", "Directory for state, runtime files and configuration", completion: .directories),
       .value("config", "c", "FILE", "Configuration file (see docs/reference/settings.md)", completion: .files),
-    ] + AuraedOptions.folders
+    ] + AuraedOptions.folderOptions
 
   static let runOptions: [Option] =
     [
@@ -119,7 +119,7 @@ extension Configuration {
     self.arguments = arguments
     try AuraedOptions.validate(arguments)
     let auraed = AuraedOptions(arguments)
-    let root = AuraedOptions.root(arguments, usual: Paths.standard(root: nil).state)
+    let root = AuraedOptions.root(arguments, defaultRoot: Paths.standard(root: nil).state)
     paths = Paths.standard(root: try (arguments.value("root") ?? root).map(Configuration.absolute))
     paths.runtime = AuraedOptions.runtime(arguments) ?? paths.runtime
     let file = arguments.value("config")

@@ -38,7 +38,7 @@ enum Daemon {
     try StateRestore.refuseUnfinished(in: configuration.paths.state)
     let watching = FullDisk.watch(configuration)
     defer { watching?.cancel() }
-    let trimming = FreeMemory.giveBackAfterWork()
+    let trimming = HeapTrimming.start()
     defer { trimming.cancel() }
 
     try configuration.outbound.apply(runtime: configuration.paths.runtime)
@@ -169,7 +169,7 @@ enum Daemon {
     }
     repeat {
       do {
-        return try await FullDisk.withRoom(configuration) {
+        return try await FullDisk.withReserve(configuration) {
           try await configuration.store.open(name: name, options: options)
         }
       } catch let error as EtcdError {

@@ -11,7 +11,7 @@ import Model
 import Store
 import System
 
-/// `aetherd data`: what this node has of resources that its store does not know.
+/// The `aetherd data` commands, which handle orphaned data: data on this node whose resource is not in the store.
 enum DataCommands {
   private typealias Orphan = DataRecords.Orphan
 
@@ -39,7 +39,7 @@ enum DataCommands {
     if let name, !ResourceName.isValid(name) || name.contains("/") || arguments.allOperands("WHICH").count != 1 {
       throw UsageError("--as is for one WHICH; accepted: 1 to 63 of a-z, A-Z, 0-9 and -", path: arguments.path)
     }
-    try await declare(arguments, saying: "adopted") { $0.name = name ?? $0.name }
+    try await declare(arguments, outcome: "adopted") { $0.name = name ?? $0.name }
     return 0
   }
 
@@ -47,7 +47,7 @@ enum DataCommands {
     "erase", "Mark orphaned data to be erased at the daemon's next start", discussion: "The daemon must be stopped.",
     options: [all], operands: operands
   ) { arguments in
-    try await declare(arguments, saying: "is erased when the daemon starts") { metadata in
+    try await declare(arguments, outcome: "is erased when the daemon starts") { metadata in
       // Another resource may have its name by now.
       metadata.name = "erased-" + metadata.uid
       metadata.deletedAt = .now()
@@ -56,7 +56,7 @@ enum DataCommands {
     return 0
   }
 
-  /// `nil` if there is no such data.
+  /// Returns a table of the orphaned data, or `nil` if there is none.
   static func table(_ configuration: Configuration) async throws -> String? {
     let rows = try await orphans(configuration).map { [$0.uid, $0.resource?.metadata.owner ?? "", $0.title] }
     guard !rows.isEmpty else { return nil }
@@ -68,7 +68,7 @@ enum DataCommands {
   }
 
   private static func orphans(_ configuration: Configuration) async throws -> [Orphan] {
-    // Fails for a mistyped --root, and for a user who may not read the state.
+    // This throws for a mistyped --root, and for a user who may not read the state.
     _ = try Files.names(in: configuration.paths.state)
     let records = try configuration.dataRecords()
     guard configuration.hasStore else { return try await records.orphans(withoutStore: true) }
@@ -77,29 +77,34 @@ enum DataCommands {
       defer { store.close() }
       try await records.review(store)
     } catch StoreError.locked {
-      // The daemon has reviewed them.
+      // The running daemon holds the lock, and has already compared the records with the store.
     }
     return try await records.orphans()
   }
 
+  /// Returns the orphans that the operands or `--all` select.
   private static func chosen(_ arguments: ParsedArguments, among orphans: [Orphan]) throws -> [Orphan] {
-    let words = arguments.allOperands("WHICH")
-    guard words.isEmpty == arguments.flag("all") else {
+    let selectors = arguments.allOperands("WHICH")
+    guard selectors.isEmpty == arguments.flag("all") else {
       throw UsageError("either WHICH or --all", path: arguments.path)
     }
-    let uids = try words.map { word in
-      let found = orphans.filter { $0.uid == word || $0.title == word }
+    let uids = try selectors.map { selector in
+      let found = orphans.filter { $0.uid == selector || $0.title == selector }
       guard found.count == 1 else {
         let problem = found.isEmpty ? "is not in `aetherd data list`" : "is listed \(found.count) times; give its uid"
-        throw APIError(.notFound, "\"\(word.prefix(80))\" \(problem)")
+        throw APIError(.notFound, "\"\(selector.prefix(80))\" \(problem)")
       }
       return found[0].uid
     }
-    return orphans.filter { words.isEmpty || uids.contains($0.uid) }
+    return orphans.filter { selectors.isEmpty || uids.contains($0.uid) }
   }
 
-  /// Stores the chosen resources with their old uids, by which their systems find the data.
-  private static func declare(_ arguments: ParsedArguments, saying outcome: String, _ change: (inout Metadata) -> Void)
+  /// Stores the resources of the selected orphans with their old UIDs, by which their services find the data.
+  ///
+  /// - Parameters:
+  ///   - outcome: The words that are printed after each resource's name.
+  ///   - change: Modifies a resource's metadata before it is stored.
+  private static func declare(_ arguments: ParsedArguments, outcome: String, _ change: (inout Metadata) -> Void)
     async throws
   {
     let configuration = try Configuration(arguments)
@@ -158,7 +163,7 @@ extension DataRecords.Orphan {
 }
 
 extension Configuration {
-  /// A store in etcd makes its own check.
+  /// Whether a store exists. A store in etcd is assumed to, because it makes its own check.
   var hasStore: Bool { etcd != nil || Files.exists(store.own + "/CURRENT") || Files.exists(store.cache) }
 
   func dataRecords() throws -> DataRecords {
@@ -166,7 +171,8 @@ extension Configuration {
     return DataRecords(state: paths.state, kinds: services.flatMap(\.kinds).map(\.definition), node: node)
   }
 
-  /// A worker gets its store back from its control plane.
+  /// Throws if the store is missing although the node has data, unless `--new-store` is given. A worker is exempt,
+  /// because it gets its store back from its control plane.
   func refuseNewStore(beside records: DataRecords) async throws {
     guard !hasStore, !arguments.flag("new-store"), try ClusterSettings.savedNode(state: paths.state)?.isWorker != true,
       try await records.declaredCount() > 0

@@ -8,7 +8,7 @@ import Linux
 import Net
 import System
 
-/// `aetherd doctor`: what the daemon and its systems need of the host.
+/// The `aetherd doctor` command, which checks that the host has what the daemon and its systems need.
 struct Doctor {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
@@ -19,12 +19,12 @@ struct Doctor {
       """,
     options: [.value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"])]
   ) { arguments in
-    let found = Doctor(configuration: try Configuration(arguments)).diagnoses
-    printOut(arguments.value("output") == "json" ? JSON.array(found.map(\.json)).text() : Doctor.text(found))
-    return found.contains { if case .failed = $0.verdict { true } else { false } } ? 1 : 0
+    let results = Doctor(configuration: try Configuration(arguments)).diagnoses
+    printOut(arguments.value("output") == "json" ? JSON.array(results.map(\.json)).text() : Doctor.text(results))
+    return results.contains { if case .failed = $0.verdict { true } else { false } } ? 1 : 0
   }
 
-  /// 2026-12-01, before the release of this version.
+  /// The earliest plausible time, in Unix seconds: 2026-12-01, which is before the release of this version.
   private static let earliestSeconds: Int64 = 1_796_083_200
   private static let freeBytesMin: UInt64 = 512 << 20
   private static let freeBytesAdvised: UInt64 = 5 << 30
@@ -35,14 +35,14 @@ struct Doctor {
     configuration.services.flatMap(\.diagnoses) + versions + [disk] + folder + [clock] + ports
   }
 
-  private static func text(_ found: [Diagnosis]) -> String {
+  private static func text(_ results: [Diagnosis]) -> String {
     func padded(_ text: String, _ width: Int) -> String { text + String(repeating: " ", count: width - text.count) }
     var lines: [String] = []
-    for diagnosis in found {
+    for diagnosis in results {
       lines.append(padded(diagnosis.status, 9) + padded(diagnosis.subject, 12) + diagnosis.message)
       if let fix = diagnosis.fix { lines.append(padded("", 21) + "fix: " + fix) }
     }
-    if found.contains(where: { $0.fix != nil }) { lines.append("\nRun the fixes as root, then check again.") }
+    if results.contains(where: { $0.fix != nil }) { lines.append("\nRun the fixes as root, then check again.") }
     return lines.joined(separator: "\n")
   }
 
@@ -51,7 +51,7 @@ struct Doctor {
     return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"
   }
 
-  /// Judges the programs that are installed. The systems that cannot do without a program report that it is missing.
+  /// The checks of the installed programs' versions. A missing program is reported by the systems that need it.
   private var versions: [Diagnosis] {
     var problems: [Diagnosis] = []
     var others: [String] = []
@@ -72,7 +72,7 @@ struct Doctor {
     return problems + (others.isEmpty ? [] : [Diagnosis("versions", others.joined(separator: ", "))])
   }
 
-  /// The daemon may not have made its folder yet.
+  /// The state folder, or its nearest existing parent if the daemon has not created it yet.
   private var existingFolder: String {
     var folder = configuration.paths.state
     while access(folder, F_OK) != 0, folder != "/" {
@@ -129,21 +129,25 @@ struct Doctor {
   private var ports: [Diagnosis] {
     let listeners = configuration.listeners
     let daemon = ControlSocket.daemon(in: configuration.paths.runtime)
-    let taken = listeners.indices.compactMap { index in
-      conflict(of: listeners[index], daemon: daemon) ?? mistake(in: listeners[index], after: listeners[..<index])
+    let problems = listeners.indices.compactMap { index in
+      conflict(of: listeners[index], daemon: daemon)
+        ?? configurationProblem(in: listeners[index], after: listeners[..<index])
     }
-    guard taken.isEmpty else { return taken }
+    guard problems.isEmpty else { return problems }
     let numbers = listeners.map { "\($0.address.port)" }.joined(separator: ", ")
     return [Diagnosis("ports", "\(numbers): free" + (daemon == .none ? "" : ", or in use by the daemon"))]
   }
 
-  private func mistake(in listener: ServiceListener, after earlier: ArraySlice<ServiceListener>) -> Diagnosis? {
+  /// Returns a failure if a listener has the same address as an earlier one, or if its address cannot be bound.
+  private func configurationProblem(in listener: ServiceListener, after earlier: ArraySlice<ServiceListener>)
+    -> Diagnosis?
+  {
     let fix = "editor \(Self.quoted(configuration.paths.configuration))"
     if let other = earlier.first(where: { $0.address == listener.address && $0.isUDP == listener.isUDP }) {
       return Diagnosis(
         "ports", "`\(other.field)` and `\(listener.field)` are both \(listener.address)", .failed(fix: fix))
     }
-    // A port that is in use has been looked at. Only the address and the permission are tried here.
+    // Ports that are in use have already been checked. Only the address and the permission are tested here.
     let isPrivileged = listener.address.port < 1024 && geteuid() != 0 && !listener.isUDP
     guard let problem = Listener.problem(binding: isPrivileged ? listener.address : listener.address.with(port: 0))
     else {
@@ -152,6 +156,7 @@ struct Doctor {
     return Diagnosis("ports", "`\(listener.field)` is \(listener.address): \(problem)", .failed(fix: fix))
   }
 
+  /// Returns a failure if a program other than the daemon or its route proxy listens at the listener's address.
   private func conflict(of listener: ServiceListener, daemon: ControlSocket.Daemon) -> Diagnosis? {
     let wanted = listener.address.bytes
     let other = ListeningSocket.all(isUDP: listener.isUDP).first { socket in
@@ -165,7 +170,7 @@ struct Doctor {
     let holder = other.holder
     if let holder, daemon == .running(pid: holder.pid) { return nil }
     if holder?.name == "aether-routes", listener.field.hasPrefix("routes.") { return nil }
-    // Without root, neither can be told.
+    // Without root the holder is unknown, and may well be the daemon.
     if holder == nil, daemon != .none, geteuid() != 0 { return nil }
     let name = holder.map { "\($0.name) (pid \($0.pid))" } ?? "another program"
     let message =
@@ -174,6 +179,7 @@ struct Doctor {
     return Diagnosis("ports", message, .failed(fix: fix))
   }
 
+  /// Returns the command that stops a process, through its systemd unit if it has one.
   private static func stopCommand(_ holder: (pid: Int32, name: String)) -> String {
     let groups = ((try? Files.text("/proc/\(holder.pid)/cgroup")) ?? "").split(separator: "\n")
     let path = groups.first { $0.hasPrefix("0::/system.slice/") }?.split(separator: "/")

@@ -3,11 +3,12 @@ import Logging
 import Node
 import System
 
-/// Starting and running on a disk that workloads fill.
+/// Lets the daemon start and keep running on a disk that workloads have filled.
 enum FullDisk {
-  /// Keeps the reserve filled, and logs changes of disk pressure, until the task is cancelled.
+  /// Starts a task that keeps the disk reserve filled and logs when the disk becomes nearly full, until it is
+  /// cancelled.
   static func watch(_ configuration: Configuration) -> Task<Void, Never>? {
-    // The state of a guest or of a tenant's daemon is in memory.
+    // A guest or a tenant's daemon needs no reserve, because its state is in memory.
     guard configuration.identity == nil, !configuration.arguments.flag("guest") else { return nil }
     let logger = Logger("aetherd")
     let state = configuration.paths.state
@@ -24,13 +25,16 @@ enum FullDisk {
     }
   }
 
-  /// If the disk is full, runs `open` with the whole reserve. Workloads are frozen meanwhile, or they would take it.
-  static func withRoom<Value>(_ configuration: Configuration, _ open: () async throws -> Value) async throws -> Value {
+  /// Runs `open`. If the disk is full, the whole reserve is released for it, and workloads are frozen in the meantime
+  /// so that they do not take the space.
+  static func withReserve<Value>(_ configuration: Configuration, _ open: () async throws -> Value) async throws -> Value
+  {
     guard DiskSpace(at: configuration.paths.state)?.isFull == true, DiskReserve.level > 0 else {
       return try await open()
     }
     Logger("aetherd").warning("the disk is full; starting with the reserve")
-    // Without control groups the reserve may still be enough. Waiting for etcd would keep them frozen for too long.
+    // A failure to freeze is ignored, since the reserve may still be enough. With etcd nothing is frozen, since waiting
+    // for it could take too long.
     let freeze = configuration.etcd == nil ? try? CellService.freezeWork(configuration.paths.services) : nil
     defer { freeze?.thaw() }
     let giveBack = DiskReserve.borrow(DiskReserve.bytesMax)

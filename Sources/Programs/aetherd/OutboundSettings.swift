@@ -5,12 +5,12 @@ import JSON
 import Model
 import System
 
-/// The section `outbound` of the configuration.
+/// The `outbound` section of the configuration, which sets the proxy, the denied networks and the additional CAs.
 struct OutboundSettings: Sendable {
-  private static let systemAuthorities = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
+  private static let systemCAFiles = ["/etc/ssl/certs/ca-certificates.crt", "/etc/pki/tls/certs/ca-bundle.crt"]
 
   private var dialer = Dialer()
-  private var authority: String?
+  private var caFile: String?
   private var credentialsFile: String?
 
   init() {}
@@ -37,12 +37,14 @@ struct OutboundSettings: Sendable {
       }
       dialer.denied.append(network)
     }
-    authority = try reader.optionalString("ca")
+    caFile = try reader.optionalString("ca")
     credentialsFile = try reader.optionalString("proxyLoginFile")
     try reader.refuseUnknown()
   }
 
-  /// Before any service starts.
+  /// Makes the settings take effect for the whole process. It must be called before any service starts.
+  ///
+  /// - Parameter runtime: The directory in which the combined CA bundle is written.
   func apply(runtime: String) throws {
     var dialer = dialer
     if let credentialsFile {
@@ -55,23 +57,24 @@ struct OutboundSettings: Sendable {
       }
       dialer.proxy?.credentials = lines[0]
     }
-    if let authority {
-      let own = try read(authority, "ca")
-      guard (try? Certificate(pem: own)) != nil else {
+    if let caFile {
+      let configuredCAs = try read(caFile, "ca")
+      guard (try? Certificate(pem: configuredCAs)) != nil else {
         throw APIError.invalid("outbound.ca", "has no certificate", accepted: "a PEM file")
       }
       let path = runtime + "/authorities.pem"
-      let usual = try Self.systemAuthorities.first(where: Files.exists).map { try read($0, "ca") } ?? ""
-      try Files.replace(path, with: Array("\(own)\n\(usual)".utf8), mode: 0o644, durable: false)
+      let systemCAs = try Self.systemCAFiles.first(where: Files.exists).map { try read($0, "ca") } ?? ""
+      try Files.replace(path, with: Array("\(configuredCAs)\n\(systemCAs)".utf8), mode: 0o644, durable: false)
       dialer.authorities = path
-      // The file may have a key too, and agents get this.
-      dialer.companyAuthorities = try Certificate.bundle(pem: own).map(\.pem).joined()
-      // For all that use OpenSSL's defaults, libraries too.
+      // Only the certificates are kept, because agents get this value and the file may hold a key too.
+      dialer.companyAuthorities = try Certificate.bundle(pem: configuredCAs).map(\.pem).joined()
+      // This covers everything that uses OpenSSL's defaults, including libraries.
       setenv("SSL_CERT_FILE", path, 1)
     }
     Dialer.shared = dialer
   }
 
+  /// Reads the text file that a setting names, without a byte order mark.
   private func read(_ path: String, _ field: String) throws(APIError) -> String {
     do {
       return String(decoding: try Files.read(path, limit: 4 << 20).trimmingPrefix([0xEF, 0xBB, 0xBF]), as: UTF8.self)

@@ -5,7 +5,7 @@ import Glibc
 import Model
 import System
 
-/// `aetherd restore` for the repository of a Backup resource.
+/// Implements `aetherd restore` for the restic repository of a Backup resource.
 enum RepositoryRestore {
   static let options: [Option] = [
     .value(
@@ -19,7 +19,8 @@ enum RepositoryRestore {
     .flag("replace", nil, "Stop the existing workloads and move the existing state aside"),
   ]
 
-  static func isMeant(_ arguments: ParsedArguments) -> Bool {
+  /// Returns whether the arguments refer to a restic repository.
+  static func applies(to arguments: ParsedArguments) -> Bool {
     let source = arguments.operand("DIR") ?? ""
     return Restic.isRemote(source) || Files.exists(source + "/config")
       || options.contains { arguments.isGiven($0.name) }
@@ -43,7 +44,7 @@ enum RepositoryRestore {
         .failedPrecondition, "the latest backup is incomplete; restore it with --from \(latest.run)\(complete ?? "")")
     }
     let restore = StateRestore(state: paths.state)
-    func requireFree() throws {
+    func requireStoppedAndReplaceable() throws {
       guard ControlSocket.daemon(in: paths.runtime) == .none else {
         throw APIError(.failedPrecondition, "the daemon is running; stop it first (systemctl stop aetherd)")
       }
@@ -57,15 +58,15 @@ enum RepositoryRestore {
     guard flock(lock, LOCK_EX | LOCK_NB) == 0 else {
       throw APIError(.conflict, "another restore into \(paths.state) is running")
     }
-    try requireFree()
+    try requireStoppedAndReplaceable()
     try Files.removeTree(restore.work)
     defer { try? Files.removeTree(restore.work) }
     let download = try await fetch(restic, snapshots, arguments, into: restore.work + "/download")
     report("unpacking")
     let count = try await Thread.attempt(name: "restore") { try restore.prepare(download) }
-    try requireFree()
+    try requireStoppedAndReplaceable()
     if try !restore.existing().isEmpty {
-      // The reason for the restore may be that the old state is damaged.
+      // Failures are only reported, since damage to the old state may be the reason for the restore.
       for service in configuration.services.reversed() {
         do { try await service.endWork(paths.services) } catch { report("while stopping workloads: \(error)") }
       }
@@ -86,6 +87,7 @@ enum RepositoryRestore {
     }
   }
 
+  /// Downloads a backup. If that fails for the data of a resource, the error says how to skip it.
   private static func fetch(
     _ restic: Restic, _ snapshots: [Snapshot], _ arguments: ParsedArguments, into folder: String
   )
@@ -102,7 +104,7 @@ enum RepositoryRestore {
     return download
   }
 
-  /// - Returns: the repository of the node, and its backups.
+  /// Opens the repository, and returns the part that belongs to the node, together with its backups.
   private static func open(_ arguments: ParsedArguments) async throws -> (Restic, [Snapshot]) {
     func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
     var environment: [String: String] = [:]

@@ -72,7 +72,7 @@ enum Program {
             "DIR", "the repository, such as s3:https://HOST/BUCKET, or the backup directory", completion: .directories)
         ]
       ) { arguments in
-        if RepositoryRestore.isMeant(arguments) {
+        if RepositoryRestore.applies(to: arguments) {
           try await RepositoryRestore.run(arguments)
           return 0
         }
@@ -202,11 +202,11 @@ if words.first == "__manual" {
   print(Program.root.manualPage(section: 8, version: Version.current), terminator: "")
   exit(0)
 }
-if AuraedOptions.isMeant(by: words, Program.root, isCalledAuraed: false) {
+if AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: false) {
   exit(await Program.run([AuraedOptions.name] + words))
 }
 if CommandLine.arguments.first?.split(separator: "/").last == "auraed",
-  AuraedOptions.isMeant(by: words, Program.root, isCalledAuraed: true)
+  AuraedOptions.isImplied(by: words, Program.root, isCalledAuraed: true)
 {
   // A restart in place keeps the arguments but not the name, so they must say what the name says.
   let failure = ProcessImage.replace(by: Files.runningExecutable() ?? "", ["aetherd", AuraedOptions.name] + words)

@@ -2,7 +2,7 @@ import Gateway
 import HTTPServer
 import SwarmService
 
-/// The API of Aether Swarm's dashboard in front of swarms.
+/// Serves the API of Aether Swarm's dashboard, backed by this daemon's swarms.
 public struct AetherSwarmService: Service {
   public static var contract: [UInt8] { PackageResources.aether_swarm_yaml }
 

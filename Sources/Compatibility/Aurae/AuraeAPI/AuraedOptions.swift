@@ -2,15 +2,15 @@ import Arguments
 import Net
 import System
 
-/// The files with which the server identifies itself and its clients.
+/// The paths of the CA certificate that clients are checked against, and of the server's certificate and key.
 struct AuraeCertificates: Sendable {
-  static let usualFolder = "/etc/aurae/pki"
+  static let defaultFolder = "/etc/aurae/pki"
 
   var authority: String
   var server: String
   var key: String
 
-  /// Aurae's layout.
+  /// Uses Aurae's file names in `folder`.
   init(in folder: String) {
     authority = folder + "/ca.crt"
     server = folder + "/_signed.server.crt"
@@ -22,35 +22,39 @@ struct AuraeCertificates: Sendable {
 public struct AuraedOptions: Sendable {
   public static let name = "auraed"
 
-  /// Every command takes these, since it must find the files of a daemon that was started with them.
-  public static let folders: [Option] = [
+  /// The options that choose directories. Every command takes them, since it must find the files of a daemon that was
+  /// started with them.
+  public static let folderOptions: [Option] = [
     .value(
       "runtime-dir", nil, "DIR", "Keep runtime files in DIR/aether, and Aurae's socket in DIR", completion: .directories
     ),
     .value("library-dir", nil, "DIR", "The same as --root DIR/aether", completion: .directories),
   ]
 
-  public static let own: [Option] = [
+  /// The options that only the `auraed` command has.
+  public static let auraedOptions: [Option] = [
     .value("socket", "s", "ADDRESS", "Socket path or ADDRESS:PORT [default: /var/run/aurae/aurae.sock]"),
     .value(
-      "ca-crt", nil, "FILE", "CA whose clients are administrators [default: \(usual.authority)]", completion: .files),
-    .value("server-crt", nil, "FILE", "Server certificate [default: \(usual.server)]", completion: .files),
-    .value("server-key", nil, "FILE", "Its key [default: \(usual.key)]", completion: .files),
+      "ca-crt", nil, "FILE", "CA whose clients are administrators [default: \(defaultCertificates.authority)]",
+      completion: .files),
+    .value(
+      "server-crt", nil, "FILE", "Server certificate [default: \(defaultCertificates.server)]", completion: .files),
+    .value("server-key", nil, "FILE", "Its key [default: \(defaultCertificates.key)]", completion: .files),
     Option.flag("verbose", "v", "The same as --log-level trace").aliased("ritz"),
     .flag("nested", nil, "Run inside or beside another daemon: no TLS, no TCP port, and workloads stop on exit"),
   ]
 
-  /// `-l` is `--listen` elsewhere.
-  private static let shortFolders: [Option] = [
+  /// The short forms of ``folderOptions``. Only `auraed` has them, because `-l` means `--listen` in other commands.
+  private static let shortFolderOptions: [Option] = [
     .value("runtime-dir", "r", "DIR", "Short form of the common option", completion: .directories),
     .value("library-dir", "l", "DIR", "Short form of the common option", completion: .directories),
   ]
 
-  private static let usual = AuraeCertificates(in: AuraeCertificates.usualFolder)
+  private static let defaultCertificates = AuraeCertificates(in: AuraeCertificates.defaultFolder)
 
   private let arguments: ParsedArguments
 
-  /// `nil` for other commands.
+  /// Returns `nil` if the arguments belong to a command other than `auraed`.
   public init?(_ arguments: ParsedArguments) {
     guard arguments.path.last == Self.name else { return nil }
     self.arguments = arguments
@@ -58,7 +62,10 @@ public struct AuraedOptions: Sendable {
 
   // MARK: The command
 
-  /// - Parameter runOptions: those of `aetherd run`.
+  /// Returns the `auraed` command.
+  ///
+  /// - Parameter runOptions: The options of `aetherd run`. They lose their short forms, and those that `auraed`
+  ///   replaces are left out.
   public static func command(
     adding runOptions: [Option], run: @escaping @Sendable (ParsedArguments) async throws -> Int32
   ) -> Command {
@@ -70,41 +77,44 @@ public struct AuraedOptions: Sendable {
       discussion: """
         The word auraed can be left out before one of auraed's flags, as in `aetherd --socket '[::]:8080'`,
         and when this program is called through a link named auraed.
-        """, options: own + shortFolders + others, run: run)
+        """, options: auraedOptions + shortFolderOptions + others, run: run)
   }
 
-  /// Whether a command line has no command, and is one of `auraed`.
-  public static func isMeant(by words: [String], _ program: Command, isCalledAuraed: Bool) -> Bool {
-    func isOption(_ word: String, of options: [Option]) -> Bool {
-      options.contains { option in
+  /// Returns whether a command line that names no command should run `auraed`.
+  public static func isImplied(by commandLine: [String], _ program: Command, isCalledAuraed: Bool) -> Bool {
+    func isOption(_ word: String, of candidates: [Option]) -> Bool {
+      candidates.contains { option in
         let isLong = ([option.name] + option.aliases).contains { word.prefix { $0 != "=" } == "--\($0)" }
         return isLong || option.short.map { word.hasPrefix("-\($0)") } == true
       }
     }
-    // The options of every command may stand before a command. Each has a value.
-    var rest = words[...]
+    // Global options may come before a command. Each of them takes a value.
+    var rest = commandLine[...]
     while let word = rest.first, isOption(word, of: program.options) {
       let hasValue = word.hasPrefix("--") ? word.contains("=") : word.count > 2
       rest = rest.dropFirst(hasValue ? 1 : 2)
     }
     if let next = rest.first, !next.hasPrefix("-") || ["--version", "-V"].contains(next) { return false }
-    return isCalledAuraed || words.contains { isOption($0, of: own + shortFolders) }
+    return isCalledAuraed || commandLine.contains { isOption($0, of: auraedOptions + shortFolderOptions) }
   }
 
+  /// Throws if options are empty, contradict each other, or name a socket that cannot be used.
   public static func validate(_ arguments: ParsedArguments) throws(UsageError) {
-    func refuse(_ message: String) -> UsageError { UsageError(message, path: arguments.path) }
-    for option in folders + own where arguments.value(option.name) == "" { throw refuse("--\(option.name) is empty") }
+    func usageError(_ message: String) -> UsageError { UsageError(message, path: arguments.path) }
+    for option in folderOptions + auraedOptions where arguments.value(option.name) == "" {
+      throw usageError("--\(option.name) is empty")
+    }
     for (one, other) in [("root", "library-dir"), ("verbose", "log-level")]
     where arguments.isGiven(one) && arguments.isGiven(other) {
-      throw refuse("--\(one) and --\(other) set the same thing; give one of them")
+      throw usageError("--\(one) and --\(other) set the same thing; give one of them")
     }
     guard let auraed = AuraedOptions(arguments) else { return }
     let isPath = auraed.socket.hasPrefix("/")
     if auraed.isNested, !isPath {
-      throw refuse("--socket is \(auraed.socket), but --nested has no TLS; accepted: the path of a Unix socket")
+      throw usageError("--socket is \(auraed.socket), but --nested has no TLS; accepted: the path of a Unix socket")
     }
     if isPath, auraed.socket.utf8.count > SocketAddress.unixPathBytesMax {
-      throw refuse(
+      throw usageError(
         "--socket is \(auraed.socket.prefix(200)); accepted: an absolute path of up to "
           + "\(SocketAddress.unixPathBytesMax) bytes, or ADDRESS:PORT such as [::]:8080")
     }
@@ -112,14 +122,16 @@ public struct AuraedOptions: Sendable {
 
   // MARK: Directories
 
-  /// What stands in for `--root`. It is not the library directory itself, since that has the images of VMs, and
+  /// Returns the directory that replaces `--root`, or `nil` if the options choose none.
+  ///
+  /// It is a subdirectory of the library directory, because the library directory holds the images of VMs, and
   /// workloads cannot use the daemon's own directories.
   ///
-  /// - Parameter usual: the state directory without any option.
-  public static func root(_ arguments: ParsedArguments, usual: String) -> String? {
+  /// - Parameter defaultRoot: The state directory that is used when no option is given.
+  public static func root(_ arguments: ParsedArguments, defaultRoot: String) -> String? {
     let root = arguments.value("library-dir").map { absolute($0) + "/aether" }
     guard let suffix = AuraedOptions(arguments)?.nestedSuffix else { return root }
-    return (root ?? usual) + suffix
+    return (root ?? defaultRoot) + suffix
   }
 
   /// The daemon's runtime directory, if `--runtime-dir` chooses one.
@@ -129,15 +141,17 @@ public struct AuraedOptions: Sendable {
 
   static func runtimeFolder(_ arguments: ParsedArguments) -> String? { arguments.value("runtime-dir").map(absolute) }
 
-  /// Aurae gives a nested daemon the directories of the outer one, so only its socket tells them apart.
+  /// The suffix for the directories of a nested daemon. Aurae gives a nested daemon the directories of the outer one,
+  /// so only its socket tells them apart.
   private var nestedSuffix: String? {
     isNested ? "-" + String(UInt32(truncatingIfNeeded: CellTranslation.hash(socket)), radix: 16) : nil
   }
 
-  /// One spelling for each path, since the state directory names the daemon's cgroup.
+  /// Returns the path in absolute, normalized form. Each path needs one spelling, since the state directory names the
+  /// daemon's cgroup.
   private static func absolute(_ path: String) -> String {
-    let whole = path.hasPrefix("/") ? path : Files.resolved(".") + "/" + path
-    return "/" + whole.split(separator: "/").filter { $0 != "." }.joined(separator: "/")
+    let absolutePath = path.hasPrefix("/") ? path : Files.resolved(".") + "/" + path
+    return "/" + absolutePath.split(separator: "/").filter { $0 != "." }.joined(separator: "/")
   }
 
   // MARK: Settings
@@ -145,7 +159,8 @@ public struct AuraedOptions: Sendable {
   public var isNested: Bool { arguments.flag("nested") }
   public var isVerbose: Bool { arguments.flag("verbose") }
 
-  /// Aurae passes the certificates to a nested daemon, so they are no error there.
+  /// A warning about certificates that a nested daemon ignores. They are not an error, because Aurae passes them to
+  /// nested daemons.
   public var warning: String? {
     let unused = ["ca-crt", "server-crt", "server-key"].filter(arguments.isGiven).map { "--" + $0 }
     guard isNested, !unused.isEmpty else { return nil }
@@ -155,7 +170,7 @@ public struct AuraedOptions: Sendable {
   /// Whether ``socket`` overrides the setting `aurae.listen`.
   var choosesSocket: Bool { isNested || arguments.isGiven("socket") || arguments.isGiven("runtime-dir") }
 
-  /// An absolute path, or `ADDRESS:PORT`.
+  /// The address to listen on: an absolute path, or `ADDRESS:PORT`.
   var socket: String {
     guard let given = arguments.value("socket") else {
       let belowRoot = arguments.value("root").map { Self.absolute($0) + "/run" }
@@ -166,9 +181,11 @@ public struct AuraedOptions: Sendable {
     return isAddress ? given : Self.absolute(given)
   }
 
-  /// - Parameter folder: the setting `aurae.pki`.
+  /// Returns the certificate files. Flags override the files in `folder`.
+  ///
+  /// - Parameter folder: The value of the setting `aurae.pki`.
   func certificates(in folder: String?) -> AuraeCertificates {
-    var files = folder.map(AuraeCertificates.init(in:)) ?? Self.usual
+    var files = folder.map(AuraeCertificates.init(in:)) ?? Self.defaultCertificates
     files.authority = arguments.value("ca-crt").map(Self.absolute) ?? files.authority
     files.server = arguments.value("server-crt").map(Self.absolute) ?? files.server
     files.key = arguments.value("server-key").map(Self.absolute) ?? files.key

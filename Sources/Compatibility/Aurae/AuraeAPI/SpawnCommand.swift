@@ -7,7 +7,7 @@ import System
 
 /// `aetherd spawn`: an OCI bundle with this daemon, in Aurae's layout.
 public enum SpawnCommand {
-  private static let auraePKI = AuraeCertificates.usualFolder
+  private static let auraePKI = AuraeCertificates.defaultFolder
 
   public static let command = Command(
     "spawn", "Write an OCI bundle that runs this daemon in a container",

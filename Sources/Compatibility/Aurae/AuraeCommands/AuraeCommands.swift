@@ -1,7 +1,7 @@
 import Arguments
 import Client
 
-/// `aether aurae`
+/// The `aether aurae` commands.
 public enum AuraeCommands {
   public static let all = CommandSet([Command("aurae", "Use Aurae's API", subcommands: [script])])
 

@@ -7,16 +7,16 @@ import Model
 import Net
 import System
 
-/// Where a client of Aurae connects, and with which certificates.
+/// The address that an Aurae client connects to, and the certificates that it uses.
 struct ClientConfiguration: Hashable, Sendable {
   private static let serverName = "server.unsafe.aurae.io"
 
-  private let authority: String
-  private let certificate: String
-  private let key: String
+  private let caFile: String
+  private let certificateFile: String
+  private let keyFile: String
   let address: SocketAddress
 
-  /// - Parameter options: the argument of `createClient`.
+  /// - Parameter options: The argument that the script passed to `createClient`.
   init(options: JSON) throws {
     func text(_ name: String) throws -> String {
       guard let text = options[name]?.stringValue?.nonEmpty else {
@@ -24,8 +24,15 @@ struct ClientConfiguration: Hashable, Sendable {
       }
       return text
     }
-    let implied = options["path"] != nil ? "path" : options["ca_crt"] != nil ? "opts" : nil
-    switch options["kind"]?.stringValue ?? implied ?? (options == [:] ? "default" : nil) {
+    var impliedKind: String?
+    if options["path"] != nil {
+      impliedKind = "path"
+    } else if options["ca_crt"] != nil {
+      impliedKind = "opts"
+    } else if options == [:] {
+      impliedKind = "default"
+    }
+    switch options["kind"]?.stringValue ?? impliedKind {
     case "default": self = try Self.search()
     case "path": try self.init(file: Self.expanded(text("path")))
     case "opts": try self.init(text)
@@ -34,12 +41,12 @@ struct ClientConfiguration: Hashable, Sendable {
     }
   }
 
-  /// A file in TOML. As in Aurae, other keys are allowed.
+  /// Reads a configuration file in TOML. As in Aurae, unknown keys are allowed.
   private init(file: String) throws {
     var reader = TOMLReader(try Files.read(file))
     let entries: [TOMLReader.Entry]
     do { entries = try reader.entries() } catch {
-      // Without the reason, which may quote the file: the script has no permission to read it.
+      // The reason is left out, because it may quote the file, which the script has no permission to read.
       guard case .manifestLine(let line, _) = error else { throw error }
       throw APIError(.invalid, "\(file):\(line): not valid TOML")
     }
@@ -52,10 +59,11 @@ struct ClientConfiguration: Hashable, Sendable {
     }
   }
 
+  /// - Parameter value: Returns the value of the setting with the given name.
   private init(_ value: (String) throws -> String) throws {
-    authority = Self.expanded(try value("ca_crt"))
-    certificate = Self.expanded(try value("client_crt"))
-    key = Self.expanded(try value("client_key"))
+    caFile = Self.expanded(try value("ca_crt"))
+    certificateFile = Self.expanded(try value("client_crt"))
+    keyFile = Self.expanded(try value("client_key"))
     let socket = Self.expanded(try value("socket"))
     // Whatever is not an IP address with a port is a path.
     guard let address = (try? SocketAddress(parsing: socket)) ?? (try? SocketAddress(parsing: "unix:" + socket)) else {
@@ -66,7 +74,7 @@ struct ClientConfiguration: Hashable, Sendable {
     self.address = address
   }
 
-  /// The first file that can be used, in Aurae's order.
+  /// Returns the first usable configuration file, in Aurae's search order.
   private static func search() throws -> ClientConfiguration {
     let files = [expanded("~/.aurae/config"), "/etc/aurae/config", "/var/lib/aurae/config"]
     for file in files where Files.exists(file) {
@@ -80,6 +88,7 @@ struct ClientConfiguration: Hashable, Sendable {
         + "write one with `aether pki issue USER --aurae --to ~/.aurae`")
   }
 
+  /// Returns the path with a leading `~` replaced by the home directory.
   private static func expanded(_ path: String) -> String {
     guard path.hasPrefix("~/"), let home = getenv("HOME") else { return path }
     return String(cString: home) + path.dropFirst()
@@ -87,8 +96,8 @@ struct ClientConfiguration: Hashable, Sendable {
 
   func client(on loop: EventLoop) throws -> GRPCClient {
     var tls = TLSConfiguration()
-    tls.identity = TLSConfiguration.Identity(chain: .file(certificate), key: .file(key))
-    tls.trustRoots = .file(authority)
+    tls.identity = TLSConfiguration.Identity(chain: .file(certificateFile), key: .file(keyFile))
+    tls.trustRoots = .file(caFile)
     tls.alpn = ["h2"]
     var configuration = GRPCClientConfiguration()
     do { configuration.connect.tls = try TLSContext(client: tls) } catch {

@@ -12,7 +12,7 @@ import Protobuf
 /// reply with that `id` and a `value` or an `error`; a `ping` gets none. Messages are in protobuf's wire format,
 /// as Base64.
 actor ScriptCalls {
-  /// Keeps all fields as unknown ones.
+  /// An opaque message. `Empty` keeps all fields as unknown fields, so they pass through unchanged.
   private typealias Message = WellKnown.Empty
 
   private static let requestBytesMax = 16 << 20
@@ -20,21 +20,21 @@ actor ScriptCalls {
   private static let streamsMax = 1024
 
   private let loop: EventLoop
-  /// A handle is an index.
+  /// The connected clients. A script's handle is an index into this array.
   private var clients: [(configuration: ClientConfiguration, client: GRPCClient)] = []
   private var defaultClient: Task<Int, any Error>?
-  /// By the `id` of the request that opened them.
+  /// The open server streams, by the `id` of the request that opened them.
   private var streams: [Int64: GRPCReplies<Message>] = [:]
 
   init(on loop: EventLoop) { self.loop = loop }
 
-  /// Returns when the script has ended. Calls that are still open are cancelled.
+  /// Answers requests until the script has exited, and then cancels the calls that are still open.
   func serve(_ channel: ByteStream) async {
     let (replies, outbox) = AsyncStream.makeStream(of: JSON.self)
     await withDiscardingTaskGroup { group in
       group.addTask {
         for await reply in replies {
-          // Fails only when the script has ended, which the reader notices too.
+          // A write fails only when the script has exited, which the reader notices too.
           do { try await channel.write(reply.bytes() + [UInt8(ascii: "\n")]) } catch { return }
         }
       }
@@ -55,6 +55,7 @@ actor ScriptCalls {
     for entry in clients { await entry.client.close() }
   }
 
+  /// Reads the next line. Returns `nil` when the script has closed the channel.
   private static func line(from channel: ByteStream) async throws -> [UInt8]? {
     var line: [UInt8] = []
     while let bytes = try await channel.read() {
@@ -100,7 +101,8 @@ actor ScriptCalls {
 
   // MARK: Clients
 
-  /// As in Aurae, a server that cannot be reached is an error here, not at the first call.
+  /// Connects to a server and returns the client's handle. As in Aurae, an unreachable server is an error here, not at
+  /// the first call.
   private func connect(_ options: JSON) async throws -> Int {
     let configuration = try ClientConfiguration(options: options)
     let client = try configuration.client(on: loop)
@@ -111,9 +113,9 @@ actor ScriptCalls {
       throw GRPCError(error.code, "cannot connect to \(configuration.address): \(error.message)")
     }
     // Scripts cannot close a client, so equal ones share a handle.
-    if let known = clients.firstIndex(where: { $0.configuration == configuration }) {
-      clients[known].client = client
-      return known
+    if let existing = clients.firstIndex(where: { $0.configuration == configuration }) {
+      clients[existing].client = client
+      return existing
     }
     guard clients.count < Self.clientsMax else {
       throw APIError.invalid("createClient", "has too many configurations", accepted: "up to \(Self.clientsMax)")
@@ -122,6 +124,7 @@ actor ScriptCalls {
     return clients.count - 1
   }
 
+  /// Returns the client for a handle. Without a handle, it returns the default client, which connects on first use.
   private func client(_ handle: JSON?) async throws -> GRPCClient {
     guard let handle, !handle.isNull else {
       let connecting = defaultClient ?? Task { try await connect([:]) }
@@ -143,7 +146,8 @@ actor ScriptCalls {
 
   // MARK: Streams
 
-  /// Returns when the server has accepted the call, so that the script misses nothing that it causes afterwards.
+  /// Opens a server stream and returns its ID. It waits until the server has accepted the call, so that the script
+  /// misses no event that it causes afterwards.
   private func open(_ request: JSON) async throws -> Int64 {
     let client = try await client(request["client"])
     guard streams.count < Self.streamsMax else {
@@ -159,7 +163,7 @@ actor ScriptCalls {
     return id
   }
 
-  /// `null` at the end of the stream.
+  /// Returns the next response of a stream in Base64, or `null` at the end of the stream.
   private func next(_ id: Int64) async throws -> JSON {
     guard let response = try await streams[id]?.next() else { return .null }
     return .string(Base64.encode(response.serialized()))

@@ -3,9 +3,9 @@ import Gateway
 import HTTP
 import HTTPServer
 
-/// OpenAI's API in front of each agent.
+/// Serves OpenAI's API for each agent.
 public struct OpenAIService: Service {
-  /// OpenAI describes the routes.
+  /// The contract is empty, because OpenAI publishes the description of these routes.
   public static let contract: [UInt8] = []
 
   public init(_ settings: NoSettings, _ context: ServiceContext) {}
@@ -19,7 +19,7 @@ public struct OpenAIService: Service {
 
   public func stop(endsWork: Bool) {}
 
-  /// OpenAI's form of errors, and CORS.
+  /// Converts errors to OpenAI's format and adds CORS headers, for requests below `/v1/agents/NAME/openai`.
   @Sendable private static func adapt(_ request: HTTPRequest, _ context: HTTPContext, _ next: HTTPHandler) async throws
     -> HTTPResponse
   {
@@ -32,7 +32,7 @@ public struct OpenAIService: Service {
       response = OpenAIError.enveloped(try await next(request, context))
       response.headers.set("access-control-expose-headers", "retry-after, x-request-id, x-should-retry")
     }
-    // Only tokens work from other origins, and browsers do not add those by themselves.
+    // Any origin is allowed: only tokens work from other origins, and browsers do not add those by themselves.
     response.headers.set("access-control-allow-origin", "*")
     return response
   }

@@ -24,40 +24,43 @@ const CODES = (
 const PING_INTERVAL_MS = 1000;
 
 const channel = (globalThis as unknown as { process: Channel }).process;
-const waiting = new Map<number, (reply: Reply) => void>();
+const pendingRequests = new Map<number, (reply: Reply) => void>();
 let lastID = 0;
-let pings: ReturnType<typeof setInterval> | undefined;
+let pingTimer: ReturnType<typeof setInterval> | undefined;
 
 function send(request: object): void {
   channel.send(request, (error) => {
     if (!error) return;
-    for (const id of [...waiting.keys()]) receive({ id, error: `aether has ended: ${error.message}` });
+    for (const id of [...pendingRequests.keys()]) receive({ id, error: `aether has ended: ${error.message}` });
   });
 }
 
 function listen(): void {
   channel.on("message", receive);
   // Deno does not always report that the parent was killed, but sending to it fails.
-  pings = setInterval(() => send({ operation: "ping" }), PING_INTERVAL_MS);
+  pingTimer = setInterval(() => send({ operation: "ping" }), PING_INTERVAL_MS);
 }
 
 function receive(reply: Reply): void {
-  waiting.get(reply.id)?.(reply);
-  waiting.delete(reply.id);
-  if (waiting.size > 0) return;
-  // These would keep the script from ending.
+  pendingRequests.get(reply.id)?.(reply);
+  pendingRequests.delete(reply.id);
+  if (pendingRequests.size > 0) return;
+  // The listener and the timer would keep the script from exiting.
   channel.off("message", receive);
-  clearInterval(pings);
+  clearInterval(pingTimer);
 }
 
-/** Errors begin with `subject`. Those of a server have the name of the gRPC status as `code`. */
+/**
+ * Sends a request to the parent process and returns the value of its reply. Error messages begin with `subject`.
+ * An error from a server has the name of its gRPC status as `code`.
+ */
 export async function ask<Value>(subject: string, request: object): Promise<Value> {
   const id = ++lastID;
   const reply = await new Promise<Reply>((resolve) => {
-    // First, since it throws for what is not JSON. It reports other failures later.
+    // Sending comes first, because it throws at once if the request is not JSON. It reports other failures later.
     send({ id, ...request });
-    if (waiting.size === 0) listen();
-    waiting.set(id, resolve);
+    if (pendingRequests.size === 0) listen();
+    pendingRequests.set(id, resolve);
   });
   if (reply.error === undefined) return reply.value as Value;
   if (reply.code === undefined) throw new Error(`${subject}: ${reply.error}`);
@@ -91,6 +94,7 @@ export abstract class ServiceClient {
   }
 }
 
+/** Yields the responses of a server stream, and cancels the stream when the caller stops reading. */
 async function* responses(method: string, stream: number, output: MessageType): AsyncGenerator<Message> {
   const next = () => ask<string | null>(method, { operation: "next", stream });
   try {

@@ -1,4 +1,4 @@
-// Messages by their schema, and protobuf's wire format (protobuf.dev/programming-guides/encoding).
+// Encodes and decodes messages in protobuf's wire format (protobuf.dev/programming-guides/encoding), by their schema.
 //
 // As in Aurae, requests and responses follow protobuf's JSON mapping: a response has 64-bit integers as strings, enums
 // as names and bytes as Base64, and lacks the fields that have their default value.
@@ -8,7 +8,7 @@ export type Message = Record<string, unknown>;
 export type Enumeration = Record<string, string | number>;
 type Integer = "int32" | "int64" | "uint32" | "uint64";
 type Kind = Integer | "bool" | "string" | "bytes" | MessageType | Enumeration;
-/** The keys of a map are strings. */
+/** A field of a message. The keys of a map are always strings. */
 type Field = [number: number, kind: Kind, label?: "optional" | "repeated" | "map"];
 
 const VARINT = 0;
@@ -23,6 +23,7 @@ const RANGES: Record<Integer, [bigint, bigint]> = {
   uint64: [0n, 2n ** 64n - 1n],
 };
 
+/** Encodes, decodes and converts the messages of one protobuf type. */
 export class MessageType {
   readonly #schema: () => Record<string, Field>;
   #cached?: Map<string, Field>;
@@ -67,7 +68,7 @@ export class MessageType {
 
   readonly toJSON = (message: Message): Message => this.decode(this.encode(message, "message"));
 
-  /** `path` is the name of the message in errors. */
+  /** Returns the message in wire format. `path` is the name of the message in errors. */
   encode(message: unknown, path: string): Uint8Array {
     const parts: Uint8Array[] = [];
     for (const [name, value] of Object.entries(object(message, path))) {
@@ -101,7 +102,7 @@ export class MessageType {
   }
 }
 
-/** The number of a name or number; `UNRECOGNIZED` for others. */
+/** Returns the number of an enum value that is given by name or number, or -1 (`UNRECOGNIZED`) if it is unknown. */
 export function enumFromJSON(values: Enumeration, value: unknown): number {
   const found = typeof value === "number" && value in values ? value : values[String(value)];
   return typeof found === "number" ? found : -1;
@@ -171,6 +172,7 @@ function encodeField([number, kind, label]: Field, value: unknown, path: string)
   return isDefault && !hasPresence ? new Uint8Array() : tagged(number, wire);
 }
 
+/** Checks a value against its kind, and returns it as a varint's number or as length-delimited bytes. */
 function wireValue(kind: Kind, value: unknown, path: string): bigint | Uint8Array {
   if (kind instanceof MessageType) return kind.encode(value, path);
   if (typeof kind === "object") {
@@ -206,6 +208,7 @@ function integer(kind: Integer, value: unknown, path: string): bigint {
   return number;
 }
 
+/** Returns a value in wire format, preceded by the tag of its field. */
 function tagged(number: number, value: bigint | Uint8Array): Uint8Array {
   if (typeof value === "bigint") return joined([varint(number << 3 | VARINT), varint(value)]);
   return joined([varint(number << 3 | DELIMITED), varint(value.length), value]);
@@ -263,7 +266,7 @@ class Reader {
   }
 }
 
-/** The values of each field number, in order. */
+/** Returns the values of each field number, in order. */
 function readFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[]> {
   const found = new Map<number, (bigint | Uint8Array)[]>();
   const reader = new Reader(bytes);
@@ -276,6 +279,7 @@ function readFields(bytes: Uint8Array): Map<number, (bigint | Uint8Array)[]> {
   return found;
 }
 
+/** Splits a packed repeated field into its items. Any other value is a single item. */
 function unpacked(kind: Kind, value: bigint | Uint8Array): (bigint | Uint8Array)[] {
   if (typeof value === "bigint" || isDelimited(kind)) return [value];
   const values: bigint[] = [];
@@ -284,6 +288,7 @@ function unpacked(kind: Kind, value: bigint | Uint8Array): (bigint | Uint8Array)
   return values;
 }
 
+/** Decodes one entry of a map, whose key is field 1 and whose value is field 2. */
 function decodeEntry(kind: Kind, entry: Uint8Array): [string, unknown] {
   const found = readFields(entry);
   const key = found.get(1)?.pop() ?? new Uint8Array();
