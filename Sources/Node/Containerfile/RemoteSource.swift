@@ -6,7 +6,7 @@ public struct RemoteSource: Sendable, Equatable {
   public struct Repository: Sendable, Equatable {
     /// A branch, tag, commit or other reference.
     public var ref = "HEAD"
-    /// The part that is wanted; empty: all.
+    /// The folder of the repository to add. If it is empty, the whole repository is added.
     public var folder = ""
     public var keepsGitFolder = false
     public var hasSubmodules = true
@@ -14,17 +14,17 @@ public struct RemoteSource: Sendable, Equatable {
 
   private static let commitDigits = 40
 
-  /// Without login and fragment, and for a repository without query.
+  /// The URL without its login and fragment. The URL of a repository has no query either.
   public private(set) var url: String
-  /// `USER:PASSWORD`
+  /// The login from the URL, as `USER:PASSWORD`.
   public private(set) var login: [UInt8]?
-  /// `nil`: a file.
+  /// The options of a Git repository, or `nil` if the source is a file.
   public private(set) var repository: Repository?
-  /// Of a file, `sha256:` and its digits; of a repository, the start of its commit.
+  /// The expected checksum: `sha256:` and its digits for a file, or a prefix of the commit hash for a repository.
   public private(set) var checksum: String?
   public var unpacks = false
 
-  /// - Returns: `nil` for a path.
+  /// Parses a source of `ADD`. Returns `nil` if it is a local path.
   public init?(_ text: String) throws(ContainerfileError) {
     if ["git://", "ssh://", "git@"].contains(where: text.hasPrefix) {
       throw ContainerfileError(
@@ -39,21 +39,22 @@ public struct RemoteSource: Sendable, Equatable {
       login = Self.decoded(user) + ":".utf8 + Self.decoded(password ?? "")
       rest = rest[(at + 1)...]
     }
-    let (place, query) = String(rest).divided(at: "?")
+    let (hostAndPath, query) = String(rest).divided(at: "?")
     url = scheme + String(rest)
-    guard place.divided(at: "/").value?.hasSuffix(".git") == true else { return }
-    url = scheme + place
+    guard hostAndPath.divided(at: "/").value?.hasSuffix(".git") == true else { return }
+    url = scheme + hostAndPath
     try readRepository(fragment: fragment ?? "", query: query ?? "")
   }
 
-  /// For messages: a query may have a token.
+  /// The URL for use in messages. The query is left out, because it may contain a token.
   public var shown: String { String(url.divided(at: "?").name.scalars.prefix(200)) }
 
-  /// What the file is called in a folder. URLs without a name get the one that Docker gives them.
+  /// The name that the file gets when it is added to a folder. URLs without a name get the one that Docker gives them.
   public var name: [UInt8] {
     let path = url.divided(at: "?").name.scalars.split(separator: "/").dropFirst(2).last ?? []
-    let last = Self.decoded(String(path)).split(separator: 0x2F).last ?? []
-    let isName = !last.contains(0) && ![[], [0x2E], [0x2E, 0x2E]].contains(last)
+    let last = Self.decoded(String(path)).split(separator: UInt8(ascii: "/")).last ?? []
+    let isDots = last.elementsEqual(".".utf8) || last.elementsEqual("..".utf8)
+    let isName = !last.isEmpty && !isDots && !last.contains(0)
     return isName ? Array(last) : Array("__unnamed__".utf8)
   }
 
@@ -65,7 +66,7 @@ public struct RemoteSource: Sendable, Equatable {
     return isCommit && repository.ref.hasPrefix(checksum ?? "") ? repository.ref : nil
   }
 
-  /// For the key of the cache, besides the version of the contents.
+  /// The source's part of the build cache key, apart from the version of its contents.
   var description: JSON {
     guard let repository else { return [.string(String(decoding: name, as: UTF8.self)), .bool(unpacks)] }
     return [
@@ -74,6 +75,7 @@ public struct RemoteSource: Sendable, Equatable {
     ]
   }
 
+  /// Validates and sets the checksum that the contents must have.
   mutating func require(checksum text: String) throws(ContainerfileError) {
     let digits = text.trimmingPrefix("sha256:")
     if repository == nil {
@@ -91,15 +93,16 @@ public struct RemoteSource: Sendable, Equatable {
 
   // MARK: Repositories
 
-  /// `#REF:FOLDER`, or `?branch=NAME&subdir=FOLDER` (https://docs.docker.com/build/concepts/context/).
+  /// Parses the options of a repository, written as `#REF:FOLDER` or as `?branch=NAME&subdir=FOLDER`
+  /// (https://docs.docker.com/build/concepts/context/).
   private mutating func readRepository(fragment: String, query: String) throws(ContainerfileError) {
     let (first, folder) = fragment.divided(at: ":")
     var refs = first.isEmpty ? [] : [first]
     repository = Repository(folder: folder ?? "")
     for field in query.scalars.split(separator: "&") {
-      let (name, written) = String(field).divided(at: "=")
-      let value = String(decoding: Self.decoded(written ?? ""), as: UTF8.self)
-      switch (name, written == nil ? true : Bool(value)) {
+      let (name, encodedValue) = String(field).divided(at: "=")
+      let value = String(decoding: Self.decoded(encodedValue ?? ""), as: UTF8.self)
+      switch (name, encodedValue == nil ? true : Bool(value)) {
       case ("ref", _): refs.append(value)
       case ("branch", _): refs.append("refs/heads/" + value.trimmingPrefix("refs/heads/"))
       case ("tag", _): refs.append("refs/tags/" + value.trimmingPrefix("refs/tags/"))
@@ -115,7 +118,7 @@ public struct RemoteSource: Sendable, Equatable {
     }
     guard Set(refs).count <= 1 else { throw ContainerfileError("the URL names more than one branch, tag or commit") }
     guard let ref = refs.first else { return }
-    // Git would read these as an option, or as a pattern for several.
+    // Git would read such a reference as an option, or as a pattern for several references.
     guard let start = ref.utf8.first, !"-+".utf8.contains(start),
       ref.utf8.allSatisfy({ $0 > 0x20 && !"~^:?*[\\".utf8.contains($0) })
     else { throw ContainerfileError("\(ref.quoted) is not a branch, tag or commit") }

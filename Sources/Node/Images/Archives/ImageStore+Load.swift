@@ -66,7 +66,7 @@ extension ImageStore {
           if let folder = layer.folder, !name.isEmpty {
             try await self.writer.adopt(folder, as: name, layer.contents, id)
           } else if !store.state.withLock({ $0.keepOwn(name, id) }) {
-            throw LoadedArchive.wrongAnswer
+            throw LoadedArchive.invalidResult
           }
         }
         if images.isEmpty { images = archive.layers.map { .init(rootFileSystem: $0.contents.digest) } }

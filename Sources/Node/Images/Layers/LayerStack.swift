@@ -26,7 +26,7 @@ struct LayerStack: Sendable {
   init(_ names: [String], _ known: ImageCatalog, in store: StoreFolder, keep: (String) -> Bool) throws(ImageError) {
     let merged = MergedLayers(names[...], known, in: store)
     layers = merged.layers
-    let links = try LowerLinks.shown(in: merged, names, known, store)
+    let links = try LowerLinks.visible(in: merged, names, known, store)
     let folders = try withDisk { () throws(SystemError) in try FolderMerge(merged).changed(besides: links.map(\.path)) }
     if folders.isEmpty { return }
     var description: [UInt8] = []

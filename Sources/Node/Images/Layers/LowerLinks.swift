@@ -1,57 +1,61 @@
 import Archive
 import System
 
-/// Finds the files for the hard links of an image that point into lower layers.
+/// Resolves the hard links of an image that point into lower layers.
 struct LowerLinks {
   struct Link {
     var path: TreePath
-    /// As the archive names it.
+    /// The target as the archive names it.
     var target: TreePath
-    /// `nil`: the layers below have no such file.
+    /// The file that the link refers to, or `nil` if the lower layers have no such file.
     var file: (layer: String, path: TreePath)?
   }
 
-  /// By the name of their layer, and by path.
+  /// The links, by the name of their layer and by path.
   private var links: [String: [TreePath: Link]] = [:]
-  /// In the stacks that are done with.
+  /// The number of lookups in the stacks of layers that have already been searched.
   private var lookUpCount = 0
 
-  /// The links that no higher layer hides, ordered by path. Each has a file.
+  /// Returns the links that no higher layer hides, ordered by path. It throws if one of them has no file.
   ///
   /// - Parameters:
-  ///   - image: all layers.
-  ///   - names: of the same, the lowest first, also those that never show.
-  static func shown(
-    in image: MergedLayers, _ names: [String], _ known: ImageCatalog, _ store: StoreFolder
+  ///   - image: All layers of the image.
+  ///   - names: The names of those layers, lowest first, including the ones that are never visible.
+  static func visible(
+    in image: MergedLayers, _ names: [String], _ catalog: ImageCatalog, _ store: StoreFolder
   ) throws(ImageError) -> [Link] {
-    var all = LowerLinks()
+    var resolver = LowerLinks()
     for (index, name) in names.enumerated() {
       let list = try withDisk { () throws(SystemError) in try image.list(LayerWriter.linksName, of: name) }
-      if !list.isEmpty { try all.add(list, of: name, over: MergedLayers(names[..<index], known, in: store)) }
+      if !list.isEmpty { try resolver.add(list, of: name, over: MergedLayers(names[..<index], catalog, in: store)) }
     }
-    var shown: [Link] = []
+    var visibleLinks: [Link] = []
     for layer in image.layers {
-      for (path, link) in all.links[layer] ?? [:] where try all.find(path, in: image)?.layer == layer {
+      for (path, link) in resolver.links[layer] ?? [:] where try resolver.find(path, in: image)?.layer == layer {
         guard link.file != nil else {
           throw ImageError(.refused, "the hard link \(path) points to \(link.target), which is not a file of the image")
         }
-        shown.append(link)
+        visibleLinks.append(link)
       }
     }
-    return shown.sorted { $0.path.bytes.lexicographicallyPrecedes($1.path.bytes) }
+    return visibleLinks.sorted { $0.path.bytes.lexicographicallyPrecedes($1.path.bytes) }
   }
 
-  /// - Parameter list: paths, each followed by its target.
+  /// Resolves and records the links of one layer.
+  ///
+  /// - Parameter list: The paths of the links, each followed by its target.
   private mutating func add(_ list: [TreePath], of layer: String, over lower: MergedLayers) throws(ImageError) {
     var found: [TreePath: Link] = [:]
     for index in stride(from: 1, to: list.count, by: 2) {
-      let (path, target) = (list[index - 1], list[index])
+      let path = list[index - 1]
+      let target = list[index]
       found[path] = Link(path: path, target: target, file: try file(at: target, in: lower))
     }
     links[layer] = found
     lookUpCount += lower.lookUpCount
   }
 
+  /// Returns the file that a target refers to in the lower layers, following any hard link that is already known.
   private func file(at target: TreePath, in lower: MergedLayers) throws(ImageError) -> (layer: String, path: TreePath)?
   {
     let path = try target.withoutLinks { path throws(ImageError) in

@@ -5,7 +5,8 @@ import Linux
 import System
 
 extension Role {
-  /// Unpacks one archive into the only folder that it has. Its capabilities give the files their owners and modes.
+  /// The confined process that unpacks one archive into the only folder that it can write. It needs its capabilities to
+  /// give the files their owners and modes.
   public static let unpacker = Role(
     "unpack", calls: [.files, .specialFiles], capabilities: [.chown, .dacOverride, .fowner, .fsetid, .setfcap],
     prepare: { _ = try? TarReader { nil } },
@@ -25,21 +26,21 @@ extension Role {
     })
 }
 
-/// The work of one unpacker, and its side of it.
+/// The request that the daemon sends to an unpacker, and the code that runs it in the unpacker's process.
 struct UnpackJob: Codable, Sendable {
   typealias Answer = Outcome<LoadedArchive, ImageError>
 
   enum Kind: Codable, Equatable {
     case layer
-    /// A layer whose digest nobody needs.
+    /// A build context, which is unpacked like a layer but not hashed.
     case context
-    /// Images, or a root file system.
+    /// An archive of images, or of a root file system.
     case archive
-    /// May be compressed in more ways than a layer, or no archive at all.
+    /// A file that may be compressed in more formats than a layer, or may not be an archive at all.
     case file(size: Int)
   }
 
-  /// What the unpacker asks the daemon.
+  /// A request from the unpacker to the daemon.
   enum Question: Codable {
     case isKnown(layer: String)
     case reserve(bytes: UInt32)
@@ -47,8 +48,9 @@ struct UnpackJob: Codable, Sendable {
 
   let kind: Kind
   let input: Confinement.Descriptor
-  /// `nil`: only the digests are needed.
+  /// The folder to unpack into, or `nil` if only the digests are needed.
   let folder: String?
+  /// Whether the unpacker must reserve space under the owner's quota before it writes.
   let isMetered: Bool
 
   fileprivate func run(_ daemon: Channel) throws(ImageError) -> LoadedArchive {
@@ -57,19 +59,20 @@ struct UnpackJob: Codable, Sendable {
     let next = { input.read(into: buffer).map { UnsafeRawBufferPointer(rebasing: buffer[..<$0]) } }
     let place = LayerPlace(folder: folder ?? "", isStacked: kind == .layer) { bytes throws(ImageError) in
       guard isMetered else { return }
-      let asked = daemon.begin(Question.reserve(bytes: UInt32(clamping: bytes)), for: Outcome<Bool, ImageError>.self)
-      _ = try ((try? asked.wait()) ?? .failure(.cancelled)).get()
+      let reservation = daemon.begin(
+        Question.reserve(bytes: UInt32(clamping: bytes)), for: Outcome<Bool, ImageError>.self)
+      _ = try ((try? reservation.wait()) ?? .failure(.cancelled)).get()
     }
     if case .file(let size) = kind {
       let archive = try? TarReader(inflatedBytesMax: max(Limits.inflationFloor, size * Limits.inflationMax), next)
       guard let archive, let first = try? archive.nextEntry() else { return LoadedArchive() }
-      return only(try LayerWriter.unpack(archive, first: [first], into: place))
+      return singleLayerResult(try LayerWriter.unpack(archive, first: [first], into: place))
     }
     let stream = try DecodingStream("image-layer", isHashed: kind == .layer) {
       content throws(ImageError) -> LoadedArchive in
-      if folder == nil { return only(LayerContents(digest: content.finish())) }
+      if folder == nil { return singleLayerResult(LayerContents(digest: content.finish())) }
       if kind == .context { content.stopHashing() }
-      guard kind == .archive else { return only(try LayerWriter.unpack(content, into: place)) }
+      guard kind == .archive else { return singleLayerResult(try LayerWriter.unpack(content, into: place)) }
       return try ArchiveLoader.load(content, into: place) {
         (try? daemon.begin(Question.isKnown(layer: $0), for: Bool.self).wait()) == true
       }
@@ -81,7 +84,7 @@ struct UnpackJob: Codable, Sendable {
     return loaded
   }
 
-  private func only(_ contents: LayerContents) -> LoadedArchive {
+  private func singleLayerResult(_ contents: LayerContents) -> LoadedArchive {
     LoadedArchive(layers: [.init(contents: contents, folder: folder)])
   }
 }

@@ -9,11 +9,13 @@ struct Unpacker: Sendable {
   private let folder: String?
   private let answer: Channel.Pending<UnpackJob.Answer>
 
-  /// - Parameter id: of the import.
+  /// Starts an unpacker process.
+  ///
+  /// - Parameter id: The ID of the import that the unpacker works for.
   init(_ kind: UnpackJob.Kind, into folder: String?, _ store: StoreReader, _ id: Int) throws(ImageError) {
-    let far: Confinement.Descriptor
+    let childInput: Confinement.Descriptor
     do throws(SystemError) {
-      (input, far) = try Confinement.Descriptor.pair()
+      (input, childInput) = try Confinement.Descriptor.pair()
       child = try Child(.unpacker, writable: folder.map { [$0] } ?? [])
       try child.listen { (question: UnpackJob.Question, call) in
         switch question {
@@ -30,11 +32,11 @@ struct Unpacker: Sendable {
     } catch { throw ImageError(error) }
     setsockopt(input.raw, SOL_SOCKET, SO_SNDBUF, [Int32(1 << 20)], 4)
     self.folder = folder
-    let job = UnpackJob(kind: kind, input: far, folder: folder, isMetered: store.isMetered(id))
+    let job = UnpackJob(kind: kind, input: childInput, folder: folder, isMetered: store.isMetered(id))
     answer = child.channel.begin(job, for: UnpackJob.Answer.self)
   }
 
-  /// - Returns: false if it needs no more.
+  /// Sends a piece of the archive. Returns `false` if the unpacker needs no more input.
   @discardableResult
   func write(_ bytes: UnsafeRawBufferPointer) throws(ImageError) -> Bool {
     if input.write(bytes) { return true }
@@ -42,15 +44,17 @@ struct Unpacker: Sendable {
     return false
   }
 
-  /// - Parameter proceeds: gets the size of each piece.
-  func write(file: borrowing FileDescriptor, while proceeds: (Int) -> Bool) throws(ImageError) {
+  /// Sends the contents of a file.
+  ///
+  /// - Parameter shouldContinue: Receives the size of each piece, and returns `false` to cancel.
+  func write(file: borrowing FileDescriptor, while shouldContinue: (Int) -> Bool) throws(ImageError) {
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: BytePipe.bufferSize, alignment: 4096)
     defer { buffer.deallocate() }
     while true {
       let count = read(file.raw, buffer.baseAddress, buffer.count)
       if count < 0, errno == EINTR { continue }
       guard count >= 0 else { throw ImageError(SystemError("read", errno: errno)) }
-      guard proceeds(count) else { throw .cancelled }
+      guard shouldContinue(count) else { throw .cancelled }
       guard count > 0, try write(UnsafeRawBufferPointer(rebasing: buffer[..<count])) else { return }
     }
   }
@@ -61,22 +65,23 @@ struct Unpacker: Sendable {
     return try outcome.get()
   }
 
+  /// Closes the input, waits for the result, ends the process, and validates the result.
   func finish() throws(ImageError) -> LoadedArchive {
     shutdown(input.raw, Int32(SHUT_WR))
     let loaded = try result()
     end()
-    try loaded.complete(in: folder)
+    try loaded.validateAndFinish(in: folder)
     return loaded
   }
 
-  /// Afterwards its folder can be deleted.
+  /// Kills the unpacker and waits for it to exit. Its folder can then be deleted.
   func end() {
     shutdown(input.raw, Int32(SHUT_RDWR))
     child.killAndWait()
   }
 }
 
-/// Feeds an ``Unpacker`` from tasks, on a queue of its own that may wait.
+/// Lets asynchronous code feed an ``Unpacker``. It runs on a queue of its own, where blocking is allowed.
 actor StreamFeeder {
   private let unpacker: Unpacker
   private nonisolated let executor = QueueExecutor("aether.image-stream")
@@ -84,7 +89,8 @@ actor StreamFeeder {
 
   private init(_ unpacker: Unpacker) { self.unpacker = unpacker }
 
-  /// - Returns: at least one layer or image. After an error, the unpacker has ended, too.
+  /// Calls `feed` to send the input, and returns the result, which has at least one layer or image. The unpacker has
+  /// exited when this returns or throws.
   static func run(_ unpacker: Unpacker, feed: (StreamFeeder) async throws(ImageError) -> Void)
     async throws(ImageError) -> LoadedArchive
   {
@@ -92,7 +98,7 @@ actor StreamFeeder {
     do throws(ImageError) {
       try await feed(feeder)
       let loaded = try await feeder.finish()
-      guard loaded.layers.count + loaded.images.count > 0 else { throw LoadedArchive.wrongAnswer }
+      guard loaded.layers.count + loaded.images.count > 0 else { throw LoadedArchive.invalidResult }
       return loaded
     } catch {
       await feeder.cancel()

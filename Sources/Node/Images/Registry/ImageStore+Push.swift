@@ -4,10 +4,10 @@ import Synchronization
 import TarStreams
 
 extension ImageStore {
-  /// Writes a folder of the store as the tar archive of a layer, the same each time. Blocks.
+  /// Writes a folder of the store as the tar archive of a layer. It blocks, and must write the same bytes each time.
   public typealias Packer = @Sendable (_ folder: String, _ sink: @escaping Workspace.Sink) throws -> Void
 
-  /// About a megabyte of memory.
+  /// The maximum number of packed layers whose digests are cached. They take about a megabyte of memory.
   private static let packedLayersMax = 4096
 
   /// Sends an image to a registry, never to a mirror.
@@ -16,9 +16,9 @@ extension ImageStore {
   /// depend on its contents only.
   ///
   /// - Parameters:
-  ///   - destination: with a tag.
-  ///   - progress: called about once for each megabyte.
-  /// - Returns: the digest of the manifest in the registry.
+  ///   - destination: The image's name in the registry, including its tag.
+  ///   - progress: Is called about once for each megabyte.
+  /// - Returns: The digest of the manifest in the registry.
   public func push(
     _ image: StoredImage, to destination: ImageReference, options: PullOptions, pack: @escaping Packer,
     progress: @escaping @Sendable (ImageProgress) -> Void
@@ -44,40 +44,40 @@ extension ImageStore {
     }
   }
 
-  /// How far the attempts to upload one layer have got. Bytes that are sent again do not count as progress.
-  private final class Furthest: Sendable {
+  /// The most bytes that any attempt to upload a layer has sent. Bytes that are sent again do not count as progress.
+  private final class HighWaterMark: Sendable {
     let bytes = Atomic(0)
 
-    /// - Returns: by how much that is further than before.
-    func reach(_ position: Int) -> Int { max(0, position - bytes.max(position, ordering: .relaxed).oldValue) }
+    /// Raises the mark to `position`, and returns by how much it has risen.
+    func advance(to position: Int) -> Int { max(0, position - bytes.max(position, ordering: .relaxed).oldValue) }
   }
 
   private func push(
     layer name: String, _ source: @escaping PackedLayer.Source, _ repository: Repository, _ tally: ProgressTally
   ) async throws(ImageError) -> PackedLayer {
     let layer =
-      if let known = packedLayers.withLock({ $0[name] }) { known } else { try await PackedLayer.measure(source) }
-    let furthest = Furthest()
+      if let cached = packedLayers.withLock({ $0[name] }) { cached } else { try await PackedLayer.measure(source) }
+    let highWaterMark = HighWaterMark()
     let body = HTTPClient.RequestBody.stream(length: layer.size) { writer in
       let sent = Atomic(0)
       try await TarStream.write({ try PackedLayer.write(source, to: $0) }) { piece in
         try await writer.write(piece)
-        tally.add(furthest.reach(sent.add(piece.count, ordering: .relaxed).newValue))
+        tally.add(highWaterMark.advance(to: sent.add(piece.count, ordering: .relaxed).newValue))
       }
-      // The registry would wait for the rest.
+      // If the layer were shorter than announced, the registry would wait for the rest.
       guard sent.load(ordering: .relaxed) == layer.size else { throw ImageError(.unavailable, "the layer has changed") }
     }
     do throws(ImageError) {
-      try await repository.upload(blob: layer.digest, body) { furthest.bytes.load(ordering: .relaxed) }
+      try await repository.upload(blob: layer.digest, body) { highWaterMark.bytes.load(ordering: .relaxed) }
     } catch {
       packedLayers.withLock { $0[name] = nil }
       throw error.about("layer \(layer.digest)")
     }
-    packedLayers.withLock { known in
-      if known.count >= Self.packedLayersMax { known = [:] }
-      known[name] = layer
+    packedLayers.withLock { cache in
+      if cache.count >= Self.packedLayersMax { cache = [:] }
+      cache[name] = layer
     }
-    tally.finishLayer(skipped: furthest.reach(layer.size))
+    tally.finishLayer(skipped: highWaterMark.advance(to: layer.size))
     return layer
   }
 

@@ -4,23 +4,24 @@ import Crypto
 import Synchronization
 import System
 
-/// What the files of a layer become for a registry: a tar archive, compressed with gzip.
+/// The digests and size of a layer as a registry stores it: a tar archive, compressed with gzip.
 ///
 /// The archive is never stored, so a push needs neither disk space nor much memory. It is made once to learn its digest,
 /// and again if the registry lacks it.
 struct PackedLayer: Sendable {
-  /// Writes the tar archive, the same each time. Blocks.
+  /// Writes the tar archive. It blocks, and must write the same bytes each time.
   typealias Source = @Sendable (@escaping Workspace.Sink) throws -> Void
 
-  /// Almost as small as the usual level, 6, in about half the time.
+  /// The gzip level. Its output is almost as small as that of the default level, 6, in about half the time.
   private static let level: Int32 = 4
 
-  /// Of the tar archive.
+  /// The digest of the uncompressed tar archive.
   var contentDigest: String
+  /// The digest of the compressed archive.
   var digest: String
   var size: Int
 
-  private final class Sum {
+  private final class CountingDigest {
     private var digest: Digest? = Digest()
     private(set) var count = 0
 
@@ -34,13 +35,15 @@ struct PackedLayer: Sendable {
 
   private final class Flag: Sendable { let isSet = Atomic(false) }
 
+  /// Packs a layer without storing it, to compute its digests and size.
   static func measure(_ source: @escaping Source) async throws(ImageError) -> PackedLayer {
     let cancellation = Flag()
     do {
       return try await withTaskCancellationHandler {
         try await Thread.attempt(name: "image-pack") {
-          let (content, packed) = (Sum(), Sum())
-          try write(source, noting: content.add) { bytes in
+          let content = CountingDigest()
+          let packed = CountingDigest()
+          try write(source, observing: content.add) { bytes in
             packed.add(bytes)
             return !cancellation.isSet.load(ordering: .relaxed)
           }
@@ -54,16 +57,16 @@ struct PackedLayer: Sendable {
     }
   }
 
-  /// Writes the compressed archive. Blocks.
+  /// Writes the compressed archive to `sink`. It blocks.
   ///
-  /// - Parameter note: sees the bytes before they are compressed.
+  /// - Parameter onUncompressed: Receives the bytes before they are compressed.
   static func write(
-    _ source: Source, noting note: @escaping (UnsafeRawBufferPointer) -> Void = { _ in },
+    _ source: Source, observing onUncompressed: @escaping (UnsafeRawBufferPointer) -> Void = { _ in },
     to sink: @escaping Workspace.Sink
   ) throws {
     let compressor = GzipCompressor(level: level)
     try source { bytes in
-      note(bytes)
+      onUncompressed(bytes)
       return compressor.compress(bytes, to: sink)
     }
     guard compressor.finish(to: sink) else { throw ImageError.cancelled }

@@ -4,15 +4,16 @@ import HTTPClient
 import JSON
 
 extension Repository {
-  /// Why an attempt has failed, and whether another may succeed.
+  /// The reason why an attempt has failed, and whether another attempt may succeed.
   struct Fault: Error {
     var error: ImageError
-    /// It is often over within seconds.
+    /// Whether this kind of failure is often over within seconds.
     var isBrief = false
-    /// The registry or the network may be down. At the start, a wrong name is more likely.
+    /// Whether the registry or the network may be down. Before the registry has responded once, a wrong name is more
+    /// likely.
     var isOutage = false
-    /// What the registry has asked for.
-    var pause = Duration.zero
+    /// The delay that the registry has asked for.
+    var retryAfter = Duration.zero
 
     init(_ error: ImageError) { self.error = error }
 
@@ -22,6 +23,7 @@ extension Repository {
       isOutage = error.isTransient || error.kind == .tlsHandshake
     }
 
+    /// Returns the fault with `subject` added to its message.
     func about(_ subject: String) -> Fault {
       var fault = self
       fault.error = error.about(subject)
@@ -29,42 +31,44 @@ extension Repository {
     }
   }
 
-  /// Decides whether and when to try again. A value without I/O.
-  struct Patience {
-    /// An outage of a minute, and the time to notice its end.
+  /// Decides whether and when to retry. It does no I/O.
+  struct RetryPolicy {
+    /// How long an outage is retried: a minute, plus the time to notice its end.
     static let outageMax = Duration.seconds(90)
     private static let briefTriesMax = 5
-    /// A registry that wants a longer pause at the start is left to the caller.
+    /// The delays between attempts. If a registry asks for a longer one before it has served anything, the error goes
+    /// to the caller.
     private static let backoff = Backoff(first: .milliseconds(200), last: .seconds(5))
 
     private var failures = 0
     private var firstFailure: ContinuousClock.Instant?
 
-    /// - Parameter hasServed: the registry has worked before.
-    /// - Returns: `nil` to give up.
+    /// Returns the delay before the next attempt, or `nil` to give up.
+    ///
+    /// - Parameter hasServed: Whether an earlier request to the registry has succeeded.
     mutating func pause(after fault: Fault, hasServed: Bool, at now: ContinuousClock.Instant) -> Duration? {
       failures += 1
       let since = firstFailure ?? now
       firstFailure = since
-      let pause = max(fault.pause, Self.backoff.delay(failures: failures))
+      let pause = max(fault.retryAfter, Self.backoff.delay(failures: failures))
       if fault.isBrief, failures < Self.briefTriesMax, pause <= Self.backoff.last { return pause }
       return fault.isOutage && hasServed && now - since + pause <= Self.outageMax ? pause : nil
     }
   }
 
-  /// Repeats an attempt while its fault may pass.
+  /// Repeats an attempt for as long as its fault may be temporary.
   ///
-  /// - Parameter position: how far a transfer has got. Each advance renews the patience, since a large layer may break
-  ///   many times.
+  /// - Parameter position: Returns the progress of a transfer. Any progress resets the retry policy, since the transfer
+  ///   of a large layer may break many times.
   func retrying<Value>(
     position: () -> Int = { 0 }, _ attempt: () async throws(Fault) -> Value
   ) async throws(ImageError) -> Value {
-    var patience = Patience()
+    var policy = RetryPolicy()
     while true {
       let start = position()
       do throws(Fault) { return try await attempt() } catch let fault {
-        if position() > start { patience = Patience() }
-        guard let pause = patience.pause(after: fault, hasServed: hasServed, at: .now) else { throw fault.error }
+        if position() > start { policy = RetryPolicy() }
+        guard let pause = policy.pause(after: fault, hasServed: hasServed, at: .now) else { throw fault.error }
         guard (try? await Task.sleep(for: pause)) != nil else { throw .cancelled }
       }
     }
@@ -72,7 +76,9 @@ extension Repository {
 
   // MARK: Responses
 
-  /// - Parameter body: of the refusal.
+  /// Returns the fault for a refused or missing login.
+  ///
+  /// - Parameter body: The body of the response.
   func unauthorized(_ body: [UInt8] = []) -> Fault {
     var message = isForPush ? "pushing needs a login" : "it does not exist, or needs a login"
     if let credentials {
@@ -82,19 +88,20 @@ extension Repository {
     return Fault(ImageError(.unauthorized, message + Self.reason(in: body)))
   }
 
+  /// Returns the fault for an unsuccessful response.
   func fault(_ response: HTTPClient.Response, _ address: WebAddress, _ body: [UInt8]) -> Fault {
-    let isOwn = address.hasSameOrigin(as: origin)
-    let wanted = response.headers["Retry-After"].flatMap { Int32($0) }.map { Duration.seconds(max(0, $0)) }
+    let isFromRegistry = address.hasSameOrigin(as: origin)
+    let retryAfter = response.headers["Retry-After"].flatMap { Int32($0) }.map { Duration.seconds(max(0, $0)) }
     var fault = Fault(ImageError(.unavailable, "\(address.host) answers \(response.status)" + Self.reason(in: body)))
-    fault.pause = wanted ?? .zero
+    fault.retryAfter = retryAfter ?? .zero
     switch response.status {
-    case 401 where isOwn, 403 where isOwn: return unauthorized(body)
-    case 404 where isOwn: fault.error = ImageError(.notFound, "not in the registry" + Self.reason(in: body))
+    case 401 where isFromRegistry, 403 where isFromRegistry: return unauthorized(body)
+    case 404 where isFromRegistry: fault.error = ImageError(.notFound, "not in the registry" + Self.reason(in: body))
     case 429:
-      let pause = wanted.map { "try again in \($0.components.seconds) s" } ?? "try again later"
+      let pause = retryAfter.map { "try again in \($0.components.seconds) s" } ?? "try again later"
       let hint = credentials == nil ? "; registries often allow more after a login" : ""
       fault.error = ImageError(
-        .rateLimited(retryAfter: wanted), "the registry's rate limit is exceeded; \(pause)\(hint)")
+        .rateLimited(retryAfter: retryAfter), "the registry's rate limit is exceeded; \(pause)\(hint)")
       fault.isBrief = true
     case 408, 500, 502, 503, 504:
       fault.isBrief = true
@@ -104,8 +111,8 @@ extension Repository {
     return fault
   }
 
-  /// What a registry or a token server says in its own format, after a colon. Other text is not passed on, since the
-  /// server may be one that only the node can read.
+  /// Returns a colon and the error message that a registry or a token server has sent in its own format. Any other text
+  /// is dropped, since the server may be one that only the node can reach.
   private static func reason(in body: [UInt8]) -> String {
     let json = try? JSON.parse(body)
     let first = json?["errors"]?.arrayValue?.first

@@ -3,23 +3,25 @@ import HTTPClient
 import JSON
 
 extension Repository {
-  /// - Parameter headers: `WWW-Authenticate` of the registry.
-  /// - Returns: a value for the header `Authorization`.
+  /// Answers the registry's authentication challenge, and returns the value for the `Authorization` header.
+  ///
+  /// - Parameter headers: The values of the registry's `WWW-Authenticate` headers.
   func logIn(_ headers: [String]) async throws(Fault) -> String {
     let challenges = headers.flatMap(AuthenticationChallenge.all)
     if let challenge = challenges.first(where: { $0.scheme == "bearer" }) {
       return "Bearer " + (try await token(for: challenge))
     }
-    guard challenges.contains(where: { $0.scheme == "basic" }), let basic else { throw unauthorized() }
-    return basic
+    guard challenges.contains(where: { $0.scheme == "basic" }), let basicAuthorization else { throw unauthorized() }
+    return basicAuthorization
   }
 
-  private var basic: String? {
+  private var basicAuthorization: String? {
     credentials.map { "Basic " + Base64.encode(Array("\($0.user):\($0.password)".utf8)) }
   }
 
-  /// The protocols of token servers: https://distribution.github.io/distribution/spec/auth/token/ and, for identity
-  /// tokens, https://distribution.github.io/distribution/spec/auth/oauth/
+  /// Fetches a bearer token from the token server, as described in
+  /// https://distribution.github.io/distribution/spec/auth/token/ and, for identity tokens, in
+  /// https://distribution.github.io/distribution/spec/auth/oauth/
   private func token(for challenge: AuthenticationChallenge) async throws(Fault) -> String {
     guard var address = WebAddress(challenge.parameters["realm"] ?? ""), address.isEncrypted || !origin.isEncrypted
     else {
@@ -37,7 +39,7 @@ extension Repository {
     } else {
       fields += scopes(for: challenge).map { ("scope", $0) }
       if let credentials { fields.append(("account", credentials.user)) }
-      if let basic { headers.add("Authorization", basic) }
+      if let basicAuthorization { headers.add("Authorization", basicAuthorization) }
       address.target += (address.target.contains("?") ? "&" : "?") + Self.form(fields)
     }
     let response: HTTPClient.Response
@@ -60,12 +62,13 @@ extension Repository {
     return token
   }
 
-  /// A push asks for both rights at once, so that one token serves all of its requests.
+  /// Returns the scopes to request. A push asks for `pull` and `push` at once, so that one token serves all of its
+  /// requests.
   private func scopes(for challenge: AuthenticationChallenge) -> [String] {
-    let own = "repository:\(path):"
-    let named = (challenge.parameters["scope"] ?? "").split(separator: " ").map(String.init)
-    if isForPush { return [own + "pull,push"] + named.filter { !$0.hasPrefix(own) } }
-    return named.isEmpty ? [own + "pull"] : named
+    let scopePrefix = "repository:\(path):"
+    let requested = (challenge.parameters["scope"] ?? "").split(separator: " ").map(String.init)
+    if isForPush { return [scopePrefix + "pull,push"] + requested.filter { !$0.hasPrefix(scopePrefix) } }
+    return requested.isEmpty ? [scopePrefix + "pull"] : requested
   }
 
   private static func form(_ fields: [(String, String)]) -> String {

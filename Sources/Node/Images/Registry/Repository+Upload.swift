@@ -2,13 +2,14 @@ import HTTPClient
 import JSON
 
 extension Repository {
-  /// Fails if the login may not write, before any layer is packed.
+  /// Throws if the login may not push, so that this is found out before any layer is packed.
   func requirePushAccess() async throws(ImageError) {
     let upload = try await retrying { () throws(Fault) in try await beginUpload() }
     // A registry that cannot cancel uploads lets them expire.
     _ = try? await send("DELETE", upload)
   }
 
+  /// Starts an upload, and returns the URL to send the blob to.
   private func beginUpload() async throws(Fault) -> WebAddress {
     let (response, source) = try await send("POST", address("blobs/uploads/"))
     _ = try? await response.body.collect(sizeMax: 64 << 10)
@@ -20,16 +21,17 @@ extension Repository {
       _ = try await send("HEAD", address("blobs/\(digest)"))
       return true
     } catch {
-      // A login may be allowed to write but not to read. Other faults show in the upload, with their reason.
+      // A login may be allowed to write but not to read. Other permanent faults recur in the upload, which reports
+      // their reason.
       guard !error.isBrief, !error.isOutage, error.error.kind != .cancelled else { throw error }
       return false
     }
   }
 
-  /// Uploads a part of an image unless the registry has it. It takes one request, since not all registries accept chunks,
-  /// and starts again after a broken connection.
+  /// Uploads a blob unless the registry has it. It uses a single request, since not all registries accept chunks, and
+  /// starts again after a broken connection.
   ///
-  /// - Parameter position: the most that an attempt has sent.
+  /// - Parameter position: Returns the most bytes that any attempt has sent.
   func upload(
     blob digest: String, _ body: HTTPClient.RequestBody, position: () -> Int = { 0 }
   ) async throws(ImageError) {
@@ -41,7 +43,7 @@ extension Repository {
     }
   }
 
-  /// Makes a tag stand for an image whose parts the registry has.
+  /// Uploads a manifest under a tag. The registry must already have the blobs that it refers to.
   func upload(manifest bytes: [UInt8], tag: String) async throws(ImageError) {
     try await retrying { () throws(Fault) in
       _ = try await send(

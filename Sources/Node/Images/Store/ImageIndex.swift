@@ -4,57 +4,61 @@ import System
 
 /// Keeps the catalog on the disk. Every write replaces one file, so a crash leaves the catalog before or after it.
 ///
-/// A small catalog is the file `index` alone. A large one would take too long to write at every change: its `index` is
-/// a *base* with a generation, and `changes` has all that differs from the base of that generation. A base is a record
-/// of another kind, so that a daemon that knows no changes refuses it instead of deleting their layers.
+/// A small catalog is stored in the file `index` alone. A large one would take too long to write at every change, so
+/// its `index` is a *base* with a generation, and the file `changes` holds everything that differs from that base. A
+/// base is a different kind of record, so that an older daemon that does not read `changes` refuses it instead of
+/// deleting the layers that only `changes` names.
 ///
 /// Each write has a revision, which the file `revision` repeats afterwards. A crash can leave that file behind the
 /// catalog, but it is ahead only if somebody has put an older catalog in place.
 struct ImageIndex {
-  private static let wholeKind = "aether-images"
+  private static let singleFileKind = "aether-images"
   private static let baseKind = "aether-images-base"
   private static let changesKind = "aether-images-changes"
-  /// What `CheckedDocument` reads again, enough for some thousand images.
+  /// The maximum size of a file that `CheckedDocument` can read back. It is enough for some thousand images.
   private static let sizeMax = 16 << 20
-  /// From so many images on, the index is a base.
-  private static let largeCount = 64
+  /// The number of images from which the index is written as a base with separate changes.
+  private static let baseThreshold = 64
 
   private let folder: StoreFolder
-  /// No file has a later one.
+  /// The generation of the latest base. No file has a later one.
   private var generation = 0
-  /// How many images may differ from the base; 0: there is none, or it is not known to be on the disk.
+  /// The number of images that may differ from the base before it is rewritten. It is 0 if there is no base, or if the
+  /// base is not known to be on the disk.
   private var changesMax = 0
-  /// Of the catalog that was read or written last; 0 if its files have none.
+  /// The revision of the catalog that was read or written last, or 0 if its files have none.
   private var revision = 0
 
   init(_ folder: StoreFolder) { self.folder = folder }
 
+  /// Reads the catalog, together with the changes that apply to it if it is a base.
   mutating func read() throws(ImageError) -> (record: RecordReader, changes: RecordReader?) {
     let (index, changes) = try withDisk { [folder] () throws(SystemError) in
       (try Files.read(folder.index, limit: .max), try Files.readIfPresent(folder.changes, limit: .max))
     }
     let isBase = index.starts(with: Self.baseKind.utf8)
     let record = try reading(folder.index) { () throws(RecordError) in
-      let record = try CheckedDocument.decode(isBase ? Self.baseKind : Self.wholeKind, index)
+      let record = try CheckedDocument.decode(isBase ? Self.baseKind : Self.singleFileKind, index)
       generation = isBase ? try record.int("generation") : 0
       revision = try Self.revision(of: record)
       return record
     }
     guard isBase else { return (record, nil) }
     guard let changes else { throw folder.indexFailure(folder.changes, "is missing") }
-    let later = try reading(folder.changes) { () throws(RecordError) in
+    let changesFile = try reading(folder.changes) { () throws(RecordError) in
       let record = try CheckedDocument.decode(Self.changesKind, changes)
       return (record: record, generation: try record.int("generation"), revision: try Self.revision(of: record))
     }
-    guard later.generation <= generation else {
+    guard changesFile.generation <= generation else {
       throw folder.indexFailure(folder.index, "is of an earlier generation than \(folder.changes)")
     }
-    // Those of an earlier generation are in the base.
-    guard later.generation == generation else { return (record, nil) }
-    revision = later.revision
-    return (record, later.record)
+    // Changes of an earlier generation are already in the base.
+    guard changesFile.generation == generation else { return (record, nil) }
+    revision = changesFile.revision
+    return (record, changesFile.record)
   }
 
+  /// Calls `read`, and reports a failure as damage to `file`.
   private func reading<Value>(_ file: String, _ read: () throws(RecordError) -> Value) throws(ImageError) -> Value {
     do { return try read() } catch { throw folder.indexFailure(file, "is damaged: \(error)") }
   }
@@ -63,9 +67,11 @@ struct ImageIndex {
     record.has("revision") ? try record.int("revision") : 0
   }
 
-  /// Layers that the catalog does not name are left over from interrupted work, unless the catalog is an older copy.
+  /// Throws if the catalog is an older copy and layers would be deleted because of that. Otherwise, layers that the
+  /// catalog does not name are left over from interrupted work.
   ///
-  /// - Parameter unknownLayers: how many are about to be deleted for that reason.
+  /// - Parameter unknownLayers: The number of layers that are about to be deleted because the catalog does not name
+  ///   them.
   mutating func refuseOlderCopy(_ catalog: inout ImageCatalog, unknownLayers: Int) throws(ImageError) {
     let bytes = try withDisk { () throws(SystemError) in try Files.readIfPresent(folder.revision) }
     guard let latest = Int(String(decoding: bytes ?? [], as: UTF8.self)), latest > revision else { return }
@@ -76,7 +82,7 @@ struct ImageIndex {
         "the index of images \(files) is an older copy, which does not know \(unknownLayers) of the layers. Put the "
           + "latest back, or remove \(folder.revision) to delete those layers and the images that came later")
     }
-    // Nothing is lost by it, so it becomes the latest. With a full disk, the next write does that.
+    // No layer is lost, so this catalog becomes the latest. If the disk is full, the next write records that.
     revision = latest
     try? write(&catalog)
   }
@@ -84,11 +90,11 @@ struct ImageIndex {
   mutating func write(_ catalog: inout ImageCatalog) throws(ImageError) {
     revision += 1
     try store(&catalog)
-    noteRevision()
+    recordRevision()
   }
 
-  /// If this fails or is lost, an older copy of the catalog may go unnoticed.
-  private func noteRevision() {
+  /// Writes the file `revision`. If this fails or is lost, an older copy of the catalog may go unnoticed.
+  private func recordRevision() {
     do {
       try Files.replace(folder.revision, with: Array(String(revision).utf8), mode: 0o600, durable: false)
     } catch {
@@ -96,6 +102,7 @@ struct ImageIndex {
     }
   }
 
+  /// Writes only the changes if they are few, and the full catalog otherwise.
   private mutating func store(_ catalog: inout ImageCatalog) throws(ImageError) {
     if changesMax > 0, !catalog.changes.hasSteps, catalog.changes.images.count <= changesMax, Files.exists(folder.index)
     {
@@ -104,20 +111,21 @@ struct ImageIndex {
     }
     let count = catalog.imageEntries.values.reduce(0) { $0 + $1.count }
     changesMax = 0
-    if count < Self.largeCount {
-      return try writeWhole(&catalog, Self.wholeKind, generation: nil)
+    if count < Self.baseThreshold {
+      return try writeFullCatalog(&catalog, Self.singleFileKind, generation: nil)
     }
-    // A base needs that file. Before the first one, it may be left from a catalog that had been large.
+    // A base needs a file of changes. Before the first base, that file may be left over from a catalog that was once
+    // large.
     if generation == 0 || !Files.exists(folder.changes) {
       try replace(folder.changes, Self.changesKind, ImageCatalog().encodeChanges(generation: 0, revision: 0))
     }
     generation += 1
-    try writeWhole(&catalog, Self.baseKind, generation: generation)
-    // Balances the writes of the changes against those of the base.
+    try writeFullCatalog(&catalog, Self.baseKind, generation: generation)
+    // This limit balances the cost of writing the changes against that of rewriting the base.
     changesMax = Int(Double(2 * count).squareRoot())
   }
 
-  private func writeWhole(_ catalog: inout ImageCatalog, _ kind: String, generation: Int?) throws(ImageError) {
+  private func writeFullCatalog(_ catalog: inout ImageCatalog, _ kind: String, generation: Int?) throws(ImageError) {
     try replace(folder.index, kind, catalog.encode(generation: generation, revision: revision))
     catalog.changes = ImageCatalog.Changes()
   }
@@ -132,6 +140,7 @@ struct ImageIndex {
 }
 
 extension StoreFolder {
+  /// Returns the error for a problem with a file of the index, with advice on how to recover.
   func indexFailure(_ file: String, _ problem: String) -> ImageError {
     let files = file == index ? "both it" : index
     return ImageError(

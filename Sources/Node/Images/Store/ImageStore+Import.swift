@@ -73,7 +73,7 @@ extension ImageStore {
     do throws(ImageError) {
       let loaded = try await StreamFeeder.run(Unpacker(.layer, into: folder, store, id), feed: feed)
       guard let contents = loaded.layers.first(where: { $0.folder == folder })?.contents else {
-        throw LoadedArchive.wrongAnswer
+        throw LoadedArchive.invalidResult
       }
       let received = loaded.compressedDigest ?? contents.digest
       guard blob == nil || received == blob else {

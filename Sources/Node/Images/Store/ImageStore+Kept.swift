@@ -1,25 +1,27 @@
 import Model
 import System
 
-/// Snapshots that outlast a reboot, and images in the trash.
+/// Keeps snapshots across a reboot, and images in the trash.
 extension ImageStore {
-  /// The file by which a holder marks its snapshot as data: the store never takes such a snapshot for a leftover.
+  /// The file with which a holder marks its snapshot as data. The store never removes such a snapshot as a leftover.
   public static let snapshotRecord = "record"
-  /// Of the holders that keep an image for the trash, before the id of its entry.
+  /// The prefix of the holders that keep an image for the trash. The ID of the trash entry follows it.
   public static let trashPrefix = "trash-"
-  /// Likewise, where the image itself was deleted.
+  /// The prefix of those holders when the image itself was deleted.
   public static let deletedPrefix = trashPrefix + "image-"
 
-  /// It need not exist.
+  /// Returns the path of a holder's snapshot, which need not exist.
   public static func snapshot(of holder: String, in directory: String) -> String {
     StoreFolder(path: directory).snapshot(of: holder)
   }
 
+  /// Returns the digest of the image that a holder holds.
   public func heldImage(of holder: String) -> String? { hold(of: holder)?.digest }
 
   private func hold(of holder: String) -> Hold? { store.state.withLock { $0.holds.holds(of: holder).first } }
 
-  /// Makes the hold of a holder of one image, and the folder of its snapshot, outlast a power cut. Blocks.
+  /// Flushes the hold of a holder that has one image, and the folder of its snapshot, so that they survive a power cut.
+  /// It blocks.
   public func sync(holder: String) throws(SystemError) {
     if let hold = hold(of: holder) { try store.folder.add(hold, isDurable: true) }
     try Files.sync(directory: store.folder.snapshots)
@@ -34,7 +36,7 @@ extension ImageStore {
     }
   }
 
-  /// Gives an image further names, which other images lose.
+  /// Adds names to an image, and removes them from any other image.
   public func name(_ digest: String, as names: [ImageReference], owner: String) async throws(ImageError) {
     try await writer.remove { state throws(ImageError) in
       var image = try state.catalog.image(digest, owner: ExactString(owner))

@@ -101,7 +101,7 @@ public final class Workspace: Sendable {
   /// Moves what was unpacked into the workspace, which is measured for the quota instead.
   private func keep(_ loaded: LoadedArchive, from source: String) throws(ImageError) -> String {
     guard let contents = loaded.layers.first(where: { $0.folder == source })?.contents else {
-      throw LoadedArchive.wrongAnswer
+      throw LoadedArchive.invalidResult
     }
     let folder = try makeFolder()
     try withDisk { () throws(SystemError) in try store.folder.move(source, to: folder) }

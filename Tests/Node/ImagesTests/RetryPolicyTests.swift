@@ -3,13 +3,13 @@ import Testing
 
 @testable import Images
 
-@Suite struct PatienceTests {
+@Suite struct RetryPolicyTests {
   /// For how long attempts that fail at once are repeated.
   private func endurance(_ kind: HTTPClientError.Kind, hasServed: Bool) -> Duration {
-    var patience = Repository.Patience()
+    var policy = Repository.RetryPolicy()
     let (start, fault) = (ContinuousClock.now, Repository.Fault(HTTPClientError(kind, "")))
     var waited = Duration.zero
-    while let pause = patience.pause(after: fault, hasServed: hasServed, at: start + waited) { waited += pause }
+    while let pause = policy.pause(after: fault, hasServed: hasServed, at: start + waited) { waited += pause }
     return waited
   }
 
