@@ -1,7 +1,7 @@
 import JSON
 import Node
 
-/// What CDI files say that a container needs for its devices.
+/// The device files, mounts, variables and groups that a container needs for its CDI devices.
 public struct ContainerEdits: Sendable, Equatable {
   public private(set) var devices: [CellDevice] = []
   public private(set) var mounts: [Mount] = []
@@ -9,17 +9,17 @@ public struct ContainerEdits: Sendable, Equatable {
   var groups: [UInt32] = []
   var driverFiles = DriverFiles()
 
-  /// - Parameter cell: has the defaults of its image already.
+  /// Adds the edits to a cell, which must already have the defaults of its image.
   public func apply(to cell: inout CellConfiguration) {
     cell.devices += devices
-    // Outer ones first, or they would hide the others.
+    // Parent directories are mounted first, or they would hide the mounts below them.
     cell.provided += mounts.sorted { $0.target < $1.target }
     cell.defaults.environment.merge(environment) { $1 }
     cell.defaults.supplementaryGroups += groups
     cell.driverFiles = driverFiles
   }
 
-  /// Of two things at one path, the later counts.
+  /// Adds a `containerEdits` object of a CDI file. It replaces earlier devices and mounts at the same paths.
   mutating func add(_ edits: JSON?) throws(CDIError) {
     for member in edits?.objectValue?.members ?? [] where !member.value.isNull {
       guard ["env", "deviceNodes", "mounts", "hooks", "additionalGids"].contains(member.name) else {
@@ -76,6 +76,7 @@ public struct ContainerEdits: Sendable, Equatable {
         keepsOwners: false))
   }
 
+  /// Validates an absolute path, and returns it without doubled or trailing slashes.
   static func path(_ text: String, _ field: String) throws(CDIError) -> String {
     let parts = text.split(separator: "/")
     guard text.hasPrefix("/"), !parts.isEmpty, !parts.contains(".."), !text.utf8.contains(0) else {

@@ -2,7 +2,7 @@ import JSON
 import System
 import YAML
 
-/// Why a device cannot be given to a cell.
+/// The reason why a CDI device cannot be given to a cell.
 public struct CDIError: Error, Sendable, Equatable {
   public var message: String
 
@@ -13,21 +13,21 @@ public struct CDIError: Error, Sendable, Equatable {
 ///
 /// https://github.com/cncf-tags/container-device-interface/blob/main/SPEC.md
 public struct DeviceRegistry {
-  /// A later directory overrides an earlier one.
+  /// The directories that hold CDI files. A later directory overrides an earlier one.
   public static let directories = ["/etc/cdi", "/var/run/cdi"]
 
   private struct Entry {
     var file: String
     var edits: JSON?
-    /// For every device of its file.
+    /// The edits that apply to every device in the same file.
     var commonEdits: JSON?
   }
 
-  /// By `VENDOR/CLASS=NAME`.
+  /// The devices, by `VENDOR/CLASS=NAME`.
   private var entries: [String: Entry] = [:]
-  private var unreadable: [String] = []
+  private var unreadableFiles: [String] = []
 
-  /// Reads the files now, since a driver's update rewrites them.
+  /// Reads the CDI files. They are not cached between registries, since a driver update rewrites them.
   public init(directories: [String] = Self.directories) {
     for directory in directories {
       let names = ((try? Files.names(in: directory)) ?? []).filter { [".json", ".yaml"].contains(where: $0.hasSuffix) }
@@ -39,7 +39,7 @@ public struct DeviceRegistry {
     guard let bytes = try? Files.read(file, limit: 16 << 20),
       let spec = (try? JSON.parse(bytes)) ?? (try? YAML.parseOne(String(decoding: bytes, as: UTF8.self)).value),
       let kind = spec["kind"]?.stringValue
-    else { return unreadable.append(file) }
+    else { return unreadableFiles.append(file) }
     for device in spec["devices"].items {
       guard let name = device["name"]?.stringValue ?? device["name"]?.integerValue.map({ String($0) }) else { continue }
       entries["\(kind)=\(name)"] = Entry(
@@ -49,8 +49,8 @@ public struct DeviceRegistry {
 
   /// Whether the text is `VENDOR/CLASS=NAME`, or `CLASS=NAME` for the only vendor that has such a device.
   public static func isName(_ text: String) -> Bool {
-    func isWord(_ word: Substring, besides more: String) -> Bool {
-      !word.isEmpty && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || more.contains($0) }
+    func isWord(_ word: Substring, besides punctuation: String) -> Bool {
+      !word.isEmpty && word.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || punctuation.contains($0) }
     }
     let halves = text.split(separator: "=", omittingEmptySubsequences: false)
     guard halves.count == 2, isWord(halves[1], besides: "._-:") else { return false }
@@ -58,7 +58,7 @@ public struct DeviceRegistry {
     return kind.count <= 2 && kind.allSatisfy { isWord($0, besides: "._-") }
   }
 
-  /// All that a cell needs for these devices.
+  /// Returns everything that a cell needs for the named devices.
   public func edits(for names: [String]) throws(CDIError) -> ContainerEdits {
     var edits = ContainerEdits()
     var files: Set<String> = []
@@ -74,15 +74,15 @@ public struct DeviceRegistry {
 
   private func entry(_ name: String) throws(CDIError) -> Entry {
     let matches = name.contains("/") ? [name] : entries.keys.filter { $0.hasSuffix("/" + name) }.sorted()
-    // As with Docker, NVIDIA's comes first where a processor has a GPU, too.
+    // As in Docker, NVIDIA's device is preferred on hosts whose processor also has a GPU.
     let chosen = matches.count == 1 ? matches.first : matches.first { $0.hasPrefix("nvidia.com/") }
     if let entry = chosen.flatMap({ entries[$0] }) { return entry }
     if matches.count > 1 { throw CDIError("\(name) is ambiguous; write one of \(matches.joined(separator: ", "))") }
-    let known =
+    let hint =
       entries.isEmpty
       ? "describe it in \(Self.directories.joined(separator: " or ")), as nvidia-ctk cdi generate does"
       : "it has " + entries.keys.sorted().prefix(16).joined(separator: ", ")
-    let skipped = unreadable.first.map { "; \($0) cannot be read as a CDI file" } ?? ""
-    throw CDIError("this node has no CDI device \(name); \(known)\(skipped)")
+    let skipped = unreadableFiles.first.map { "; \($0) cannot be read as a CDI file" } ?? ""
+    throw CDIError("this node has no CDI device \(name); \(hint)\(skipped)")
   }
 }

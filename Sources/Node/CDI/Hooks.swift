@@ -1,23 +1,24 @@
 import JSON
 import Node
 
-/// A hook is a program that would run as the node's root on the files of an image, which has let containers escape
-/// (CVE-2024-0132, CVE-2025-23266). So none is run. What NVIDIA's hooks do, the supervisor does inside the cell.
+/// Translates CDI hooks instead of running them. A hook would run as the node's root on the files of an image, which
+/// has let containers escape (CVE-2024-0132, CVE-2025-23266). The supervisor does the work of NVIDIA's hooks inside the
+/// cell.
 extension DriverFiles {
-  /// A cell needs none of these: its directories in /dev have mode 755, and it can open no device that it was not given
-  /// or that it makes itself.
-  private static let needless: Set = ["chmod", "disable-device-node-modification", "update-application-profile"]
+  /// The hooks that a cell does not need: its directories in /dev have mode 755, and it can open neither a device that
+  /// it was not given nor one that it creates itself.
+  private static let ignoredHooks: Set = ["chmod", "disable-device-node-modification", "update-application-profile"]
   private static let directoriesMax = 60
 
   mutating func add(hook: JSON) throws(CDIError) {
     let program = hook["path"].text
-    var words = hook["args"].words.dropFirst()
-    if words.first == "hook" { words.removeFirst() }
-    let command = words.popFirst() ?? ""
-    let unknown = CDIError(
+    var arguments = hook["args"].words.dropFirst()
+    if arguments.first == "hook" { arguments.removeFirst() }
+    let command = arguments.popFirst() ?? ""
+    let unsupported = CDIError(
       "the hook \(program) \(command) is not supported; accepted: those of nvidia-cdi-hook for links and libraries")
-    guard ["/nvidia-cdi-hook", "/nvidia-ctk"].contains(where: program.hasSuffix) else { throw unknown }
-    let options = Self.options(words)
+    guard ["/nvidia-cdi-hook", "/nvidia-ctk"].contains(where: program.hasSuffix) else { throw unsupported }
+    let options = Self.options(arguments)
     switch command {
     case "create-symlinks":
       for link in options["--link"] ?? [] {
@@ -38,20 +39,20 @@ extension DriverFiles {
       if let path = options["--ldconfig-path"]?.last { ldconfig = [path + ".real", path] }
     case "enable-cuda-compat":
       cudaDriverVersion = options["--host-driver-version"]?.last.flatMap { UInt32($0.prefix { $0 != "." }) }
-    default: if !Self.needless.contains(command) { throw unknown }
+    default: if !Self.ignoredHooks.contains(command) { throw unsupported }
     }
   }
 
-  /// The values of `--NAME VALUE` and `--NAME=VALUE`.
-  private static func options(_ words: ArraySlice<String>) -> [String: [String]] {
-    var words = words
+  /// Returns the values of options written as `--NAME VALUE` or `--NAME=VALUE`, by `--NAME`.
+  private static func options(_ arguments: ArraySlice<String>) -> [String: [String]] {
+    var arguments = arguments
     var options: [String: [String]] = [:]
-    while let word = words.popFirst() {
-      let parts = word.split(separator: "=", maxSplits: 1).map(String.init)
+    while let argument = arguments.popFirst() {
+      let parts = argument.split(separator: "=", maxSplits: 1).map(String.init)
       if parts.count == 2 {
         options[parts[0], default: []].append(parts[1])
-      } else if let value = words.first, !value.hasPrefix("--") {
-        options[word, default: []].append(words.removeFirst())
+      } else if let value = arguments.first, !value.hasPrefix("--") {
+        options[argument, default: []].append(arguments.removeFirst())
       }
     }
     return options

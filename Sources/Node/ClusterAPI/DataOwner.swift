@@ -2,36 +2,42 @@ import Control
 import Gateway
 import Model
 
-/// A service whose resources have data on their node. The trash and backups know kinds only through this.
+/// A service whose resources have data on their node. The trash and backups handle all kinds through this protocol.
 public protocol DataOwner: Service {
-  /// Where data waits until its resource is placed here: a folder on the file system of the service's data.
+  /// The folder where data waits until its resource is placed on this node. It is on the same file system as the
+  /// service's data.
   var staging: String { get }
-  /// Whether a deletion promises that the data is erased.
+  /// Whether deleting a resource erases its data at once, instead of moving it to the trash.
   var skipsTrash: Bool { get }
 
-  /// The files and folders of a resource, by the paths under which ``adopt(_:from:)`` expects them. They need not exist.
+  /// Returns the files and folders of a resource, by the paths under which ``adopt(_:from:)`` expects them. They need
+  /// not exist.
   func files(of resource: Resource) async throws -> [String: String]
-  /// Further folders that it writes to, which are not kept but count for the disk quota.
+  /// Returns further folders that the resource writes to. They are not preserved, but count towards the disk quota.
   func temporaryFiles(of resource: Resource) -> [String]
-  /// Files of the node that are linked into the folders of resources, and count for nobody's quota.
+  /// The node's own files that are linked into the folders of resources. They count towards nobody's quota.
   var nodeFiles: [String] { get }
-  /// Makes the files of a deleted resource complete, and ready to be moved. Its driver removes it afterwards.
+  /// Prepares the files of a deleted resource, so that they are complete and can be moved. The resource's driver
+  /// removes it afterwards.
   func retire(_ resource: Resource) async throws
-  /// Called once, before the control loop starts.
+  /// Gives the service the trash. It is called once, before the control loop starts.
   func use(_ trash: any DataTrash)
-  /// The resource as it can be declared beside the original.
+  /// Returns the resource in a form that can be declared beside the original.
   func copy(of resource: Resource) -> Resource
   /// Changes a copy of a resource's files so that it belongs to `resource`, and can exist beside the original.
   func reassign(_ folder: String, to resource: Resource) async throws
-  /// Moves data into place, instead of any earlier copy.
+  /// Moves the data in `folder` into place, replacing any earlier copy.
   func adopt(_ resource: Resource, from folder: String) async throws
-  /// Lets adopted or halted data be used. The control loop removes what its driver lists of a resource that has left.
+  /// Allows adopted or halted data to be used again.
+  ///
+  /// - Parameter hasLeft: Whether the resource has moved to another node. The control loop then removes whatever the
+  ///   driver still lists for it.
   func release(_ uid: String, hasLeft: Bool) async throws
 }
 
 extension DataOwner {
   public var skipsTrash: Bool { false }
-  /// Beside ``staging``, so that data gets there by renaming.
+  /// The folder of the trash. It is beside ``staging``, so that data can be moved there by renaming.
   public var trash: String { staging[..<(staging.lastIndex(of: "/") ?? staging.endIndex)] + "/trash" }
 
   public func temporaryFiles(of resource: Resource) -> [String] { [] }
@@ -45,7 +51,7 @@ extension DataOwner {
 }
 
 extension ServiceContext {
-  /// Among the services that were started before, by kind.
+  /// The data owners among the services that have already been started, by kind.
   public var dataOwners: [String: any DataOwner] {
     services.reduce(into: [:]) { owners, service in
       for kind in type(of: service).kinds { owners[kind.definition.kind] = service as? any DataOwner }
@@ -55,13 +61,14 @@ extension ServiceContext {
 
 /// A service with files that a backup must not simply copy. Everything else in the state folder is copied.
 public protocol BackupParticipant: Sendable {
-  /// The paths below `folder` that are useless or harmful after a restore.
+  /// Returns the paths below `folder` that would be useless or harmful after a restore.
   ///
-  /// - Parameter folder: one directly in the state folder, or one of ``DataOwner/files(of:)``.
+  /// - Parameter folder: A folder directly in the state folder, or one of ``DataOwner/files(of:)``.
   func scratchFiles(in folder: String) async throws -> [String]
-  /// The name of a folder of the state with a database, of which a backup takes a checkpoint instead.
+  /// The name of a folder in the state folder that holds a database. A backup takes a checkpoint of it instead of a
+  /// copy.
   var database: String? { get }
-  /// - Parameter folder: does not exist yet.
+  /// Writes a checkpoint of the database to `folder`, which does not exist yet.
   func checkpoint(to folder: String) async throws
 }
 

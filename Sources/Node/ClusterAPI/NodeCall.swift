@@ -6,9 +6,9 @@ import JSON
 import Model
 import Synchronization
 
-/// Work that a service of the leader asks of the same service on any node. Clients cannot call it.
+/// A remote call from a service on the leader to the same service on any node. Clients cannot make it.
 public struct NodeCall: Sendable {
-  /// Takes a line about the progress.
+  /// A function that receives a line of progress.
   public typealias Tell = @Sendable (String) -> Void
   public typealias Work = @Sendable (_ request: JSON, _ tell: @escaping Tell) async throws -> JSON
 
@@ -20,6 +20,7 @@ public struct NodeCall: Sendable {
     self.work = work
   }
 
+  /// The route by which a node receives the call.
   public var route: Route {
     Route(.post, path) { request, context in
       let caller = try context.caller()
@@ -31,7 +32,9 @@ public struct NodeCall: Sendable {
     }
   }
 
-  /// - Parameter node: `nil` on a single machine.
+  /// Runs the work on a node and returns its result.
+  ///
+  /// - Parameter node: The name of the node, or `nil` outside a cluster.
   @discardableResult
   public func callAsFunction(_ request: JSON, on node: String?, _ gateway: Gateway, tell: @escaping Tell = { _ in })
     async throws -> JSON
@@ -52,47 +55,49 @@ public struct NodeCall: Sendable {
 }
 
 extension Gateway {
-  /// The nodes that have a daemon, this one last. A single machine has no name.
+  /// Returns the nodes that run a daemon, with this node last. Outside a cluster, the only node has no name.
   public func daemons() async throws -> [(name: String?, isWorker: Bool)] {
-    guard let own = membership.node else { return [(nil, false)] }
+    guard let ownName = membership.node else { return [(nil, false)] }
     let others = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter {
-      !$0.isDeleting && $0.metadata.name != own && [.worker, .follower].contains($0.nodeStatus.role)
+      !$0.isDeleting && $0.metadata.name != ownName && [.worker, .follower].contains($0.nodeStatus.role)
     }
-    return others.map { ($0.metadata.name, $0.nodeStatus.role == .worker) } + [(own, false)]
+    return others.map { ($0.metadata.name, $0.nodeStatus.role == .worker) } + [(ownName, false)]
   }
 }
 
 extension HTTPResponse {
-  /// Lines of JSON: any number with `progress`, then one with `result` or `error`. The work ends when the client leaves.
+  /// Returns a response that runs `work` and streams lines of JSON: any number with `progress`, then one with `result`
+  /// or `error`. The work is cancelled when the client disconnects.
   public static func progress(_ work: @escaping @Sendable (@escaping NodeCall.Tell) async throws -> JSON)
     -> HTTPResponse
   {
     let body = Body.stream(length: nil) { writer in
       let (lines, sink) = AsyncStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(16))
-      let working = Task.detached {
+      let task = Task.detached {
         do {
           sink.yield(["result": try await work { sink.yield(["progress": .string($0)]) }])
         } catch { sink.yield((error as? APIError ?? APIError(.failedPrecondition, "\(error)")).json()) }
         sink.finish()
       }
-      defer { working.cancel() }
-      for await line in lines { try await writer.write(line.bytes() + [10]) }
+      defer { task.cancel() }
+      for await line in lines { try await writer.write(line.bytes() + [UInt8(ascii: "\n")]) }
     }
     return HTTPResponse(headers: ["content-type": "application/x-ndjson"], body: body)
   }
 
-  /// Reads lines of JSON, and throws the error that one of them has.
+  /// Passes each line of JSON in the body to `onLine`, and throws if a line holds an error.
   ///
-  /// - Returns: the last one.
-  public func readLines(_ take: @escaping @Sendable (JSON) -> Void) async throws -> JSON {
+  /// - Returns: The last line.
+  public func readLines(_ onLine: @escaping @Sendable (JSON) -> Void) async throws -> JSON {
     let state = Mutex((rest: [UInt8](), last: JSON.null))
     @Sendable func read(_ piece: [UInt8]) throws {
       try state.withLock { state in
-        for (index, part) in piece.split(separator: 10, omittingEmptySubsequences: false).enumerated() {
+        let parts = piece.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
+        for (index, part) in parts.enumerated() {
           if index > 0, !state.rest.isEmpty {
             state.last = try JSON.parse(exchange(&state.rest, with: []))
             if let error = APIError(envelope: state.last) { throw error }
-            take(state.last)
+            onLine(state.last)
           }
           state.rest += part
           guard state.rest.count <= 16 << 20 else { throw APIError(.tooLarge, "the answer is too long") }
@@ -100,7 +105,7 @@ extension HTTPResponse {
       }
     }
     switch body {
-    case .bytes(let bytes): try read(bytes + [10])
+    case .bytes(let bytes): try read(bytes + [UInt8(ascii: "\n")])
     case .stream(_, let produce): try await produce(HTTPBodyWriter { try read($0) })
     case .none, .file, .upgrade: break
     }

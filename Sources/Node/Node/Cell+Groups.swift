@@ -2,57 +2,64 @@ import CLinux
 import Linux
 import System
 
-/// How programs learn the limits of their cell.
+/// Lets programs read the limits of their cell.
 ///
 /// Scripts read the top of /sys/fs/cgroup, which is the group of the cell. The JVM, Go and Node.js read the group of
-/// their process, and most versions look no further up. So a group without a memory or CPU limit of its own gets a copy
-/// of the one above it, which binds no tighter.
+/// their process, and most versions look no further up. A group without a memory or CPU limit of its own therefore gets
+/// a copy of its parent's, which restricts nothing further.
 extension Cell {
-  /// Its own limits, and the copies.
-  var shownLimits: CgroupLimits { limits.adding(limits.copies(of: outerLimits)) }
+  /// The limits that programs see at the top of /sys/fs/cgroup: the cell's own, and the copies of outer limits.
+  var visibleLimits: CgroupLimits { limits.adding(limits.copies(of: outerLimits)) }
 
-  /// What its processes and inner cells get copies of. A hypervisor reads none.
-  var passedLimits: CgroupLimits { configuration.role == .jail ? CgroupLimits() : shownLimits }
+  /// The limits that the cell's processes and inner cells get copies of. A jail passes on none, since a hypervisor does
+  /// not read them.
+  var passedLimits: CgroupLimits { configuration.role == .jail ? CgroupLimits() : visibleLimits }
 
-  /// The JVM reads no limit of cgroup v1 unless all of these are mounted, and only a group of the cell's own may be, since
-  /// the daemon's contains other cells. Each delays the start, so a cell goes without them unless a limit is likely.
+  /// The cgroup v1 controllers in which the cell gets a group of its own.
+  ///
+  /// The JVM reads no v1 limit unless all of these are mounted, and only the cell's own groups may be mounted, since
+  /// the daemon's contain other cells. Each controller delays the start, so a cell gets them only if a limit is likely.
   var legacyControllers: Set<String> {
-    let isLimited = !shownLimits.isEmpty || !configuration.podNamespaces.isEmpty
+    let isLimited = !visibleLimits.isEmpty || !configuration.podNamespaces.isEmpty
     return configuration.showsGroups && isLimited ? ["cpu", "cpuacct", "cpuset", "memory", "pids"] : []
   }
 
   func setOuterLimits(_ outer: CgroupLimits) { outerLimits = outer }
 
-  /// Makes the process limit of a container's command that of the whole container, as in Docker. It counts the
-  /// supervisor too, so a limit of 1 stays with the command.
+  /// Applies the process limit of a container's command to the whole container, as Docker does. The container's limit
+  /// counts the supervisor too, so a limit of 1 applies only to the command.
   func showProcessLimit(of command: ProcessConfiguration, isTethered: Bool) {
     let count = command.limits.processesMax.flatMap { $0 > 1 ? $0 : nil }
-    // An earlier run of a declared command may have had one.
+    // A declared command without a limit resets it, since an earlier run may have had one.
     guard command.isMain, limits.processesMax == nil, count != nil || !isTethered, let group else { return }
     let directory = group.legacyDirectory("pids") ?? group.unifiedDirectory
-    // Without that file there is nothing to show, and the command has its limit anyway.
+    // A failure is harmless: without that file there is nothing to show, and the command has its own limit anyway.
     try? Files.write(count.map { String($0) } ?? "max", to: directory + "/pids.max")
   }
 
-  /// Before limits change: cgroup v1 refuses a CPU limit that is below one further down.
+  /// Removes the copied limits before the limits change, because cgroup v1 refuses a CPU limit that is below that of a
+  /// child group.
   func removeCopiedLimits() {
     for process in processes.values { removeCopiedLimits(of: process) }
-    try? group?.update(limits.copies(of: outerLimits).lifted)
+    try? group?.update(limits.copies(of: outerLimits).removalUpdate)
   }
 
-  /// Also when a process has ended, since nothing would update them. Its group stays as long as a descendant runs.
+  /// Removes the copied limits of a process. This is also needed when the process has ended, since nothing would update
+  /// them, and its group stays as long as a descendant runs.
   func removeCopiedLimits(of process: Process) {
-    try? process.group?.update(process.configuration.limits.copies(of: passedLimits).lifted)
+    try? process.group?.update(process.configuration.limits.copies(of: passedLimits).removalUpdate)
   }
 
-  /// Before its group is removed, which the kernel keeps for a moment.
+  /// Removes the copied CPU limit of a process before its group is removed, because the kernel keeps a removed group
+  /// for a moment.
   func removeCopiedCPULimit(of process: Process) {
     var outer = passedLimits
     outer.memoryMax = nil
-    try? process.group?.update(process.configuration.limits.copies(of: outer).lifted)
+    try? process.group?.update(process.configuration.limits.copies(of: outer).removalUpdate)
   }
 
-  /// After limits have changed. A copy that cannot be written leaves the limit itself in effect.
+  /// Writes the copies again after limits have changed. If a copy cannot be written, the original limit is still in
+  /// effect.
   func copyLimits(of outer: CgroupLimits?) {
     if let outer { outerLimits = outer }
     guard life == .running else { return }
@@ -72,6 +79,7 @@ extension CgroupDriver {
 }
 
 extension Cgroup {
+  /// Adds the controllers that the limits need and writes the limits, as far as that is possible.
   fileprivate func updated(with limits: CgroupLimits) -> Cgroup {
     let group = (try? extended(to: limits.controllers)) ?? self
     try? group.update(limits)
@@ -80,7 +88,7 @@ extension Cgroup {
 }
 
 extension CgroupLimits {
-  /// The memory and CPU limits of `outer` that these lack.
+  /// Returns the memory and CPU limits of `outer` that these limits lack.
   func copies(of outer: CgroupLimits) -> CgroupLimits {
     var copies = CgroupLimits()
     if memoryMax == nil, swapMax == nil, outer.memoryMax != nil {
@@ -95,6 +103,7 @@ extension CgroupLimits {
     return copies
   }
 
+  /// Returns these limits combined with the result of ``copies(of:)``.
   func adding(_ copies: CgroupLimits) -> CgroupLimits {
     var all = self
     if copies.memoryMax != nil {
@@ -110,7 +119,7 @@ extension CgroupLimits {
   }
 
   /// The update that removes these limits.
-  fileprivate var lifted: CgroupLimits {
+  fileprivate var removalUpdate: CgroupLimits {
     var none = CgroupLimits()
     none.cpuPeriodMicroseconds = cpuPeriodMicroseconds
     return none.replacing(self)
@@ -118,29 +127,32 @@ extension CgroupLimits {
 }
 
 extension CellConfiguration {
-  /// Whether /sys/fs/cgroup has its control groups.
+  /// Whether the cell's control groups are mounted at /sys/fs/cgroup.
   var showsGroups: Bool {
     namespaces.isSuperset(of: [.mount, .cgroup]) && role != .jail && root != .empty && !root.isShared
   }
 }
 
 extension MountPlan {
-  /// /sys/fs/cgroup, with nothing but the groups of the cell.
+  /// Returns the steps that mount /sys/fs/cgroup with only the groups of the cell.
   static func groups(_ group: Cgroup, isWritable: Bool) -> [MountStep] {
     let top = "/sys/fs/cgroup"
-    let closed: MountStep.Attributes = [.noSetUser, .noDevices, .noExecute]
+    let restrictions: MountStep.Attributes = [.noSetUser, .noDevices, .noExecute]
     let access: MountStep.Attributes = isWritable ? [] : .readOnly
     if group.driver.needsLeaf {
-      return [MountStep(AI_MOUNT_FILE_SYSTEM, [closed, access], source: "cgroup2", target: top)]
+      return [MountStep(AI_MOUNT_FILE_SYSTEM, [restrictions, access], source: "cgroup2", target: top)]
     }
-    var steps = [MountStep(AI_MOUNT_FILE_SYSTEM, closed, source: "tmpfs", target: top, options: "mode=755,size=4k")]
+    var steps = [
+      MountStep(AI_MOUNT_FILE_SYSTEM, restrictions, source: "tmpfs", target: top, options: "mode=755,size=4k")
+    ]
     var names: Set<Substring> = []
     for controller in group.legacy.sorted() {
       guard let directory = group.legacyDirectory(controller),
         let name = group.driver.hierarchy.legacy[controller]?.split(separator: "/").last, names.insert(name).inserted
       else { continue }
-      steps.append(MountStep(AI_MOUNT_BIND, [closed, access, .create], source: directory, target: "\(top)/\(name)"))
-      // Such as cpu and cpuacct for cpu,cpuacct.
+      steps.append(
+        MountStep(AI_MOUNT_BIND, [restrictions, access, .create], source: directory, target: "\(top)/\(name)"))
+      // A hierarchy such as cpu,cpuacct gets a link for each of its controllers.
       for alias in name.split(separator: ",") where alias != name {
         steps.append(MountStep(AI_MOUNT_LINK, source: String(name), target: "\(top)/\(alias)"))
       }

@@ -2,8 +2,8 @@ import Glibc
 import Linux
 import System
 
-/// Usage of a cell and its processes. Memory is what the kernel charges to their control groups, so a cell's includes
-/// that of its processes.
+/// Measures the resource usage of a cell and its processes. Memory is what the kernel charges to their control groups,
+/// so a cell's memory includes that of its processes.
 extension Cell {
   func stats(process: String?) throws(NodeError) -> NodeStats {
     guard let process else {
@@ -27,22 +27,25 @@ extension Cell {
     }
   }
 
-  /// For a group without the memory controller. Mapped files are left out, since other cells share their pages.
+  /// Returns the anonymous memory of the processes, for a group without the memory controller. Mapped files are left
+  /// out, since other cells share their pages.
   private func anonymousBytes(of pids: [Int32]) -> UInt64 {
     pids.reduce(0) { sum, pid in
       let pages = ((try? Files.text("/proc/\(pid)/statm")) ?? "").split(separator: " ").compactMap { UInt64($0) }
       guard pages.count > 2 else { return sum }
-      return sum + (pages[1] - min(pages[1], pages[2])) * UInt64(getpagesize())
+      let residentPages = pages[1]
+      let sharedPages = pages[2]
+      return sum + (residentPages - min(residentPages, sharedPages)) * UInt64(getpagesize())
     }
   }
 
-  /// `nil` if it uses the network of the node or of its pod.
+  /// Returns the cell's network traffic, or `nil` if it is not running or uses the network of the node or of its pod.
   private func traffic() -> NetworkTraffic? {
     guard life == .running, configuration.namespaces.subtracting(configuration.podNamespaces).contains(.network)
     else { return nil }
     let interfaces = NetworkTraffic.interfaces(of: "/proc/\(supervisorPid)")
     guard configuration.role == .jail else { return NetworkTraffic(interfaces) }
-    // What the jail sends on this link, its guest receives.
+    // The directions are swapped, because the guest receives what the jail sends on this link.
     let tap = interfaces.first { $0.name == GuestLink.tap }
     return NetworkTraffic(receivedBytes: tap?.sentBytes, sentBytes: tap?.receivedBytes)
   }

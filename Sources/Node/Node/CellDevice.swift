@@ -4,22 +4,25 @@ import System
 
 /// A device file of the node or a directory with such files, and where it appears in a cell.
 public struct CellDevice: Sendable, Equatable {
-  /// Of one directory.
+  /// The maximum number of devices in one directory.
   private static let countMax = 512
   private static let entriesMax = 8192
-  /// Those of the node would take the place of the cell's own.
-  private static let ownTargets = Set(
+  /// The devices that every cell has its own version of. They are skipped in a directory, so that the node's do not
+  /// replace them.
+  private static let standardTargets = Set(
     ["null", "zero", "full", "random", "urandom", "tty", "ptmx"].map { "/dev/" + $0 })
 
   public var source: String
   public var target: String
-  /// The mode and owners in the cell; nil: the same numbers as on the node. Not stored.
+  /// The file mode in the cell. If the mode, the user or the group is `nil`, it has the same number as on the node.
+  /// These three are not stored.
   public var permissions: UInt32?
   public var user: UInt32?
   public var group: UInt32?
-  /// It was not asked for by name, so the cell does without it once it is unplugged.
+  /// Whether the cell starts without the device once it is unplugged. That applies to devices that were not requested
+  /// by name.
   var isOptional = false
-  /// False once its links were resolved and checked.
+  /// Whether symbolic links in ``source`` are followed. It is `false` once they have been resolved and checked.
   var followsLinks = true
 
   public init(source: String, target: String) {
@@ -27,8 +30,8 @@ public struct CellDevice: Sendable, Equatable {
     self.target = target
   }
 
-  /// Itself, or the devices that are in its directory now. Other files would be mounted without the checks that
-  /// `mounts` get.
+  /// Returns this device, or the devices that are in this directory now. Other files are left out, since they would be
+  /// mounted without the checks that `mounts` get.
   func files() throws(NodeError) -> [CellDevice] {
     var top = stat()
     guard stat(source, &top) == 0, top.isDevice || top.isDirectory else {
@@ -49,7 +52,7 @@ public struct CellDevice: Sendable, Equatable {
         var status = stat()
         guard lstat(entry.source, &status) == 0 else { continue }
         if status.isDirectory, status.st_dev == top.st_dev { pending.append(entry) }
-        if status.isDevice, !Self.ownTargets.contains(entry.target) { found.append(entry) }
+        if status.isDevice, !Self.standardTargets.contains(entry.target) { found.append(entry) }
       }
     }
     guard found.count <= Self.countMax else { throw tooLarge }
@@ -79,11 +82,12 @@ extension stat {
 }
 
 extension MountPlan {
-  /// /dev. There is no list of allowed devices, so those that a cell makes itself must not work. The devices of a guest
-  /// are its cell's own.
+  /// Returns the steps that set up /dev. There is no allowlist of devices, so device files that a cell creates itself
+  /// must not work. In a guest they may, since all its devices belong to its cell.
   static func devices(_ cell: CellConfiguration) -> [MountStep] {
-    let isClosed = cell.capabilities.contains(.mknod) && !cell.exposure.isPrivileged && cell.role != .machineWork
-    return [MountStep(AI_MOUNT_DEVICES, [.create, isClosed ? .noDevices : []], target: "/dev")]
+    let forbidsNewDevices =
+      cell.capabilities.contains(.mknod) && !cell.exposure.isPrivileged && cell.role != .machineWork
+    return [MountStep(AI_MOUNT_DEVICES, [.create, forbidsNewDevices ? .noDevices : []], target: "/dev")]
       + cell.devices.map { device in
         let numbers = [device.permissions, device.user, device.group].map { $0.map { String($0) } ?? "-1" }
         let options = numbers + [device.isOptional || cell.exposure.isPrivileged ? "1" : "0"]

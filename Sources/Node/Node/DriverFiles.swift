@@ -1,20 +1,22 @@
 import CLinux
 import System
 
-/// What a root needs besides mounts, so that programs find the libraries of a device's driver.
+/// The links and linker settings that a root needs, besides mounts, so that programs find the libraries of a device's
+/// driver.
 public struct DriverFiles: Sendable, Equatable {
-  /// What each symbolic link contains, by its path.
+  /// The target of each symbolic link, by the link's path.
   public var links: [String: String] = [:]
-  /// For the cache of the dynamic linker, in addition to the usual ones; nil: the cache stays as it is.
+  /// Further directories for the cache of the dynamic linker. If it is `nil`, the cache is not updated.
   public var libraryDirectories: [String]?
   /// The major version of NVIDIA's driver. If an image has CUDA's compatibility libraries for a later one, they are used.
   public var cudaDriverVersion: UInt32?
-  /// On Ubuntu the first is the program, and the second a script.
+  /// The paths of `ldconfig`, in order of preference. On Ubuntu the first is the program, and the second is a script.
   public var ldconfig = ["/sbin/ldconfig.real", "/sbin/ldconfig"]
 
   public init() {}
 
-  /// A directory of the node is not changed; the node's own root has these files anyway.
+  /// Returns the mount steps for a root. A root that is a directory of the node gets only the links in /dev: it must
+  /// not be changed, and the node's own root has these files anyway.
   func steps(for root: RootFileSystem) -> [MountStep] {
     let wanted = links.filter { root.isImage || $0.key.hasPrefix("/dev/") }.sorted { $0.key < $1.key }
     let steps = wanted.map { MountStep(AI_MOUNT_LINK, source: $0.value, target: $0.key) }

@@ -2,17 +2,17 @@ import Glibc
 import Linux
 import System
 
-/// Freezes whole control groups for a short time. Unlike a pause it changes no status, and clients only wait.
+/// Freezes whole control groups for a short time. Unlike a pause, it changes no status, and clients only see a delay.
 ///
-/// A shell process thaws them when its input ends, so they also continue if this process is killed.
+/// A shell process thaws the groups when its input ends, so they also continue if this process is killed.
 public final class Freeze: Sendable {
   private static let script = #"trap '' HUP INT TERM; read -r _; for group; do echo 0 >"$group/cgroup.freeze"; done"#
 
   private let watchdog: ChildProgram?
 
-  /// Blocks until they are frozen, for up to five seconds. Groups that do not exist are skipped.
+  /// Freezes the groups, and blocks for up to five seconds until they are frozen. Groups that do not exist are skipped.
   ///
-  /// - Parameter groups: directories of the unified hierarchy.
+  /// - Parameter groups: Directories in the unified cgroup hierarchy.
   public init(_ groups: [String]) throws(SystemError) {
     watchdog = groups.isEmpty ? nil : try ChildProgram(["sh", "-c", Self.script, "aether-thaw"] + groups)
     for group in groups {
@@ -28,14 +28,14 @@ public final class Freeze: Sendable {
     }
   }
 
-  /// Blocks.
+  /// Thaws the groups, and blocks until that is done.
   public func thaw() { watchdog?.finish() }
 }
 
 extension NodeRuntime {
-  /// The directory of a cell in the unified hierarchy; `nil` if it has none.
+  /// Returns the directory of a cell in the unified cgroup hierarchy, or `nil` if it has none.
   public func controlGroup(ofCell id: String) async -> String? { try? await cell(id).group?.unifiedDirectory }
 
-  /// Whether a ``Freeze`` holds it.
+  /// Returns whether the cell's control group is frozen, as by a ``Freeze``.
   public func isFrozen(cell id: String) async -> Bool { (try? await cell(id).group?.events().frozen) == true }
 }

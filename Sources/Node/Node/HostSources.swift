@@ -1,13 +1,14 @@
 import Model
 import System
 
-/// Resolves the paths of the node that a cell declares. The supervisor follows no link that appears afterwards.
+/// Resolves and checks the paths on the node that a cell declares. The supervisor follows no link that appears
+/// afterwards.
 struct HostSources {
   var folders: UserFolders
-  /// The daemon's own directories.
+  /// The daemon's own directories, which cells may not mount.
   var hidden: [String]
 
-  /// The configuration with the real paths of its root, mounts and devices.
+  /// Returns the configuration with the real paths of its root, mounts and devices.
   func resolved(_ cell: CellConfiguration) throws(NodeError) -> CellConfiguration {
     var resolved = cell
     var writable: [String] = []
@@ -16,7 +17,7 @@ struct HostSources {
     }
     if !cell.root.isImage {
       resolved.root.layers = try cell.root.layers.map { layer throws(NodeError) in
-        try visible(resolve(layer, isModest: false, in: cell, field: "root.path"), field: "root.path")
+        try requireVisible(resolve(layer, isModest: false, in: cell, field: "root.path"), field: "root.path")
       }
       if cell.root.mode == .readWrite { writable += resolved.root.layers }
     }
@@ -26,51 +27,54 @@ struct HostSources {
       let field = cell.sourceFields[source] ?? "mounts.source"
       let real = try resolve(source, isModest: readOnly && keepsOwners != true, in: cell, field: field)
       resolved.mounts[index] = .bind(
-        source: try visible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
+        source: try requireVisible(real, field: "mounts[\(index)].source"), target: target, readOnly: readOnly,
         recursive: recursive, keepsOwners: keepsOwners)
       if real != source { resolved.declaredSources[target] = source }
       if !readOnly { writable.append(real) }
     }
-    try note(writable, of: cell)
+    try recordWritable(writable, of: cell)
     return resolved
   }
 
-  /// By target: the sources of a container's mounts whose links lead elsewhere than when it was created.
+  /// Returns the new real paths of the mount sources whose links have changed since the container was created, by mount
+  /// target.
   ///
   /// A container can cause its own restart, so a link that a cell can change must not widen what it sees.
   func moved(in cell: CellConfiguration, among cells: () -> [CellConfiguration]) throws(NodeError) -> [String: String] {
     var moved: [String: String] = [:]
-    for case .bind(let first, let target, let readOnly, _, let keepsOwners) in cell.mounts where !cell.isLent(first) {
-      let declared = cell.declaredSources[target] ?? first
+    for case .bind(let original, let target, let readOnly, _, let keepsOwners) in cell.mounts
+    where !cell.isLent(original) {
+      let declared = cell.declaredSources[target] ?? original
       let field = cell.sourceFields[declared] ?? "mounts.source"
       let real = try resolve(declared, isModest: readOnly && keepsOwners != true, in: cell, field: field)
-      guard real != first else { continue }
+      guard real != original else { continue }
       guard let found = HostPath(at: declared), found.real == real else {
         throw .invalid(field: field, message: "\(declared) does not exist on the node")
       }
-      // The masks in a mount were chosen for its first source.
-      let hasMasks = hidden.contains { $0.isWithin(real) || $0.isWithin(first) }
+      // The masks that hide the daemon's files in a mount were chosen for its original source.
+      let hasMasks = hidden.contains { $0.isWithin(real) || $0.isWithin(original) }
       if hasMasks || cells().flatMap(Self.writablePaths).contains(where: found.hasLink(leadingOutOf:)) {
         throw .invalid(
           field: field,
           message: "\(declared) has a changed symbolic link that a restart does not follow, since it leads out of a "
             + "directory that a cell can write, or to one with the daemon's files; create the container again")
       }
-      moved[target] = try visible(real, field: field)
-      if !readOnly { try note([real], of: cell) }
+      moved[target] = try requireVisible(real, field: field)
+      if !readOnly { try recordWritable([real], of: cell) }
     }
     return moved
   }
 
   private static func writablePaths(of cell: CellConfiguration) -> [String] {
     var paths = cell.root.mode == .readWrite ? cell.root.layers : []
-    for case .bind(let first, let target, false, _, _) in cell.mounts {
-      paths += [first, Files.resolved(cell.declaredSources[target] ?? first)]
+    for case .bind(let original, let target, false, _, _) in cell.mounts {
+      paths += [original, Files.resolved(cell.declaredSources[target] ?? original)]
     }
     return paths
   }
 
-  private func note(_ writable: [String], of cell: CellConfiguration) throws(NodeError) {
+  /// Records the directories that the cell's owner can write, since links in them cannot be trusted later.
+  private func recordWritable(_ writable: [String], of cell: CellConfiguration) throws(NodeError) {
     guard let limit = cell.pathLimit else { return }
     do throws(SystemError) {
       for path in writable { try folders.note(path, writableBy: cell.owner, within: limit) }
@@ -80,14 +84,15 @@ struct HostSources {
   private func files(of device: CellDevice, in cell: CellConfiguration) throws(NodeError) -> [CellDevice] {
     var device = device
     // The links of udev are followed at each start, since a device that is plugged in again may get another name.
-    let isOfUdev = device.source.isWithin("/dev") && !device.source.isWithin("/dev/shm")
-    if !isOfUdev || cell.pathLimit?.applies(to: device.source) == true {
+    let isManagedByUdev = device.source.isWithin("/dev") && !device.source.isWithin("/dev/shm")
+    if !isManagedByUdev || cell.pathLimit?.applies(to: device.source) == true {
       device.source = try resolve(device.source, isModest: false, in: cell, field: "devices.source")
       device.followsLinks = false
     }
     return try device.files()
   }
 
+  /// - Parameter isModest: Whether the path is mounted read-only, with the access of an unprivileged account.
   private func resolve(_ path: String, isModest: Bool, in cell: CellConfiguration, field: String) throws(NodeError)
     -> String
   {
@@ -98,8 +103,9 @@ struct HostSources {
     }
   }
 
-  private func visible(_ real: String, field: String) throws(NodeError) -> String {
-    guard let own = hidden.first(where: { real.isWithin($0) }) else { return real }
-    throw .invalid(field: field, message: "\(own) belongs to the daemon and is hidden from cells")
+  /// Returns the path, or throws if it lies in one of the daemon's own directories.
+  private func requireVisible(_ real: String, field: String) throws(NodeError) -> String {
+    guard let hiddenDirectory = hidden.first(where: { real.isWithin($0) }) else { return real }
+    throw .invalid(field: field, message: "\(hiddenDirectory) belongs to the daemon and is hidden from cells")
   }
 }

@@ -2,8 +2,8 @@ import CLinux
 import System
 
 extension CellConfiguration {
-  /// Whether a mount is made even if its file system, such as NFS, has no idmapped mounts. Volumes would be unusable
-  /// then, and nothing would tell the owner of a machine.
+  /// Returns whether a mount is made even if its file system, such as NFS, does not support idmapped mounts. That
+  /// excludes volumes, which would be unusable, and machines, whose owners would get no notice.
   func mayLoseOwners(_ mount: Mount) -> Bool {
     guard case .bind(let source, _, let readOnly, _, let keepsOwners) = mount else { return false }
     return role == .declared && !readOnly && keepsOwners != false && !isLent(source)
@@ -11,15 +11,17 @@ extension CellConfiguration {
 }
 
 extension Cell {
-  /// Returns the directory on which its root is assembled. Only a cell that may get the notice below needs its own.
+  /// Creates and returns the directory on which the cell's root is assembled. Only a cell that may get a
+  /// ``mountNotice()`` needs one of its own.
   func makeStage() throws(SystemError) -> String {
-    let hasOwn = configuration.mounts.contains(where: configuration.mayLoseOwners)
-    let stage = hasOwn ? context.directories.stage(id) : context.directories.sharedStage
+    let needsOwnStage = configuration.mounts.contains(where: configuration.mayLoseOwners)
+    let stage = needsOwnStage ? context.directories.stage(id) : context.directories.sharedStage
     try Files.makeDirectory(stage, mode: 0o700)
     return stage
   }
 
-  /// What its owner should know about writable mounts that the supervisor had to make without mapped owners.
+  /// Returns a warning for the cell's owner about writable mounts that the supervisor had to make without mapping their
+  /// owners.
   nonisolated func mountNotice() -> String? {
     guard configuration.mounts.contains(where: configuration.mayLoseOwners),
       let list = try? Files.read("\(context.directories.stage(id))/\(AI_UNMAPPED_FILE)")

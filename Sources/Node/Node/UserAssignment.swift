@@ -1,28 +1,29 @@
 import Linux
 import System
 
-/// Gives new cells their id maps, and remembers which owner the large share of ``UserRanges`` is for.
+/// Assigns ID maps to new cells, and remembers which owner gets the large share of ``UserRanges``.
 struct UserAssignment {
   private let ranges = UserRanges.ofMachine()
   private let file: String
-  private var preferred: String?
+  private var preferredOwner: String?
 
-  /// - Parameter preferred: nil: the first owner that has run a workload on this node.
+  /// - Parameter preferred: The owner who gets the large share. If it is `nil`, that is the first owner who has run a
+  ///   workload on this node.
   init(preferred: String?, _ directories: NodeDirectories) {
     file = directories.state + "/first-owner"
-    self.preferred = preferred ?? (try? Files.text(file)).flatMap { $0.isEmpty ? nil : $0 }
+    preferredOwner = preferred ?? (try? Files.text(file)).flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  /// Fills in the maps of a cell with a user namespace, unless it has them from its pod or its kubelet.
+  /// Fills in the ID maps of a cell with a user namespace, unless it already has them from its pod or the kubelet.
   mutating func assign(to cell: inout CellConfiguration, among others: some Sequence<Cell>) throws(NodeError) {
     let missing = cell.neededUsers.filter { cell.userMap.outside($0) == nil }
     guard cell.userMap.isEmpty || !missing.isEmpty else { return }
-    if preferred == nil, !cell.owner.isEmpty {
-      preferred = cell.owner
-      // Without the file, the owner whose cell starts first after a restart takes this place.
+    if preferredOwner == nil, !cell.owner.isEmpty {
+      preferredOwner = cell.owner
+      // If the file cannot be written, the owner whose cell starts first after a restart becomes the preferred one.
       try? Files.replace(file, with: Array("\(cell.owner)\n".utf8), mode: 0o600, durable: false)
     }
-    let isPreferred = cell.owner == preferred
+    let isPreferred = cell.owner == preferredOwner
     let taken = Self.taken(by: others, until: cell.owner, isPreferred: isPreferred)
     guard let map = ranges.map(of: cell.owner, isPreferred: isPreferred, naming: cell.neededUsers, taken: taken) else {
       throw .unavailable(feature: "namespaces.user", reason: "all \(UserRanges.count) ranges of user ids are in use")
@@ -36,14 +37,16 @@ struct UserAssignment {
     cell.groupMap = map
   }
 
+  /// Returns the owners of the ID ranges that cells use, by the first ID of each range. The search stops once the
+  /// ranges of `owner` are found.
   private static func taken(by cells: some Sequence<Cell>, until owner: String, isPreferred: Bool) -> [UInt32: String] {
     var taken: [UInt32: String] = [:]
     for cell in cells {
-      let firsts = cell.configuration.userMap.prefix(2).map(\.outside)
-      for first in firsts where taken[first] == nil { taken[first] = cell.configuration.owner }
-      // The owner keeps these, whatever the others have.
-      if firsts.count == 2, firsts.allSatisfy({ taken[$0] == owner }),
-        !isPreferred || firsts[1] == UserRanges.Share.large.first
+      let rangeStarts = cell.configuration.userMap.prefix(2).map(\.outside)
+      for first in rangeStarts where taken[first] == nil { taken[first] = cell.configuration.owner }
+      // The owner keeps these ranges, so those of the remaining cells do not matter.
+      if rangeStarts.count == 2, rangeStarts.allSatisfy({ taken[$0] == owner }),
+        !isPreferred || rangeStarts[1] == UserRanges.Share.large.first
       {
         break
       }
@@ -53,12 +56,12 @@ struct UserAssignment {
 }
 
 extension [IDMapping] {
-  /// The id of the node for one of the cell; nil: the cell does not have it.
+  /// Returns the node's ID for an ID inside the cell, or `nil` if that is not mapped.
   public func outside(_ id: UInt32) -> UInt32? {
     first { id >= $0.inside && id - $0.inside < $0.count }.map { $0.outside + (id - $0.inside) }
   }
 
-  /// The ids inside, such as `0 to 1114111, 321851968`.
+  /// The mapped IDs inside the cell as text, such as `0 to 1114111, 321851968`.
   var insideText: String {
     var ranges: [ClosedRange<UInt64>] = []
     for line in sorted(by: { $0.inside < $1.inside }) where line.count > 0 {

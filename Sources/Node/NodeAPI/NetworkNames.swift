@@ -5,8 +5,8 @@ import Model
 extension CellNetworkSpec {
   /// Refuses invalid names of networks, except those that are stored already: earlier versions accepted any text.
   public static func checkNames(in network: JSON?, previous: JSON?, path: String = "spec.network") throws(APIError) {
-    let known = names(in: .init(previous)).map(\.name)
-    for case (let name?, let field) in names(in: .init(network)) where !known.contains(name) {
+    let storedNames = names(in: .init(previous)).map(\.name)
+    for case (let name?, let field) in names(in: .init(network)) where !storedNames.contains(name) {
       guard Labels.isValid(name, min: 1) else {
         throw .invalid("\(path).\(field)", "is \"\(name)\"", accepted: "a name of a-z, A-Z, 0-9, -, _, . and /")
       }

@@ -1,10 +1,12 @@
 import Net
 
-/// A service whose workloads take the clients of routes even while they have nothing on the node, since a connection
-/// wakes them. It tells `NodeRuntime.clients` which of them serve, by uid.
+/// A service whose workloads accept the clients of routes even while nothing of them runs on the node, since a
+/// connection wakes them. The service reports to `NodeRuntime.clients` which of them can serve, by UID.
 public protocol PortProvider: Sendable {
-  /// Returns at once. The connection ends without data if the workload does not wake, or nothing listens on the port.
+  /// Opens a connection to a port of a workload without waiting for it to wake. The connection ends without data if the
+  /// workload does not wake, or if nothing listens on the port.
   ///
-  /// - Returns: a socket, which the caller closes; `nil` if the uid is not one of its workloads on this node.
+  /// - Returns: A socket that the caller must close, or `nil` if the UID is not one of the service's workloads on this
+  ///   node.
   func connect(toPort port: UInt16, of uid: String, on loop: EventLoop) async throws -> Int32?
 }

@@ -10,7 +10,7 @@ import WebSocket
 /// A request for one connection to a port inside a workload.
 public struct PortRequest: Sendable {
   public let port: UInt16
-  /// The client is on another machine, and must not come from loopback.
+  /// Whether the client is on another host, and so must not appear to come from loopback.
   public let isOutside: Bool
   private let request: HTTPRequest
 
@@ -24,7 +24,8 @@ public struct PortRequest: Sendable {
     isOutside = try request.queryFlag("outside")
   }
 
-  /// In the jail of a machine, 127.0.0.1 is the guest.
+  /// Returns a response that relays a WebSocket to the port on a cell's loopback address. In the jail of a machine,
+  /// that address leads to the guest.
   public func response(in cell: String, of node: NodeRuntime) throws -> HTTPResponse {
     try response { loop, relay in
       let stream: TCPStream
@@ -37,7 +38,10 @@ public struct PortRequest: Sendable {
     }
   }
 
-  /// - Parameter connect: passes its connection to `relay`. What it throws is the client's first message.
+  /// Returns a response that relays a WebSocket to a connection.
+  ///
+  /// - Parameter connect: Opens the connection and passes it to `relay`. If it throws, the error is the first message
+  ///   that the client gets.
   public func response(
     _ connect:
       @escaping @Sendable (EventLoop, _ relay: @escaping @Sendable (any ClosingTunnel) async -> Void) async throws ->
@@ -46,12 +50,13 @@ public struct PortRequest: Sendable {
     try WebSocketUpgrade.response(to: request, configuration: PortTunnel.configuration) { socket in
       do {
         try await connect(socket.loop) { server in
-          // If it fails, the client is gone, which the relay finds.
+          // An empty object tells the client that it is connected. If sending fails, the client is gone, which the
+          // relay notices.
           try? await socket.send("{}")
           guard await server.relay(through: PortTunnel(socket)) else {
             return await socket.close(.internalError, reason: "the connection was reset")
           }
-          // The client may still have much to read, and answers pings as it comes to them.
+          // Wait for the client to close. It may still have much to read, and answers pings only when it reaches them.
           _ = try? await socket.receive()
         }
       } catch { try await socket.send(APIError(wrapping: error).json().text()) }

@@ -1,6 +1,7 @@
 import Node
 
-/// Selects lines from a log that cannot do so itself. For `tail` it counts them first, and so keeps none in memory.
+/// Applies a query to a log that cannot filter its own lines. For `tail`, it counts the lines in a first pass, so that
+/// it keeps none in memory.
 public actor SelectedLog: LogSource {
   public typealias Open = @Sendable (_ follows: Bool) async throws -> any LogSource
 
@@ -8,11 +9,11 @@ public actor SelectedLog: LogSource {
   private let query: LogQuery
   private let end: WallTime
   private var skipCount: Int
-  private var isOver = false
+  private var hasReachedEnd = false
 
   /// - Parameters:
-  ///   - end: lines from this time on are left out.
-  ///   - open: gives the log from its beginning; may be called twice.
+  ///   - end: The time from which lines are left out.
+  ///   - open: Opens the log at its beginning. It may be called twice.
   public static func open(_ query: LogQuery, before end: WallTime = .max, _ open: Open) async throws -> SelectedLog {
     var skipCount = 0
     if let tail = query.tail {
@@ -31,8 +32,8 @@ public actor SelectedLog: LogSource {
   }
 
   public func next() async throws -> [LogEntry]? {
-    while !isOver, let lines = try await source.next() {
-      isOver = lines.contains { $0.time >= end }
+    while !hasReachedEnd, let lines = try await source.next() {
+      hasReachedEnd = lines.contains { $0.time >= end }
       let wanted = lines.filter { $0.time >= query.since && $0.time < end && $0.stream == query.stream ?? $0.stream }
       let skipped = min(skipCount, wanted.count)
       skipCount -= skipped

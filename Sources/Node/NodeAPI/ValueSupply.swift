@@ -10,6 +10,7 @@ public struct ValueSupply: Sendable {
 
   public init(_ secrets: (any SecretSource)?) { self.secrets = secrets }
 
+  /// Returns the files for mounts of secrets and configs.
   public func files(_ mounts: [ValueMount], owner: String) async throws(NodeFailure) -> [SecretFiles] {
     var files: [SecretFiles] = []
     for mount in mounts {
@@ -25,12 +26,14 @@ public struct ValueSupply: Sendable {
     return files
   }
 
+  /// Returns the values of environment variables that refer to secrets and configs. Each value must be text.
   public func variables(_ references: [String: ValueReference], owner: String) async throws(NodeFailure)
     -> [String: String]
   {
     var variables: [String: String] = [:]
     for (name, reference) in references {
-      let (kind, key) = (reference.kind, reference.key ?? "")
+      let kind = reference.kind
+      let key = reference.key ?? ""
       guard let value = try await values(kind, reference.name, owner: owner)[key] else {
         throw NodeFailure(.node, code: kind.missingReason, message: "\(kind) \(reference.name) has no value \(key)")
       }
@@ -44,6 +47,7 @@ public struct ValueSupply: Sendable {
     return variables
   }
 
+  /// Returns all values of a secret or config, by key.
   public func values(_ kind: ValueReference.Kind, _ name: String, owner: String) async throws(NodeFailure)
     -> [String: Crypto.Secret]
   {

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension DockerOptions {
-  static let ofProcess: [Option] =
+  static let processOptions: [Option] =
     [
       .value("cap-add", nil, "NAME", "Add a Linux capability, or ALL", isRepeatable: true),
       .value("cap-drop", nil, "NAME", "Drop a Linux capability, or ALL", isRepeatable: true),
@@ -13,17 +13,17 @@ extension DockerOptions {
       .value("group-add", nil, "ID", "Add a supplementary group, by number", isRepeatable: true),
       .value("ulimit", nil, "NAME=SOFT[:HARD]", "Set a resource limit, such as nofile=4096", isRepeatable: true),
       .flag("no-healthcheck", nil, "Do not run the image's HEALTHCHECK"),
-    ] + ofDeclaredProcess
+    ] + detachedProcessOptions
 
-  /// A command in the foreground has no log and no probes, and ends with its connection.
-  private static let ofDeclaredProcess: [Option] =
+  /// The options that need `-d`. A command in the foreground has no log and no probes, and ends with its connection.
+  private static let detachedProcessOptions: [Option] =
     [
       .value("stop-signal", nil, "SIGNAL", "With -d: signal that stops the command"),
       .value("stop-timeout", nil, "SECONDS", "With -d: time between that signal and SIGKILL"),
       .value("log-opt", nil, "NAME=VALUE", "With -d: max-size=SIZE or max-file=COUNT", isRepeatable: true),
-    ] + ofHealth
+    ] + healthOptions
 
-  private static let ofHealth: [Option] = [
+  private static let healthOptions: [Option] = [
     .value("health-cmd", nil, "COMMAND", "With -d: shell command that checks health"),
     .value("health-interval", nil, "TIME", "Time between checks [default: 30s]"),
     .value("health-timeout", nil, "TIME", "Time after which a check fails [default: 30s]"),
@@ -32,11 +32,11 @@ extension DockerOptions {
     .value("health-retries", nil, "COUNT", "Failed checks in a row that make it unready [default: 3]"),
   ]
 
-  static let healthNames = ofHealth.map(\.name)
+  static let healthOptionNames = healthOptions.map(\.name)
 
-  /// Adds what does not depend on the image.
+  /// Adds the settings that do not depend on the image, and validates the others.
   func add(to process: inout V1.Process.Spec) throws(UsageError) {
-    if !arguments.flag("detach"), let option = Self.ofDeclaredProcess.map(\.name).first(where: arguments.isGiven) {
+    if !arguments.flag("detach"), let option = Self.detachedProcessOptions.map(\.name).first(where: arguments.isGiven) {
       throw UsageError("--\(option) needs -d", path: arguments.path)
     }
     for text in arguments.all("security-opt") {
@@ -72,17 +72,18 @@ extension DockerOptions {
       }
     }
     // Mistakes are reported before an image is pulled.
-    _ = try (capabilityNames("cap-add"), capabilityNames("cap-drop"))
-    for option in ["interval", "timeout", "start-period", "start-interval"] { _ = try time("health-" + option) }
+    _ = try capabilityNames("cap-add")
+    _ = try capabilityNames("cap-drop")
+    for option in ["interval", "timeout", "start-period", "start-interval"] { _ = try milliseconds("health-" + option) }
     _ = try count("health-retries")
-    if arguments.flag("no-healthcheck"), let option = Self.healthNames.first(where: arguments.isGiven) {
+    if arguments.flag("no-healthcheck"), let option = Self.healthOptionNames.first(where: arguments.isGiven) {
       throw UsageError("use either --no-healthcheck or --\(option)", path: arguments.path)
     }
   }
 
-  /// Adds the rest.
+  /// Adds the settings that depend on the image: the capabilities and the health check.
   ///
-  /// - Parameter image: `nil`: the process is a program of the node.
+  /// - Parameter image: The image's configuration, or `nil` if the process is a program of the node.
   func complete(_ process: inout V1.Process.Spec, in image: V1.Image.Configuration?) throws(UsageError) {
     var added = try capabilityNames("cap-add")
     var dropped = try capabilityNames("cap-drop")
@@ -98,25 +99,26 @@ extension DockerOptions {
     guard arguments.flag("detach"), !arguments.flag("no-healthcheck"),
       let probe = try healthCheck(over: image?.healthCheck ?? .empty)
     else { return }
-    // Docker passes clients on to an unhealthy container.
+    // Clients are not held back, because Docker passes them on to an unhealthy container too.
     process.probes = .init(holdClients: false, readiness: probe)
   }
 
-  /// The check of an image, with what the options change. Values of the image are brought within the limits of probes.
+  /// Returns the image's health check with the options applied. Values from the image are clamped to the limits of
+  /// probes.
   private func healthCheck(over inherited: V1.Image.Configuration.HealthCheck) throws(UsageError)
     -> V1.Process.Spec.Probes.Readiness?
   {
     let test = arguments.value("health-cmd")?.nonEmpty.map { ["CMD-SHELL", $0] } ?? inherited.test
     guard test.count > 1, test[0] != "NONE" else {
-      guard let option = Self.healthNames.first(where: arguments.isGiven) else { return .none }
+      guard let option = Self.healthOptionNames.first(where: arguments.isGiven) else { return .none }
       throw UsageError("--\(option) needs --health-cmd, or an image with a HEALTHCHECK", path: arguments.path)
     }
-    func duration(_ option: String, or ofImage: Int64?, _ usual: Int64, atMost longest: Int64 = 3_600_000)
+    func duration(_ option: String, or imageValue: Int64?, _ defaultValue: Int64, atMost longest: Int64 = 3_600_000)
       throws(UsageError) -> JSON
     {
-      if let given = try time(option), given > 0 { return Duration.milliseconds(given).json }
-      guard let ofImage, ofImage > 0 else { return Duration.milliseconds(usual).json }
-      return Duration.milliseconds(min(max(ofImage, 100), longest)).json
+      if let given = try milliseconds(option), given > 0 { return Duration.milliseconds(given).json }
+      guard let imageValue, imageValue > 0 else { return Duration.milliseconds(defaultValue).json }
+      return Duration.milliseconds(min(max(imageValue, 100), longest)).json
     }
     return V1.Process.Spec.Probes.Readiness(
       exec: (test[0] == "CMD" ? [] : ["/bin/sh", "-c"]) + test.dropFirst(),
@@ -135,12 +137,12 @@ extension DockerOptions {
     return names
   }
 
-  /// In milliseconds.
-  private func time(_ option: String) throws(UsageError) -> Int64? {
+  /// Returns the value of a duration option in milliseconds.
+  private func milliseconds(_ option: String) throws(UsageError) -> Int64? {
     guard let text = arguments.value(option) else { return nil }
-    guard let milliseconds = Quantity.parse(text, .duration) else {
+    guard let value = Quantity.parse(text, .duration) else {
       throw arguments.refusal(option, text, Quantity.Unit.duration.accepted)
     }
-    return milliseconds
+    return value
   }
 }

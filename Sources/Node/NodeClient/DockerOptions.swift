@@ -5,12 +5,13 @@ import DockerSyntax
 import JSON
 import Model
 
-/// The options of `docker run` that only cells have, as fields of the cell and of its process.
+/// Translates the options of `docker run` that only cells have into fields of the cell and of its process.
 struct DockerOptions {
-  /// As for Docker they end at the image, since programs have options such as `-l` and `--device`, too.
-  static let all: [Option] = (ofCell + ofProcess).map(\.beforeOperands)
+  /// All of these options. As in Docker, they must come before the image, since programs have options such as `-l` and
+  /// `--device` too.
+  static let all: [Option] = (cellOptions + processOptions).map(\.beforeOperands)
 
-  private static let ofCell: [Option] = [
+  private static let cellOptions: [Option] = [
     .value(
       "mount", nil, "FIELDS", "Mount as type=bind|volume|tmpfs,source=SOURCE,target=TARGET[,readonly]",
       isRepeatable: true),
@@ -50,14 +51,18 @@ struct DockerOptions {
   let arguments: ParsedArguments
 
   /// Whether the options depend on the configuration of the image.
-  var needImage: Bool { (["cap-add", "cap-drop", "platform"] + Self.healthNames).contains(where: arguments.isGiven) }
+  var needsImage: Bool {
+    (["cap-add", "cap-drop", "platform"] + Self.healthOptionNames).contains(where: arguments.isGiven)
+  }
 
+  /// Returns the cell's metadata, with the labels and annotations from the options.
   func metadata(named name: String) throws -> V1.Manifest.Metadata {
     var metadata = V1.Manifest.Metadata(name: name)
-    let filed = try arguments.all("label-file").flatMap {
+    let labelsFromFiles = try arguments.all("label-file").flatMap {
       try RunOptions.lines(of: $0, option: "label-file", arguments)
     }
-    for (option, texts) in [("label", filed + arguments.all("label")), ("annotation", arguments.all("annotation"))] {
+    let labels = labelsFromFiles + arguments.all("label")
+    for (option, texts) in [("label", labels), ("annotation", arguments.all("annotation"))] {
       for text in texts {
         let (key, value) = Self.pair(text)
         guard !key.isEmpty, !key.hasPrefix("aether/"), !key.hasPrefix("compose/") else {
@@ -67,7 +72,8 @@ struct DockerOptions {
           metadata.annotations[key] = value ?? ""
           continue
         }
-        // Docker's labels hold any text, such as the rules of a proxy.
+        // Docker's labels may hold any text, such as the rules of a proxy. Those that are not valid here become
+        // annotations.
         let isLabel = Labels.isValid(key, min: 1) && Labels.isValid(value ?? "", min: 0)
         metadata.labels[key] = isLabel ? value ?? "" : nil
         metadata.annotations[key] = isLabel ? nil : value ?? ""
@@ -155,7 +161,7 @@ struct DockerOptions {
 
   // MARK: Values
 
-  /// `NAME[=VALUE]`
+  /// Splits `NAME[=VALUE]` at the first equals sign.
   static func pair(_ text: String) -> (name: String, value: String?) {
     let parts = text.unicodeScalars.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false)
     return (String(parts[0]), parts.count > 1 ? String(parts[1]) : nil)
@@ -166,7 +172,7 @@ struct DockerOptions {
     return try RunOptions.size(text, option: option, arguments)
   }
 
-  /// `nil` also for 0, which asks Docker for the default.
+  /// Returns the value of a numeric option, or `nil` if it is absent or 0, which asks Docker for the default.
   func count(_ option: String) throws(UsageError) -> Int64? {
     guard let text = arguments.value(option) else { return nil }
     guard let number = Int64(text), number >= 0 else { throw arguments.refusal(option, text, "a whole number from 0") }

@@ -3,21 +3,22 @@ import Containerfile
 import JSON
 
 extension ImageBuild {
-  /// Docker's logins for the images that the daemon may have to pull for this build.
+  /// Returns Docker's logins for the images that the daemon may have to pull for this build.
   ///
-  /// - Parameter source: the Containerfile, whose mistakes the daemon reports.
+  /// - Parameter source: The Containerfile. Errors in it are ignored here, because the daemon reports them.
   func credentials(for source: String, _ client: APIClient) async -> JSON? {
     let logins = DockerLogins()
     var missing: [String] = []
     for image in images(in: source) where logins.mayHaveLogin(for: image) {
-      // A helper may ask for a passphrase, so it is not started without need.
-      let mayStay = !pulls && platform == nil
-      if mayStay, (try? await client.call("GET", "/v1/images/" + APIClient.segment(image))) != nil { continue }
+      // A credential helper may ask for a passphrase, so it is not run for an image that the node already has.
+      let mayUseLocalImage = !pulls && platform == nil
+      if mayUseLocalImage, (try? await client.call("GET", "/v1/images/" + APIClient.segment(image))) != nil { continue }
       missing.append(image)
     }
     return await logins.credentials(for: missing)
   }
 
+  /// Returns the names of the images that a Containerfile and the build contexts refer to.
   private func images(in source: String) -> Set<String> {
     #if arch(arm64)
       let architecture = "arm64"

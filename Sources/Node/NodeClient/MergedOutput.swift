@@ -18,7 +18,7 @@ public struct MergedOutput: Sendable {
   }
 
   /// The errors of a log that may be readable later.
-  private static let absences: Set<APIError.Code> = [.notFound, .failedPrecondition, .unavailable]
+  private static let transientErrors: Set<APIError.Code> = [.notFound, .failedPrecondition, .unavailable]
 
   private let options: LogOptions
   private let client: APIClient
@@ -28,7 +28,9 @@ public struct MergedOutput: Sendable {
     self.client = client
   }
 
-  /// - Parameter list: the logs that there are now, for `--follow`; `nil` once their workload is deleted.
+  /// Prints the logs, and follows them if the options ask for that.
+  ///
+  /// - Parameter list: Returns the current logs while following, or `nil` once their workload is deleted.
   public func print(_ logs: [Log], list: () async throws -> [Log]?) async throws {
     let cursors = Monitor(Dictionary(logs.map { ($0, options.cursor(for: $0.name)) }) { $1 })
     let hasHistory = !options.follows || !options.start.contains("tail=0")
@@ -40,24 +42,26 @@ public struct MergedOutput: Sendable {
     }
   }
 
-  /// - Returns: why logs could not be read.
+  /// Prints the existing lines, and stores in `cursors` where each log has ended.
+  ///
+  /// - Returns: The errors of the logs that could not be read.
   private func printHistory(of logs: [Log], _ cursors: Monitor<[Log: LogCursor]>) async throws -> [APIError] {
     let failures = Monitor<[APIError]>([])
     var filter = options.filter
     for first in stride(from: 0, to: logs.count, by: LogMerge.logsMax) {
       let histories = logs.dropFirst(first).prefix(LogMerge.logsMax).map { log -> LogMerge.Log in
-        { give in
+        { emit in
           var cursor = options.cursor(for: log.name)
           cursor.skipsUnfinished = options.follows
           defer { cursors.update { $0[log] = cursor } }
           do {
             let response = try await options.open(log.route + "?", options.start + ["timestamps=true"], client)
-            for try await chunk in response.body { try await give(cursor.take(chunk)) }
-            try await give(cursor.rest())
-          } catch let error as APIError where Self.absences.contains(error.code) {
+            for try await chunk in response.body { try await emit(cursor.take(chunk)) }
+            try await emit(cursor.rest())
+          } catch let error as APIError where Self.transientErrors.contains(error.code) {
             failures.update { $0.append(error) }
           } catch is HTTPClientError where options.follows {
-            // Following goes on where this has ended.
+            // Following resumes where this request has ended.
           }
         }
       }
@@ -67,9 +71,11 @@ public struct MergedOutput: Sendable {
     return failures.value
   }
 
-  /// Also takes up logs that appear later, from their beginning.
-  private func follow(_ first: [Log], after cursors: [Log: LogCursor], list: () async throws -> [Log]?) async throws {
-    let listed = Monitor(Set(first))
+  /// Follows the logs until their workload is deleted. Logs that appear later are printed from their beginning.
+  private func follow(_ initialLogs: [Log], after cursors: [Log: LogCursor], list: () async throws -> [Log]?)
+    async throws
+  {
+    let listed = Monitor(Set(initialLogs))
     var cursors = cursors
     var followed: Set<Log> = []
     try await withThrowingDiscardingTaskGroup { group in
@@ -81,17 +87,19 @@ public struct MergedOutput: Sendable {
           group.addTask { try await follow(log, after: cursor, while: listed) }
         }
         try await Task.sleep(for: .seconds(1))
-        let now: [Log]?
-        // The daemon may be down.
-        do { now = try await list() } catch { continue }
-        listed.update { $0 = Set(now ?? []) }
+        let currentLogs: [Log]?
+        // A failure is retried, since the daemon may be down.
+        do { currentLogs = try await list() } catch { continue }
+        listed.update { $0 = Set(currentLogs ?? []) }
         // Each log ends with its process.
-        if now == nil { return }
+        if currentLogs == nil { return }
       }
     }
   }
 
-  /// - Parameter cursor: `nil` for a new log.
+  /// Follows one log for as long as it is listed.
+  ///
+  /// - Parameter cursor: The position to resume from, or `nil` for a new log.
   private func follow(_ log: Log, after cursor: LogCursor?, while listed: Monitor<Set<Log>>) async throws {
     var options = options
     if cursor == nil { options.start = [] }
@@ -99,7 +107,9 @@ public struct MergedOutput: Sendable {
       client: client, path: log.route + "?", options: options, cursor: cursor ?? options.cursor(for: log.name))
     // A process that is declared may not have started yet.
     while listed.value.contains(log) {
-      do { return try await followed.run() } catch let error as APIError where Self.absences.contains(error.code) {
+      do {
+        return try await followed.run()
+      } catch let error as APIError where Self.transientErrors.contains(error.code) {
         try await Task.sleep(for: .seconds(1))
       }
     }

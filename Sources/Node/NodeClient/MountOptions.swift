@@ -3,17 +3,17 @@ import ContainersSchema
 import Model
 import System
 
-/// `--volume` and `--secret`, which cells, machines and agents have in common.
+/// Parses `--volume` and `--secret`, which cells, machines and agents have in common.
 extension ParsedArguments {
-  /// `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name without a slash.
+  /// Parses the value of `--volume`: `FOLDER:TARGET[:ro]`, or `VOLUME:TARGET[:ro]` with a name that has no slash.
   public func mount(volume text: String, isAdministrator: Bool) throws -> V1.Cell.Spec.Mount {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     let options = parts.dropFirst(2).flatMap { $0.split(separator: ",", omittingEmptySubsequences: false) }
-    // Labels of SELinux and the caches of Docker Desktop do not apply to cells.
-    let known: Set<Substring> = [
+    // The options for SELinux labels and for Docker Desktop's caches are accepted, but have no effect on cells.
+    let acceptedOptions: Set<Substring> = [
       "ro", "rw", "nocopy", "z", "Z", "private", "rprivate", "cached", "delegated", "consistent",
     ]
-    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), known.isSuperset(of: options),
+    guard (2...3).contains(parts.count), parts[1].hasPrefix("/"), acceptedOptions.isSuperset(of: options),
       parts[0].contains("/") || parts[0].hasPrefix(".") || ResourceName.isValid(parts[0])
     else {
       throw refusal(
@@ -33,17 +33,18 @@ extension ParsedArguments {
     return mount
   }
 
-  /// `nil` if the source does not exist.
+  /// Returns a bind mount, or `nil` if the source is a relative path that does not exist.
   static func bind(_ source: String, to target: String, isReadOnly: Bool, isAdministrator: Bool) -> V1.Cell.Spec.Mount?
   {
-    // An absolute path may be one of another machine.
+    // An absolute path is not checked, since it may be on another host.
     guard source.hasPrefix("/") || Files.exists(source) else { return nil }
     return .init(
       source: absolutePath(source), target: mountPoint(target), mode: isReadOnly ? .readOnly : .readWrite,
       keepOwners: !isReadOnly || isAdministrator)
   }
 
-  /// Links stay in it, so that a restart follows them again; only those before a `..` are resolved.
+  /// Returns the absolute form of a path. Symbolic links stay in it, so that a restart follows them again; only those
+  /// before a `..` are resolved.
   private static func absolutePath(_ path: String) -> String {
     let parts = path.split(separator: "/").filter { $0 != "." }
     let end = parts.lastIndex(of: "..").map { $0 + 1 } ?? 0
@@ -51,10 +52,10 @@ extension ParsedArguments {
     return "/" + (start.split(separator: "/") + parts[end...]).joined(separator: "/")
   }
 
-  /// Without doubled and trailing slashes.
+  /// Returns the path without doubled and trailing slashes.
   static func mountPoint(_ path: String) -> String { "/" + path.split(separator: "/").joined(separator: "/") }
 
-  /// Those of `--secret VARIABLE=NAME:KEY`.
+  /// Returns the environment variables from the options `--secret VARIABLE=NAME:KEY`.
   public func secretVariables() throws(UsageError) -> [(String, V1.Process.Spec.EnvironmentValue)] {
     try all("secret").filter { $0.contains("=") }.map { text throws(UsageError) in
       let parts = text.split { $0 == "=" || $0 == ":" }.map(String.init)
@@ -63,6 +64,7 @@ extension ParsedArguments {
     }
   }
 
+  /// Returns the error for an invalid value of an option.
   func refusal(_ option: String, _ text: String, _ accepted: String) -> UsageError {
     UsageError("--\(option) is \"\(text)\"; accepted: \(accepted)", path: path)
   }

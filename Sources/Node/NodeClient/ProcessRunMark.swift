@@ -2,10 +2,11 @@ import CommonSchema
 import ContainersSchema
 import Model
 
-/// Changes when a run of a process starts or ends.
+/// A value that changes whenever a run of a process starts or ends.
 public struct ProcessRunMark: Equatable, Sendable {
   private let times: V1.Process.Status
-  /// Kubernetes gives times in whole seconds, so only the pod tells two quick runs apart.
+  /// The UID of the Kubernetes pod. Kubernetes gives times in whole seconds, so only the pod tells two quick runs
+  /// apart.
   private let pod: String?
 
   public init(_ process: V1.Resource) {

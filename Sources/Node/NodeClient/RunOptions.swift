@@ -107,7 +107,7 @@ public struct RunOptions {
     if source.isPath { return try await source.load(nil, client) }
     if arguments.value("pull") == "always" { return try await source.pull(client) }
     // The daemon would pull it without Docker's login.
-    guard isWaitedFor || arguments.flag("publish-all") || docker.needImage || DockerLogins().mayHaveLogin(for: image)
+    guard isWaitedFor || arguments.flag("publish-all") || docker.needsImage || DockerLogins().mayHaveLogin(for: image)
     else { return nil }
     do { return try await client.call("GET", "/v1/images/" + APIClient.segment(source.text)) } catch let error
       as APIError

@@ -1,5 +1,6 @@
-// A connector lets the proxy of routes reach one port of this cell without the daemon, and without privileges. It is a
-// SEQPACKET socket. A request is one byte, the attempt; the answer has a socket that is being connected, or none.
+// A connector lets the route proxy reach one port of this cell without the daemon, and without privileges. It is a
+// SEQPACKET socket. A request is one byte, the number of the attempt. The reply carries a socket that is being
+// connected, or none.
 #include "init.h"
 
 #include <errno.h>
@@ -10,7 +11,7 @@
 #define CONNECTORS_MAX 256
 
 static struct connector {
-  int fd;  // 0: free
+  int fd;  // 0 if the slot is free
   uint16_t cell_port, flags;
 } connectors[CONNECTORS_MAX];
 
@@ -38,6 +39,7 @@ int open_connector(const struct ai_small *request) {
   return ends[1];
 }
 
+// Answers one request on a connector, or closes the connector if its peer is gone.
 void handle_connector(uint32_t slot) {
   struct connector *connector = &connectors[slot];
   uint8_t attempt;
@@ -48,18 +50,18 @@ void handle_connector(uint32_t slot) {
     return;
   }
   struct port port = {.cell_port = connector->cell_port, .flags = connector->flags};
-  union address stranger = {.four = {.sin_family = AF_INET}}, to;
+  union address unknown_client = {.four = {.sin_family = AF_INET}}, to;
   union {
     struct cmsghdr head;
     char bytes[CMSG_SPACE(sizeof(int))];
   } control = {.head = {.cmsg_len = CMSG_LEN(sizeof(int)), .cmsg_level = SOL_SOCKET, .cmsg_type = SCM_RIGHTS}};
-  struct msghdr answer = {.msg_iov = &(struct iovec){&attempt, 1}, .msg_iovlen = 1};
-  int fd = open_upstream(&port, &stranger, attempt, &to);
+  struct msghdr reply_message = {.msg_iov = &(struct iovec){&attempt, 1}, .msg_iovlen = 1};
+  int fd = open_upstream(&port, &unknown_client, attempt, &to);
   if (fd >= 0 && (!connect(fd, &to.any, sizeof to) || errno == EINPROGRESS)) {
     memcpy(control.bytes + CMSG_LEN(0), &fd, sizeof fd);
-    answer.msg_control = &control;
-    answer.msg_controllen = sizeof control;
+    reply_message.msg_control = &control;
+    reply_message.msg_controllen = sizeof control;
   }
-  if (sendmsg(connector->fd, &answer, MSG_NOSIGNAL) < 0) end_connector(connector);
+  if (sendmsg(connector->fd, &reply_message, MSG_NOSIGNAL) < 0) end_connector(connector);
   if (fd >= 0) close(fd);
 }

@@ -27,14 +27,15 @@ struct process *first_process(void) {
   return NULL;
 }
 
-// Never closed: whoever removes a mount waits for an RCU grace period, which takes milliseconds on a busy node.
+// The descriptor is never closed, because removing a mount waits for an RCU grace period, which takes milliseconds on a
+// busy node.
 int own_proc(void) {
   static int proc = -1;
   if (proc < 0) proc = new_mount("proc", "subset=pid", MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV);
   return proc;
 }
 
-// The part of a path after /proc; NULL: it is elsewhere.
+// Returns the part of a path after /proc, or NULL if the path is not in /proc.
 static const char *within_proc(const char *path) {
   path += strspn(path, "/");
   if (strncmp(path, "proc", 4) || (path[4] && path[4] != '/')) return NULL;
@@ -45,8 +46,9 @@ static int move_tree(int tree, int directory, const char *path) {
   return (int)syscall(SYS_move_mount, tree, "", directory, path, MOVE_MOUNT_F_EMPTY_PATH);
 }
 
-// Masks and read-only parts are copied from the supervisor's /proc. They are not about processes, so both have the same.
-// That one stays below the new one with its masks, since removing it would delay the start.
+// Mounts a /proc for the new pid namespace. Masks and read-only parts are copied from the supervisor's /proc; they are
+// not about processes, so both have the same. The supervisor's /proc stays below the new one with its masks, since
+// removing it would delay the start.
 int replace_proc(void) {
   static int trees[AI_MOUNTS_MAX];
   const struct ai_setup *setup = cell.setup;
@@ -57,7 +59,7 @@ int replace_proc(void) {
     trees[i] = -1;
     if (!path) continue;
     if (!*path) {
-      // The cell has asked for something else there.
+      // The cell has mounted something other than proc there, which is left alone.
       if (strcmp(setup->mounts[i].source, "proc")) return 0;
       continue;
     }
@@ -80,7 +82,7 @@ int use_pids_of(pid_t pid) {
   return -1;
 }
 
-// Signals for which a process has a handler, or which it blocks or ignores; all if that cannot be told.
+// Returns the signals that a process handles, blocks or ignores, or all signals if that cannot be determined.
 static uint64_t expected_signals(int proc, pid_t pid, int *is_stopped) {
   static const char *const names[] = {"\nSigBlk:", "\nSigIgn:", "\nSigCgt:"};
   char text[8192];
@@ -99,24 +101,27 @@ static uint64_t expected_signals(int proc, pid_t pid, int *is_stopped) {
   return signals;
 }
 
+// Stops process 1 if the kernel would drop a signal that ends any other process. Returns whether the process is held.
 int hold(struct process *process, uint32_t signal) {
-  static const uint64_t others = BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH) | BIT(SIGTSTP) |
-                                 BIT(SIGTTIN) | BIT(SIGTTOU) | BIT(SIGSTOP) | BIT(SIGKILL);
-  if (!is_first(process) || signal < 1 || signal > 64 || others & BIT(signal)) return 0;
+  // These signals do not end a process by default, or cannot be dropped.
+  static const uint64_t not_held = BIT(SIGCHLD) | BIT(SIGCONT) | BIT(SIGURG) | BIT(SIGWINCH) | BIT(SIGTSTP) |
+                                   BIT(SIGTTIN) | BIT(SIGTTOU) | BIT(SIGSTOP) | BIT(SIGKILL);
+  if (!is_first(process) || signal < 1 || signal > 64 || not_held & BIT(signal)) return 0;
   // The init program forwards every signal, also the SIGCONT that would follow the check.
   if (process->state.flags & AI_SPAWN_REAPER) return 0;
   if (process->held_for) return 1;
   int proc = own_proc(), is_stopped = 0;
   if (proc < 0) return 0;
-  int drops = !(expected_signals(proc, process->pid, &is_stopped) & BIT(signal));
-  // Signals that it waits for with sigwait(3), as init programs do, show as blocked only outside of that call.
-  if (drops && !is_stopped && !kill(process->pid, SIGSTOP)) {
-    for (int waited = 0; drops && !is_stopped && waited < STOP_WAIT_MS; waited++) {
+  int is_dropped = !(expected_signals(proc, process->pid, &is_stopped) & BIT(signal));
+  // Signals that the process waits for with sigwait(3), as init programs do, show as blocked only outside of that call.
+  // Stopping the process interrupts the call.
+  if (is_dropped && !is_stopped && !kill(process->pid, SIGSTOP)) {
+    for (int waited = 0; is_dropped && !is_stopped && waited < STOP_WAIT_MS; waited++) {
       usleep(1000);
-      drops = !(expected_signals(proc, process->pid, &is_stopped) & BIT(signal));
+      is_dropped = !(expected_signals(proc, process->pid, &is_stopped) & BIT(signal));
     }
-    if (!drops) kill(process->pid, SIGCONT);
+    if (!is_dropped) kill(process->pid, SIGCONT);
   }
-  if (drops) process->held_for = (int)signal;
-  return drops;
+  if (is_dropped) process->held_for = (int)signal;
+  return is_dropped;
 }

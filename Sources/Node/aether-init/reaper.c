@@ -18,25 +18,26 @@
 #define MFD_EXEC 0x10u
 #endif
 
-// A sealed copy, so that the cell has no path to the node's file (CVE-2019-5736).
+// Returns a sealed copy of this program in memory, so that the cell has no path to the node's file (CVE-2019-5736).
 int open_reaper(void) {
-  int proc = own_proc(), own = proc < 0 ? -1 : openat(proc, "self/exe", O_RDONLY | O_CLOEXEC);
-  int copy = own < 0 ? -1 : memfd_create(REAPER_NAME, MFD_CLOEXEC | MFD_ALLOW_SEALING | MFD_EXEC);
+  int proc = own_proc();
+  int program = proc < 0 ? -1 : openat(proc, "self/exe", O_RDONLY | O_CLOEXEC);
+  int copy = program < 0 ? -1 : memfd_create(REAPER_NAME, MFD_CLOEXEC | MFD_ALLOW_SEALING | MFD_EXEC);
   // Before Linux 6.3 all such files are executable, and the flag is unknown.
-  if (own >= 0 && copy < 0 && errno == EINVAL) copy = memfd_create(REAPER_NAME, MFD_CLOEXEC | MFD_ALLOW_SEALING);
+  if (program >= 0 && copy < 0 && errno == EINVAL) copy = memfd_create(REAPER_NAME, MFD_CLOEXEC | MFD_ALLOW_SEALING);
   ssize_t count = copy < 0 ? -1 : 1;
-  while (count > 0) count = sendfile(copy, own, NULL, 1 << 20);
+  while (count > 0) count = sendfile(copy, program, NULL, 1 << 20);
   int sealed = -1;
   if (!count && !fcntl(copy, F_ADD_SEALS, F_SEAL_SEAL | F_SEAL_SHRINK | F_SEAL_GROW | F_SEAL_WRITE))
     sealed = fcntl(copy, F_DUPFD_CLOEXEC, REAPER_FD + 1);
   int error = errno;
-  if (own >= 0) close(own);
+  if (program >= 0) close(program);
   if (copy >= 0) close(copy);
   errno = error;
   return sealed;
 }
 
-// Not the C library's functions, which leave out the signals that it reserves.
+// Sets the signal mask with the system call, because the C library's functions leave out the signals that it reserves.
 static void block_signals(uint64_t signals) { syscall(SYS_rt_sigprocmask, SIG_SETMASK, &signals, NULL, 8); }
 
 void execute_reaper(const struct ai_spawn *request) {
@@ -53,7 +54,7 @@ int run_reaper(char **command) {
   fcntl(STATUS_FD, F_SETFD, FD_CLOEXEC);
   pid_t child = fork();
   if (child == 0) {
-    // In the foreground by itself, it gets the signals of a terminal once.
+    // The command gets its own foreground process group, so that it receives the signals of a terminal only once.
     if (!setpgid(0, 0) && isatty(0)) tcsetpgrp(0, getpid());
     block_signals(0);
     execute(command, environ);

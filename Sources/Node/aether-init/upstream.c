@@ -10,10 +10,11 @@
 
 #include "CLinux.h"
 
+// Sets up the routes for the entry and stand-in addresses, if a port's flags need them. Returns 0 on success.
 int open_entry(uint16_t flags, uint16_t cell_port) {
   static int is_open;
   if (!(flags & (AI_PORT_ENTRY | AI_PORT_CLIENT_ADDRESS))) return 0;
-  // Only in a network namespace of the cell's own.
+  // The routes may be added only in a network namespace that belongs to the cell.
   errno = EOPNOTSUPP;
   if (!(cell.flags & AI_CELL_LOOPBACK_UP) && !(flags & AI_PORT_GUEST)) return -1;
   int netlink = socket(AF_NETLINK, SOCK_RAW | SOCK_CLOEXEC, 0);
@@ -26,6 +27,7 @@ int open_entry(uint16_t flags, uint16_t cell_port) {
   return error;
 }
 
+// Converts an IPv4-mapped IPv6 address to an IPv4 address.
 void unmap_address(union address *address) {
   if (address->any.sa_family != AF_INET6 || !IN6_IS_ADDR_V4MAPPED(&address->six.sin6_addr)) return;
   struct sockaddr_in four = {.sin_family = AF_INET, .sin_port = address->six.sin6_port};
@@ -33,7 +35,8 @@ void unmap_address(union address *address) {
   address->four = four;
 }
 
-static union address named(sa_family_t family, const char *four, const char *six) {
+// Returns the address `four` or `six`, whichever belongs to the family.
+static union address parse_address(sa_family_t family, const char *four, const char *six) {
   union address address = {.six = {.sin6_family = family}};
   if (family == AF_INET)
     inet_pton(family, four, &address.four.sin_addr);
@@ -47,21 +50,21 @@ int is_loopback(const union address *address) {
                                            : IN6_IS_ADDR_LOOPBACK(&address->six.sin6_addr);
 }
 
-// The port is at the same offset in both families.
+// Binds a socket to a source address that need not be local. The port is at the same offset in both families.
 static int bind_source(int fd, union address from, int is_datagram) {
-  static uint16_t turn;
+  static uint16_t next_port;
   int yes = 1;
   if (setsockopt(fd, IPPROTO_IP, IP_TRANSPARENT, &yes, sizeof yes)) return -1;
   setsockopt(fd, IPPROTO_IP, IP_BIND_ADDRESS_NO_PORT, &yes, sizeof yes);
   for (int i = 0; i < CLINUX_FLOW_PORTS; i++) {
-    from.four.sin_port = is_datagram ? htons((uint16_t)(CLINUX_FLOW_PORT_FIRST + turn++ % CLINUX_FLOW_PORTS)) : 0;
+    from.four.sin_port = is_datagram ? htons((uint16_t)(CLINUX_FLOW_PORT_FIRST + next_port++ % CLINUX_FLOW_PORTS)) : 0;
     if (!bind(fd, &from.any, sizeof from)) return 0;
     if (errno != EADDRINUSE) break;
   }
   return -1;
 }
 
-// The cell's first address in a network; NULL if it has none.
+// Returns the cell's first address in a network, or NULL if it has none. The addresses are cached for 100 ms.
 static const union address *own_address(sa_family_t family) {
   static union address own[2];
   static uint64_t read_ns;
@@ -69,9 +72,9 @@ static const union address *own_address(sa_family_t family) {
   if (now_ns() - read_ns > 100000000 && !getifaddrs(&all)) {
     read_ns = now_ns();
     memset(own, 0, sizeof own);
-    for (struct ifaddrs *one = all; one; one = one->ifa_next) {
-      const union address *address = (const union address *)one->ifa_addr;
-      if (!address || one->ifa_flags & IFF_LOOPBACK) continue;
+    for (struct ifaddrs *interface = all; interface; interface = interface->ifa_next) {
+      const union address *address = (const union address *)interface->ifa_addr;
+      if (!address || interface->ifa_flags & IFF_LOOPBACK) continue;
       if (address->any.sa_family == AF_INET && !own[0].any.sa_family) own[0].four = address->four;
       if (address->any.sa_family == AF_INET6 && !own[1].any.sa_family && !IN6_IS_ADDR_LINKLOCAL(&address->six.sin6_addr))
         own[1].six = address->six;
@@ -81,8 +84,9 @@ static const union address *own_address(sa_family_t family) {
   return own[family == AF_INET6].any.sa_family ? &own[family == AF_INET6] : NULL;
 }
 
-// Without this, only servers that do not connect their socket can answer; so a failure does not refuse the client.
-static void answer_from(const union address *to) {
+// Makes the kernel choose `to` as the source address of UDP replies. Without this, only servers that do not connect
+// their socket can reply, so a failure does not refuse the client.
+static void set_reply_source(const union address *to) {
   static uint8_t last[2][16];
   int is_six = to->any.sa_family == AF_INET6;
   const void *address = is_six ? (const void *)&to->six.sin6_addr : (const void *)&to->four.sin_addr;
@@ -98,27 +102,29 @@ int open_upstream(const struct port *port, const union address *client, int atte
   uint16_t flags = port->flags;
   int is_local = is_loopback(client), is_datagram = flags & AI_PORT_DATAGRAMS;
   int is_six = client->any.sa_family == AF_INET6;
-  int keeps = flags & AI_PORT_CLIENT_ADDRESS && !(is_local && flags & (AI_PORT_NO_LOOPBACK | AI_PORT_GUEST)) &&
-              !(is_six && IN6_IS_ADDR_LINKLOCAL(&client->six.sin6_addr));
-  sa_family_t family = (is_six && keeps) == (attempt == 0) ? AF_INET6 : AF_INET;
-  // No link carries ::1.
-  int enters = flags & AI_PORT_NO_LOOPBACK || (flags & AI_PORT_GUEST && family == AF_INET6);
-  *to = enters ? named(family, CLINUX_ENTRY, CLINUX_ENTRY_6) : named(family, "127.0.0.1", "::1");
+  int keeps_client_address = flags & AI_PORT_CLIENT_ADDRESS &&
+                             !(is_local && flags & (AI_PORT_NO_LOOPBACK | AI_PORT_GUEST)) &&
+                             !(is_six && IN6_IS_ADDR_LINKLOCAL(&client->six.sin6_addr));
+  // The first attempt uses IPv6 only for a client that keeps its IPv6 address. The second uses the other family.
+  sa_family_t family = (is_six && keeps_client_address) == (attempt == 0) ? AF_INET6 : AF_INET;
+  // IPv6 clients of a guest go to the entry, because no link can carry ::1.
+  int uses_entry = flags & AI_PORT_NO_LOOPBACK || (flags & AI_PORT_GUEST && family == AF_INET6);
+  *to = uses_entry ? parse_address(family, CLINUX_ENTRY, CLINUX_ENTRY_6) : parse_address(family, "127.0.0.1", "::1");
   int fd = socket(family, (is_datagram ? SOCK_DGRAM : SOCK_STREAM) | SOCK_CLOEXEC | SOCK_NONBLOCK, 0);
   if (fd < 0) return -1;
   // Some programs accept clients only at the cell's own address.
-  if (enters && !(flags & AI_PORT_GUEST) && !setsockopt(fd, SOL_SOCKET, SO_MARK, &(int){CLINUX_ENTRY_MARK}, sizeof(int)) &&
-      cell.reflects_marks) {
+  if (uses_entry && !(flags & AI_PORT_GUEST) &&
+      !setsockopt(fd, SOL_SOCKET, SO_MARK, &(int){CLINUX_ENTRY_MARK}, sizeof(int)) && cell.reflects_marks) {
     const union address *own = own_address(family);
     if (own) *to = *own;
   }
-  if (is_datagram && flags & AI_PORT_ENTRY && !(flags & AI_PORT_GUEST)) answer_from(to);
+  if (is_datagram && flags & AI_PORT_ENTRY && !(flags & AI_PORT_GUEST)) set_reply_source(to);
   to->four.sin_port = htons(port->cell_port);
   int error = 0;
-  if (keeps && attempt == 0)
+  if (keeps_client_address && attempt == 0)
     error = bind_source(fd, *client, is_datagram);
-  else if (enters || (flags & AI_PORT_ENTRY && !is_local))
-    error = bind_source(fd, named(family, CLINUX_STAND_IN, CLINUX_STAND_IN_6), is_datagram);
+  else if (uses_entry || (flags & AI_PORT_ENTRY && !is_local))
+    error = bind_source(fd, parse_address(family, CLINUX_STAND_IN, CLINUX_STAND_IN_6), is_datagram);
   else if (flags & AI_PORT_NODE_NETWORK)
     error = clinux_bind_own_address(fd, family);
   else if (is_datagram)

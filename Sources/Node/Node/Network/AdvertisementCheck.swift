@@ -31,10 +31,10 @@ enum AdvertisementCheck {
     return !isAccepted(.lookUpTarget) && isAccepted(.copyTargetToSource) ? .copyTargetToSource : .lookUpTarget
   }()
 
-  /// Declares the set `targets`, if this kind needs it.
+  /// The declaration of the set `targets`, or an empty string if this kind does not need it.
   var setDeclaration: String { self == .lookUpTarget ? "set targets { typeof iifname . @th,64,128; }" : "" }
 
-  /// Accepts an advertisement of one of the sender's addresses.
+  /// The rule that accepts an advertisement of one of the sender's addresses.
   var rule: String {
     switch self {
     case .lookUpTarget: "icmpv6 type nd-neighbor-advert iifname . @th,64,128 @targets accept"

@@ -36,7 +36,7 @@ extension CellNetworks {
     if cell.hosts.values.contains(.gateway), !cell.keys.contains(where: { state.declared[$0] != nil }) {
       throw .invalid(field: "network.hosts", message: "gateway needs a declared Network")
     }
-    let routed = existing.first { $0.bridge == nil && suits($0, in: cell.keys.first, state) }
+    let routed = existing.first { $0.bridge == nil && isUsable($0, in: cell.keys.first, state) }
     if cell.memberships.isEmpty { return [Place(attachment: routed)] }
     var places: [Place] = []
     for (key, membership) in zip(cell.keys, cell.memberships) {
@@ -81,7 +81,7 @@ extension CellNetworks {
     func isFree(_ address: IPNetwork) -> Bool { !isTaken(address) && !state.claimed.contains(address) }
     let vacated = state.groups[network.definition.key]?.vacated ?? [:]
     let slot = request.slot?.name
-    let leased = state.leases[Self.lease(request.network.cell, in: network.definition.key)].map { [$0] } ?? []
+    let leased = state.leases[Self.leaseKey(request.network.cell, in: network.definition.key)].map { [$0] } ?? []
     let inherited = (leased + (slot.flatMap { vacated[$0] }?.addresses ?? [])).filter(isFree)
     let reserved = Set(vacated.values.flatMap(\.addresses)).union(state.leases.values)
     let name = slot ?? request.network.cell

@@ -74,7 +74,7 @@ extension CellNetworks {
     releaseBridges(&state)
     let rules = self.rules(state)
     let isSame =
-      before?.adding == rules.adding(member.rules) && (old?.rules.network == network || !isSpread(network, state))
+      before?.adding == rules.adding(member.rules) && (old?.rules.network == network || !hasRemotePeers(network, state))
     if state.found == nil, state.isStale || !isSame {
       var commands = before?.removing ?? ""
       if let group = member.rules.group, let key = network.keys.first, state.groups[key]?.routedCount == 1 {
@@ -120,7 +120,7 @@ extension CellNetworks {
         attachment = existing
         member.rules.attachments.removeAll { $0.link == existing.link }
       } else if place.network == nil {
-        let leased = place.key.flatMap { state.leases[Self.lease(request.network.cell, in: $0)] }
+        let leased = place.key.flatMap { state.leases[Self.leaseKey(request.network.cell, in: $0)] }
         let former =
           leased.flatMap { state.overlay?.number(of: $0) } ?? reclaimLink(of: request.slot, in: place.key, state, links)
         attachment = try makeLink(

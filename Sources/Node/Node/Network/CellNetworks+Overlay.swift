@@ -4,16 +4,16 @@ import JSON
 import Linux
 import System
 
-/// What the cluster's service does with the networks of its node.
+/// The operations that the cluster service performs on the networks of its node.
 extension DeclaredNetworks {
   /// The name of the link that leads to the other nodes.
   public var tunnel: String { networks.tunnel }
   public var overlay: Overlay? { networks.state.withLock { $0.overlay } }
 
-  /// - Parameter follower: called when ``members`` may have changed. Must not block or call the node.
+  /// Sets the function that is called when ``members`` may have changed. It must not block or call the node.
   public func follow(_ follower: (@Sendable () -> Void)?) { networks.state.withLock { $0.follower = follower } }
 
-  /// Those of this node, in a stable order.
+  /// The network members on this node, in a stable order.
   public var members: [NetworkMember] {
     networks.state.withLock { state in
       guard let range = state.overlay?.range else { return [] }
@@ -23,7 +23,7 @@ extension DeclaredNetworks {
     }
   }
 
-  /// Why this node cannot take its addresses from a pool.
+  /// Returns the reason why this node cannot take its addresses from a pool, or `nil` if it can.
   public func obstacle(to pool: IPNetwork) -> String? {
     do throws(NodeError) { try CellNetworks.checkSupport("cluster.pool") } catch {
       return "it needs a daemon that runs as root, and the package nftables"
@@ -39,12 +39,13 @@ extension DeclaredNetworks {
     return taken.first { $0.0.overlaps(pool) }.map { "cluster.pool, \(pool), overlaps \($0.1)" }
   }
 
-  /// What to do about another firewall that drops the packets of cells.
+  /// Advice on what to do about another firewall that drops the packets of cells, if there is one.
   public var firewallAdvice: String? { networks.state.withLock { networks.advice(&$0) } }
 
-  /// It takes effect at once, and is kept for the next daemon. After a failure it may be set again.
+  /// Applies an overlay at once, and saves it for the daemon's next start. After a failure, the same overlay may be set
+  /// again.
   public func set(_ overlay: Overlay) throws(NodeError) {
-    if overlay != self.overlay { try networks.keep(overlay.json, as: "overlay") }
+    if overlay != self.overlay { try networks.saveFile(overlay.json, as: "overlay") }
     try networks.state.withLock { state throws(NodeError) in
       if overlay.range != state.overlay?.range {
         state.isStale = true
@@ -54,7 +55,7 @@ extension DeclaredNetworks {
       state.remote = RemoteMembers(overlay)
       var failure: NodeError?
       for key in state.groups.keys { do throws(NodeError) { try networks.span(key, &state) } catch { failure = error } }
-      for member in state.members.values where !member.rules.attachments.allSatisfy({ networks.suits($0, state) }) {
+      for member in state.members.values where !member.rules.attachments.allSatisfy({ networks.isUsable($0, state) }) {
         member.onEvent(.networkChanged)
       }
       state.hasRemoteChanges = true
@@ -63,36 +64,40 @@ extension DeclaredNetworks {
     }
   }
 
-  /// Keeps the addresses of ``members`` through a reboot, since other nodes may know of no others for a long time.
+  /// Saves the addresses of ``members`` so that they survive a reboot, since other nodes may not learn new ones for a
+  /// long time.
   ///
-  /// - Parameter isTold: the leader learns of them, so those of cells that have gone are free again.
+  /// - Parameter isTold: Whether the leader is being told the current addresses, so that those of removed cells can be
+  ///   freed.
   public func keepAddresses(isTold: Bool) throws(NodeError) {
     let leases = networks.state.withLock { state -> [String: IPNetwork]? in
       var leases = isTold ? [:] : state.leases
       for member in state.members.values.map(\.rules) {
         for key in member.network.keys {
           let address = member.addresses(in: key).first { state.overlay?.range.contains($0) == true }
-          leases[CellNetworks.lease(member.network.cell, in: key)] = address
+          leases[CellNetworks.leaseKey(member.network.cell, in: key)] = address
         }
       }
       return exchange(&state.leases, with: leases) == leases ? nil : leases
     }
     if let leases {
-      try networks.keep(.object(JSONObject(leases.map { ($0.key, .string("\($0.value)")) })), as: "addresses")
+      try networks.saveFile(.object(JSONObject(leases.map { ($0.key, .string("\($0.value)")) })), as: "addresses")
     }
   }
 
   public var hasTunnel: Bool { networks.hasTunnel }
 
-  /// False also if another program has taken the link down, or removed its address.
+  /// Returns whether a route leads through the tunnel. It is `false` if another program has taken the link down or
+  /// removed its address.
   public func hasRouteToTunnel() throws -> Bool {
     let index = if_nametoindex(tunnel)
     return try NetworkLinks().routes(isIPv6: false).contains { $0.link == index }
   }
 
-  /// The tunnel is never without the rules that filter it.
+  /// Sets up the tunnel's link, address and route. The filter rules are loaded first, so that the tunnel is never
+  /// without them.
   ///
-  /// - Parameter create: makes the link, unless it exists.
+  /// - Parameter create: Creates the link. It is called only if the link does not exist.
   public func openTunnel(create: () throws -> Void) throws {
     try networks.state.withLock { state in
       guard let overlay = state.overlay else { return }
@@ -107,10 +112,10 @@ extension DeclaredNetworks {
       try Surroundings.set("ipv4/conf/\(tunnel)/forwarding", "1")
       // The node may have no IPv6.
       try? Surroundings.set("ipv6/conf/\(tunnel)/disable_ipv6", "1")
-      // WireGuard adds up to 80 bytes.
-      try links.setUp(if_nametoindex(tunnel), mtu: Surroundings.look().mtu - 80)
+      let wireGuardOverheadBytes: UInt32 = 80
+      try links.setUp(if_nametoindex(tunnel), mtu: Surroundings.look().mtu - wireGuardOverheadBytes)
       try links.add(address: overlay.range.address(1).address, length: overlay.pool.length, to: if_nametoindex(tunnel))
-      // The kernel adds it only with a new address.
+      // The kernel adds the route by itself only when the address is new.
       if try !hasRouteToTunnel() {
         try links.add(
           routeTo: overlay.pool.address, length: overlay.pool.length, gateway: nil, through: if_nametoindex(tunnel))
@@ -132,29 +137,31 @@ extension CellNetworks {
 
   var hasTunnel: Bool { if_nametoindex(tunnel) != 0 }
 
-  /// Beside the file of the declared networks.
-  static func kept(_ name: String, beside file: String) -> JSON? {
+  /// Reads `NAME.json` from the folder that holds the file of the declared networks.
+  static func loadFile(_ name: String, beside file: String) -> JSON? {
     try? JSON.parse(Files.read(file.replacing("networks.json", with: name + ".json"), limit: 256 << 20))
   }
 
-  fileprivate func keep(_ json: JSON, as name: String) throws(NodeError) {
+  fileprivate func saveFile(_ json: JSON, as name: String) throws(NodeError) {
     do throws(SystemError) {
       try Files.replace(
         file.replacing("networks.json", with: name + ".json"), with: json.bytes(.compact), durable: true)
     } catch { throw NodeError(error, step: "network") }
   }
 
-  /// Neither of the names has a space.
-  static func lease(_ cell: String, in key: NetworkKey) -> String { "\(cell) \(key.name) \(key.owner)" }
+  /// Returns the key of a cell's address in a network. It is unambiguous, since the names of cells and networks have no
+  /// spaces.
+  static func leaseKey(_ cell: String, in key: NetworkKey) -> String { "\(cell) \(key.name) \(key.owner)" }
 
-  /// Of a routed link.
+  /// Returns the address of the routed link with the given number.
   func address(_ number: UInt32, _ state: State) -> IPNetwork {
-    guard let overlay = state.overlay, number >= Overlay.firstNumber else { return options.pool.address(number) }
-    return overlay.pool.address(number - Overlay.firstNumber)
+    guard let overlay = state.overlay, number >= Overlay.firstLinkNumber else { return options.pool.address(number) }
+    return overlay.pool.address(number - Overlay.firstLinkNumber)
   }
 
-  /// False for a link from before the node had its range, as soon as members on other nodes must reach it.
-  func suits(_ link: Attachment, in key: NetworkKey? = nil, _ state: State) -> Bool {
+  /// Returns whether a link can stay as it is. A link from before the node had its range cannot, once members on other
+  /// nodes must reach it.
+  func isUsable(_ link: Attachment, in key: NetworkKey? = nil, _ state: State) -> Bool {
     guard let overlay = state.overlay, let address = link.addresses.first else { return true }
     let key = key ?? link.network
     if link.bridge != nil { return key.flatMap { state.declared[$0]?.number } == link.bridge }
@@ -171,7 +178,7 @@ extension CellNetworks {
       overlay.pool.contains(network.ranges[0]) || network.definition.spans && state.remote.groups[key] != nil
     else { return }
     let members = (state.groups[key]?.members ?? []).compactMap { state.members[$0]?.rules.network }
-    // The scheduler brings the members of such a network together.
+    // A network with static addresses keeps its range. The scheduler places its members on the same node.
     if members.contains(where: { $0.memberships.contains { $0.name == key.name && !$0.addresses.isEmpty } }) { return }
     let old = network
     if let free = freeBridgeRange(state) {
@@ -193,25 +200,27 @@ extension CellNetworks {
     try store(state)
   }
 
+  /// Returns a part of this node's range that no declared network uses.
   func freeBridgeRange(_ state: State) -> IPNetwork? {
     let taken = state.declared.values.flatMap(\.ranges).filter { state.overlay?.range.contains($0) == true }
     return state.overlay?.bridgeRanges.first { !taken.contains(where: $0.overlaps) }
   }
 
-  /// Replaces the rules about members on other nodes.
+  /// Returns the nft commands that replace the rules for members on other nodes.
   func overlayRules(_ state: State) -> String {
     guard state.overlay != nil else { return "" }
     let rules = rules(state)
     let groups = state.remote.groups.sorted { ($0.key.owner, $0.key.name) < ($1.key.owner, $1.key.name) }
     return groups.reduce(rules.withoutRemoteMembers) { text, group in
-      let near = (state.groups[group.key]?.members ?? []).compactMap { state.members[$0]?.rules }
-      let far = group.value.members.compactMap { state.remote.members[$0]?.rules }
-      return text + rules.connecting(near, with: far, in: group.key, policy: state.declared[group.key]?.definition)
+      let localMembers = (state.groups[group.key]?.members ?? []).compactMap { state.members[$0]?.rules }
+      let remoteMembers = group.value.members.compactMap { state.remote.members[$0]?.rules }
+      let policy = state.declared[group.key]?.definition
+      return text + rules.connecting(localMembers, with: remoteMembers, in: group.key, policy: policy)
     }
   }
 
-  /// Whether it shares a network with a member on another node.
-  func isSpread(_ network: CellNetwork, _ state: State) -> Bool {
+  /// Returns whether a cell shares a network with a member on another node.
+  func hasRemotePeers(_ network: CellNetwork, _ state: State) -> Bool {
     network.keys.contains { state.remote.groups[$0] != nil }
   }
 }

@@ -19,20 +19,21 @@ extension CellNetworks {
     }
   }
 
-  /// The number of the routed link that a slot has left, which is free on return.
+  /// Returns the number of the routed link that the slot's previous replica had, and removes that link if it still
+  /// exists.
   func reclaimLink(of slot: ReplicaSlot?, in key: NetworkKey?, _ state: State, _ links: borrowing NetworkLinks)
     -> UInt32?
   {
     guard let slot, let key, let former = state.groups[key]?.vacated[slot.name], former.bridge == nil,
       !state.members.values.contains(where: { $0.rules.attachments.contains { $0.link == former.link } })
     else { return nil }
-    // The kernel may not have removed it yet.
+    // The kernel may not have removed the link yet.
     try? links.remove(former.link)
     return UInt32(former.link.dropFirst(prefix.count), radix: 16)
   }
 
-  /// Packets of tracked connections pass all rules, so those of an earlier holder must not outlast it.
-  /// After a failure the next call tries again.
+  /// Removes the tracked connections of addresses that are being reused. Packets of tracked connections pass all rules,
+  /// so the connections of an address's earlier holder must not outlast it. After a failure, the next call tries again.
   static func forgetConnections(
     of addresses: [IPNetwork], among used: inout Set<IPNetwork>,
     remove: ([UInt8]) throws(SystemError) -> Void = TrackedConnections.remove(of:)
@@ -40,7 +41,7 @@ extension CellNetworks {
     for address in addresses where used.contains(address) {
       do throws(SystemError) { try remove(address.address) } catch {
         guard TrackedConnections.isUnsupported(error) else { throw error }
-        // Otherwise no replica could be replaced on this node.
+        // This is only a warning, since otherwise no replica could be replaced on this node.
         Logger("network").warning(
           "connections of a reused address stay open until they expire; load the module nf_conntrack_netlink",
           ["address": .string(address.description)])

@@ -128,8 +128,8 @@ final class CellNetworks: Sendable {
     prefix = "ae\(tag)-"
     table = "aether_\(tag)"
     tunnel = Self.tunnelPrefix + tag
-    let overlay = Self.kept("overlay", beside: file).flatMap(Overlay.init(json:))
-    let leases = Self.kept("addresses", beside: file).texts.compactMapValues { IPNetwork(address: $0) }
+    let overlay = Self.loadFile("overlay", beside: file).flatMap(Overlay.init(json:))
+    let leases = Self.loadFile("addresses", beside: file).texts.compactMapValues { IPNetwork(address: $0) }
     // Daemons that share a pool start at different offsets; the kernel's routes resolve collisions.
     state = Mutex(
       State(
@@ -243,7 +243,7 @@ final class CellNetworks: Sendable {
     if !state.direct.isEmpty { text += directRules(state) }
     state.remoteRules = overlayRules(state)
     state.hasRemoteChanges = false
-    text += rules.opening(state.published) + state.remoteRules
+    text += rules.ownPortRules(state.published) + state.remoteRules
     if state.forwarding != .init() { text += Forwarding.rules(state.forwarding) }
     (state.pending, state.isStale) = ("", true)
     do throws(SystemError) { try PacketFilter.apply(text) } catch { throw NodeError(error, step: "network") }
@@ -369,7 +369,7 @@ final class CellNetworks: Sendable {
     if rules(state).hasEgress(member) || state.direct[id] != nil { return true }
     guard !member.network.keys.isEmpty else { return false }
     // Docker loads the module that sends bridged packets there, too.
-    return member.group != nil || isSpread(member.network, state)
+    return member.group != nil || hasRemotePeers(member.network, state)
       || Surroundings.get("bridge/bridge-nf-call-iptables") == "1"
   }
 

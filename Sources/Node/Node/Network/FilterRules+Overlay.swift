@@ -3,7 +3,8 @@ import Dialer
 /// The rules for the tunnel to other nodes. Both nodes check each connection, since either may not know yet that the other
 /// has given an address to another cell.
 extension FilterRules {
-  /// Parts of the table.
+  /// The chains for the tunnel. `abroad` filters outgoing traffic by the rules in `departures`, `visiting` filters
+  /// traffic to cells by the rules in `arrivals`, and `tunnelled` filters traffic to the node itself.
   var tunnelChains: [String] {
     [
       "chain departures {", "}", "chain arrivals {", "}", "chain abroad {", "jump departures", "goto denied", "}",
@@ -14,22 +15,27 @@ extension FilterRules {
     ]
   }
 
+  /// The commands that remove all rules for members on other nodes.
   var withoutRemoteMembers: String { "flush chain \(head) departures\nflush chain \(head) arrivals\n" }
 
-  /// A cell may send from any of its addresses. The policy is applied at the receiver's node.
-  func connecting(_ near: [Member], with far: [Member], in key: NetworkKey, policy: NetworkDefinition?) -> String {
-    func rule(_ chain: String, _ senders: [Member], _ receivers: [Member], _ end: String) -> String {
+  /// Returns the rules that connect the local and the remote members of a network. A cell may send from any of its
+  /// addresses. The network's policy is applied on the receiver's node.
+  func connecting(
+    _ localMembers: [Member], with remoteMembers: [Member], in key: NetworkKey, policy: NetworkDefinition?
+  ) -> String {
+    func rule(_ chain: String, _ senders: [Member], _ receivers: [Member], _ verdict: String) -> String {
       let sides = [senders.flatMap(\.addresses), receivers.flatMap { $0.addresses(in: key) }]
         .map { Set($0.filter { !$0.isIPv6 }.map(\.description)).sorted().joined(separator: ", ") }
       return sides.contains("")
-        ? "" : "add rule \(head) \(chain) ip saddr { \(sides[0]) } ip daddr { \(sides[1]) } \(end)\n"
+        ? "" : "add rule \(head) \(chain) ip saddr { \(sides[0]) } ip daddr { \(sides[1]) } \(verdict)\n"
     }
-    var text = rule("departures", near, far, "accept")
-    for each in policy?.rules ?? [] {
-      let senders = far.filter { each.from.matches($0.network, replicaOf: $0.replicaOf) }
-      let receivers = near.filter { each.to.matches($0.network, replicaOf: $0.replicaOf) }
-      text += rule("arrivals", senders, receivers, match(each.service) + (each.allows ? "accept" : "goto denied"))
+    var text = rule("departures", localMembers, remoteMembers, "accept")
+    for policyRule in policy?.rules ?? [] {
+      let senders = remoteMembers.filter { policyRule.from.matches($0.network, replicaOf: $0.replicaOf) }
+      let receivers = localMembers.filter { policyRule.to.matches($0.network, replicaOf: $0.replicaOf) }
+      text += rule(
+        "arrivals", senders, receivers, match(policyRule.service) + (policyRule.allows ? "accept" : "goto denied"))
     }
-    return text + (policy?.allowsByDefault == false ? "" : rule("arrivals", far, near, "accept"))
+    return text + (policy?.allowsByDefault == false ? "" : rule("arrivals", remoteMembers, localMembers, "accept"))
   }
 }

@@ -11,12 +11,13 @@ public enum ForeignFilter {
     public var table: String
     public var chain: String
 
-    /// The variant of that program for this table.
+    /// The name of the iptables program that manages this table.
     public var iptables: String {
       (table.hasPrefix("ip6 ") ? "ip6tables" : "iptables") + (table.hasSuffix(" legacy") ? "-legacy" : "")
     }
 
-    /// Lets the forwarded traffic of cells pass. ufw and firewalld keep it across a reboot.
+    /// The shell command that lets the forwarded traffic of cells pass. With ufw and firewalld, its effect survives a
+    /// reboot.
     public var command: String {
       switch firewall {
       case .ufw: return "ufw route prepend allow in on ae+ && ufw route prepend allow out on ae+"
@@ -31,14 +32,15 @@ public enum ForeignFilter {
     }
   }
 
-  /// The rules of iptables-legacy, to be added to those of nft.
+  /// Returns the rules of iptables-legacy in nft's syntax, to be appended to the output of nft.
   public static func legacyRules() throws(SystemError) -> String { try LegacyTables.read() }
 
+  /// Returns the chains that block traffic, one for each command that is needed to unblock it.
+  ///
   /// - Parameters:
-  ///   - rules: the output of `nft list ruleset`.
-  ///   - hook: `forward` for the connections of cells, `input` for a new one from another host.
-  ///   - pools: the addresses of cells; those of the node's declared networks are added.
-  /// - Returns: one for each command that is needed.
+  ///   - rules: The output of `nft list ruleset`.
+  ///   - hook: `forward` for the connections of cells, or `input` for a new connection from another host.
+  ///   - pools: The address ranges of cells. The ranges of the node's declared networks are added to them.
   public static func blocks(_ rules: String, hook: String = "forward", pools: [IPNetwork]) -> [Block] {
     blocks(rules, hook: hook, pools: pools, in: (try? Surroundings.look()) ?? Surroundings())
   }
@@ -48,8 +50,8 @@ public enum ForeignFilter {
     let ranges = pools.filter { node.hasIPv6 || !$0.isIPv6 } + declared
     let packets = ranges.flatMap { range in
       let exit = range.isIPv6 ? node.exit6 : node.exit
-      let stranger = SamplePacket(from: .outside(link: exit), to: .outside(link: nil), isIPv6: range.isIPv6)
-      return hook == "forward" ? SamplePacket.ofCells(in: range, exit: exit) : [stranger]
+      let incoming = SamplePacket(from: .outside(link: exit), to: .outside(link: nil), isIPv6: range.isIPv6)
+      return hook == "forward" ? SamplePacket.ofCells(in: range, exit: exit) : [incoming]
     }
     var blocks: [Block] = []
     for table in ForeignTable.all(in: rules) where !table.name.hasPrefix("inet aether_") {
@@ -61,7 +63,7 @@ public enum ForeignFilter {
     return blocks
   }
 
-  /// What an administrator can do about it; nil when nothing blocks cells.
+  /// Returns advice for an administrator on how to unblock the traffic of cells, or `nil` if nothing blocks it.
   static func advice(_ rules: String, pools: [IPNetwork]) -> String? {
     let blocks = blocks(rules + ((try? legacyRules()) ?? ""), pools: pools)
     guard let first = blocks.first else { return nil }
@@ -70,6 +72,7 @@ public enum ForeignFilter {
       + blocks.map(\.command).joined(separator: "; ")
   }
 
+  /// Returns the program that probably manages a chain.
   private static func firewall(of table: ForeignTable, chain: String) -> Block.Firewall {
     if table.name.hasSuffix(" firewalld") { return .firewalld }
     guard ["ip filter", "ip6 filter", "ip legacy", "ip6 legacy"].contains(table.name),

@@ -1,21 +1,21 @@
-/// A table as `nft list ruleset` prints it, and what it does with a packet.
+/// A table of another firewall, parsed from `nft list ruleset`. It can simulate what the table does with a packet.
 struct ForeignTable {
   private struct Rule {
-    /// What comes before the verdict, without counters and logging; a set is one word.
+    /// The words before the verdict, without counters and logging. A set is one word.
     var conditions: [Substring]
     var verdict: Substring
-    /// Of `jump` and `goto`.
+    /// The chain that `jump` or `goto` leads to.
     var target: String
   }
 
   private struct Chain {
     var name: String
-    /// The line with hook and policy of a base chain.
-    var head: Substring = ""
+    /// The line that gives the hook and the policy of a base chain.
+    var hookLine: Substring = ""
     var rules: [Rule] = []
   }
 
-  /// Family and name.
+  /// The family and name of the table, such as `ip filter`.
   private(set) var name: String
   private var chains: [Chain] = []
 
@@ -32,28 +32,33 @@ struct ForeignTable {
       } else if line == "}" {
         if let ended = chain.take(), !tables.isEmpty { tables[tables.count - 1].chains.append(ended) }
       } else if words.first == "type" {
-        chain?.head = line
+        chain?.hookLine = line
       } else if chain != nil {
-        chain?.rules += read(Self.words(line))
+        chain?.rules += parseRules(Self.words(line))
       }
     }
     return tables
   }
 
-  /// Text in quotes or braces is one word.
+  /// Splits a line at spaces. Text in quotes or braces is one word.
   static func words(_ line: Substring) -> [Substring] {
     var closing: Character?
     return line.split { character in
-      if closing == nil { closing = ["\"": "\"", "{": "}"][character] } else if character == closing { closing = nil }
+      if closing == nil {
+        closing = ["\"": "\"", "{": "}"][character]
+      } else if character == closing {
+        closing = nil
+      }
       return character == " " && closing == nil
     }
   }
 
-  /// - Returns: none for a rule without a verdict, and one for each entry of a verdict map.
-  private static func read(_ words: [Substring]) -> [Rule] {
+  /// Parses one line of a chain. It returns no rule for a line without a verdict, and one for each entry of a verdict
+  /// map.
+  private static func parseRules(_ words: [Substring]) -> [Rule] {
     if let map = words.dropLast().firstIndex(of: "vmap") {
       return words[map + 1].split { "{},".contains($0) }.flatMap { entry in
-        read(Array(words[..<map]) + entry.split(separator: " ").filter { $0 != ":" })
+        parseRules(Array(words[..<map]) + entry.split(separator: " ").filter { $0 != ":" })
       }
     }
     let verdicts: [Substring] = ["accept", "drop", "reject", "return", "jump", "goto"]
@@ -63,18 +68,19 @@ struct ForeignTable {
     return [Rule(conditions: Array(conditions), verdict: words[end], target: target)]
   }
 
-  /// The chains that refuse one of the packets.
+  /// Returns the names of the base chains at `hook` that drop or reject one of the packets.
   func blockingChains(hook: String, packets: [SamplePacket]) -> [String] {
-    let seen = packets.filter { name.hasPrefix("inet ") || name.hasPrefix($0.isIPv6 ? "ip6 " : "ip ") }
+    let relevantPackets = packets.filter { name.hasPrefix("inet ") || name.hasPrefix($0.isIPv6 ? "ip6 " : "ip ") }
     return chains.filter { chain in
-      guard chain.head.contains(" hook \(hook) ") else { return false }
-      return seen.contains { packet in
+      guard chain.hookLine.contains(" hook \(hook) ") else { return false }
+      return relevantPackets.contains { packet in
         var budget = 100_000
-        return !(accepts(chain, packet, depth: 0, &budget) ?? !chain.head.contains("policy drop"))
+        return !(accepts(chain, packet, depth: 0, &budget) ?? !chain.hookLine.contains("policy drop"))
       }
     }.map(\.name)
   }
 
+  /// Returns the given chain and all chains that it jumps to, directly or indirectly.
   func chains(reachedFrom name: String) -> Set<String> {
     var reached: Set = [name]
     var pending = [name]
@@ -85,16 +91,20 @@ struct ForeignTable {
     return reached
   }
 
-  /// - Returns: `nil` if the packet returns to the calling chain.
+  /// Returns whether a chain accepts a packet, or `nil` if the packet returns to the calling chain.
+  ///
+  /// - Parameter budget: The number of jumps that may still be followed.
   private func accepts(_ chain: Chain, _ packet: SamplePacket, depth: Int, _ budget: inout Int) -> Bool? {
-    for rule in chain.rules where packet.meets(rule.conditions, ofRefusal: ["drop", "reject"].contains(rule.verdict)) {
+    for rule in chain.rules {
+      let isRefusal = rule.verdict == "drop" || rule.verdict == "reject"
+      guard packet.matches(rule.conditions, isRefusal: isRefusal) else { continue }
       switch rule.verdict {
       case "accept": return true
       case "drop", "reject": return false
       case "return": return nil
       default:
         budget -= 1
-        // The kernel allows 16 levels.
+        // The kernel allows 16 levels of jumps.
         guard depth < 16, budget > 0, let next = chains.first(where: { $0.name == rule.target }) else { continue }
         let verdict = accepts(next, packet, depth: depth + 1, &budget)
         if verdict != nil || rule.verdict == "goto" { return verdict }

@@ -4,19 +4,21 @@ import JSON
 /// This node's part in the networks that span a cluster (docs/internals/overlay.md).
 public struct Overlay: Sendable, Equatable {
   public static let poolLengths = 11...14
-  /// A pool has a range for each of 64 nodes.
+  /// The number of address bits that select a node's range, so that a pool has ranges for 64 nodes.
   public static let nodeBits = 6
-  /// At the address of a node, its proxy leads those of other nodes to the targets of routes. It is below 1024,
-  /// so that no user can take it.
+  /// The port at a node's address where its route proxy accepts connections from the proxies of other nodes. It is
+  /// below 1024, so that no user can take it.
   public static let relayPort: UInt16 = 745
-  /// The numbers of routed links from here on stand for the addresses of the pool.
-  static let firstNumber: UInt32 = 0xE0_0000
+  /// The lowest number of a routed link in the overlay. A link's offset from it is its address's offset in the pool.
+  static let firstLinkNumber: UInt32 = 0xE0_0000
 
+  /// The addresses of the whole cluster.
   public let pool: IPNetwork
+  /// This node's part of the pool.
   public let range: IPNetwork
-  /// By the names of the other nodes.
+  /// The members on the other nodes, by node name.
   public var members: [String: [NetworkMember]] = [:]
-  /// The nodes that the leader does not reach.
+  /// The nodes that the leader cannot reach.
   public var away: Set<String> = []
 
   public init?(pool: IPNetwork?, range: IPNetwork?) {
@@ -27,6 +29,7 @@ public struct Overlay: Sendable, Equatable {
     self.range = range
   }
 
+  /// Returns the range of the node with the given index.
   public static func range(_ index: Int, of pool: IPNetwork) -> IPNetwork {
     pool.part(UInt32(index), length: pool.length + nodeBits)
   }
@@ -36,23 +39,26 @@ public struct Overlay: Sendable, Equatable {
     UInt8(range.number >> (32 - range.length) & (1 << nodeBits - 1))
   }
 
-  /// The address of the node itself is the first.
+  /// The first eighth of the node's range, which is used for routed links. Its first address is the node's own.
   var routedRange: IPNetwork { range.part(0, length: range.length + 3) }
 
+  /// The link numbers that are available to cells in ``routedRange``.
   var routedNumbers: Range<UInt32> {
-    let first = Self.firstNumber + range.number - pool.number
+    let first = Self.firstLinkNumber + range.number - pool.number
     return first + 2..<first + 1 << (32 - routedRange.length)
   }
 
+  /// Returns the number of the routed link with an address, or `nil` if the address is outside ``routedRange``.
   func number(of address: IPNetwork) -> UInt32? {
-    routedRange.contains(address) ? Self.firstNumber + address.number - pool.number : nil
+    routedRange.contains(address) ? Self.firstLinkNumber + address.number - pool.number : nil
   }
 
-  /// The first networks have room for as many members as on a single host, and further ones for 253.
+  /// The ranges for bridges, in order of preference. The first ones have room for as many members as on a single host,
+  /// and the others for 253.
   var bridgeRanges: [IPNetwork] {
     let large = range.part(1, length: range.length + 1)
-    return [(large, DeclaredNetwork.chosenLength), (range, 24)].flatMap { whole, length in
-      (0..<UInt32(1) << (length - whole.length)).map { whole.part($0, length: length) }
+    return [(large, DeclaredNetwork.chosenLength), (range, 24)].flatMap { parent, length in
+      (0..<UInt32(1) << (length - parent.length)).map { parent.part($0, length: length) }
     }.filter { !$0.overlaps(routedRange) }
   }
 
@@ -73,12 +79,13 @@ public struct Overlay: Sendable, Equatable {
   }
 }
 
-/// A cell, machine or agent in networks, as other nodes know it.
+/// A cell, machine or agent that is a member of networks, as other nodes know it.
 public struct NetworkMember: Sendable, Equatable {
   private var network: CellNetwork
   private let replicaOf: String?
-  /// By the names of its networks; none where it has no address of the pool yet.
+  /// The member's addresses, by network name. A network is missing while the member has no address from the pool in it.
   private var addresses: [String: IPNetwork] = [:]
+  /// Whether the member is a replica that is ready to serve clients.
   let serves: Bool
   let services: [AnnouncedService]
 
@@ -94,7 +101,8 @@ public struct NetworkMember: Sendable, Equatable {
 
   public var networks: [NetworkKey] { network.keys }
 
-  /// Without the networks and addresses that its node may not speak for; `nil` if no network is left.
+  /// Returns the member without the networks and addresses that its node may not announce, or `nil` if no network is
+  /// left.
   public func limited(to range: IPNetwork, isAllowed: (NetworkKey) -> Bool) -> NetworkMember? {
     var member = self
     member.network.memberships = zip(networks, network.memberships).filter { isAllowed($0.0) }.map(\.1)
@@ -118,9 +126,13 @@ public struct NetworkMember: Sendable, Equatable {
         "protocol": .string(service.transport.rawValue),
       ]
     }
-    let own = addresses.sorted { $0.key < $1.key }.map { ($0.key, JSON.string("\($0.value)")) }
-    return JSON.object(["network": network.json, "addresses": .object(JSONObject(own)), "serves": .bool(serves)])
-      .with(["replicaOf": replicaOf.map(JSON.string), "services": announced.isEmpty ? nil : .array(announced)])
+    let addressPairs = addresses.sorted { $0.key < $1.key }.map { ($0.key, JSON.string("\($0.value)")) }
+    let member = JSON.object([
+      "network": network.json, "addresses": .object(JSONObject(addressPairs)), "serves": .bool(serves),
+    ])
+    return member.with([
+      "replicaOf": replicaOf.map(JSON.string), "services": announced.isEmpty ? nil : .array(announced),
+    ])
   }
 
   public init?(_ json: JSON) {
@@ -139,9 +151,10 @@ public struct NetworkMember: Sendable, Equatable {
 
 /// The members on other nodes, indexed like those of this one.
 struct RemoteMembers {
-  /// By ids that no cell has.
+  /// The members, by generated IDs that no cell can have.
   private(set) var members: [String: CellNetworks.Named] = [:]
   private(set) var groups: [NetworkKey: CellNetworks.Group] = [:]
+  /// The ID of the member that has each address.
   private(set) var holders: [IPNetwork: String] = [:]
 
   init(_ overlay: Overlay?) {
@@ -161,6 +174,6 @@ struct RemoteMembers {
 }
 
 extension IPNetwork {
-  /// Of IPv4.
+  /// The IPv4 address as an integer.
   fileprivate var number: UInt32 { address.reduce(0) { $0 << 8 | UInt32($1) } }
 }

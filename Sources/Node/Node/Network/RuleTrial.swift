@@ -7,7 +7,7 @@ import Linux
 /// The daemon's own code generates the rules, for sample cells that use all features of networking.
 public struct RuleTrial {
   public struct Refusal {
-    /// What does not work, such as `declared networks`.
+    /// The feature that does not work, such as `declared networks`.
     public let feature: String
     /// The first error of nft, with the rule that caused it.
     public let reason: String
@@ -45,9 +45,8 @@ public struct RuleTrial {
     self.options = options
   }
 
-  /// Needs root. Blocks while nft runs.
-  ///
-  /// - Returns: `nil` if nft and the kernel accept all rules.
+  /// Returns the first feature whose rules are refused, or `nil` if nft and the kernel accept all rules. It needs root,
+  /// and blocks while nft runs.
   public func firstRefusal() throws -> Refusal? {
     // Nothing is committed, so each trial repeats the earlier commands, which create the chains that it refers to.
     var commands = ""
@@ -78,7 +77,7 @@ public struct RuleTrial {
     // Each port appears twice, as it does for two replicas.
     let ports = ["::", "\(Self.range4.address(1))"].map { PublishedPort(hostAddress: $0, hostPort: 80, cellPort: 80) }
     let direct = (ports + ports).map { (port: $0, addresses: routed.addresses) }
-    let ownPorts = declared.opening(["cell": CellNetworks.OwnPorts(owner: Self.owner, ports: Set(ports))])
+    let ownPorts = declared.ownPortRules(["cell": CellNetworks.OwnPorts(owner: Self.owner, ports: Set(ports))])
     let overlay = declared.connecting([bridged], with: [bridged], in: Self.restrictedKey, policy: restricted)
     let networks = declared.networks.values.map { declared.adding($0) }.joined()
     return [
@@ -102,7 +101,7 @@ public struct RuleTrial {
       pools: [options.pool, options.pool6], allowed: options.allowed, networks: networks)
   }
 
-  /// A cell in a network that is not declared, with every kind of destination in its egress list.
+  /// Returns a cell in a network that is not declared, with every kind of destination in its egress list.
   private func routedMember() throws -> FilterRules.Member {
     let destinations: JSON = [
       ["to": .string(Self.allowedName), "ports": [443]], ["to": .string("\(Self.range4)"), "protocol": "udp"],
@@ -114,7 +113,7 @@ public struct RuleTrial {
     return FilterRules.Member(key: "1", attachments: [link], network: network, group: 1)
   }
 
-  /// A cell in the restricted network, which is the first that is declared.
+  /// Returns a cell in the restricted network, which is the first declared one.
   private func bridgedMember() -> FilterRules.Member {
     let port = Attachment(
       link: "aetrial-p1", index: 0, bridge: Self.bridgeNumber,

@@ -2,20 +2,21 @@ import Dialer
 
 /// A packet that stands for a kind of traffic, to find out what the rules of another firewall do with it.
 struct SamplePacket {
-  enum End {
+  enum Endpoint {
     case cells(IPNetwork)
-    /// Some host of the Internet behind a link, which is `nil` on a node without a default route.
+    /// A host on the Internet behind a link. The link is `nil` on a node without a default route.
     case outside(link: String?)
   }
 
-  var from: End
-  var to: End
+  var from: Endpoint
+  var to: Endpoint
+  /// Whether the packet opens a connection, as opposed to being a reply.
   var isNew = true
   var isIPv6: Bool
 
-  /// Both directions of connections between cells, and from cells to the outside.
+  /// Returns packets for both directions of connections between cells, and from cells to the outside.
   static func ofCells(in range: IPNetwork, exit: String?) -> [SamplePacket] {
-    [End.cells(range), .outside(link: exit)].flatMap { peer in
+    [Endpoint.cells(range), .outside(link: exit)].flatMap { peer in
       [
         SamplePacket(from: .cells(range), to: peer, isIPv6: range.isIPv6),
         SamplePacket(from: peer, to: .cells(range), isNew: false, isIPv6: range.isIPv6),
@@ -23,13 +24,16 @@ struct SamplePacket {
     }
   }
 
-  /// A condition that is not understood does not hold, except in a rule that is written to let cells or replies pass.
+  /// Returns whether the packet matches the conditions of a rule. A condition that is not understood counts as false,
+  /// except in a rule that is written to let cells or replies pass.
   ///
-  /// - Parameter conditions: the words of a rule of nft before its verdict.
-  func meets(_ conditions: [Substring], ofRefusal isRefusal: Bool) -> Bool {
+  /// - Parameters:
+  ///   - conditions: The words of an nft rule before its verdict.
+  ///   - isRefusal: Whether the rule drops or rejects packets.
+  func matches(_ conditions: [Substring], isRefusal: Bool) -> Bool {
     var rest = conditions[...]
     var isUnderstood = true
-    var isNamed = false
+    var isAboutCellsOrReplies = false
     while let word = rest.popFirst() {
       if word == "ip" || word == "ip6" {
         guard isIPv6 == (word == "ip6") else { return false }
@@ -49,16 +53,16 @@ struct SamplePacket {
       }
       guard isAmong != isNegated else { return false }
       if word == "state" {
-        isNamed = isNamed || !isNew
+        isAboutCellsOrReplies = isAboutCellsOrReplies || !isNew
       } else if case .cells = end, isAmong {
-        isNamed = true
+        isAboutCellsOrReplies = true
       }
     }
-    return isUnderstood || (isNamed && !isRefusal)
+    return isUnderstood || (isAboutCellsOrReplies && !isRefusal)
   }
 
-  /// - Returns: `nil` if that is not known.
-  private func has(_ field: Substring, among values: [Substring], at end: End) -> Bool? {
+  /// Returns whether a field of the packet has one of the values, or `nil` if that cannot be determined.
+  private func has(_ field: Substring, among values: [Substring], at end: Endpoint) -> Bool? {
     if values.first?.hasPrefix("@") != false { return nil }
     if field == "state" { return values.contains(isNew ? "new" : "established") }
     if field.hasSuffix("addr") {
