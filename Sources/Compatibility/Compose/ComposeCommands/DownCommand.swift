@@ -41,7 +41,9 @@ enum DownCommand {
       }
       pods.removeAll { !file.declares($0) }
     }
-    if named.isEmpty, file == nil || removesOrphans { try await application.delete(OneOff.cells(of: application)) }
+    if named.isEmpty, file == nil || removesOrphans {
+      try await application.delete(OneOffContainer.cells(of: application))
+    }
     if let grace { try await application.stop(pods, grace: grace) }
     var usedByPods: Set<String> = []
     for pod in pods where !named.isEmpty { usedByPods.formUnion(try await application.resources(usedBy: pod)) }
