@@ -4,40 +4,43 @@ import Glibc
 import Net
 import System
 
-/// Version 0.1.0 has the ports of routes in its daemon. A proxy without routes keeps them open through that daemon's restart,
-/// so that new clients wait for the next one instead of being refused.
+/// Keeps the ports of routes open during an upgrade from version 0.1.0, whose daemon listens on them itself.
+///
+/// A proxy without routes holds the sockets while the daemon restarts, so new clients wait instead of being refused.
 enum HeldPorts {
-  /// See ``ProxyGreeting/stamp``.
+  /// The ``ProxyGreeting/stamp`` of a proxy that only holds ports.
   static let stamp = "held ports"
-  /// From the stop of one daemon to the start of the next.
+  /// How long the proxy waits for the next daemon to start.
   static let holdTime = Duration.seconds(60)
-  /// From then until the routes have ready targets.
+  /// How long the next daemon lets clients wait for the routes to have ready targets.
   static let readyTime = Duration.seconds(10)
 
+  /// Copies the listening sockets of the process `daemon` into a new proxy, unless a proxy is already running.
   static func hold(_ settings: RouteSettings, of daemon: Int32, in folder: String) async throws {
     if let proxy = Child(listeningAt: ProxyKeeper.socketName, in: folder) { return proxy.leave() }
     let ports = settings.ports(https: true).filter { Listener.problem(binding: $0.address) != nil }
     guard !ports.isEmpty else { return }
     let sockets = try listeningSockets(of: daemon).filter { socket in ports.contains { $0.address == socket.key } }
     guard !sockets.isEmpty else { return }
-    let daemons = try Descriptor.bound(to: ProxyKeeper.socketName, in: folder)
+    let controlSocket = try Descriptor.bound(to: ProxyKeeper.socketName, in: folder)
     let proxy = try Child(.routes)
     defer { proxy.leave() }
-    try proxy.listen { (_: ProxyQuestion, call) in call.fail("no route has this target") }
+    try proxy.listen { (_: ProxyRequest, call) in call.fail("no route has this target") }
     let messages =
-      [ProxyMessage.begin(stamp: stamp, daemons: daemons, connections: settings.connections, trustedProxies: [])]
+      [ProxyMessage.begin(stamp: stamp, daemons: controlSocket, connections: settings.connections, trustedProxies: [])]
       + ports.compactMap { port in sockets[port.address].map { ProxyMessage.hold(port, $0) } }
-    for message in messages { _ = try await proxy.channel.ask(message, for: Bool.self, within: ProxyLink.patience) }
+    for message in messages { _ = try await proxy.channel.ask(message, for: Bool.self, within: ProxyLink.replyTimeout) }
   }
 
+  /// Returns copies of a process's listening sockets, by local address.
   private static func listeningSockets(of pid: Int32) throws(SystemError) -> [SocketAddress: [Descriptor]] {
-    let opened = clinux_pidfd_open(pid)
-    guard opened >= 0 else { throw SystemError("pidfd_open", errno: -opened) }
-    defer { close(opened) }
+    let pidfd = clinux_pidfd_open(pid)
+    guard pidfd >= 0 else { throw SystemError("pidfd_open", errno: -pidfd) }
+    defer { close(pidfd) }
     var sockets: [SocketAddress: [Descriptor]] = [:]
     for number in try Files.names(in: "/proc/\(pid)/fd").compactMap({ Int32($0) }) {
-      let copy = clinux_pidfd_getfd(opened, number)
-      // The daemon has closed it since.
+      let copy = clinux_pidfd_getfd(pidfd, number)
+      // The daemon has closed this descriptor since it was listed.
       if copy == -EBADF { continue }
       guard copy >= 0 else { throw SystemError("pidfd_getfd", errno: -copy) }
       let socket = Descriptor(owning: copy)

@@ -5,10 +5,11 @@ import MachinesSchema
 import Model
 import OperationsSchema
 
-/// One generation of a route that has its host.
+/// One generation of a route that holds its host name and is therefore served.
 struct ServedRoute: Sendable {
   let key: ResourceKey
   let generation: Int64
+  /// The spec as it was declared.
   let declared: JSON
   var plan: SitePlan
   var certificate: ServedCertificate? { didSet { plan.identity = certificate?.pair } }
@@ -17,27 +18,29 @@ struct ServedRoute: Sendable {
   var spec: RouteSpec { plan.spec }
 }
 
-/// A route with all that was read for it. A class, since each step looks at all of them.
+/// A route together with everything that was read for it. It is a class because each reconcile step visits all routes.
 final class KnownRoute {
   var report: RouteReport
-  /// `nil` if it is refused.
+  /// The route as it is served, or `nil` if it was refused.
   var site: ServedRoute?
-  /// Those of each endpoint; `nil`: there is no such target.
+  /// The cells behind each endpoint. An element is `nil` if the endpoint's target does not exist.
   var cells: [[Resource]?] = []
-  /// See ``RouteSpec/sources(of:)``.
+  /// The resources whose changes affect the route. See ``RouteSpec/sources(of:)``.
   var sources: [ResourceKey] = []
-  /// How many of ``cells`` serve, as the report has it.
+  /// The number of ready cells behind each endpoint, as last written to the report.
   private var replicas: [Int?]?
 
   init(_ route: Resource) { report = RouteReport(route) }
 
-  /// Whether it can change in that time without a write to the store.
+  /// Returns whether the route's state can change in this period without a write to the store.
   func needsPolling(from now: Timestamp, to later: Timestamp) -> Bool {
     report.usersProblem != nil || report.certificate?.lasts(from: now, to: later) == false
   }
 
-  /// - Returns: whether the report is new.
-  func count(serving isServing: (String) -> Bool) -> Bool {
+  /// Counts the ready cells behind each endpoint and writes the counts to the report.
+  ///
+  /// - Returns: Whether the report has changed.
+  func updateReplicaCounts(serving isServing: (String) -> Bool) -> Bool {
     let counts = cells.map { $0?.count { isServing($0.metadata.uid) } }
     guard counts != replicas else { return false }
     replicas = counts
@@ -46,14 +49,15 @@ final class KnownRoute {
     if let service = spec.login?.service, let last = counts.last {
       report.authService = (service.endpoint.target, last)
     }
-    let outside = zip(spec.endpoints, cells).filter { $1?.first?.commonStatus.kubernetes != nil }
-    report.unreachable = Set(outside.map(\.0.target).filter { $0.kind == V1.Machine.kind })
+    let onKubernetes = zip(spec.endpoints, cells).filter { $1?.first?.commonStatus.kubernetes != nil }
+    report.unreachable = Set(onKubernetes.map(\.0.target).filter { $0.kind == V1.Machine.kind })
     return true
   }
 }
 
 extension RouteSpec {
-  /// What it is served from: its secrets, and its targets of whatever kind as keys of cells.
+  /// Returns the keys of the route's secrets and targets. A target of any kind is given as the key of a cell with its
+  /// name.
   func sources(of owner: String) -> [ResourceKey] {
     var secrets: [String] = []
     if case .basic(let name) = login { secrets.append(name) }
@@ -62,7 +66,7 @@ extension RouteSpec {
       + endpoints.map { ResourceKey(owner: owner, kind: V1.Cell.kind, name: $0.target.name) }
   }
 
-  /// Those that a change of this resource concerns.
+  /// Returns the sources that a change of the resource `key` affects, in the form of ``sources(of:)``.
   static func sources(changedWith key: ResourceKey) -> [ResourceKey] {
     if key.kind == V1.Secret.kind { return [key] }
     return [key.name, ResourceName.parent(key.name)].compactMap { name in

@@ -7,39 +7,43 @@ import Net
 import Node
 import System
 
-/// Why an address is not open.
+/// Why the proxy is not listening on an HTTP or HTTPS address.
 struct ListenerProblems: Sendable, Equatable {
   var http: String?
   var https: String?
 }
 
-/// Keeps a proxy of this version running while there are routes. The listening sockets pass from each to the next, so that
+/// Keeps a proxy of this version running while there are routes. The listening sockets pass from each to the next, so
+/// that
 /// no client is refused in between.
 actor ProxyKeeper {
   static let socketName = "routes.sock"
 
   private let link: ProxyLink
   private var settings: RouteSettings
-  /// Where the next daemon finds the proxy.
+  /// The folder of the socket at which the next daemon finds the proxy.
   private let folder: String
   private let networks: DeclaredNetworks
+  /// Identifies the daemon's executable by its inode, size and modification time.
   private let program: String
   private let wake: @Sendable () -> Void
   private var proxy: Child?
-  /// Of another version; it serves until ``proxy`` does.
+  /// A proxy of another version or with other settings. It serves until ``proxy`` does.
   private var predecessor: Child?
+  /// The uids of the routes for which ``predecessor`` requires a login.
   private var guardedByPredecessor: Set<String> = []
   private var sockets: [RoutePort: [Descriptor]] = [:]
-  /// What ``proxy`` has; the routes by uid.
+  /// The ports and the routes, by uid, that have been sent to ``proxy``.
   private var sent: (ports: Set<RoutePort>, routes: [String: SitePlan]) = ([], [:])
-  /// Set while `sockets` are ``HeldPorts`` that no proxy serves yet.
+  /// When to stop waiting for ready targets. It is set while `sockets` are ``HeldPorts`` that no proxy serves yet.
   private var holdsUntil: ContinuousClock.Instant?
-  private var hasWarned = false
+  private var hasWarnedOfRelayPort = false
   private var sentPeers: PeerPlan?
-  /// The dialer that ``proxy`` has, and a copy of the proxy's end of their socket, which shows whether it still runs.
+  /// The address pool of the proxy's dialer, and a copy of the proxy's end of their socket, which shows whether the
+  /// dialer still runs.
   private var dialer: (pool: IPNetwork, socket: Descriptor)?
 
-  /// - Parameter wake: asks for another ``serve(_:peers:)``.
+  /// - Parameter wake: Requests another call of ``serve(_:peers:)``.
   init(
     _ link: ProxyLink, _ settings: RouteSettings, folder: String, networks: DeclaredNetworks,
     wake: @escaping @Sendable () -> Void
@@ -54,9 +58,10 @@ actor ProxyKeeper {
     self.networks = networks
   }
 
+  /// The ``ProxyGreeting/stamp`` of a proxy that this daemon would start now.
   private var stamp: String { "\(program) \(settings.connections) \(settings.trustedProxies)" }
 
-  /// For the next ``serve(_:peers:)``.
+  /// Changes the settings for the next ``serve(_:peers:)``, which replaces the proxy if they change its stamp.
   func use(_ settings: RouteSettings) {
     let before = stamp
     self.settings = settings
@@ -71,32 +76,33 @@ actor ProxyKeeper {
     await Thread.run(name: "routes") { Child(listeningAt: socketName, in: folder)?.killAndWait() }
   }
 
-  /// Takes that proxy over, before the control loop decides anything.
+  /// Takes over the proxy that an earlier daemon has left running. Call it before the control loop decides anything.
   func adopt() async {
     guard let found = Child(listeningAt: Self.socketName, in: folder) else { return }
     do {
       try listen(to: found)
-      let greeting: ProxyGreeting = try await found.channel.ask(ProxyMessage.hello, within: ProxyLink.patience)
+      let greeting: ProxyGreeting = try await found.channel.ask(ProxyMessage.hello, within: ProxyLink.replyTimeout)
       for port in greeting.ports {
         sockets[port] = try await found.channel.ask(
-          ProxyMessage.share(port), for: [Descriptor].self, within: ProxyLink.patience)
+          ProxyMessage.share(port), for: [Descriptor].self, within: ProxyLink.replyTimeout)
       }
       link.use(found.channel, serving: greeting.serving)
       if greeting.stamp == stamp { proxy = found } else { predecessor = found }
       if greeting.stamp == HeldPorts.stamp { holdsUntil = .now + HeldPorts.readyTime }
       guardedByPredecessor = greeting.guarded ?? []
       await link.forgetEndedCells()
-      // Another listener of the daemon may have got the port.
+      // One of these ports may now be meant for another listener of the daemon.
       closeAll(except: settings.ports(https: true) + relayPorts)
     } catch { found.kill() }
   }
 
+  /// Answers the proxy's requests, and asks for a restart when it exits.
   private func listen(to child: Child) throws {
     let since = ContinuousClock.now
-    try child.listen { [link] (question: ProxyQuestion, call) in
-      call.run { try await link.answer(question) }
+    try child.listen { [link] (request: ProxyRequest, call) in
+      call.run { try await link.answer(request) }
     } ended: { [wake] in
-      // One that fails at once is not started again without a pause.
+      // A proxy that fails immediately is restarted only after a pause.
       Task {
         try await Task.sleep(until: since + .seconds(1))
         wake()
@@ -104,9 +110,10 @@ actor ProxyKeeper {
     }
   }
 
-  private func running() throws -> Child {
+  /// Returns the proxy, starting one if none is running.
+  private func runningProxy() throws -> Child {
     if let proxy, proxy.channel.isOpen { return proxy }
-    // Its successor takes the socket at which it could be found.
+    // The predecessor has to retire, because the new proxy takes over the socket at which daemons could find it.
     predecessor?.channel.post(ProxyMessage.retire)
     let daemons = try Descriptor.bound(to: Self.socketName, in: folder)
     let child = try Child(.routes)
@@ -123,19 +130,20 @@ actor ProxyKeeper {
     return child
   }
 
+  /// Starts a dialer and connects it to the proxy, unless one is already running for the current address pool.
   private func provideDialer(to proxy: Channel) throws {
     guard let pool = networks.overlay?.pool, dialer?.pool != pool || dialer?.socket.hasHungUp == true else { return }
-    let ends = try MessageSocket.pair()
-    let near = Descriptor(owning: ends.0)
+    let (proxyDescriptor, dialerDescriptor) = try MessageSocket.pair()
+    let proxyEnd = Descriptor(owning: proxyDescriptor)
     let child = try Child(.dialer)
-    child.channel.post(DialerSetup(socket: Descriptor(owning: ends.1), pool: "\(pool)"))
+    child.channel.post(DialerSetup(socket: Descriptor(owning: dialerDescriptor), pool: "\(pool)"))
     child.channel.flush()
     child.leave()
-    proxy.post(ProxyMessage.dialer(near))
-    dialer = (pool, near)
+    proxy.post(ProxyMessage.dialer(proxyEnd))
+    dialer = (pool, proxyEnd)
   }
 
-  /// Returns when they are in effect.
+  /// Makes the proxy serve exactly these routes, starting or dismissing it as needed. Returns once they are in effect.
   func serve(_ routes: [String: SitePlan], peers plan: PeerPlan = PeerPlan()) async -> ListenerProblems {
     if keepsHolding(for: routes) {
       let message = "clients wait for ready targets after the upgrade"
@@ -146,27 +154,29 @@ actor ProxyKeeper {
       dismiss()
       return ListenerProblems()
     }
-    // It is never told of changes, and would serve such a route without a login for as long as it runs.
+    // A predecessor gets no updates, so it would serve a route without its new login for as long as it runs.
     if routes.values.contains(where: { $0.spec.login != nil && !guardedByPredecessor.contains($0.uid) }) {
       predecessor.take()?.kill()
     }
-    let wanted =
-      (routes.isEmpty ? [] : settings.ports(https: routes.values.contains { $0.spec.certificate != nil }))
-      + (peers.origins.isEmpty ? [] : relayPorts)
+    let needsHTTPS = routes.values.contains { $0.spec.certificate != nil }
+    var wanted: [RoutePort] = routes.isEmpty ? [] : settings.ports(https: needsHTTPS)
+    if !peers.origins.isEmpty { wanted += relayPorts }
     closeAll(except: wanted)
     let problems = open(wanted)
     do {
-      let channel = try running().channel
+      let channel = try runningProxy().channel
       link.allow(peers.own.union(routes.values.flatMap(\.targets)))
-      // If it fails, the proxy may still have the last one, and the next round tries again.
+      // If this fails, the proxy may still have its previous dialer, and the next round tries again.
       do { if !peers.nodes.isEmpty { try provideDialer(to: channel) } } catch {
         Logger("routes").warning("requests for other nodes may fail, without a dialer", ["error": .init(error)])
       }
-      let news: [ProxyMessage] = exchange(&sentPeers, with: peers) == peers ? [] : [.peers(peers)]
-      let messages =
-        news + changes(to: routes) + sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
+      var messages: [ProxyMessage] = []
+      if sentPeers != peers { messages.append(.peers(peers)) }
+      sentPeers = peers
+      messages += changes(to: routes)
+      messages += sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
       sent = (Set(sockets.keys), routes)
-      for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.patience) }
+      for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.replyTimeout) }
       predecessor.take()?.leave()
       return problems
     } catch {
@@ -176,6 +186,7 @@ actor ProxyKeeper {
     }
   }
 
+  /// Returns the messages that bring the proxy's routes up to date.
   private func changes(to routes: [String: SitePlan]) -> [ProxyMessage] {
     guard routes != sent.routes else { return [] }
     let all = Set(routes.keys)
@@ -184,13 +195,14 @@ actor ProxyKeeper {
     }
   }
 
-  /// Whether the clients at held ports have to wait longer, since they would be refused now.
+  /// Returns whether clients at held ports should keep waiting because they would be refused now. If so, it schedules
+  /// another check.
   private func keepsHolding(for routes: [String: SitePlan]) -> Bool {
     guard let deadline = holdsUntil else { return false }
     let endpoints = routes.values.flatMap(\.cells)
-    guard .now < deadline,
+    let lacksReadyTarget =
       routes.isEmpty || endpoints.contains(where: { !$0.isEmpty && !$0.contains(where: link.isServing) })
-    else {
+    guard .now < deadline, lacksReadyTarget else {
       holdsUntil = nil
       return false
     }
@@ -201,11 +213,13 @@ actor ProxyKeeper {
     return true
   }
 
+  /// The port for the proxies of other nodes. The list is empty without an overlay network.
   private var relayPorts: [RoutePort] {
     let address = networks.overlay.flatMap { SocketAddress(literal: "\($0.range.address(1))", port: Overlay.relayPort) }
     return address.map { [RoutePort(address: $0, isSecure: false, isRelay: true)] } ?? []
   }
 
+  /// Opens listening sockets for the ports that have none yet.
   private func open(_ wanted: [RoutePort]) -> ListenerProblems {
     var problems = ListenerProblems()
     for port in wanted where sockets[port] == nil {
@@ -213,9 +227,9 @@ actor ProxyKeeper {
         sockets[port] = try Listener.sockets(for: port.address, count: ProxyProcess.threadCount).map(
           Descriptor.init(owning:))
       } catch {
-        // Other nodes then reach its targets through the leader.
+        // Other nodes then reach this node's targets through the leader.
         if port.isRelay == true {
-          if !exchange(&hasWarned, with: true) {
+          if !exchange(&hasWarnedOfRelayPort, with: true) {
             Logger("routes").warning("cannot listen for other nodes", ["error": .init(error)])
           }
           continue
@@ -232,21 +246,21 @@ actor ProxyKeeper {
 
   private func closeAll(except wanted: [RoutePort]) {
     for port in sockets.keys where !wanted.contains(port) {
-      // This frees the port at once, whoever else has the socket.
+      // Shutting the socket down frees the port immediately, even if another process has a copy.
       for socket in sockets.removeValue(forKey: port) ?? [] { shutdown(socket.raw, Int32(SHUT_RDWR)) }
       (proxy ?? predecessor)?.channel.post(ProxyMessage.close(port))
       sent.ports.remove(port)
     }
   }
 
-  /// Closes the ports; the proxy exits after its requests.
+  /// Closes the ports and tells the proxy to exit once its requests have finished.
   func dismiss() {
     closeAll(except: [])
     for child in [proxy, predecessor] { child?.channel.post(ProxyMessage.retire) }
     leave()
   }
 
-  /// The proxy goes on with what it knows.
+  /// Disconnects from the proxy, which keeps serving its current routes.
   func leave() {
     link.use(nil)
     for child in [proxy.take(), predecessor.take()] { child?.leave() }
@@ -256,6 +270,7 @@ actor ProxyKeeper {
 }
 
 extension RouteSettings {
+  /// Returns the HTTP ports, and the HTTPS ports if `hasHTTPS` is set.
   func ports(https hasHTTPS: Bool) -> [RoutePort] {
     http.map { RoutePort(address: $0, isSecure: false) }
       + (hasHTTPS ? https : []).map { RoutePort(address: $0, isSecure: true) }

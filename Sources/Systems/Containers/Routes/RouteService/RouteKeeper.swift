@@ -118,7 +118,7 @@ actor RouteKeeper {
         note(try await read(route, rival: losers[key], &targets), at: key)
       }
       // The mirror may have shown others.
-      if stale.count >= routes.count { metrics.show(served) }
+      if stale.count >= routes.count { metrics.setRoutes(served) }
       await certificates.keepOnly(secure)
       // A daemon that stops must not leave the proxy with what it could not read any more.
       if Task.isCancelled { return nil }
@@ -167,14 +167,14 @@ actor RouteKeeper {
       served[old] = nil
       plans[old] = nil
       secure.remove(old)
-      metrics.show(nil, of: old)
+      metrics.setRoute(nil, of: old)
     }
     guard let site, case let uid = site.plan.uid else { return }
     served[uid] = site
     // The proxy's keeper compares them, which is quick while they share their memory.
     if plans[uid] != site.plan { plans[uid] = site.plan }
     if site.spec.certificate == nil { secure.remove(uid) } else { secure.insert(uid) }
-    metrics.show(site, of: uid)
+    metrics.setRoute(site, of: uid)
   }
 
   private func read(_ route: Resource, rival: ResourceKey?, _ targets: inout [ResourceKey: [Resource]?])
@@ -250,7 +250,7 @@ actor RouteKeeper {
   /// After the link has the targets, since it tells of their readiness only from then on.
   private func save(_ found: ListenerProblems, releasing deleted: [Resource]) async throws(StoreError) {
     let concernsAll = exchange(&problems, with: found) != found
-    let reports = known.values.filter { $0.count(serving: link.isServing) || concernsAll }.map(\.report)
+    let reports = known.values.filter { $0.updateReplicaCounts(serving: link.isServing) || concernsAll }.map(\.report)
     for route in deleted {
       try await unlessGone { () async throws(StoreError) in
         _ = try await store.removeFinalizer(route.key, KindDefinition.nodeFinalizer, uid: route.metadata.uid)

@@ -14,7 +14,7 @@ final class RouteMetrics: Sendable {
 
   private let unrouted: Counter
   private let latencies: MetricFamily<Histogram>
-  /// By uid.
+  /// The rows by route uid.
   private let rows = Mutex<[String: Row]>([:])
 
   init(_ metrics: MetricsRegistry, _ proxy: ProxyLink) {
@@ -48,6 +48,7 @@ final class RouteMetrics: Sendable {
     }
   }
 
+  /// Adds the counts that the proxy has reported to the totals.
   @Sendable private func add(_ traffic: Traffic) {
     unrouted.increment(by: traffic.unrouted)
     rows.withLock { rows in
@@ -62,8 +63,8 @@ final class RouteMetrics: Sendable {
     }
   }
 
-  /// - Parameter route: `nil`: it is no longer served.
-  func show(_ route: ServedRoute?, of uid: String) {
+  /// Starts or updates the metrics of a route, or removes them if `route` is `nil`.
+  func setRoute(_ route: ServedRoute?, of uid: String) {
     rows.withLock { rows in
       if let route {
         rows[uid, default: Row(key: route.key)].expiry = route.certificate?.notAfter
@@ -73,9 +74,9 @@ final class RouteMetrics: Sendable {
     }
   }
 
-  /// These, and no others.
-  func show(_ routes: [String: ServedRoute]) {
-    for uid in Set(rows.withLock { $0 }.keys).subtracting(routes.keys) { show(nil, of: uid) }
-    for (uid, route) in routes { show(route, of: uid) }
+  /// Keeps metrics for exactly these routes.
+  func setRoutes(_ routes: [String: ServedRoute]) {
+    for uid in Set(rows.withLock { $0 }.keys).subtracting(routes.keys) { setRoute(nil, of: uid) }
+    for (uid, route) in routes { setRoute(route, of: uid) }
   }
 }

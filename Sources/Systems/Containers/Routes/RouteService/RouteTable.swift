@@ -2,20 +2,20 @@ import ContainersSchema
 import Model
 import Store
 
-/// All routes, and who has which host. Only what has changed is read from the store.
+/// A cache of all routes and of which route holds which host name. It reads only changes from the store.
 actor RouteTable {
   private let store: ResourceStore
   private var position: StorePosition?
   private var routes: [ResourceKey: Resource] = [:]
   private var declared: [ResourceKey: HostClaims.Claim] = [:]
-  /// `nil` after a change that may affect other routes.
+  /// The resolved claims. A change that may affect other routes resets them to `nil`.
   private var claims: HostClaims?
-  /// `nil` until the first ``takeChanges()``.
+  /// The routes that have changed since the last ``takeChanges()``, or `nil` before the first call.
   private var changed: Set<ResourceKey>?
 
   init(_ store: ResourceStore) { self.store = store }
 
-  /// With every write that has been answered.
+  /// Returns the routes and their claims, including every write that the store has acknowledged.
   func current() async throws(StoreError) -> (routes: [ResourceKey: Resource], claims: HostClaims) {
     if var next = position, let changes = store.recentChanges(after: &next) {
       position = next
@@ -32,12 +32,13 @@ actor RouteTable {
       claims = nil
       for route in listed { put(route, at: route.key) }
     }
-    let known = claims ?? HostClaims(declared)
-    claims = known
-    return (routes, known)
+    let resolved = claims ?? HostClaims(declared)
+    claims = resolved
+    return (routes, resolved)
   }
 
-  /// - Returns: also the keys of those that have changed or gone since the last call.
+  /// Returns the same as ``current()``, and the keys of the routes that have changed or been deleted since the last
+  /// call.
   func takeChanges() async throws(StoreError) -> (
     routes: [ResourceKey: Resource], claims: HostClaims, changed: Set<ResourceKey>
   ) {
@@ -45,10 +46,12 @@ actor RouteTable {
     return (routes, claims, exchange(&changed, with: []) ?? Set(routes.keys))
   }
 
+  /// Stores a route, or removes it if `route` is `nil`, and updates its claim.
   private func put(_ route: Resource?, at key: ResourceKey) {
     routes[key] = route
     changed?.insert(key)
-    let (old, new) = (declared[key], route.flatMap(HostClaims.Claim.init))
+    let old = declared[key]
+    let new = route.flatMap(HostClaims.Claim.init)
     guard new != old else { return }
     declared[key] = new
     if claims?.replace(old, with: new, of: key) == false { claims = nil }

@@ -7,7 +7,7 @@ import Testing
 @Suite struct OriginTests {
   private func origin(from peer: String, _ headers: HTTPHeaders) -> String {
     var origin = Origin(client: peer, authority: "a.test", isSecure: false)
-    origin.believe(headers, from: ["10.0.0.0/8", "fd00::/8"].compactMap { IPNetwork($0) })
+    origin.applyForwardingHeaders(headers, from: ["10.0.0.0/8", "fd00::/8"].compactMap { IPNetwork($0) })
     return "\(origin.client) \(origin.isSecure ? "https" : "http")://\(origin.authority)"
   }
 

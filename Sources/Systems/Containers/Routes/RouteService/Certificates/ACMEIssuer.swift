@@ -67,10 +67,10 @@ actor ACMEIssuer {
     guard let challenge = authorization["challenges"].items.first(where: { $0["type"] == .string(type.rawValue) }),
       let token = challenge["token"]?.stringValue
     else { throw ACMEFailure("the ACME server does not offer the challenge \(type.rawValue) for \(host)") }
-    try await proxy.show(
+    try await proxy.addChallenge(
       ChallengeAnswer(type, of: host, token: token, authorization: session.keyAuthorization(token)), for: host)
     defer { proxy.removeChallenge(of: host) }
-    try await proxy.letChallengeSpread()
+    try await proxy.waitForChallengePropagation()
     if challenge["status"] == "pending" { _ = try await session.post(ACMESession.url(challenge["url"]), [:]) }
     _ = try await wait(for: url, toBe: "valid", &session)
   }

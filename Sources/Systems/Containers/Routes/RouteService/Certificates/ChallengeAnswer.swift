@@ -1,15 +1,17 @@
 import Crypto
 import Net
 
-/// What the proxy shows an ACME server for one host.
+/// The response that the proxy gives an ACME server to prove control of one host name.
 enum ChallengeAnswer: Codable, Equatable, Sendable {
   case http(path: String, content: String)
   case tls(KeyPair)
 
-  /// RFC 8737 section 6.2.
+  /// The ALPN protocol of the TLS-ALPN-01 challenge (RFC 8737 section 6.2).
   static let protocolName = "acme-tls/1"
 
-  /// - Parameter authorization: the key authorization (RFC 8555 section 8.1).
+  /// Creates the response to a challenge of the given type.
+  ///
+  /// - Parameter authorization: The key authorization (RFC 8555 section 8.1).
   init(_ type: RouteSettings.ACME.Challenge, of host: String, token: String, authorization: String) throws {
     guard type == .tlsALPN else {
       self = .http(path: "/.well-known/acme-challenge/\(token)", content: authorization)
@@ -23,6 +25,7 @@ enum ChallengeAnswer: Codable, Equatable, Sendable {
     self = .tls(KeyPair(chain: Array(try template.selfSigned(by: key).pem.utf8), key: try key.pem().exposed()))
   }
 
+  /// The TLS context that presents the challenge certificate, or `nil` for an HTTP challenge.
   var context: TLSContext? {
     guard case .tls(let pair) = self else { return nil }
     var configuration = TLSConfiguration.ofRoutes

@@ -9,19 +9,20 @@ import System
 
 /// What the leader tells a node about routes. Daemons of two versions exchange it, so fields are only ever added.
 struct NodePlan {
+  /// The name of the subscription through which a node receives its plan.
   static let purpose = "routes"
 
-  /// By uid; empty for a node that serves none.
+  /// The routes that the node serves, by uid.
   var routes: [String: ServedRoute] = [:]
   var peers = PeerPlan()
-  /// See ``RouteSettings/inherited``.
+  /// The leader's listener settings, which a worker may inherit. See ``RouteSettings/inherited``.
   var settings: JSON?
-  /// The cells on other nodes that serve, as far as the leader knows.
+  /// The ready cells on other nodes, as far as the leader knows.
   var serving: Set<String> = []
 
   init() {}
 
-  /// A route with a field that this version does not know is left out, since the field may restrict it.
+  /// Decodes a plan. A route with a field that this version does not know is left out, since the field may restrict it.
   init(_ json: JSON) {
     for route in json["routes"].items {
       guard let declared = route["spec"], let spec = try? RouteSpec(declared) else { continue }
@@ -43,30 +44,30 @@ struct NodePlan {
   }
 
   var json: JSON {
-    func words(_ all: some Sequence<String>) -> JSON { .array(all.map(JSON.string)) }
+    func strings(_ values: some Sequence<String>) -> JSON { .array(values.map(JSON.string)) }
     let sites = routes.sorted { $0.key < $1.key }.map { uid, route in
       JSON.object([
         "uid": .string(uid), "owner": .string(route.key.owner), "name": .string(route.key.name), "spec": route.declared,
-        "cells": .array(route.plan.cells.map(words)),
+        "cells": .array(route.plan.cells.map(strings)),
       ]).with([
         "identity": route.plan.identity?.json,
         "users": route.plan.users.map { .string($0.text) },
       ])
     }
     let nodes = peers.nodes.map { node -> JSON in
-      ["index": .integer(Int64(node.index)), "token": .string(node.token), "cells": words(node.cells)]
+      ["index": .integer(Int64(node.index)), "token": .string(node.token), "cells": strings(node.cells)]
     }
     let targets = peers.own.sorted { ($0.cell, $0.port) < ($1.cell, $1.port) }.map { target -> JSON in
       ["cell": .string(target.cell), "port": .integer(Int64(target.port))]
     }
     return JSON.object([
       "routes": .array(sites), "nodes": .array(nodes), "targets": .array(targets), "token": .string(peers.token),
-      "origins": words(peers.origins.sorted()), "serving": words(serving.sorted()),
+      "origins": strings(peers.origins.sorted()), "serving": strings(serving.sorted()),
     ]).with(["settings": settings])
   }
 }
 
-/// The last plan of this node, sealed like a secret since it has private keys.
+/// The file that holds this node's last plan. It is encrypted like a secret because a plan contains private keys.
 struct SavedPlan: Sendable {
   private static let field = SealedField("plan", of: ResourceKey(owner: "", kind: V1.Route.kind, name: ""))
 
@@ -78,13 +79,16 @@ struct SavedPlan: Sendable {
     keys = context.service((any SecretKeeper).self)?.keys
   }
 
-  /// One that cannot be read is replaced when the node reaches the leader.
+  /// Returns the saved plan, or `nil` if it cannot be read. An unreadable plan is replaced when the node reaches the
+  /// leader.
   func read() -> JSON? {
     guard let bytes = try? Files.read(path, limit: 1 << 30) else { return nil }
     return try? keys.map { try JSON.parse($0.open(String(decoding: bytes, as: UTF8.self), in: Self.field).exposed()) }
   }
 
-  /// After a failure there is none, since an older one may lack a login.
+  /// Saves the plan. If that fails, the file is removed, because an older plan may lack a route's login.
+  ///
+  /// - Returns: Whether the plan was saved, or there are no keys to save it with.
   func write(_ plan: JSON) async -> Bool {
     do {
       guard let sealed = try keys?.seal(Crypto.Secret(plan.bytes()), in: Self.field) else { return true }

@@ -9,28 +9,31 @@ import Model
 import Net
 import Store
 
-/// On the other nodes: keeps the proxy as the leader has last said, also while there is none.
+/// Runs on every node but the leader. It configures the proxy from the leader's last plan, even while there is no
+/// leader.
 actor RouteMirror {
-  /// For ports that were taken, and for a tunnel that has come.
-  private static let interval = Duration.seconds(1)
+  /// How often to retry ports that were in use, and to check whether a tunnel has come up.
+  private static let retryInterval = Duration.seconds(1)
 
   private let proxy: ProxyKeeper
   private let link: ProxyLink
   private let metrics: RouteMetrics
   private let settings: RouteSettings
-  /// A worker without addresses of its own has those of the leader.
-  private let inherits: Bool
+  /// Whether this node uses the leader's listen addresses, as a worker without addresses of its own does.
+  private let inheritsAddresses: Bool
   private let store: ResourceStore
   private let saved: SavedPlan
   private let steps: WorkQueue<Never>
   private let logger = Logger("routes")
-  /// What ``saved`` has, and what it is to have.
-  private var document: JSON?
-  private var unsaved: JSON?
+  /// The plan as it was last written to ``saved``.
+  private var savedDocument: JSON?
+  /// The plan as it was last received, without the parts that are not saved.
+  private var latestDocument: JSON?
   private var plan: NodePlan
   private var challenges: [String: ChallengeAnswer] = [:]
-  /// Ports that workloads on this node publish, which it does not inherit.
-  private var published: [ResourceKey: [Int64]] = [:]
+  /// The host ports that workloads on this node publish. The proxy does not inherit listen addresses with these ports.
+  private var publishedPorts: [ResourceKey: [Int64]] = [:]
+  /// The current listener problem, kept so that it is logged only once.
   private var problem: String?
 
   init(_ keeper: RouteKeeper, _ link: ProxyLink, _ settings: RouteSettings, _ context: ServiceContext) {
@@ -40,86 +43,90 @@ actor RouteMirror {
     metrics = keeper.metrics
     steps = keeper.mirrorSteps
     store = context.store
-    inherits = !settings.hasAddresses && !context.store.isShared
+    inheritsAddresses = !settings.hasAddresses && !context.store.isShared
     saved = SavedPlan(context)
     let document = SavedPlan(context).read()
-    self.document = document
+    savedDocument = document
     plan = document.map(NodePlan.init) ?? NodePlan()
   }
 
-  /// Before the proxy is adopted.
+  /// Applies the listener settings that this node inherits from the leader. Call it before the proxy is adopted.
   func prepare() async {
-    guard inherits else { return }
-    var new = settings
-    guard let section = plan.settings, (try? new.read(section)) != nil else { return }
-    let taken = Set(published.values.joined())
-    new.http.removeAll { taken.contains(Int64($0.port)) }
-    new.https.removeAll { taken.contains(Int64($0.port)) }
-    await proxy.use(new)
+    guard inheritsAddresses else { return }
+    var merged = settings
+    guard let section = plan.settings, (try? merged.read(section)) != nil else { return }
+    let portsInUse = Set(publishedPorts.values.joined())
+    merged.http.removeAll { portsInUse.contains(Int64($0.port)) }
+    merged.https.removeAll { portsInUse.contains(Int64($0.port)) }
+    await proxy.use(merged)
   }
 
-  /// Until this daemon leads, or the task is cancelled.
+  /// Follows the leader's plans until this daemon becomes the leader or the task is cancelled.
   func run(over relay: any Relay, on group: EventLoopGroup) async {
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await self.keepServing(over: relay, on: group) }
-      tasks.addTask { while (try? await relay.untilRemoved()) != nil { await self.take([:]) } }
-      if inherits { tasks.addTask { await self.followPorts() } } else { steps.wake() }
-      await relay.subscribe(NodePlan.purpose, ["listens": .bool(!inherits)]) { [self] stream in
-        // It ends with the session.
-        try? await stream.receiveDocuments { await take($0) }
+      // A node that was removed from the cluster drops all routes.
+      tasks.addTask { while (try? await relay.untilRemoved()) != nil { await self.apply([:]) } }
+      if inheritsAddresses { tasks.addTask { await self.followPorts() } } else { steps.wake() }
+      await relay.subscribe(NodePlan.purpose, ["listens": .bool(!inheritsAddresses)]) { [self] stream in
+        // The stream ends when the session with the leader does.
+        try? await stream.receiveDocuments { await apply($0) }
         await forgetServing()
       }
       tasks.cancelAll()
     }
   }
 
-  private func take(_ new: JSON) {
-    plan = NodePlan(new)
-    challenges = Dictionary(
-      (new["challenges"]?.objectValue?.members ?? []).map { ($0.name, ChallengeAnswer($0.value)) }
-    ) { $1 }
+  /// Makes a plan from the leader the current one, and schedules an update of the proxy.
+  private func apply(_ document: JSON) {
+    plan = NodePlan(document)
+    let members = document["challenges"]?.objectValue?.members ?? []
+    challenges = Dictionary(members.map { ($0.name, ChallengeAnswer($0.value)) }) { $1 }
     steps.wake()
-    unsaved = new.with(["serving": .none, "challenges": .none])
+    latestDocument = document.with(["serving": .none, "challenges": .none])
   }
 
+  /// Stops counting on cells that are reached through the leader, after the connection to it has ended.
   private func forgetServing() {
     plan.serving = []
     steps.wake()
   }
 
+  /// Keeps ``publishedPorts`` up to date with the cells and machines in the store.
   private func followPorts() async {
-    func take(_ resource: Resource, isGone: Bool) {
+    func record(_ resource: Resource, isGone: Bool) {
       let ports = isGone ? [] : resource.cellSpec.ports.filter { $0.protocol != .udp }.map(\.hostPort)
-      if exchange(&published[resource.key], with: ports.nonEmpty) != ports.nonEmpty { steps.wake() }
+      if exchange(&publishedPorts[resource.key], with: ports.nonEmpty) != ports.nonEmpty { steps.wake() }
     }
     await store.follow(logger: logger) {
-      published = [:]
+      publishedPorts = [:]
       for kind in [V1.Cell.kind, V1.Machine.kind] {
-        for each in try await store.all(kind: kind) { take(each, isGone: false) }
+        for resource in try await store.all(kind: kind) { record(resource, isGone: false) }
       }
       steps.wake()
     } take: { changes in
       for change in changes where [V1.Cell.kind, V1.Machine.kind].contains(change.resource.kind) {
-        take(change.resource, isGone: change.type == .deleted)
+        record(change.resource, isGone: change.type == .deleted)
       }
     }
   }
 
+  /// Saves the plan and applies it to the proxy whenever something changes, until the task is cancelled.
   private func keepServing(over relay: any Relay, on group: EventLoopGroup) async {
     await steps.run(pause: .milliseconds(20)) { _ in
-      if let new = unsaved, new != document, await saved.write(new) { document = new }
+      if let latest = latestDocument, latest != savedDocument, await saved.write(latest) { savedDocument = latest }
       let plan = plan
       await prepare()
       link.update(throughLeader: plan.serving, over: relay, on: group)
-      metrics.show(plan.routes)
+      metrics.setRoutes(plan.routes)
       let problems = await proxy.serve(plan.routes.mapValues(\.plan), peers: plan.peers)
       if let new = problems.http ?? problems.https, new != problem { logger.warning("\(new)") }
       problem = problems.http ?? problems.https
       for host in link.challenges.value.keys where challenges[host] == nil { link.removeChallenge(of: host) }
       for (host, answer) in challenges where link.challenges.value[host] != answer {
-        try? await link.show(answer, for: host)
+        try? await link.addChallenge(answer, for: host)
       }
-      return plan.routes.isEmpty && plan.peers.own.isEmpty ? nil : Self.interval
+      return plan.routes.isEmpty && plan.peers.own.isEmpty ? nil : Self.retryInterval
     }
   }
 }

@@ -13,29 +13,44 @@ import Node
 import Store
 import System
 
-/// On the leader: makes the plan of each node from the routes that the leader serves.
+/// Runs on the leader. It builds each node's plan from the routes that the leader serves, and sends it to the node.
 actor RoutePublisher {
-  /// With the value `false`, a node gets neither routes nor their keys. Only the declared label counts.
+  /// The node label that, when set to `false`, keeps routes and their keys off a node. Only the declared label counts.
   static let label = "aether/routes"
 
+  /// What the subscriptions of the nodes send.
   private struct Published {
-    /// By node.
+    /// The plans by node name.
     var plans: [String: JSON] = [:]
+    /// The names of the nodes that serve routes.
     var serving: Set<String> = []
+    /// The pending ACME challenges by host name.
     var challenges: JSON = [:]
   }
 
+  /// How the proxies of other nodes reach one node's proxy through the overlay network.
+  private struct RelayEndpoint {
+    /// The index of the node's range in the cluster's address pool.
+    var index: UInt8
+    var address: String
+    /// The token that other proxies must present.
+    var token: String
+  }
+
   private nonisolated let published = Monitor(Published())
+  /// The name of this node.
   private let name: String
   private let store: ResourceStore
   private let link: ProxyLink
+  /// The listener settings for workers without addresses of their own.
   private let inherited: JSON?
   private let folder: String
-  /// For when this control plane no longer leads; `nil` if it is the only one.
+  /// This node's own plan, saved for when it is no longer the leader. It is `nil` if there is no other control plane.
   private let saved: SavedPlan?
   private var lastSaved: JSON?
   /// The nodes that have subscribed, and whether they have addresses of their own.
   private var subscribers: [String: Bool] = [:]
+  /// The relay key, once it has been read or created.
   private var key: Crypto.Secret?
 
   init(_ link: ProxyLink, _ settings: RouteSettings, _ context: ServiceContext) {
@@ -47,7 +62,9 @@ actor RoutePublisher {
     saved = store.isShared ? SavedPlan(context) : nil
   }
 
-  /// - Parameter wake: asks for another ``publish(_:cells:)``.
+  /// Registers the handlers with which other nodes subscribe to their plans and connect to targets through the leader.
+  ///
+  /// - Parameter wake: Requests another call of ``publish(_:cells:)``.
   nonisolated func accept(over relay: any Relay, on group: EventLoopGroup, wake: @escaping @Sendable () -> Void) {
     relay.accept(NodePlan.purpose) { [self] node, request, stream in
       await subscribe(node, listens: request["listens"] == true)
@@ -61,54 +78,59 @@ actor RoutePublisher {
     }
     relay.accept(ProxyLink.portPurpose) { [published, link] node, request, stream in
       guard published.value.serving.contains(node) else { throw APIError(.forbidden, "node \(node) serves no routes") }
-      try await link.carry(to: request, over: stream, on: group.next())
+      try await link.forwardConnection(to: request, over: stream, on: group.next())
     }
   }
 
+  /// Records a subscriber, and withdraws its plan if that was built for other listener settings.
   private func subscribe(_ node: String, listens: Bool) {
     if subscribers.updateValue(listens, forKey: node) != listens { published.update { $0.plans[node] = nil } }
   }
 
-  /// Until the task is cancelled.
+  /// Passes pending ACME challenges on to the nodes until the task is cancelled.
   func followChallenges() async {
-    var known: [String: ChallengeAnswer] = [:]
-    while let all = try? await link.challenges.when({ $0 == known ? nil : $0 }) {
-      known = all
-      published.update { $0.challenges = .object(JSONObject(all.map { ($0.key, $0.value.json) })) }
+    var previous: [String: ChallengeAnswer] = [:]
+    while let current = try? await link.challenges.when({ $0 == previous ? nil : $0 }) {
+      previous = current
+      published.update { $0.challenges = .object(JSONObject(current.map { ($0.key, $0.value.json) })) }
     }
   }
 
-  /// - Parameter cells: the targets of the routes.
-  /// - Returns: the leader's own part.
+  /// Builds and sends the plans of all nodes.
+  ///
+  /// - Parameter cells: The targets of the routes.
+  /// - Returns: The peer plan of the leader itself.
   func publish(_ routes: [String: ServedRoute], cells: [Resource]) async throws(StoreError) -> PeerPlan {
     let nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }
-    let places = Dictionary(cells.map { ($0.metadata.uid, $0.metadata.node ?? "") }) { $1 }
-    let targets = Dictionary(grouping: Set(routes.values.flatMap(\.plan.targets))) { places[$0.cell] ?? "" }
-    let serving = Set(places.keys.filter(link.isServing))
+    let nodeOfCell = Dictionary(cells.map { ($0.metadata.uid, $0.metadata.node ?? "") }) { $1 }
+    let targets = Dictionary(grouping: Set(routes.values.flatMap(\.plan.targets))) { nodeOfCell[$0.cell] ?? "" }
+    let serving = Set(nodeOfCell.keys.filter(link.isServing))
     let allowed = nodes.filter { $0.metadata.name == name || $0.metadata.labels[Self.label] != "false" }
-    // A node that has missed a change of a login must not reach the targets on others.
+    // Tokens depend on the logins, so a node that has missed a change of a login cannot reach targets on other nodes.
     let logins = routes.filter { $0.value.spec.login != nil }.sorted { $0.key < $1.key }.flatMap { _, route in
       route.declared.bytes(.canonical) + (route.plan.users?.text ?? "").utf8
     }
-    let ranges = routes.isEmpty ? [:] : ranges(of: nodes, logins: logins)
+    let endpoints = routes.isEmpty ? [:] : relayEndpoints(of: nodes, logins: logins)
     var plans: [String: NodePlan] = [:]
     for node in nodes.map(NodeRecord.init) where node.name == name || subscribers[node.name] != nil {
       var plan = NodePlan()
-      if let token = ranges[node.name]?.token {
+      if let token = endpoints[node.name]?.token {
         plan.peers.own = Set(targets[node.name] ?? [])
         plan.peers.token = token
         plan.peers.origins = Set(
-          allowed.filter { $0.metadata.name != node.name }.compactMap { ranges[$0.metadata.name]?.address })
+          allowed.filter { $0.metadata.name != node.name }.compactMap { endpoints[$0.metadata.name]?.address })
       }
       // A worker on the leader's own host would take the leader's ports.
       let inherits = inherited != nil && IPNetwork(address: node.resource.nodeStatus.address ?? "")?.isOwn == false
-      if allowed.contains(where: { $0.metadata.name == node.name }), subscribers[node.name] != false || inherits {
+      let isAllowed = allowed.contains { $0.metadata.name == node.name }
+      let hasAddresses = subscribers[node.name] != false || inherits
+      if isAllowed, hasAddresses {
         plan.routes = routes
         plan.settings = inherited
-        plan.serving = serving.filter { places[$0] != node.name }
-        plan.peers.nodes = ranges.sorted { $0.key < $1.key }.compactMap { other, range in
+        plan.serving = serving.filter { nodeOfCell[$0] != node.name }
+        plan.peers.nodes = endpoints.sorted { $0.key < $1.key }.compactMap { other, endpoint in
           guard other != node.name, let cells = targets[other]?.map(\.cell) else { return nil }
-          return PeerPlan.Node(index: range.index, token: range.token, cells: Set(cells).sorted())
+          return PeerPlan.Node(index: endpoint.index, token: endpoint.token, cells: Set(cells).sorted())
         }
       }
       plans[node.name] = plan
@@ -126,31 +148,37 @@ actor RoutePublisher {
     if let plan, plan != lastSaved, await saved?.write(plan) == true { lastSaved = plan }
   }
 
-  /// Of the nodes that can have tunnels. Without the key, all traffic goes through the leader.
-  private func ranges(of nodes: [Resource], logins: [UInt8]) -> [String: (index: UInt8, address: String, token: String)]
-  {
-    let known = nodes.filter { $0.nodeStatus.overlay?.publicKey != nil }.compactMap { node in
+  /// Returns the endpoints of the nodes that can have tunnels, by node name. Without the relay key there are none, and
+  /// all
+  /// traffic goes through the leader.
+  private func relayEndpoints(of nodes: [Resource], logins: [UInt8]) -> [String: RelayEndpoint] {
+    let nodeRanges = nodes.filter { $0.nodeStatus.overlay?.publicKey != nil }.compactMap { node in
       node.nodeStatus.overlay?.range.flatMap { IPNetwork($0) }.map { (node, $0) }
     }
-    guard known.count > 1 else { return [:] }
+    guard nodeRanges.count > 1 else { return [:] }
     let key: Crypto.Secret
     do { key = try relayKey() } catch {
       Logger("routes").warning("without the relay key, requests go through the leader", ["error": .init(error)])
       return [:]
     }
     let digest = Digest.sha256(logins)
-    return known.reduce(into: [:]) { all, each in
-      let token = Hex.encode(hmacSHA256(digest + each.0.metadata.uid.utf8, key: key))
-      all[each.0.metadata.name] = (Overlay.index(of: each.1), "\(each.1.address(1))", token)
+    var endpoints: [String: RelayEndpoint] = [:]
+    for (node, range) in nodeRanges {
+      let token = Hex.encode(hmacSHA256(digest + node.metadata.uid.utf8, key: key))
+      endpoints[node.metadata.name] = RelayEndpoint(
+        index: Overlay.index(of: range), address: "\(range.address(1))", token: token)
     }
+    return endpoints
   }
 
-  /// Control planes share it, so that tokens outlast a leader.
+  /// Returns the key from which tokens are derived, creating it on first use. Control planes share it, so that tokens
+  /// stay
+  /// valid when the leader changes.
   private func relayKey() throws -> Crypto.Secret {
     let path = folder + "/relay.key"
-    if let known = try key ?? ProtectedFile.read(path) {
-      key = known
-      return known
+    if let existing = try key ?? ProtectedFile.read(path) {
+      key = existing
+      return existing
     }
     let new = Crypto.Secret.random(32)
     try Files.makeDirectories(folder, mode: 0o700)

@@ -7,91 +7,100 @@ import System
 
 /// A name and password of HTTP basic authentication (RFC 7617).
 struct PasswordAttempt: Sendable {
-  /// That of `htpasswd`. The time of some hashes grows with the length.
+  /// The same limit as in `htpasswd`. Some hashes take longer the longer the password is.
   private static let passwordBytesMax = 255
 
   let user: String
   let password: [UInt8]
-  /// Its address.
+  /// The client's IP address.
   let client: String
 
+  /// Parses the `Authorization` header. Returns `nil` if it holds no valid basic credentials.
   init?(_ headers: HTTPHeaders, from client: String) {
-    guard let words = headers["authorization"]?.split(separator: " "), words.count == 2,
-      words[0].lowercased() == "basic",
-      let bytes = try? Base64.decode(words[1].utf8), !bytes.contains(0),
-      let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
-      let user = String(validating: bytes[..<colon], as: UTF8.self), bytes.count - colon - 1 <= Self.passwordBytesMax
+    guard let fields = headers["authorization"]?.split(separator: " "), fields.count == 2,
+      fields[0].lowercased() == "basic"
     else { return nil }
+    guard let bytes = try? Base64.decode(fields[1].utf8), !bytes.contains(0),
+      let colon = bytes.firstIndex(of: UInt8(ascii: ":")),
+      let user = String(validating: bytes[..<colon], as: UTF8.self)
+    else { return nil }
+    guard bytes.count - colon - 1 <= Self.passwordBytesMax else { return nil }
     self.user = user
     password = Array(bytes[(colon + 1)...])
     self.client = client
   }
 }
 
-/// Checks passwords against one version of a file, on other threads than those of requests.
+/// Checks passwords against one version of a password file, off the threads that serve requests.
 ///
-/// The clients of a route take turns, and so do the routes: whoever guesses passwords delays others by one hash at a time.
+/// The clients of a route take turns, and so do the routes: whoever guesses passwords delays others by one hash at a
+/// time.
 final class PasswordCheck: Sendable {
   enum Verdict { case right, wrong, tooMany }
 
   private struct State {
-    /// Fingerprints of attempts that were right.
-    var known: Set<[UInt8]> = []
+    /// The fingerprints of the attempts that had the correct password.
+    var verified: Set<[UInt8]> = []
+    /// Each client's queue and the number of attempts in it, by address.
     var clients: [String: (turns: Turns, count: Int)] = [:]
     var waitingCount = 0
   }
 
-  private static let knownMax = 4096
-  /// As many as a connection of HTTP/2 has streams.
+  private static let verifiedMax = 4096
+  /// This equals the number of streams that an HTTP/2 connection may have.
   private static let waitingPerClientMax = 128
   private static let waitingMax = 1024
+  /// Limits how many hashes are computed at once, across all routes.
   private static let threads = Turns(max(1, ProxyProcess.threadCount / 2))
 
   private let file: PasswordFile
   private let key = Secret.random(32)
+  /// Lets this route compute one hash at a time.
   private let turns = Turns(1)
   private let state = Mutex(State())
 
   init(_ file: PasswordFile) { self.file = file }
 
-  /// With the client's address, or anybody could try passwords at the speed of this lookup.
+  /// Returns the cache key of an attempt. It includes the client's address, because otherwise anybody could guess
+  /// passwords at the speed of a cache lookup.
   private func fingerprint(of attempt: PasswordAttempt) -> [UInt8] {
     hmacSHA256(Array("\(attempt.client) \(attempt.user):".utf8) + attempt.password, key: key)
   }
 
-  /// Whether it was right before. Quick.
-  func knows(_ attempt: PasswordAttempt) -> Bool {
+  /// Returns whether the same attempt has succeeded before. It computes no password hash, so it is fast.
+  func hasVerified(_ attempt: PasswordAttempt) -> Bool {
     let fingerprint = fingerprint(of: attempt)
-    return state.withLock { $0.known.contains(fingerprint) }
+    return state.withLock { $0.verified.contains(fingerprint) }
   }
 
-  /// A cancelled task gives up when it is its turn.
+  /// Verifies the password. If the task is cancelled, the attempt counts as wrong once its turn comes.
   func verify(_ attempt: PasswordAttempt) async -> Verdict {
-    guard let own = join(attempt.client) else { return .tooMany }
+    guard let clientQueue = join(attempt.client) else { return .tooMany }
     defer { leave(attempt.client) }
-    await own.enter()
-    defer { own.leave() }
+    await clientQueue.enter()
+    defer { clientQueue.leave() }
     // A browser sends many requests at once.
-    if knows(attempt) { return .right }
+    if hasVerified(attempt) { return .right }
     if Task.isCancelled { return .wrong }
     await turns.enter()
     defer { turns.leave() }
     if Task.isCancelled { return .wrong }
     await Self.threads.enter()
     defer { Self.threads.leave() }
-    // An unknown name takes as long as a known one.
+    // An unknown user is checked against another user's hash, so that the time does not reveal which names exist.
     let hash = file.hashes[attempt.user]
-    guard let compared = (hash ?? file.hashes.values.first).flatMap(PasswordHash.init),
-      await Thread.run(name: "password", { compared.matches(attempt.password) }), hash != nil
-    else { return .wrong }
+    guard let compared = (hash ?? file.hashes.values.first).flatMap(PasswordHash.init) else { return .wrong }
+    let matches = await Thread.run(name: "password", { compared.matches(attempt.password) })
+    guard matches, hash != nil else { return .wrong }
     let fingerprint = fingerprint(of: attempt)
     state.withLock { state in
-      if state.known.count >= Self.knownMax { state.known.removeFirst() }
-      state.known.insert(fingerprint)
+      if state.verified.count >= Self.verifiedMax { state.verified.removeFirst() }
+      state.verified.insert(fingerprint)
     }
     return .right
   }
 
+  /// Counts a waiting attempt and returns its client's queue, or `nil` if too many attempts are waiting.
   private func join(_ client: String) -> Turns? {
     state.withLock { state in
       let queue = state.clients[client] ?? (Turns(1), 0)

@@ -5,7 +5,7 @@ import Store
 
 /// The users of an htpasswd file.
 struct PasswordFile: Codable, Equatable, Sendable {
-  /// Says nothing of the content, since it becomes the status of a route.
+  /// Why a file is invalid. The message quotes nothing from the file, because it appears in the status of a route.
   struct Problem: Error, Equatable {
     var message: String
   }
@@ -13,20 +13,23 @@ struct PasswordFile: Codable, Equatable, Sendable {
   private static let usersMax = 1000
   private static let nameBytesMax = 255
 
-  /// By name. Each is a valid ``PasswordHash``.
+  /// The password hashes by user name. Each is a valid ``PasswordHash``.
   private(set) var hashes: [String: String] = [:]
 
+  /// The file in htpasswd format, with sorted lines.
   var text: String { hashes.map { "\($0.key):\($0.value)\n" }.sorted().joined() }
 
   init(_ content: [UInt8]) throws(Problem) {
+    let space = UInt8(ascii: " ")
+    let delete: UInt8 = 0x7F
     for (index, bytes) in content.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false).enumerated() {
-      var line = bytes.drop { $0 <= 32 }
-      while let last = line.last, last <= 32 { line.removeLast() }
+      var line = bytes.drop { $0 <= space }
+      while let last = line.last, last <= space { line.removeLast() }
       if line.isEmpty || line.first == UInt8(ascii: "#") { continue }
       // A third field is a comment.
       let fields = line.split(separator: UInt8(ascii: ":"), maxSplits: 2, omittingEmptySubsequences: false)
       guard fields.count > 1, (1...Self.nameBytesMax).contains(fields[0].count),
-        fields[0].allSatisfy({ $0 >= 32 && $0 != 127 }),
+        fields[0].allSatisfy({ $0 >= space && $0 != delete }),
         let name = String(validating: fields[0], as: UTF8.self)
       else { throw Problem(message: "line \(index + 1) is not NAME:HASH") }
       let hash = String(decoding: fields[1], as: UTF8.self)
@@ -42,13 +45,15 @@ struct PasswordFile: Codable, Equatable, Sendable {
   }
 }
 
-/// What the daemon has read from the secret of a route. Unlike a certificate, an earlier file does not stay in use: it may
-/// have a user whom the owner meant to remove.
+/// The users that the daemon has read from a route's secret. Unlike a certificate, an earlier file does not stay in use
+/// when the new one is invalid, because it may contain a user whom the owner meant to remove.
 struct RouteUsers: Sendable {
   private(set) var file: PasswordFile?
   private(set) var problem: String?
+  /// The revision of the secret that was read.
   private(set) var revision: Int64?
 
+  /// Returns the users in the secret `name`. The secret is decrypted again only if its revision has changed.
   func refreshed(from name: String, of owner: String, _ store: ResourceStore, _ secrets: (any SecretSource)?)
     async throws(StoreError) -> RouteUsers
   {

@@ -2,7 +2,7 @@ import ContainersSchema
 import HTTP
 import Model
 
-/// `spec.auth` of a route, validated.
+/// The validated `spec.auth` of a route.
 enum RouteLogin: Codable, Equatable, Sendable {
   case basic(secret: String)
   case forward(AuthService)
@@ -22,16 +22,16 @@ enum RouteLogin: Codable, Equatable, Sendable {
 /// A workload that is asked whether a request may pass.
 struct AuthService: Codable, Equatable, Sendable {
   private static let field = "spec.auth.forward"
-  /// The proxy or the client must be the one to set them.
+  /// Headers that an auth service may not set, because they must come from the proxy or the client.
   private static let reservedHeaders = [
     "content-type", "cookie", "forwarded", "x-forwarded-for", "x-forwarded-host", "x-forwarded-prefix",
     "x-forwarded-proto", "x-real-ip",
   ]
 
   var endpoint: RouteSpec.Endpoint
-  /// With the query.
+  /// The path that is requested from the service, including any query.
   var path: String
-  /// In which it says who the user is; in lower case.
+  /// The lowercased names of the response headers in which the service identifies the user.
   var headers: [String]
 
   init(_ spec: V1.Route.Spec.Auth.Forward) throws(APIError) {
@@ -46,7 +46,7 @@ struct AuthService: Codable, Equatable, Sendable {
     }
     headers = []
     for (index, name) in spec.headers.enumerated() {
-      // That leaves out what is no header name, and those of a connection.
+      // `endToEnd` drops invalid header names and hop-by-hop headers.
       let usable = HTTPHeaders([(name, "")]).endToEnd.map(\.name)
       guard let lowercased = usable.first, !Self.reservedHeaders.contains(lowercased) else {
         throw .invalid(

@@ -3,7 +3,7 @@ import HTTP
 import HTTPServer
 
 extension HTTPRequestHead {
-  /// Not gRPC-Web, which is ordinary HTTP.
+  /// Whether this is a gRPC call. gRPC-Web does not count, because it is ordinary HTTP.
   var isGRPC: Bool {
     guard version == .http2, let type = headers["content-type"] else { return false }
     return type.prefix { $0 != "+" && $0 != ";" } == "application/grpc"
@@ -11,13 +11,20 @@ extension HTTPRequestHead {
 }
 
 extension HTTPFailure {
-  /// For a gRPC client, which can neither follow the redirect of an auth service nor show its page.
+  /// Translates an auth service's refusal for a gRPC client, which can neither follow a redirect nor show a login page.
   init(refusingCallFor answer: HTTPStatus) {
-    let status: HTTPStatus = answer.code >= 500 ? .badGateway : answer == .forbidden ? .forbidden : .unauthorized
+    let status: HTTPStatus
+    if answer.code >= 500 {
+      status = .badGateway
+    } else if answer == .forbidden {
+      status = .forbidden
+    } else {
+      status = .unauthorized
+    }
     self.init(status, "the auth service answered \(answer.code)")
   }
 
-  /// The trailers that end a gRPC call with this failure. Its client would drop the message of an HTTP error.
+  /// The trailers that end a gRPC call with this failure. A gRPC client would drop the message of an HTTP error.
   var callStatus: HTTPHeaders {
     let code: GRPCStatusCode =
       switch status {
@@ -34,6 +41,7 @@ extension HTTPFailure {
 }
 
 extension HTTPServerConfiguration {
+  /// Makes the server report failures of gRPC calls as a gRPC status instead of an HTTP error.
   mutating func answerFailedCallsWithStatus() {
     renderFailure = { [plain = renderFailure] failure, request in
       guard request?.isGRPC == true else { return plain(failure, request) }

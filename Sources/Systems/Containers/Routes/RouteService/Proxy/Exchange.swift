@@ -30,7 +30,7 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
   private let startedAt: MonotonicInstant
 
   /// Until the auth service has let the request pass.
-  private var question: AuthQuestion?
+  private var question: ForwardAuthRequest?
   private var passwordCheck: Task<Void, Never>?
   /// With which the auth service renews a session.
   private var cookies: [String] = []
@@ -86,12 +86,12 @@ final class Exchange: HTTPStreamHandler, @unchecked Sendable {
 
   // MARK: The login
 
-  func start(at gate: Gate) {
+  func start(at gate: AuthRequirement) {
     stream.handler = self
     switch gate {
     case .open: attempt()
     case .user(let name): passwordChecked(.right, of: name)
-    case .question(let question):
+    case .forwardAuth(let question):
       self.question = question
       attempt()
     case .password(let attempt, let check):

@@ -1,7 +1,7 @@
 import HTTP
 import Net
 
-/// HTTP/1.1 to a target.
+/// An HTTP/1.1 connection to a target.
 final class HTTP1Upstream: Upstream, HTTP1ParserDelegate {
   private static let interimResponsesMax = 16
   private static let limits = {
@@ -13,7 +13,9 @@ final class HTTP1Upstream: Upstream, HTTP1ParserDelegate {
 
   private var isChunked = false
   private var interimResponses = 0
+  /// Whether the response that is being parsed is an informational (1xx) one, which is skipped.
   private var isInterim = false
+  /// Whether the response has no length, so that its body ends when the connection closes.
   private var endsWithConnection = false
   private var trailers = HTTPHeaders()
   private lazy var parser = HTTP1Parser(role: .responses, limits: Self.limits, delegate: self)
@@ -59,7 +61,7 @@ final class HTTP1Upstream: Upstream, HTTP1ParserDelegate {
   // MARK: Connection events
 
   override func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
-    // What a target sends unasked would be taken for the response to somebody else's request.
+    // Unsolicited bytes from a target would be mistaken for the response to another client's request.
     guard exchange != nil else { return close() }
     hasReceived = true
     exchange?.progressed()
@@ -100,6 +102,7 @@ final class HTTP1Upstream: Upstream, HTTP1ParserDelegate {
 
   func http1(_ parser: HTTP1Parser, received content: UnsafeRawBufferPointer) { exchange?.responseContinued(content) }
 
+  /// Returns whether the parser goes on, as it must after an interim response and for an upgrade.
   func http1Ended(_ parser: HTTP1Parser, trailers: HTTPHeaders) -> Bool {
     self.trailers = trailers
     return isInterim || parser.wantsUpgrade

@@ -2,15 +2,17 @@ import HTTP
 import HTTPServer
 import Net
 
-/// HTTP/2 without TLS to a target.
+/// A cleartext HTTP/2 (h2c) connection to a target.
 ///
-/// It has one stream at a time, so that no client can hold up or break off the call of another, and the target's limit of
+/// It carries one stream at a time, so that no client can delay or abort another client's call, and the target's limit
+/// on
 /// streams does not matter.
 final class HTTP2Upstream: Upstream, HTTP2SessionDelegate, HTTP2StreamHandler {
   private var session: HTTP2Session?
   private var stream: HTTP2Stream?
+  /// Whether the target has sent its SETTINGS frame, which proves that it speaks HTTP/2.
   private var hasSettings = false
-  /// Until it is known whether it ends the stream, as the response of a failed gRPC call must.
+  /// The response head, held back until it is known whether it ends the stream, as that of a failed gRPC call must.
   private var heldHead: HTTPResponseHead?
   private var trailers = HTTPHeaders()
   private var hasResponseEnded = false
@@ -33,7 +35,7 @@ final class HTTP2Upstream: Upstream, HTTP2SessionDelegate, HTTP2StreamHandler {
 
   override func endRequest() { stream?.finish() }
 
-  /// The target may still fill the window of the stream.
+  /// Stops extending the stream's flow-control window. The target may still fill what is left of it.
   override func pauseResponse() { isPaused = true }
 
   override func resumeResponse() {
@@ -71,10 +73,19 @@ final class HTTP2Upstream: Upstream, HTTP2SessionDelegate, HTTP2StreamHandler {
     }
   }
 
+  /// Passes the held response head on to the exchange, if there is one.
   private func passHead(endsStream: Bool) {
     guard let head = heldHead.take() else { return }
     let length = head.headers["content-length"].flatMap { Int($0) }
-    exchange?.responseBegan(head, body: endsStream ? .none : length.map { .known($0) } ?? .chunked)
+    let body: HTTP1BodyLength
+    if endsStream {
+      body = .none
+    } else if let length {
+      body = .known(length)
+    } else {
+      body = .chunked
+    }
+    exchange?.responseBegan(head, body: body)
   }
 
   override func fillOutput(of connection: Connection) { session?.fillOutput(of: connection) }
@@ -107,7 +118,8 @@ final class HTTP2Upstream: Upstream, HTTP2SessionDelegate, HTTP2StreamHandler {
 
   func http2(_ stream: HTTP2Stream, receivedTrailers trailers: HTTPHeaders) { self.trailers = trailers }
 
-  /// The exchange is told after the session has closed the stream, so that the next one finds it free.
+  /// Only records the end. The exchange is told once the session has closed the stream, so that the next one finds it
+  /// free.
   func http2StreamEnded(_ stream: HTTP2Stream) { hasResponseEnded = true }
 
   func http2StreamWritable(_ stream: HTTP2Stream) { exchange?.targetTakesMore() }

@@ -1,19 +1,23 @@
 import Dialer
 import HTTP
 
-/// Who has sent a request, and to which scheme and authority: as its connection has it, or as a trusted proxy says. No I/O.
+/// The client, scheme and authority of a request, taken from its connection or from a trusted proxy's headers. It does
+/// no I/O.
 struct Origin: Equatable {
   var client: String
   var authority: String
   var isSecure: Bool
-  /// Whether a trusted proxy has reported on it.
+  /// Whether a trusted proxy has sent forwarding headers for the request.
   var isForwarded = false
 
-  /// Each proxy appends to these lists, and their beginning is the client's to choose. So they are read from the right,
-  /// for as long as the sender of an entry is trusted.
+  /// Applies the `X-Forwarded-*` or `Forwarded` headers, if the request has come from one of the trusted `proxies`.
   ///
-  /// A proxy passes on the kind of field that it does not write, so the two kinds are never mixed.
-  mutating func believe(_ headers: HTTPHeaders, from proxies: [IPNetwork]) {
+  /// Each proxy appends to these lists, and the client can choose how they begin. So they are read from the right, for
+  /// as
+  /// long as the sender of an entry is trusted.
+  ///
+  /// A proxy passes on the kind of header that it does not write, so the two kinds are never mixed.
+  mutating func applyForwardingHeaders(_ headers: HTTPHeaders, from proxies: [IPNetwork]) {
     func isTrusted(_ address: IPNetwork) -> Bool { proxies.contains { $0.contains(address) } }
     guard IPNetwork(address: client).map(isTrusted) == true else { return }
     var clients = headers.list("x-forwarded-for")
@@ -44,13 +48,13 @@ struct Origin: Equatable {
     if let host = outermost(hosts), HTTPAuthority.host(of: host) != nil { authority = host }
   }
 
-  /// With or without a port, and IPv6 with or without brackets.
+  /// Parses an IP address with or without a port. An IPv6 address may be in brackets.
   private static func address(_ text: String) -> IPNetwork? {
     if text.hasPrefix("[") { return IPNetwork(address: String(text.dropFirst().prefix { $0 != "]" })) }
     return IPNetwork(address: text) ?? IPNetwork(address: String(text.prefix { $0 != ":" }))
   }
 
-  /// Of an element of `Forwarded` (RFC 7239); empty if it has none.
+  /// Returns a parameter of an element of `Forwarded` (RFC 7239), or an empty string if it is missing.
   private static func parameter(_ name: String, of element: String) -> String {
     let pair = element.parts(between: ";").last { $0.lowercased().hasPrefix(name + "=") }
     return pair?.dropFirst(name.count + 1).filter { $0 != "\"" } ?? ""
@@ -62,8 +66,11 @@ extension HTTPHeaders {
 }
 
 extension String {
-  /// Without blanks. By bytes and regardless of quotes, so that nothing that a client sends can swallow what follows it.
+  /// Splits the string and removes whitespace. It works on bytes and ignores quotes, so that nothing a client sends can
+  /// swallow the entries that follow.
   fileprivate func parts(between separator: Unicode.Scalar) -> [String] {
-    utf8.filter { $0 > 32 }.split(separator: UInt8(ascii: separator)).map { String(decoding: $0, as: UTF8.self) }
+    utf8.filter { $0 > UInt8(ascii: " ") }.split(separator: UInt8(ascii: separator)).map {
+      String(decoding: $0, as: UTF8.self)
+    }
   }
 }

@@ -1,97 +1,110 @@
 import Confinement
 import Net
 
-/// From the daemon to the proxy. The first three also reach proxies of earlier versions, so they must keep their form.
+/// A message from the daemon to the proxy. The first three cases also reach proxies of earlier versions, so they must
+/// keep their form.
 enum ProxyMessage: Codable, Sendable {
-  /// Answered with a ``ProxyGreeting``.
+  /// Asks a running proxy to describe itself. The reply is a ``ProxyGreeting``.
   case hello
-  /// Answered with its sockets.
+  /// Asks for the listening sockets of a port.
   case share(RoutePort)
-  /// Finish what is in progress, and exit.
+  /// Tells the proxy to finish the requests in progress and exit.
   case retire
-  /// - Parameter daemons: where later daemons connect.
+  /// Configures a new proxy. `daemons` is the socket on which later daemons connect to it.
   case begin(stamp: String, daemons: Descriptor?, connections: Int, trustedProxies: [String])
   case listen(RoutePort, [Descriptor])
   case close(RoutePort)
-  /// - Parameter all: the uids of all routes.
+  /// Updates the routes. `all` holds the uids of all routes, and the proxy drops any other.
   case routes(changed: [SitePlan], all: Set<String>, securePort: UInt16?)
+  /// Reports which cells have become ready (`true`) or are no longer ready (`false`).
   case serving([String: Bool])
   case peers(PeerPlan)
-  /// See ``Role/dialer``.
+  /// Hands over the socket to the dialer. See ``Role/dialer``.
   case dialer(Descriptor)
+  /// Sets or removes the response to an ACME challenge.
   case challenge(host: String, ChallengeAnswer?)
-  /// Answered with the number of requests in progress.
+  /// Asks for the number of requests in progress to a cell.
   case count(cell: String)
-  /// Answered with ``Traffic``.
+  /// Asks for the ``Traffic`` since the last such message.
   case traffic
-  /// Keep these sockets for the next daemon, without accepting; see ``HeldPorts``.
+  /// Tells the proxy to keep these sockets for the next daemon without accepting on them. See ``HeldPorts``.
   case hold(RoutePort, [Descriptor])
 }
 
-/// From the proxy to the daemon; both are answered with a socket.
-enum ProxyQuestion: Codable, Sendable {
+/// A request from the proxy to the daemon. The reply to either case is a socket.
+enum ProxyRequest: Codable, Sendable {
+  /// Asks for a socket to the supervisor of the target's cell, for use as a ``Connector``.
   case connector(Target)
-  /// For targets without a connector: agents, those of other nodes, and those of supervisors of earlier versions.
+  /// Asks for one connection to a target without a connector: an agent, a cell on another node, or a cell with a
+  /// supervisor of an earlier version.
   case connect(Target, attempt: UInt8)
 }
 
+/// What a running proxy tells a daemon that adopts it.
 struct ProxyGreeting: Codable, Sendable {
-  /// Differs when its program or its settings are not those of this daemon.
+  /// Identifies the proxy's executable and settings. A daemon with another stamp replaces the proxy.
   var stamp: String
   var ports: [RoutePort]
+  /// The cells that earlier daemons have reported as ready.
   var serving: Set<String>
-  /// The uids of the routes for which it asks for a login; `nil` from versions without logins.
+  /// The uids of the routes for which the proxy requires a login. Versions without logins send `nil`.
   var guarded: Set<String>?
 }
 
+/// An address on which the proxy listens.
 struct RoutePort: Codable, Hashable, Sendable {
   var address: SocketAddress
   var isSecure: Bool
-  /// For the proxies of other nodes; `nil` otherwise, as earlier versions have it.
+  /// `true` if the port is for the proxies of other nodes. Otherwise it is `nil`, as in earlier versions.
   var isRelay: Bool?
 }
 
 /// What the proxy knows of the other nodes of a cluster.
 struct PeerPlan: Codable, Equatable, Sendable {
   struct Node: Codable, Equatable, Sendable {
-    /// Of its range in the cluster's pool.
+    /// The index of the node's range in the cluster's address pool.
     var index: UInt8
+    /// The token that the node's proxy requires.
     var token: String
     var cells: [String]
   }
 
-  /// Those with targets of the routes that this node serves.
+  /// The other nodes that run targets of the routes that this node serves.
   var nodes: [Node] = []
-  /// The targets on this node, also of routes that it does not serve.
+  /// The targets on this node, including those of routes that it does not serve.
   var own: Set<Target> = []
-  /// What other nodes must show to reach them, and from which addresses.
+  /// The token that other nodes must present to reach the targets on this node.
   var token = ""
+  /// The addresses from which other nodes may connect.
   var origins: Set<String> = []
 }
 
+/// A port of a cell, to which the proxy forwards requests.
 struct Target: Codable, Hashable, Sendable {
   var cell: String
   var port: UInt16
 }
 
-/// All that the proxy knows of a route.
+/// Everything that the proxy needs to serve one route.
 struct SitePlan: Codable, Equatable, Sendable {
   var uid: String
   var spec: RouteSpec
-  /// For each of `spec.endpoints`, whether they are ready or not.
+  /// The cells behind each of `spec.endpoints`, whether they are ready or not.
   var cells: [[String]] = []
   var identity: KeyPair?
-  /// Without them, a route with basic authentication lets nobody in.
+  /// The users for basic authentication. If they are missing, a route that needs them lets nobody in.
   var users: PasswordFile?
 
   var targets: [Target] {
     zip(spec.endpoints, cells).flatMap { endpoint, cells in cells.map { Target(cell: $0, port: endpoint.port) } }
   }
 
-  /// Far below the limit of a channel. A single plan may be larger, but has only a few MiB of certificates and users.
+  /// The size of a batch, far below a channel's message limit. A single plan may be larger, but by a few MiB of
+  /// certificates and users at most.
   static let batchBytesMax = 2 << 20
 
-  /// The plans for one message each. There is always one, which also tells the proxy which routes are gone.
+  /// Splits the plans into batches of one message each. There is always at least one, since a message also tells the
+  /// proxy which routes are gone.
   static func batches(of plans: [SitePlan]) -> [[SitePlan]] {
     var batches: [[SitePlan]] = [[]]
     var byteCount = 0
@@ -108,7 +121,7 @@ struct SitePlan: Codable, Equatable, Sendable {
   }
 }
 
-/// In PEM.
+/// A certificate chain and its private key, both in PEM.
 struct KeyPair: Codable, Equatable, Sendable {
   var chain: [UInt8]
   var key: [UInt8]
@@ -122,7 +135,8 @@ struct KeyPair: Codable, Equatable, Sendable {
 
 /// What has been counted since the daemon last asked.
 struct Traffic: Codable, Sendable {
+  /// The number of requests for a host that no route has.
   var unrouted: UInt64
-  /// By uid, without those that were idle.
+  /// The counts by route uid. Idle routes are left out.
   var routes: [String: RouteFigures.Counts]
 }

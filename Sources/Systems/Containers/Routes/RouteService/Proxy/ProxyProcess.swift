@@ -8,32 +8,34 @@ import Net
 import Node
 
 extension Role {
-  /// Serves routes. It outlives the daemon for as long as it can reach a target.
+  /// The child process that serves routes. It outlives the daemon for as long as it can reach a target.
   public static let routes = Role(
     "routes", prepare: { _ = try? TLSContext(server: .ofRoutes) { _, _ in nil } }, serve: { try ProxyProcess().run($0) }
   )
 }
 
-/// The main thread of the proxy, which does what one daemon after the other says.
+/// The main thread of the proxy. It handles the messages of one daemon after another.
 final class ProxyProcess {
-  private typealias Closing = @Sendable (_ grace: Duration) async -> Void
+  private typealias CloseListener = @Sendable (_ grace: Duration) async -> Void
 
   static let threadCount = min(sysconf(Int32(_SC_NPROCESSORS_ONLN)), 4)
 
-  /// For requests in progress when a listener closes.
+  /// How long requests in progress may take to finish when a listener closes.
   private static let grace = Duration.seconds(5)
-  /// For downloads and WebSockets when another proxy has taken over.
-  private static let retirement = Duration.seconds(600)
+  /// How long downloads and WebSockets may go on after another proxy has taken over.
+  private static let retirementGrace = Duration.seconds(600)
 
   private let group: EventLoopGroup
   private let targets: Targets
   private let pools: [UpstreamPool]
   private var setup: (stamp: String, daemons: Descriptor?, proxy: ReverseProxy)?
-  /// By the uid of their routes.
+  /// The sites by route uid.
   private var sites: [String: Site] = [:]
-  private var listeners: [RoutePort: (close: Closing, sockets: [Descriptor])] = [:]
+  private var listeners: [RoutePort: (close: CloseListener, sockets: [Descriptor])] = [:]
+  /// Counts the listeners that are still closing.
   private let closing = DispatchGroup()
   private var isRetired = false
+  /// Until this time, the proxy waits for a daemon even without a reachable target. See ``HeldPorts``.
   private var holdsUntil = ContinuousClock.now
 
   fileprivate init() throws {
@@ -52,10 +54,11 @@ final class ProxyProcess {
       }
     }
     setup = nil
-    for port in listeners.keys { close(port, grace: isRetired ? Self.retirement : Self.grace) }
+    for port in listeners.keys { close(port, grace: isRetired ? Self.retirementGrace : Self.grace) }
     closing.wait()
   }
 
+  /// Waits for the next daemon to connect. Returns `nil` when the proxy should exit instead.
   private func nextDaemon() -> Channel? {
     while let daemons = setup?.daemons, !isRetired, targets.hasConnectors || .now < holdsUntil {
       daemons.wait(for: POLLIN, milliseconds: 500)
@@ -64,6 +67,7 @@ final class ProxyProcess {
     return nil
   }
 
+  /// Carries out a message and returns the reply.
   private func answer(_ message: ProxyMessage) throws -> any Encodable {
     if case .begin(let stamp, let daemons, let connections, let trusted) = message {
       if let daemons { Glibc.listen(daemons.raw, 4) }
@@ -102,21 +106,23 @@ final class ProxyProcess {
     return true
   }
 
-  private func relay(_ port: RoutePort, _ sockets: [Descriptor]) throws -> Closing {
+  /// Starts accepting connections from the proxies of other nodes, and returns the function that closes the listener.
+  private func relay(_ port: RoutePort, _ sockets: [Descriptor]) throws -> CloseListener {
     var options = ListenerOptions()
     options.sockets = sockets.map { $0.duplicate() }
-    let listener = try Listener.bind(port.address, group: group, options: options) { [targets] _ in Inlet(targets) }
+    let listener = try Listener.bind(port.address, group: group, options: options) { [targets] _ in PeerConnection(targets) }
     return { [targets] grace in
       await listener.stopAccepting()
-      if grace == Self.retirement { targets.offer.update { $0.hasEnded = true } }
+      if grace == Self.retirementGrace { targets.offer.update { $0.hasEnded = true } }
       await listener.close(grace: grace)
     }
   }
 
-  private func serve(_ port: RoutePort, _ sockets: [Descriptor], _ proxy: ReverseProxy) throws -> Closing {
+  /// Starts an HTTP server for clients, and returns the function that shuts it down.
+  private func serve(_ port: RoutePort, _ sockets: [Descriptor], _ proxy: ReverseProxy) throws -> CloseListener {
     var configuration = HTTPServerConfiguration()
     configuration.limits.connections = proxy.connectionsMax
-    // Content is streamed; the target decides how much it takes.
+    // Bodies are streamed, so the target decides how much it accepts.
     configuration.limits.bodyBytes = 1 << 50
     // Each stream may need a connection to a target.
     configuration.limits.http2.concurrentStreams = 128
@@ -129,7 +135,7 @@ final class ProxyProcess {
       })
     return { grace in
       await server.windDown()
-      // Clients that are busy leave with their next response.
+      // Busy connections close after their next response, so they get up to two seconds for it.
       for _ in 0..<100 where server.connectionCount > 0 { try? await Task.sleep(for: .milliseconds(20)) }
       await server.shutdown(grace: grace)
     }

@@ -58,7 +58,7 @@ final class ReverseProxy: Sendable {
     guard request.method != .connect else { return refuse(HTTPFailure(.notImplemented, "CONNECT is not forwarded")) }
     guard Forwarding.hasValidLine(request) else { return refuse(HTTPFailure(.badRequest, "invalid method or target")) }
     var origin = Origin(client: stream.peer.host, authority: request.authority, isSecure: stream.peer.isSecure)
-    if !trustedProxies.isEmpty { origin.believe(request.headers, from: trustedProxies) }
+    if !trustedProxies.isEmpty { origin.applyForwardingHeaders(request.headers, from: trustedProxies) }
     if stream.peer.isSecure {
       // A client may reuse the connection of another host whose certificate has this name, too.
       guard site.spec.certificate != nil else { return refuse(HTTPFailure(HTTPStatus(421), "this host has no HTTPS")) }
@@ -87,7 +87,7 @@ final class ReverseProxy: Sendable {
         return refuse(HTTPFailure(.serviceUnavailable, "too many requests at once", headers: ["retry-after": "1"]))
       }
       do throws(HTTPFailure) {
-        let gate = try Gate(&request, &origin, site: site, rule: index)
+        let gate = try AuthRequirement(&request, &origin, site: site, rule: index)
         Exchange(stream, request, from: origin, site: site, path: index, proxy: self, pool: pool).start(at: gate)
       } catch { refuse(error) }
     }

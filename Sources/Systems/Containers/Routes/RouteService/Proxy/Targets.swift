@@ -40,7 +40,7 @@ final class Targets: Sendable {
     peers = Peers(clients, loop: loop)
   }
 
-  var serving: Set<String> { Set(state.withLock { $0.all }.map(\.cell)).intersection(peers.told) }
+  var serving: Set<String> { Set(state.withLock { $0.all }.map(\.cell)).intersection(peers.servingPerDaemon) }
   /// Whether any can be reached without the daemon.
   var hasConnectors: Bool { state.withLock { $0.connectors.values.contains(where: \.isOpen) } || peers.areReachable }
 
@@ -67,7 +67,7 @@ final class Targets: Sendable {
   }
 
   func setServing(_ cells: [String: Bool]) {
-    peers.tell(cells)
+    peers.setServing(cells)
     noteServing()
     askForConnectors { cells[$0] == true }
   }
@@ -76,7 +76,7 @@ final class Targets: Sendable {
   private func askForConnectors(where isWanted: (String) -> Bool) {
     let now = state.withLock { $0 }
     for target in now.all where isWanted(target.cell) && now.connectors[target]?.isOpen != true {
-      now.daemon?.ask(ProxyQuestion.connector(target)) { [self] (answer: Result<Descriptor, ChildError>) in
+      now.daemon?.ask(ProxyRequest.connector(target)) { [self] (answer: Result<Descriptor, ChildError>) in
         state.withLock { state in
           guard case .success(let socket) = answer, state.all.contains(target), state.connectors[target]?.isOpen != true
           else { return }
@@ -119,7 +119,7 @@ final class Targets: Sendable {
     let (connector, daemon) = state.withLock { ($0.connectors[target], $0.daemon) }
     if let connector, connector.isOpen { return await connector.connect(attempt: attempt) }
     return try? await daemon?.ask(
-      ProxyQuestion.connect(target, attempt: attempt), for: Descriptor.self, within: .seconds(10)
+      ProxyRequest.connect(target, attempt: attempt), for: Descriptor.self, within: .seconds(10)
     ).duplicate()
   }
 }

@@ -3,21 +3,27 @@ import Crypto
 import Glibc
 import Net
 
-/// A connection from the proxy of another node, through the tunnel: `CONNECT CELL:PORT` for a target on this node, or
-/// `GET /serving` for a line whenever the cells that serve change. Confined to its loop.
-final class Inlet: ConnectionHandler, @unchecked Sendable {
+/// Handles a connection that the proxy of another node has made through the tunnel.
+///
+/// The peer sends `CONNECT CELL:PORT` to reach a target on this node, or `GET /serving` to receive a line whenever the
+/// set of ready cells changes.
+final class PeerConnection: ConnectionHandler, @unchecked Sendable {
   // Sendable: used on the loop of its connection only.
   static let servingPath = "/serving"
+  /// The complete response to a request that is accepted.
   static let accepted = Array("HTTP/1.1 200 OK\r\n\r\n".utf8)
   private static let headBytesMax = 1024
 
   private let targets: Targets
   private var head: [UInt8] = []
+  /// The task that sends the ready cells, after a request for ``servingPath``.
   private var watch: Task<Void, Never>?
 
   init(_ targets: Targets) { self.targets = targets }
 
-  /// Any program on a node can send from the node's address, so that alone is no proof.
+  /// Returns the header line with which a peer authenticates. Its address is not enough, because any program on a node
+  /// can
+  /// send from the node's address.
   static func authorization(_ token: String) -> String { "proxy-authorization: Bearer \(token)" }
 
   func connected(_ connection: Connection) {
@@ -32,18 +38,18 @@ final class Inlet: ConnectionHandler, @unchecked Sendable {
   func received(_ bytes: UnsafeRawBufferPointer, on connection: Connection) {
     head += bytes
     guard head.count <= Self.headBytesMax, watch == nil else { return connection.abort() }
-    guard head.suffix(4).elementsEqual([13, 10, 13, 10]) else { return }
-    let lines = head.split { $0 == 13 || $0 == 10 }
-    let words = (lines.first ?? []).split { $0 == 32 || $0 == UInt8(ascii: ":") }.map {
+    guard head.suffix(4).elementsEqual("\r\n\r\n".utf8) else { return }
+    let lines = head.split { $0 == UInt8(ascii: "\r") || $0 == UInt8(ascii: "\n") }
+    let fields = (lines.first ?? []).split { $0 == UInt8(ascii: " ") || $0 == UInt8(ascii: ":") }.map {
       String(decoding: $0, as: UTF8.self)
     }
     let plan = targets.offer.value.plan
     guard lines.count == 2, plan.origins.contains(connection.remoteAddress.host),
       constantTimeEqual(lines[1], Self.authorization(plan.token).utf8)
     else { return refuse("407 Proxy Authentication Required", connection) }
-    if words.starts(with: ["GET", Self.servingPath]) { return tellServing(on: connection) }
-    guard words.count == 4, words[0] == "CONNECT",
-      let target = UInt16(words[2]).map({ Target(cell: words[1], port: $0) }),
+    if fields.starts(with: ["GET", Self.servingPath]) { return streamServingCells(on: connection) }
+    guard fields.count == 4, fields[0] == "CONNECT",
+      let target = UInt16(fields[2]).map({ Target(cell: fields[1], port: $0) }),
       plan.own.contains(target), let client = targets.clients.admit(to: target.cell)
     else { return refuse("503 Service Unavailable", connection) }
     connection.pauseReading()
@@ -60,17 +66,20 @@ final class Inlet: ConnectionHandler, @unchecked Sendable {
     connection.close()
   }
 
-  private func tellServing(on connection: Connection) {
+  /// Sends a line with the ready cells whenever they change, and otherwise an empty line every second. It stops when
+  /// this
+  /// proxy is replaced or the peer's token or address is no longer accepted.
+  private func streamServingCells(on connection: Connection) {
     connection.write(Self.accepted)
     watch = Task { [offer = targets.offer, token = targets.offer.value.plan.token] in
       var sent: Set<String>?
-      while !Task.isCancelled, case let now = offer.value, !now.hasEnded, now.plan.token == token,
-        now.plan.origins.contains(connection.remoteAddress.host)
+      while !Task.isCancelled, case let current = offer.value, !current.hasEnded, current.plan.token == token,
+        current.plan.origins.contains(connection.remoteAddress.host)
       {
-        let line = now.serving == sent ? "" : (["serving"] + now.serving).joined(separator: " ")
+        let line = current.serving == sent ? "" : (["serving"] + current.serving).joined(separator: " ")
         connection.loop.execute { connection.write(Array("\(line)\n".utf8)) }
-        sent = now.serving
-        await offer.wait(atMost: .seconds(1)) { $0.serving != now.serving || $0.hasEnded }
+        sent = current.serving
+        await offer.wait(atMost: .seconds(1)) { $0.serving != current.serving || $0.hasEnded }
       }
       connection.loop.execute { connection.close() }
     }
@@ -79,7 +88,7 @@ final class Inlet: ConnectionHandler, @unchecked Sendable {
   func closed(_ reason: CloseReason, on connection: Connection) { watch?.cancel() }
 }
 
-/// Joins a connection to a cell, once that is ready, with the one that has asked for it.
+/// Waits for a connection to a cell to be established, then joins it to the peer's connection that requested it.
 private final class Splice: ConnectionHandler {
   private let peer: Connection
   private let client: Targets.Client
@@ -91,7 +100,7 @@ private final class Splice: ConnectionHandler {
 
   func connected(_ cell: Connection) {
     guard peer.isOpen else { return cell.abort() }
-    let tunnel = Tunnel(to: cell, first: Inlet.accepted, idleTimeout: nil, holding: (nil, client))
+    let tunnel = Tunnel(to: cell, first: PeerConnection.accepted, idleTimeout: nil, holding: (nil, client))
     // A server may refuse content, such as with 413, and close without reading it.
     cell.keepReadingAfterFailedWrite()
     cell.replaceHandler(tunnel)
