@@ -53,7 +53,7 @@ final class AppRuntimes: Sendable {
   func make(owner: String, folder: String) throws -> ConfinedApps {
     var broker = broker
     broker?.names = names
-    let powers = ConfinedApps.Powers(
+    let powers = ConfinedApps.Permissions(
       broker: broker, updater: updater, ownerMay: { [weak self] in await self?.allows($0, to: owner) ?? false },
       mayControl: { [weak self] in await self?.mayControl($0, of: owner) ?? false })
     let runtime = try ConfinedApps(owner: owner, folder: folder, powers) { [sink] in sink(owner, $0) }

@@ -3,25 +3,29 @@ import Synchronization
 import System
 import Wasmtime
 
-/// Advances the engines' epochs while any app computes.
+/// Advances the engines' epochs, which enforce deadlines, as long as any app is computing.
 final class Ticker: Sendable {
   private struct State {
-    var running = 0
-    /// Those of them that wait in a host function.
-    var waiting = 0
-    /// That of the current ticker thread: a previous one may not have ended yet.
+    /// The number of running apps.
+    var runningCount = 0
+    /// The number of running apps that are waiting in a host function.
+    var waitingCount = 0
+    /// The waker of the current ticker thread. It also identifies that thread, since a previous one may not have exited
+    /// yet.
     var waker: Waker?
     var isAsleep = false
   }
 
-  private enum Next { case tick, sleep, end }
+  private enum NextAction { case tick, sleep, end }
 
   private let engines: [Engine]
   private let state = Mutex(State())
 
   init(engines: [Engine]) { self.engines = engines }
 
-  /// - Throws: if its thread cannot be created; without it no deadline would be enforced.
+  /// Counts one more running app, and starts the ticker thread if needed.
+  ///
+  /// - Throws: If the thread cannot be created, since no deadline would be enforced without it.
   func begin() throws(SystemError) {
     try state.withLock { state throws(SystemError) in
       if state.waker == nil {
@@ -29,15 +33,16 @@ final class Ticker: Sendable {
         try Thread.start(name: "app-clock", stackBytes: 64 << 10) { [self] in run(waker) }
         state.waker = waker
       }
-      state.running += 1
+      state.runningCount += 1
       Self.wake(&state)
     }
   }
 
+  /// Counts one running app less, and lets the ticker thread exit after the last.
   func end() {
     state.withLock { state in
-      state.running -= 1
-      guard state.running == 0 else { return }
+      state.runningCount -= 1
+      guard state.runningCount == 0 else { return }
       Self.wake(&state)
       state.waker = nil
     }
@@ -45,10 +50,10 @@ final class Ticker: Sendable {
 
   /// Runs `wait`, during which the calling app needs no ticks.
   func pause(during wait: () -> Void) {
-    state.withLock { $0.waiting += 1 }
+    state.withLock { $0.waitingCount += 1 }
     wait()
     state.withLock { state in
-      state.waiting -= 1
+      state.waitingCount -= 1
       Self.wake(&state)
     }
   }
@@ -57,11 +62,11 @@ final class Ticker: Sendable {
 
   private func run(_ waker: Waker) {
     while true {
-      // Also after a sleep, so that an app that computes only for moments still sees ticks.
+      // This also runs after a sleep, so that an app that computes only briefly still sees ticks.
       usleep(UInt32(AppRuntime.tickMilliseconds) * 1000)
-      let next = state.withLock { state -> Next in
+      let next = state.withLock { state -> NextAction in
         guard state.waker === waker else { return .end }
-        state.isAsleep = state.waiting == state.running
+        state.isAsleep = state.waitingCount == state.runningCount
         return state.isAsleep ? .sleep : .tick
       }
       if next == .end { return }

@@ -2,8 +2,9 @@ import AppFormat
 import AppManager
 import Mosquitto
 
-/// From the daemon to the child that runs the apps of one owner. A run is one start of an app.
+/// A message from the daemon to the child process that runs the apps of one owner. A run is one start of an app.
 enum AppMessage: Codable, Sendable {
+  /// What the child needs before it can run apps.
   struct Setup: Codable {
     var owner: String
     var folder: String
@@ -12,34 +13,43 @@ enum AppMessage: Codable, Sendable {
     var broker: Topics?
   }
 
-  /// Those of ``MQTTOptions``.
+  /// The topic settings of ``MQTTOptions``.
   struct Topics: Codable {
     var node: String
-    var usual: [String]
-    var ofApps: [String: [String]]
+    /// The topics of apps that have no entry in `topicsOfApps`.
+    var topics: [String]
+    var topicsOfApps: [String: [String]]
   }
 
+  /// The first message to a new child.
   case begin(Setup)
-  /// Answered with an error, or none.
-  case start(run: Int, Launch)
+  /// Starts an app. The reply is an ``AppStartError``, or `nil` on success.
+  case start(run: Int, LaunchParameters)
   case stop(run: Int)
+  /// Replaces the capabilities of a running app.
   case grant(run: Int, mask: UInt64)
   case command(run: Int, [UInt8], timeout: Duration)
+  /// Makes the screen forget an uninstalled app, since another app may get the same name.
   case forget(app: String)
-  /// Answered after a ``AppQuestion/report(_:_:_:)``.
+  /// Asks for the current statistics. The child replies after it has sent any ``AppRequest/report(_:_:_:)``.
   case report
-  /// Answered with the number of recipients.
+  /// Publishes on the apps' message bus. The reply is the number of recipients.
   case publish(topic: String, [UInt8], app: String?)
+  /// Subscribes to a topic on the message bus. The number identifies the subscription.
   case subscribe(Int, topic: String, sender: String)
   case unsubscribe(Int)
+  /// Asks for a PNG of the screen.
   case picture(app: String)
+  /// Asks for an ``AppFrame``.
   case frame(app: String, since: UInt64?)
   case buttons(app: String, held: [UInt32], released: [UInt32])
+  /// Passes on an event of the daemon's connection to the MQTT broker.
   case broker(MosquittoClient.Event)
 }
 
-/// From the child.
-enum AppQuestion: Codable, Sendable {
+/// A report or a request from the child process to the daemon.
+enum AppRequest: Codable, Sendable {
+  /// An audit event, and how often it has occurred since the last report.
   struct Event: Codable {
     var event: AuditLog.Event
     var app: String
@@ -47,32 +57,38 @@ enum AppQuestion: Codable, Sendable {
     var count: UInt64
   }
 
+  /// A request of one app to start or stop another.
   enum Control: Codable {
     case start(String)
     case stop(String)
     case switchApp(from: String, to: String)
   }
 
+  /// A request of an app that updates the host.
   enum Update: Codable {
     case state, confirm, rollback
     case check(String)
     case apply(String)
   }
 
+  /// A request for the daemon's connection to the MQTT broker.
   enum Broker: Codable {
     case publish(MosquittoClient.Message, quality: UInt8)
     case subscribe(String)
     case unsubscribe(String)
+    /// Asks whether a name on the broker belongs to this owner. A free name is assigned to the owner.
     case take(String, BrokerNames.Kind)
   }
 
   case exited(run: Int, AppExit)
   case log(app: String, AppLog.Level, String)
-  /// The statistics by run.
+  /// Reports the changed statistics by run, the audit events, and the metrics of compiled code.
   case report([Int: AppStatistics], [Event], CodeFigures)
+  /// Delivers a message of the bus to one of the daemon's subscriptions.
   case message(subscription: Int, [UInt8])
   case resolve(host: String, port: UInt16)
-  case may(AppServices.NodeUse)
+  /// Asks whether the owner has permission for this use of the node.
+  case checkPermission(AppServices.NodeUse)
   case list
   case control(Control)
   case update(Update)
@@ -82,12 +98,13 @@ enum AppQuestion: Codable, Sendable {
 /// What an app has drawn since an earlier frame.
 public struct AppFrame: Codable, Sendable {
   public var version: UInt64?
-  /// The sizes of the screen and the area in six numbers of 2 bytes, then its pixels; empty if nothing has changed.
+  /// Six little-endian 16-bit numbers (the screen's width and height, then the changed area's left, top, width and
+  /// height), followed by the area's pixels. It is empty if nothing has changed.
   public var message: [UInt8] = []
 }
 
-/// What running an app needs of its ``AppLaunch``. The module is read from its file.
-struct Launch: Codable, Sendable {
+/// The parts of an ``AppLaunch`` that are sent to the child. The child reads the module from its file.
+struct LaunchParameters: Codable, Sendable {
   private let name, version, dataDirectory: String
   let modulePath: String
   private let sha256: [UInt8]
@@ -119,7 +136,8 @@ struct Launch: Codable, Sendable {
     startTimeout = launch.startTimeout
   }
 
-  func with(_ module: [UInt8]) throws(AppError) -> AppLaunch {
+  /// Rebuilds the ``AppLaunch`` with the bytes of its module.
+  func appLaunch(module: [UInt8]) throws(AppError) -> AppLaunch {
     guard let name = AppName(name) else { throw .invalidName(name) }
     var manifest = AppManifest()
     manifest.memoryQuota = memoryQuota

@@ -9,7 +9,8 @@ import Synchronization
 import System
 
 extension Role {
-  /// Compiles and runs the apps of one owner. Its capability is for apps that may listen on a port below 1024.
+  /// The child process that compiles and runs the apps of one owner. It keeps one capability, for apps that may listen
+  /// on a port below 1024.
   public static let apps = Role(
     "apps", calls: [.files, .network, .machineCode], capabilities: .netBindService,
     serve: { daemon in
@@ -23,18 +24,22 @@ extension Role {
     })
 }
 
-/// An ``AppRuntime`` that does what the daemon says.
+/// Runs an ``AppRuntime`` in the child process, and carries out the daemon's messages.
 private final class AppProcess: Sendable {
   private struct State {
     var runs: [Int: AppThread] = [:]
     var subscriptions: [Int: Subscription] = [:]
+    /// What the daemon was last told, so that only changes are reported.
     var reported: (runs: [Int: AppStatistics], code: CodeFigures) = ([:], CodeFigures())
-    var events: [AppQuestion.Event] = []
+    /// The audit events that have not been reported yet.
+    var events: [AppRequest.Event] = []
   }
 
   private static let reportInterval = Duration.seconds(1)
-  /// Beyond so many in one report, an event is added to an earlier one like it.
+  /// Once a report has this many events, a new event is merged with any equal one, and not only with the last.
   private static let eventsMax = 64
+  /// Once a report has this many events, new ones that apps can cause at will are dropped.
+  private static let guestEventsMax = 16 * eventsMax
 
   private let daemon: Channel
   private let runtime: AppRuntime
@@ -47,37 +52,40 @@ private final class AppProcess: Sendable {
     services = DaemonServices(daemon)
     try services.attach(to: runtime.services, setup)
     Dialer.shared.denied = setup.deniedNetworks.compactMap { IPNetwork($0) }
-    runtime.audit.relay.withLock { $0 = note }
+    runtime.audit.relay.withLock { $0 = recordAuditEvent }
     Task { while daemon.isOpen, (try? await Task.sleep(for: Self.reportInterval)) != nil { report() } }
   }
 
-  @Sendable private func note(_ event: AuditLog.Event, _ app: String, _ detail: String) {
+  /// Adds an audit event to the next report.
+  @Sendable private func recordAuditEvent(_ event: AuditLog.Event, _ app: String, _ detail: String) {
     state.withLock { state in
       let earlier = state.events.suffix(state.events.count < Self.eventsMax ? 1 : .max)
       if let index = earlier.lastIndex(where: { ($0.event, $0.app, $0.detail) == (event, app, detail) }) {
         state.events[index].count += 1
-      } else if state.events.count < 16 * Self.eventsMax || !event.isOfGuest {
+      } else if state.events.count < Self.guestEventsMax || !event.isOfGuest {
         state.events.append(.init(event: event, app: app, detail: detail, count: 1))
       }
     }
   }
 
-  /// - Parameter run: the only one whose statistics are wanted.
+  /// Sends the daemon whatever has changed since the last report.
+  ///
+  /// - Parameter run: The only run whose statistics are wanted, or `nil` for all.
   private func report(run: Int? = nil) {
     let code = runtime.codeFigures
     state.withLock { state in
       let changed = state.runs.filter { $0.key == run ?? $0.key }.mapValues { $0.statistics() }
         .filter { state.reported.runs[$0] != $1 }
       guard !changed.isEmpty || !state.events.isEmpty || code != state.reported.code else { return }
-      daemon.post(AppQuestion.report(changed, exchange(&state.events, with: []), code))
+      daemon.post(AppRequest.report(changed, exchange(&state.events, with: []), code))
       state.reported.runs.merge(changed) { $1 }
       state.reported.code = code
     }
   }
 
-  /// On the thread of an app, which is held up while the daemon is behind.
-  private func send(_ question: AppQuestion) {
-    daemon.post(question)
+  /// Sends a message from an app's thread, which blocks while the daemon is behind with reading.
+  private func send(_ request: AppRequest) {
+    daemon.post(request)
     daemon.flush()
   }
 
@@ -89,7 +97,7 @@ private final class AppProcess: Sendable {
     switch message {
     case .begin: break
     case .start(let run, let launch):
-      call.run { try await self.start(run, launch.with(Files.read(launch.modulePath, limit: .max))) }
+      call.run { try await self.start(run, launch.appLaunch(module: Files.read(launch.modulePath, limit: .max))) }
       return
     case .stop(let run): self[run]?.interrupt()
     case .grant(let run, let mask): self[run]?.setGrants(CapabilitySet(mask: mask))
@@ -114,7 +122,7 @@ private final class AppProcess: Sendable {
       for button in released { try devices.input.release(button) }
       for button in held { try devices.input.press(button) }
     case .broker(let event):
-      services.note(event)
+      services.updateConnectionState(event)
       runtime.services.mqtt.handle(event)
     }
     call.answer(true)
@@ -125,7 +133,7 @@ private final class AppProcess: Sendable {
     runtime.log(of: launch.name).relay.withLock { $0 = { self.send(.log(app: name, $0, $1)) } }
     let thread = AppThread(runtime: runtime, launch: launch) { [self] exit in
       end(run)
-      daemon.post(AppQuestion.exited(run: run, exit))
+      daemon.post(AppRequest.exited(run: run, exit))
     }
     state.withLock { $0.runs[run] = thread }
     let error = await thread.bringUp()
@@ -133,6 +141,7 @@ private final class AppProcess: Sendable {
     return error
   }
 
+  /// Reports the final statistics of a run, and forgets it.
   private func end(_ run: Int) {
     report(run: run)
     state.withLock { state in
@@ -143,7 +152,7 @@ private final class AppProcess: Sendable {
 }
 
 extension Screen {
-  /// Without a version if the picture is not that app's.
+  /// Returns what the app has drawn since `version`. The result has no version if the screen does not show that app.
   fileprivate func frame(of name: String, since version: UInt64?) -> AppFrame {
     guard app == name else { return AppFrame() }
     let next: Frame? = if let version { changes(since: version) } else { frame }

@@ -8,15 +8,17 @@ import Mosquitto
 import Synchronization
 import System
 
-/// Runs the apps of one owner in a child, which exists from the first start until they are uninstalled. Their logs, the audit
-/// log and the connection to the broker are here in the daemon. If the child crashes, so do its apps.
+/// Runs the apps of one owner in a child process, which exists from the first start until all of them are uninstalled.
+///
+/// Their logs, the audit log and the connection to the broker stay in the daemon. If the child crashes, so do its apps.
 public final class ConfinedApps: AppRunner {
-  /// What the daemon lets them do.
-  public struct Powers: Sendable {
+  /// What the daemon allows the owner's apps to do.
+  public struct Permissions: Sendable {
     var broker: MQTTOptions?
     var updater: (any HostUpdater)?
+    /// Returns whether the owner has permission for a use of the node.
     var ownerMay: @Sendable (AppServices.NodeUse) async -> Bool
-    /// Whether they may start and stop the app with this name.
+    /// Returns whether the apps may start and stop the app with this name.
     var mayControl: @Sendable (String) async -> Bool
 
     public init(
@@ -32,22 +34,25 @@ public final class ConfinedApps: AppRunner {
   }
 
   struct State {
+    /// The child, and the task that waits until it is set up.
     var process: (child: Child, setup: Task<Bool, any Error>)?
-    /// Those that have been started, and are still installed.
+    /// The names of the apps that have been started and are still installed.
     var apps: Set<String> = []
     var runs: [Int: ConfinedRun] = [:]
     var logs: [String: AppLog] = [:]
+    /// The subscriptions by number, each with the message that renews it in a new child.
     var subscriptions: [Int: (request: AppMessage, receive: @Sendable ([UInt8]) -> Void)] = [:]
+    /// The number that was last given to a run or a subscription.
     var lastNumber = 0
-    /// Of earlier children, and of the present one.
-    var code = (earlier: CodeFigures(), present: CodeFigures())
+    /// The metrics of compiled code, summed over earlier children, and those of the current child.
+    var code = (earlier: CodeFigures(), current: CodeFigures())
     var control: ManagedApps?
     var broker: MosquittoClient?
   }
 
-  /// For answers that take no work.
-  static let patience = Duration.seconds(30)
-  /// Certificate authorities, sensors and batteries.
+  /// How long to wait for a reply that needs no real work.
+  static let replyTimeout = Duration.seconds(30)
+  /// The paths that the child may read: CA certificates, sensors and batteries.
   private static let readable = [
     "/etc/ssl/certs", "/etc/ssl/openssl.cnf", "/etc/pki/tls/cert.pem", "/usr/lib/ssl", "/usr/share/ca-certificates",
     "/usr/local/share/ca-certificates", "/sys/devices", "/sys/bus/iio", "/sys/class/power_supply",
@@ -55,19 +60,21 @@ public final class ConfinedApps: AppRunner {
 
   public let audit: AuditLog
   let owner: String
-  let powers: Powers
+  let permissions: Permissions
   let state = Mutex(State())
   private let folder: String
 
-  /// - Parameter folder: of the owner; the manager's is `apps` in it.
-  public init(owner: String, folder: String, _ powers: Powers, audit sink: @escaping @Sendable (AuditLog.Entry) -> Void)
+  /// - Parameter folder: The owner's folder. The app manager uses `apps` inside it.
+  public init(
+    owner: String, folder: String, _ permissions: Permissions, audit sink: @escaping @Sendable (AuditLog.Entry) -> Void
+  )
     throws
   {
     self.owner = owner
     self.folder = folder
-    self.powers = powers
+    self.permissions = permissions
     audit = AuditLog(sink: sink)
-    let broker = try powers.broker.map { try MQTTHub.client($0) { [weak self] in self?.pass($0) } }
+    let broker = try permissions.broker.map { try MQTTHub.client($0) { [weak self] in self?.forwardBrokerEvent($0) } }
     state.withLock { $0.broker = broker }
   }
 
@@ -75,25 +82,27 @@ public final class ConfinedApps: AppRunner {
 
   var channel: Channel? { state.withLock { $0.process?.child.channel } }
 
+  /// Starts a child and sends it the setup and the existing subscriptions.
   private func spawn(_ state: inout State) throws -> (child: Child, setup: Task<Bool, any Error>) {
     let writable = ["code", "settings", "apps"].map { "\(folder)/\($0)" }
     for path in writable { try Files.makeDirectories(path, mode: 0o700) }
-    let authorities = ["SSL_CERT_FILE", "SSL_CERT_DIR"].compactMap { (name: String) in
+    let caPaths = ["SSL_CERT_FILE", "SSL_CERT_DIR"].compactMap { (name: String) in
       getenv(name).map { String(cString: $0) }
     }
-    let child = try Child(.apps, writable: writable, readable: Self.readable + authorities.filter { $0.hasPrefix("/") })
+    let child = try Child(.apps, writable: writable, readable: Self.readable + caPaths.filter { $0.hasPrefix("/") })
     try child.listen(handle) { self.ended(child) }
     let setup = AppMessage.Setup(
       owner: owner, folder: folder, deniedNetworks: Dialer.shared.denied.map { "\($0)" },
-      hasUpdater: powers.updater != nil,
-      broker: powers.broker.map { .init(node: $0.node, usual: $0.topics, ofApps: $0.topicsOfApps) })
+      hasUpdater: permissions.updater != nil,
+      broker: permissions.broker.map { .init(node: $0.node, topics: $0.topics, topicsOfApps: $0.topicsOfApps) })
     let begun = child.channel.begin(AppMessage.begin(setup), for: Bool.self)
     for subscription in state.subscriptions.values { child.channel.post(subscription.request) }
     if state.broker?.isConnected == true { child.channel.post(AppMessage.broker(.connected)) }
-    state.code.earlier.add(exchange(&state.code.present, with: CodeFigures()))
+    state.code.earlier.add(exchange(&state.code.current, with: CodeFigures()))
     return (child, Task { try await Thread.attempt(name: "apps") { try begun.wait() } })
   }
 
+  /// Reports all runs of a child that has exited as killed.
   private func ended(_ child: Child) {
     let lost = state.withLock { state in
       if state.process?.child === child { state.process = nil }
@@ -128,7 +137,7 @@ public final class ConfinedApps: AppRunner {
         throw error
       }
       failure = try await run.child.channel.ask(
-        AppMessage.start(run: run.number, Launch(launch)), for: AppStartError?.self)
+        AppMessage.start(run: run.number, LaunchParameters(launch)), for: AppStartError?.self)
     } catch { failure = .host("\(error)") }
     if let failure {
       state.withLock { $0.runs[run.number] = nil }
@@ -141,7 +150,7 @@ public final class ConfinedApps: AppRunner {
   public func note(_ event: AppSecurityEvent) { audit.note(event) }
 
   public func attach(_ manager: AppManager) {
-    state.withLock { $0.control = ManagedApps(manager, mayControl: powers.mayControl) }
+    state.withLock { $0.control = ManagedApps(manager, mayControl: permissions.mayControl) }
   }
 
   public func tell(_ event: AppLifecycleEvent) {
@@ -149,20 +158,22 @@ public final class ConfinedApps: AppRunner {
     if event.change == .uninstalled { forget(event.name) }
   }
 
-  /// Deletes an app's log and settings. If that fails, the next app with its name finds them.
+  /// Deletes an app's log and settings, and ends the child if no app is left. If the settings cannot be deleted, the
+  /// next app with that name finds them.
   public func forget(_ name: AppName) {
     channel?.post(AppMessage.forget(app: name.text))
     try? Files.removeTree("\(folder)/settings/\(name.text)")
     state.withLock { $0.logs.removeValue(forKey: name.text) }?.close()
-    state.withLock { state in
+    let unusedProcess = state.withLock { state in
       state.apps.remove(name.text)
       return state.apps.isEmpty && state.runs.isEmpty ? state.process.take() : nil
-    }?.child.kill()
+    }
+    unusedProcess?.child.kill()
   }
 
   // MARK: For the API
 
-  /// It continues over restarts.
+  /// Returns an app's log, which continues across restarts of the app.
   public func log(of name: AppName) -> AppLog {
     state.withLock { state in
       let log = state.logs[name.text] ?? AppLog()
@@ -171,43 +182,48 @@ public final class ConfinedApps: AppRunner {
     }
   }
 
+  /// The metrics of compiled code, summed over all children so far.
   public var codeFigures: CodeFigures {
     var code = state.withLock { $0.code }
-    code.earlier.add(code.present)
+    code.earlier.add(code.current)
     return code.earlier
   }
 
-  /// `nil` without a child that answers.
+  /// Sends a message to the child and returns its reply, or `nil` if there is no child or it does not reply.
   private func ask<Answer: Decodable & Sendable>(_ message: AppMessage) async -> Answer? {
-    try? await channel?.ask(message, for: Answer.self, within: Self.patience)
+    try? await channel?.ask(message, for: Answer.self, within: Self.replyTimeout)
   }
 
   /// Brings statistics and the audit log up to date; otherwise they are up to a second old.
   public func refresh() async { _ = await ask(.report) as Bool? }
 
-  /// Starts that; the result waits briefly.
+  /// Starts a ``refresh()`` for a caller that blocks. Waiting for the result takes 250 ms at most.
   public func beginRefresh() -> Channel.Pending<Bool>? {
     channel?.begin(AppMessage.report, for: Bool.self, within: .milliseconds(250))
   }
 
-  /// A PNG; empty if the screen does not show that app.
+  /// Returns a PNG of the screen, or no bytes if the screen does not show that app.
   public func picture(of app: String) async -> [UInt8] { await ask(.picture(app: app)) ?? [] }
 
   public func frame(of app: String, since version: UInt64?) async -> AppFrame {
     await ask(.frame(app: app, since: version)) ?? AppFrame()
   }
 
-  /// - Returns: false if buttons are to be held, and the app does not have the screen.
+  /// Presses the buttons `held` and releases `others`.
+  ///
+  /// - Returns: `false` if buttons are to be pressed but the app does not have the screen.
   public func hold(_ held: [UInt32], releasing others: [UInt32], for app: String) async -> Bool {
     await ask(.buttons(app: app, held: held, released: others)) ?? held.isEmpty
   }
 
-  /// - Returns: whether the app has taken it.
+  /// Sends a message to an app over the message bus, and returns whether it was delivered.
   public func publish(_ topic: String, _ bytes: [UInt8], to app: String) async -> Bool {
     (await ask(.publish(topic: topic, bytes, app: app)) ?? 0) > 0
   }
 
-  /// - Returns: ends the subscription; `nil` if nobody can publish to the topic.
+  /// Passes the messages that an app publishes on a topic to `receive`.
+  ///
+  /// - Returns: A function that ends the subscription, or `nil` if the topic is not valid.
   public func subscribe(_ topic: String, from app: String, _ receive: @escaping @Sendable ([UInt8]) -> Void) -> (
     @Sendable () -> Void
   )? {

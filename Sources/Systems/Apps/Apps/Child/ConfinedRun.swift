@@ -3,7 +3,7 @@ import AppManager
 import Confinement
 import Synchronization
 
-/// One start of an app in a child.
+/// The daemon's handle on one run of an app in the child process.
 final class ConfinedRun: RunningApp {
   private enum Phase {
     case running(waiting: [@Sendable (AppExit) -> Void])
@@ -20,6 +20,7 @@ final class ConfinedRun: RunningApp {
     self.child = child
   }
 
+  /// Calls `body` when the run ends, or immediately if it has ended already.
   func whenEnded(_ body: @escaping @Sendable (AppExit) -> Void) {
     let before = phase.withLock { phase in
       if case .running(let waiting) = phase { phase = .running(waiting: waiting + [body]) }
@@ -33,7 +34,7 @@ final class ConfinedRun: RunningApp {
     for body in waiting { body(exit) }
   }
 
-  /// Ignores numbers whose sums would overflow.
+  /// Stores the statistics that the child has reported, unless they are so large that sums of them could overflow.
   func update(_ new: AppStatistics) {
     let sizes = [new.memoryBytes, new.memoryPeakBytes, new.storageBytes, new.handleCount]
     guard sizes.allSatisfy((0..<1 << 48).contains),
@@ -42,9 +43,10 @@ final class ConfinedRun: RunningApp {
     reported.withLock { $0 = new }
   }
 
+  /// Asks the app to stop and waits for it. If the child does not report the exit in time, the whole child is killed.
   func stop(timeout: Duration) async {
     child.channel.post(AppMessage.stop(run: number))
-    let deadline = Task { if (try? await Task.sleep(for: timeout + ConfinedApps.patience)) != nil { child.kill() } }
+    let deadline = Task { if (try? await Task.sleep(for: timeout + ConfinedApps.replyTimeout)) != nil { child.kill() } }
     await withCheckedContinuation { stopped in whenEnded { _ in stopped.resume() } }
     deadline.cancel()
   }
