@@ -5,7 +5,7 @@ import Model
 import NodeClient
 import System
 
-/// `aether ssh`: OpenSSH's client on one side of `exec`, and its server on the other. No port is opened.
+/// `aether ssh`, which runs OpenSSH's client on one side of `exec` and its server on the other. No port is opened.
 enum SSHCommand {
   static let command = Command(
     "ssh", "Connect to a workload with SSH, also for editors, scp and rsync",
@@ -26,17 +26,19 @@ enum SSHCommand {
     operands: [Operand("NAME", "NAME, KIND/NAME or POD/CONTAINER", completion: .dynamic("workloads:exec"))],
     runsCommand: true
   ) { arguments in
-    let (name, client) = (arguments.operand("NAME") ?? "", try APIClient(arguments))
-    let (isConfig, isProxy) = (arguments.flag("config"), arguments.flag("stdio"))
+    let name = arguments.operand("NAME") ?? ""
+    let client = try APIClient(arguments)
+    let isConfig = arguments.flag("config")
+    let isProxy = arguments.flag("stdio")
     guard [isConfig, isProxy, !arguments.rest.isEmpty].count(where: \.self) <= 1 else {
       throw UsageError("--config, --stdio and a command cannot be combined", path: arguments.path)
     }
-    let place = try await client.part(of: name, for: .exec)
+    let target = try await client.part(of: name, for: .exec)
     let key = try keyFile()
     if isProxy {
       let publicKey = String(decoding: try File.read(key + ".pub") ?? [], as: UTF8.self)
-      let query = ["sh", "-c", server, "sh", publicKey].map { "command=" + APIClient.segment($0) } + ["user=0"]
-      return try await Attachment(place.route, query: query, hasInput: true, arguments, client).run()
+      let query = ["sh", "-c", serverScript, "sh", publicKey].map { "command=" + APIClient.segment($0) } + ["user=0"]
+      return try await Attachment(target.route, query: query, hasInput: true, arguments, client).run()
     }
     let host = name.replacing("/", with: ".") + ".aether"
     let settings = try settings(for: name, key: key, arguments)
@@ -44,24 +46,25 @@ enum SSHCommand {
       try Output.write("\nHost \(host)\n" + settings.map { "  \($0)\n" }.joined())
       return 0
     }
-    let words = ["ssh"] + settings.flatMap { ["-o", $0] } + ["--", host] + arguments.rest
+    let commandLine = ["ssh"] + settings.flatMap { ["-o", $0] } + ["--", host] + arguments.rest
     // Dispatch and the runtime may have blocked or ignored signals.
-    var none = sigset_t()
-    pthread_sigmask(SIG_SETMASK, &none, nil)
-    execvp("ssh", words.map { strdup($0) } + [nil])
+    var noSignals = sigset_t()
+    pthread_sigmask(SIG_SETMASK, &noSignals, nil)
+    execvp("ssh", commandLine.map { strdup($0) } + [nil])
     throw missingClient
   }
 
   private static let missingClient = APIError(.failedPrecondition, "ssh is not installed (package openssh-client)")
 
-  /// The host key is not checked: the daemon's certificate has proved who answers.
+  /// Returns the lines of an `ssh_config` entry. The host key is not checked, because the daemon's certificate has
+  /// already authenticated the server.
   private static func settings(for name: String, key: String, _ arguments: ParsedArguments) throws -> [String] {
-    var words = [Files.runningExecutable() ?? "aether", "ssh", "--stdio", name]
+    var commandLine = [Files.runningExecutable() ?? "aether", "ssh", "--stdio", name]
     for option in ["context", "server", "ca", "owner"] {
       guard let value = arguments.value(option) else { continue }
-      words += ["--" + option, option == "ca" ? try File.absolute(value) : value]
+      commandLine += ["--" + option, option == "ca" ? try File.absolute(value) : value]
     }
-    let quoted = words.map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
+    let quoted = commandLine.map { "'" + $0.replacing("'", with: #"'\''"#) + "'" }
     return [
       "User \(arguments.value("user") ?? "root")",
       "ProxyCommand \(quoted.joined(separator: " ").replacing("%", with: "%%"))",
@@ -70,6 +73,7 @@ enum SSHCommand {
     ]
   }
 
+  /// Returns the path of the private key beside the client's configuration, and creates the key pair on first use.
   private static func keyFile() throws -> String {
     let folder = try File.absolute(ContextFile.path).split(separator: "/").dropLast().map { "/" + $0 }.joined()
     let path = folder + "/ssh-key"
@@ -81,9 +85,9 @@ enum SSHCommand {
     return path
   }
 
-  /// Runs sshd for one connection, with the public key in `$1`. Sessions get the workload's variables, such as those of
-  /// its proxy, which sshd would not pass on.
-  private static let server = #"""
+  /// The script that runs sshd for one connection, with the public key in `$1`. Sessions get the workload's environment
+  /// variables, such as those of its proxy, which sshd would not pass on.
+  private static let serverScript = #"""
     set -e
     sshd=$(PATH=$PATH:/usr/local/sbin:/usr/sbin:/sbin command -v sshd) || {
       echo "aether: the workload has no sshd; install the package openssh-server in it" >&2

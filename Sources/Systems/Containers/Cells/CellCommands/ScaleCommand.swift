@@ -5,7 +5,7 @@ import ContainersSchema
 import JSON
 import Model
 
-/// `aether scale`
+/// `aether scale`, which sets the number of replicas of a deployment or pod.
 enum ScaleCommand {
   static let command = Command(
     "scale", "Set the number of replicas of a deployment or pod",
@@ -24,6 +24,7 @@ enum ScaleCommand {
   ) { arguments in
     var name = arguments.operand("NAME") ?? ""
     var counts = arguments.allOperands("COUNT") + arguments.all("replicas")
+    // Accept `aether scale pod shop 3` as well as `aether scale pod/shop 3`.
     if counts.count == 2, ["deployment", "deployments", "pod", "pods"].contains(name) {
       name += "/" + counts.removeFirst()
     }

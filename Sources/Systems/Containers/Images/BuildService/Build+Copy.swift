@@ -6,21 +6,22 @@ import JSON
 import Model
 import Node
 
-/// `COPY` and `ADD`.
+/// Runs the instructions `COPY` and `ADD`.
 extension Build {
-  /// A remote source on the disk.
-  private struct Fetched: Sendable {
-    /// Of the workspace.
+  /// A remote source that has been downloaded.
+  private struct FetchedSource: Sendable {
+    /// The folder in the workspace that holds the download.
     var folder: String
     var file: LayerFile
-    /// The digest of a file, or a commit.
+    /// The digest of a file, or the commit of a repository.
     var version: String
   }
 
+  /// Returns the step's layer. A remote source with a pinned version is downloaded only if the layer is not cached.
   func copy(_ step: CopyStep, on stage: Stage) async throws -> BuiltLayer {
     let (local, fingerprint) = try await sources(of: step)
     var key = [step.description, .string(fingerprint)]
-    var fetched: [Int: Fetched] = [:]
+    var fetched: [Int: FetchedSource] = [:]
     for (index, source) in step.remoteSources.enumerated() {
       if source.pinnedVersion == nil { fetched[index] = try await fetch(source) }
       key.append(.string(source.pinnedVersion ?? fetched[index]?.version ?? ""))
@@ -28,7 +29,7 @@ extension Build {
     let layer = try await layer(.array(key), on: stage) {
       var sources = local
       for (index, source) in step.remoteSources.enumerated() {
-        let remote = if let known = fetched[index] { known } else { try await fetch(source) }
+        let remote = if let downloaded = fetched[index] { downloaded } else { try await fetch(source) }
         fetched[index] = remote
         sources.add(remote.file, of: source)
       }
@@ -42,7 +43,8 @@ extension Build {
     return layer
   }
 
-  private func fetch(_ source: RemoteSource) async throws -> Fetched {
+  /// Downloads a source and verifies its checksum. An error names the source.
+  private func fetch(_ source: RemoteSource) async throws -> FetchedSource {
     do {
       let fetched = try await download(source)
       guard fetched.version.hasPrefix(source.checksum ?? "") else {
@@ -56,10 +58,10 @@ extension Build {
     }
   }
 
-  private func download(_ source: RemoteSource) async throws -> Fetched {
+  private func download(_ source: RemoteSource) async throws -> FetchedSource {
     guard let address = WebAddress(source.url) else { throw APIError(.invalid, "the URL has no host") }
     let policy = try DownloadPolicy(request)
-    // It reaches what a step would, and so needs the same permissions.
+    // A download reaches what a step of the build would, so it needs the same permissions.
     let cell = try await service.cells.admit(request.network, egress: request.egress, by: caller, gateway)
     let authorization = try authorization(for: source, at: address)
     let folder = try workspace.makeFolder()
@@ -71,7 +73,7 @@ extension Build {
       let (files, commit) = try await workspace.withinQuota { [cells = service.cells, report] in
         try await checkout.save(in: folder, cell, cells) { try await report(["output": .string(Base64.encode($0))]) }
       }
-      return Fetched(folder: folder, file: files, version: commit)
+      return FetchedSource(folder: folder, file: files, version: commit)
     }
     let download = FileDownload(
       address: address, authorization: authorization, isVerified: source.checksum != nil,
@@ -80,16 +82,16 @@ extension Build {
     guard let file = try LayerFile(layers: [folder]).child("file".utf8) else {
       throw APIError(.internal, "the download is gone")
     }
-    return Fetched(folder: folder, file: file, version: digest)
+    return FetchedSource(folder: folder, file: file, version: digest)
   }
 
-  /// From the login in the URL, or from the secrets that Docker reads for it
-  /// (https://docs.docker.com/build/building/secrets/).
+  /// Returns the `Authorization` header for a source, from the login in its URL or from the secrets that Docker reads
+  /// for it (https://docs.docker.com/build/building/secrets/).
   private func authorization(for source: RemoteSource, at address: WebAddress) throws(APIError) -> String? {
     func secret(_ id: String) throws(APIError) -> String? {
       guard var value = request.secrets[id] else { return nil }
-      // Files end with a line break.
-      while value.last == 0x0A || value.last == 0x0D { value.removeLast() }
+      // A secret that comes from a file usually ends with a line break.
+      while value.last == UInt8(ascii: "\n") || value.last == UInt8(ascii: "\r") { value.removeLast() }
       guard value.allSatisfy({ (0x20...0x7E).contains($0) }) else {
         throw APIError(.invalid, "the secret \(id) is not one line of ASCII")
       }

@@ -2,10 +2,10 @@ import Containerfile
 import Images
 import Model
 
-/// What `--build-context` puts in the place of images and stages.
+/// The contexts from `--build-context`, which replace images and stages with the same name.
 struct NamedContexts: Sendable {
   enum Context: Sendable {
-    /// Its path in the archive of the request.
+    /// A folder, given by its path in the archive of the request.
     case folder(String)
     case image(String)
     /// A repository, or an archive or file on a web server.
@@ -15,26 +15,27 @@ struct NamedContexts: Sendable {
   private static let countMax = 64
   private static let imageScheme = "docker-image://"
 
-  private var all: [String: Context] = [:]
+  private var contexts: [String: Context] = [:]
 
   init(_ given: [String: String]) throws(APIError) {
     guard given.count <= Self.countMax else { throw .invalid("contexts", "has more than \(Self.countMax) names") }
     for (name, text) in given {
       let field = "contexts.\(name.prefix(80))"
       guard !name.isEmpty, name != "scratch" else { throw .invalid(field, "is not the name of an image or a stage") }
-      guard all.updateValue(try Self.context(text, field), forKey: Self.key(name)) == nil else {
+      guard contexts.updateValue(try Self.context(text, field), forKey: Self.key(name)) == nil else {
         throw .invalid(field, "is given twice")
       }
     }
   }
 
-  subscript(name: String) -> Context? { all[Self.key(name)] }
+  subscript(name: String) -> Context? { contexts[Self.key(name)] }
 
-  /// The same for all spellings of an image's name, and of a stage's.
+  /// Returns a key that is the same for all spellings of an image's or a stage's name.
   private static func key(_ name: String) -> String {
     ((try? ImageReference(name)) ?? (try? ImageReference(name.lowercased())))?.description ?? name.lowercased()
   }
 
+  /// Parses the value of one context. Errors name `field`.
   private static func context(_ text: String, _ field: String) throws(APIError) -> Context {
     if text.hasPrefix(imageScheme) { return .image(String(text.dropFirst(imageScheme.count))) }
     let source: RemoteSource?

@@ -17,9 +17,9 @@ struct RootArchive: Sendable {
   func write(to body: HTTPBodyWriter) async throws {
     try await TarStream.write { sink in
       var step = CopyStep(sources: ["/"], destination: "/", isIntoFolder: true)
-      // What comes from an image keeps its owners.
+      // Files that are copied from an image keep their owners.
       step.from = "the image"
-      // A client that leaves makes the sink fail.
+      // Nothing cancels this. A client that disconnects makes the sink fail instead.
       let cancellation = Cancellation()
       var plan = try CopyPlan(over: LayerFile(layers: []), owner: nil, cancellation)
       try plan.add(step, try CopySources(step, in: root, cancellation), workspace)

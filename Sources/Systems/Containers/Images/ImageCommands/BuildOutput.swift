@@ -1,27 +1,33 @@
 import Arguments
 import Model
 
-/// `--output` of a build: a format as for other commands, or a destination as Docker writes it.
+/// The `--output` option of a build. It is either an output format, as for other commands, or a destination in Docker's
+/// syntax.
 struct BuildOutput {
   static let option = Option.value(
     "output", "o", "OUTPUT",
     "text or json; DIRECTORY or type=tar,dest=FILE to save the image's files; type=oci,dest=FILE to save the image",
     default: "text", completion: .directories)
 
+  /// Where to save the result, if anywhere.
   private(set) var export: ImageExport?
-  /// A further tag.
+  /// An additional tag for the image.
   private(set) var name: String?
 
   init(_ arguments: ParsedArguments) throws(UsageError) {
     func refusal(_ message: String) -> UsageError { UsageError("--output \(message)", path: arguments.path) }
     let text = arguments.value("output") ?? "text"
     if ["text", "table", "json"].contains(text) { return }
-    // Formats of other commands.
+    // These are formats of other commands, and must not be mistaken for directories.
     guard !["", "yaml", "wide", "name"].contains(text) else {
       throw refusal("is \"\(text)\"; accepted: text, json, a directory such as ./out, or type=TYPE,dest=PATH")
     }
-    var fields =
-      text.contains("=") ? ImageCommands.fields(text) : ["type": text == "-" ? "tar" : "local", "dest": text]
+    var fields: [String: String]
+    if text.contains("=") {
+      fields = ImageCommands.fields(text)
+    } else {
+      fields = ["type": text == "-" ? "tar" : "local", "dest": text]
+    }
     let type = fields.removeValue(forKey: "type") ?? ""
     let destination = fields.removeValue(forKey: "dest")?.nonEmpty
     name = fields.removeValue(forKey: "name")

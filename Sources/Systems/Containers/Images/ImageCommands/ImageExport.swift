@@ -7,17 +7,24 @@ import Model
 import System
 import TarStreams
 
-/// A copy of an image, or of its files, on this host.
+/// Saves an image, or its files, on the client's host.
 struct ImageExport {
-  enum Form { case image, files, folder }
+  enum Form {
+    /// An archive of the image with its layers and configuration.
+    case image
+    /// A tar archive of the image's files.
+    case files
+    /// The image's files, unpacked into a folder.
+    case folder
+  }
 
   private let form: Form
-  /// `nil`: standard output.
+  /// The destination, or `nil` for standard output.
   private let path: String?
 
   var isToStandardOutput: Bool { path == nil }
 
-  /// - Parameter path: `-` is standard output.
+  /// - Parameter path: The destination, where `-` means standard output.
   init(_ form: Form, to path: String, _ arguments: ParsedArguments) throws(UsageError) {
     self.form = form
     self.path = path == "-" ? nil : path
@@ -44,7 +51,8 @@ struct ImageExport {
     }
   }
 
-  /// A file gets its name when it is complete; a pipe or a device must not be replaced.
+  /// Writes the archive. A regular file gets its name only once it is complete. A pipe or a device is written in place,
+  /// since it must not be replaced.
   private static func write(_ archive: HTTPClient.ResponseBody, to path: String) async throws {
     var status = stat()
     let isFile = lstat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG

@@ -16,12 +16,12 @@ extension ImageCommands {
     var images: [JSON] = []
     for name in arguments.allOperands("IMAGE") {
       let image = try await client.call("GET", path(of: name))
-      // By digest, since the name may move meanwhile.
+      // Ask by digest, since the name may have moved to another image in the meantime.
       let configuration = try await client.call("GET", path(of: V1.Image(image).digest) + "/configuration")
       images.append(image.with(["ociConfiguration": configuration]))
     }
-    let all: JSON = images.count == 1 ? images[0] : ["items": .array(images)]
-    try Output.write(all.text(.pretty) + "\n")
+    let document: JSON = images.count == 1 ? images[0] : ["items": .array(images)]
+    try Output.write(document.text(.pretty) + "\n")
     return 0
   }
 
@@ -32,10 +32,11 @@ extension ImageCommands {
     let answer = try await APIClient(arguments).call("GET", path(of: arguments.operand("IMAGE") ?? "") + "/history")
     var table = Table(["AGE", "SIZE", "CREATED BY"])
     for step in V1.ImageHistory(answer).items {
-      let words = (step.createdBy.nonEmpty ?? step.comment).split(whereSeparator: \.isWhitespace).joined(separator: " ")
+      let command = (step.createdBy.nonEmpty ?? step.comment).split(whereSeparator: \.isWhitespace).joined(
+        separator: " ")
       table.add([
         step.createdAt.map { Readable.age(.now() - $0) } ?? "", Readable.bytes(step.size),
-        arguments.flag("no-trunc") ? Readable.whole(words) : Readable.line(words),
+        arguments.flag("no-trunc") ? Readable.whole(command) : Readable.line(command),
       ])
     }
     try Output.write(answer, arguments, or: table.text)

@@ -4,9 +4,9 @@ import Model
 
 /// The logins that a client sends with one request, by registry. They are never stored.
 package struct GivenLogins: Sendable {
-  private var all: [String: PullOptions.Credentials] = [:]
+  private var byRegistry: [String: PullOptions.Credentials] = [:]
 
-  /// Reads the field `credentials`.
+  /// Reads the request's `credentials` field.
   package init(_ request: inout FieldReader) throws(APIError) {
     for member in try request.optionalObject("credentials")?.objectValue?.members ?? [] {
       let path = "credentials.\(member.name.prefix(80))"
@@ -21,9 +21,9 @@ package struct GivenLogins: Sendable {
       guard token != nil || (user != nil && password != nil) else {
         throw .invalid(path, "is incomplete", accepted: "username and password, or identityToken")
       }
-      all[member.name.lowercased()] = .init(user: user ?? "", password: password ?? "", identityToken: token)
+      byRegistry[member.name.lowercased()] = .init(user: user ?? "", password: password ?? "", identityToken: token)
     }
   }
 
-  subscript(reference: ImageReference) -> PullOptions.Credentials? { all[reference.registry.lowercased()] }
+  subscript(reference: ImageReference) -> PullOptions.Credentials? { byRegistry[reference.registry.lowercased()] }
 }

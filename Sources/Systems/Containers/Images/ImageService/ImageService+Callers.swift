@@ -4,9 +4,10 @@ import Model
 import OperationsSchema
 import Secrets
 
-/// Pulls and pushes that a client asks for. Its own login comes first, and then the owner's secret, so that a forgotten
-/// `docker login` breaks nothing that works without it.
+/// Pulls and pushes on behalf of a client. The client's own login is tried first and the owner's secret second, so that
+/// a stale `docker login` breaks nothing that works without it.
 extension ImageService {
+  /// Pulls an image. If the registry refuses both logins, the first error is thrown.
   package func pull(
     _ reference: ImageReference, platform: Platform? = nil, for caller: Caller, logins: GivenLogins,
     progress: @escaping @Sendable (ImageProgress) -> Void = { _ in }
@@ -17,12 +18,12 @@ extension ImageService {
         platform: platform, progress: progress)
     }
     guard let given = logins[reference] else { return try await pull(with: nil) }
-    do throws(ImageError) { return try await pull(with: given) } catch let first where first.isRefusal {
-      do throws(ImageError) { return try await pull(with: nil) } catch { throw error.isRefusal ? first : error }
+    do throws(ImageError) { return try await pull(with: given) } catch let firstError where firstError.isRefusal {
+      do throws(ImageError) { return try await pull(with: nil) } catch { throw error.isRefusal ? firstError : error }
     }
   }
 
-  /// - Returns: the digest of the manifest in the registry.
+  /// Pushes an image, and returns the digest of its manifest in the registry.
   package func push(
     _ image: StoredImage, to destination: ImageReference, for caller: Caller, logins: GivenLogins, _ gateway: Gateway,
     pack: @escaping ImageStore.Packer, progress: @escaping @Sendable (ImageProgress) -> Void
@@ -35,14 +36,14 @@ extension ImageService {
     guard let given = logins[destination] else {
       return try await push(with: try await secret(toPushTo: destination.registry, caller, gateway))
     }
-    do throws(ImageError) { return try await push(with: given) } catch let first where first.isRefusal {
-      guard let stored = try? await secret(toPushTo: destination.registry, caller, gateway) else { throw first }
-      do throws(ImageError) { return try await push(with: stored) } catch { throw error.isRefusal ? first : error }
+    do throws(ImageError) { return try await push(with: given) } catch let firstError where firstError.isRefusal {
+      guard let stored = try? await secret(toPushTo: destination.registry, caller, gateway) else { throw firstError }
+      do throws(ImageError) { return try await push(with: stored) } catch { throw error.isRefusal ? firstError : error }
     }
   }
 
-  /// Every pull of an owner uses the owner's secret. To write with it, callers must be allowed to use that secret
-  /// themselves.
+  /// Returns the owner's stored login for a registry. Every pull of the owner may use it, but to push with it the
+  /// caller needs permission to read the secret.
   private func secret(
     toPushTo registry: String, _ caller: Caller, _ gateway: Gateway
   ) async throws -> PullOptions.Credentials? {
@@ -55,6 +56,6 @@ extension ImageService {
 }
 
 extension ImageError {
-  /// Some registries answer 404 to a login without access.
+  /// Whether the registry has refused the login. Some registries answer 404 to a login without access.
   fileprivate var isRefusal: Bool { kind == .unauthorized || kind == .notFound }
 }

@@ -6,8 +6,8 @@ import JSON
 import Model
 
 extension HTTPResponse {
-  /// Runs a pull or push, which ends when the client leaves. Sends how far it is, a line for each megabyte, and at last
-  /// its result or its error.
+  /// Runs a pull or a push and streams its progress as lines of JSON, one for each megabyte. The last line is the
+  /// result or the error. The transfer is cancelled when the client disconnects.
   package static func transfer(
     _ work: @escaping @Sendable (_ progress: @escaping @Sendable (ImageProgress) -> Void) async throws -> JSON
   ) async throws -> HTTPResponse {
@@ -23,15 +23,18 @@ extension HTTPResponse {
       }
     }
     continuation.onTermination = { _ in task.cancel() }
-    // An error before the first byte has a status of its own.
+    // Wait for the first line, so that an early error gets its own HTTP status.
     var iterator = lines.makeAsyncIterator()
     let first = try await iterator.next()
     let body = HTTPResponse.Body.stream(length: nil) { writer in
-      // Also after a write has failed.
+      // This also ends the transfer after a failed write.
       defer { task.cancel() }
-      if let first { try await writer.write(first.bytes() + [0x0A]) }
-      do { for try await line in lines { try await writer.write(line.bytes() + [0x0A]) } } catch let error as APIError {
-        try await writer.write(error.json(requestID: nil).bytes() + [0x0A])
+      let newline = UInt8(ascii: "\n")
+      if let first { try await writer.write(first.bytes() + [newline]) }
+      do {
+        for try await line in lines { try await writer.write(line.bytes() + [newline]) }
+      } catch let error as APIError {
+        try await writer.write(error.json(requestID: nil).bytes() + [newline])
       }
     }
     return HTTPResponse(headers: ["content-type": "application/x-ndjson"], body: body)

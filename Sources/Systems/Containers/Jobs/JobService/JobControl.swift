@@ -6,10 +6,11 @@ import HTTPServer
 import Model
 import Store
 
-/// `POST /v1/jobs/{name}/control`
+/// Handles `POST /v1/jobs/{name}/control`, which runs, starts, stops or restarts a job.
 struct JobControl: Sendable {
   private enum Action: String, CaseIterable { case run, start, stop, restart }
 
+  /// How often a write is retried after another writer has changed the job.
   private static let conflictsMax = 10
   /// How long a restart waits for the current run to stop.
   private static let stopTimeout = Duration.seconds(300)
@@ -22,42 +23,45 @@ struct JobControl: Sendable {
     try request.checkQuery([])
     try request.requireAccept("application/json")
     var reader = try FieldReader(try await request.document(), path: "")
-    let word = try reader.string("action")
+    let actionName = try reader.string("action")
     try reader.refuseUnknown()
-    guard let action = Action(rawValue: word) else {
+    guard let action = Action(rawValue: actionName) else {
       throw APIError.invalid(
-        "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
+        "action", "is \"\(actionName.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
     return .resource(try await perform(action, on: gateway.find(key)))
   }
 
-  /// A run starts before the job is resumed, since resuming a changed job would start one as well.
+  /// Carries out an action. A run starts before the job is resumed, since resuming a changed job would start one as
+  /// well.
   private func perform(_ action: Action, on job: Resource) async throws -> Resource {
     switch action {
-    case .run: return try await ask(.run, job.key)
+    case .run: return try await submit(.run, job.key)
     case .start:
-      if job.jobSpec.schedule == nil, job.jobStatus.runs.last?.isActive != true { _ = try await ask(.run, job.key) }
+      if job.jobSpec.schedule == nil, job.jobStatus.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
       return try await setSuspended(false, job.key)
     case .stop:
       _ = try await setSuspended(true, job.key)
-      return try await ask(.cancel, job.key)
+      return try await submit(.cancel, job.key)
     case .restart:
-      let cancelled = try await ask(.cancel, job.key).jobStatus.runs.last { $0.reason == "Cancelled" }?.number
+      let cancelled = try await submit(.cancel, job.key).jobStatus.runs.last { $0.reason == "Cancelled" }?.number
       let store = gateway.store
       let next = try await within(Self.stopTimeout) {
         try await store.wait(for: job) { !$0.jobStatus.runs.contains { $0.number == cancelled && $0.isActive } }
       }
-      // The schedule may have started one already.
-      if next?.jobStatus.runs.last?.isActive != true { _ = try await ask(.run, job.key) }
+      // The schedule may have started a run already.
+      if next?.jobStatus.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
       return try await setSuspended(false, job.key)
     }
   }
 
-  private func ask(_ request: JobCore.Request, _ key: ResourceKey) async throws -> Resource {
+  /// Reconciles the job with a request, and returns the updated job.
+  private func submit(_ request: JobCore.Request, _ key: ResourceKey) async throws -> Resource {
     guard let job = try await writer.reconcile(key, request: request).job else { throw StoreError.notFound(key) }
     return job
   }
 
+  /// Sets or removes `spec.suspend`, retrying after conflicts.
   private func setSuspended(_ isSuspended: Bool, _ key: ResourceKey) async throws -> Resource {
     var conflicts = 0
     while true {

@@ -14,8 +14,7 @@ struct ListenerProblems: Sendable, Equatable {
 }
 
 /// Keeps a proxy of this version running while there are routes. The listening sockets pass from each to the next, so
-/// that
-/// no client is refused in between.
+/// that no client is refused in between.
 actor ProxyKeeper {
   static let socketName = "routes.sock"
 

@@ -13,8 +13,7 @@ import Synchronization
 import Tunnels
 
 /// The daemon's side of the channel to the proxy. It reports which cells are ready, opens connections to them, and
-/// passes on
-/// ACME challenges and metrics. ``ProxyKeeper`` decides which proxy is at the other end.
+/// passes on ACME challenges and metrics. ``ProxyKeeper`` decides which proxy is at the other end.
 final class ProxyLink: ClientProxy {
   private struct State {
     var channel: Channel?

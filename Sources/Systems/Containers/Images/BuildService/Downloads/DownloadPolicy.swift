@@ -3,9 +3,9 @@ import Dialer
 import Model
 import Node
 
-/// Where `ADD` may connect: where the steps of its build may, and within the daemon's `outbound` settings.
+/// Decides where `ADD` may connect: only where the steps of its build may, and within the daemon's `outbound` settings.
 struct DownloadPolicy: Sendable {
-  /// `nil`: the scope alone decides.
+  /// The destinations that `--egress` allows, or `nil` if the scope alone decides.
   private var listed: [CellNetwork.Destination]?
   private let scope: Dialer.Scope
 
@@ -24,6 +24,7 @@ struct DownloadPolicy: Sendable {
     }
   }
 
+  /// Returns how to reach a host. It throws if the build may not connect to it.
   func route(to host: String, port: UInt16) async throws(APIError) -> Dialer.Route {
     guard let listed else { return try await daemonRoute(to: host, port: port) }
     let name = host.lowercased()
@@ -40,7 +41,7 @@ struct DownloadPolicy: Sendable {
     func isListed(_ address: String) -> Bool {
       IPNetwork(address: address).map { address in networks.contains { $0.contains(address) } } ?? false
     }
-    // Without a network in the list, not even the name leaves the node.
+    // Unless the list has a network, the name is not even resolved, so it does not leave the node.
     if !networks.isEmpty {
       let route = try await daemonRoute(to: host, port: port)
       if isListed(host) { return route }
@@ -51,6 +52,7 @@ struct DownloadPolicy: Sendable {
     throw APIError(.forbidden, "\(Dialer.bracketed(host)):\(port) is not among the hosts of --egress")
   }
 
+  /// Resolves a host under the daemon's `outbound` settings.
   private func daemonRoute(to host: String, port: UInt16) async throws(APIError) -> Dialer.Route {
     do { return try await Dialer.shared.route(to: host, port: port, scope) } catch {
       throw APIError(error is Dialer.Refusal ? .forbidden : .unavailable, "\(host): \(error)")

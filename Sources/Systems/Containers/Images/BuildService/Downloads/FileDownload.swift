@@ -9,21 +9,21 @@ import Images
 import Model
 import System
 
-/// Fetches the file of a URL.
+/// Downloads the file at an HTTP or HTTPS URL.
 struct FileDownload: Sendable {
   private static let redirectsMax = 10
 
   let address: WebAddress
-  /// The value of the header `Authorization`, for that server only.
+  /// The value of the `Authorization` header. It is sent only to the origin of `address`.
   let authorization: String?
-  /// A checksum vouches for the contents, so a redirect may leave HTTPS.
+  /// Whether a checksum will verify the contents, in which case a redirect may lead from HTTPS to HTTP.
   let isVerified: Bool
   let bytesMax: Int
   let policy: DownloadPolicy
 
-  /// Creates the file with mode 600, and the time of `Last-Modified` or else of 1970.
+  /// Creates the file with mode 600. Its modification time is that of `Last-Modified`, or else the start of 1970.
   ///
-  /// - Returns: its digest.
+  /// - Returns: The digest of the file.
   func save(as path: String) async throws -> String {
     let client = try HTTPClient()
     defer { client.close() }
@@ -40,7 +40,8 @@ struct FileDownload: Sendable {
     return try await file.finish(seconds: response.headers["Last-Modified"].flatMap(HTTPDate.parse) ?? 0)
   }
 
-  /// Follows redirects itself, since each target has to pass the policy.
+  /// Returns the successful response. Redirects are followed here and not by libcurl, since each target must pass the
+  /// policy.
   private func response(_ client: HTTPClient) async throws -> HTTPClient.Response {
     var current = address
     for _ in 0...Self.redirectsMax {
@@ -64,7 +65,7 @@ struct FileDownload: Sendable {
     guard let (host, port) = Dialer.split(target.host, standard: target.isEncrypted ? 443 : 80) else {
       throw APIError(.invalid, "\(String(showing: target.host.utf8)) is not a host with an optional port")
     }
-    // With HTTP/2, libcurl would keep in memory what a slow disk has not taken yet.
+    // With HTTP/2, libcurl would buffer in memory whatever a slow disk has not written yet.
     var options = HTTPClient.Options(
       tls: HTTPClient.TLS(authority: Dialer.shared.authorities.map(HTTPClient.PEM.file)), version: .http1,
       minimumRate: HTTPClient.Rate(bytesPerSecond: 1, over: .seconds(60)))
@@ -76,13 +77,13 @@ struct FileDownload: Sendable {
 }
 
 extension WebAddress {
-  /// With blanks and characters beyond ASCII in percent-encoding.
+  /// The URL with spaces, control characters and non-ASCII characters percent-encoded.
   var encoded: String {
     description.utf8.map { (0x21...0x7E).contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]) }.joined()
   }
 }
 
-/// Writes a file on a queue of its own, which may wait for the disk.
+/// Writes a file and computes its SHA-256 digest. It runs on a queue of its own, which may block on the disk.
 private actor HashedFile {
   private let path: String
   private let file: FileDescriptor
@@ -100,6 +101,7 @@ private actor HashedFile {
     digest?.update(bytes)
   }
 
+  /// Sets the file's times to `seconds` since 1970, and returns its digest.
   func finish(seconds: Int) throws(SystemError) -> String {
     let time = timespec(tv_sec: max(0, seconds), tv_nsec: 0)
     guard futimens(file.raw, [time, time]) == 0 else { throw SystemError("set the time of", path, errno: errno) }

@@ -10,10 +10,11 @@ import Node
 /// except a ``GitProxy``.
 struct GitCheckout: Sendable {
   private static let mountPoint = "/tmp/checkout"
-  private static let authoritiesPath = "/tmp/authorities.pem"
+  private static let caBundlePath = "/tmp/authorities.pem"
 
-  /// Tags of the commit come along because the reference is fetched to a name. Servers do not know abbreviated commits,
-  /// which need the whole history.
+  /// The shell script that makes the checkout. The commit's tags come along because the ref is fetched into a named
+  /// ref.
+  /// Servers cannot resolve an abbreviated commit, so for one the whole history is fetched.
   private static let script = """
     umask 022
     git init -q --template= files
@@ -35,12 +36,14 @@ struct GitCheckout: Sendable {
 
   let address: WebAddress
   let repository: RemoteSource.Repository
-  /// The value of the header `Authorization`, for that server only.
+  /// The value of the `Authorization` header. It is sent only to the server of `address`.
   let authorization: String?
   let proxy: GitProxy
 
-  /// - Parameter cell: with the limits of a step.
-  /// - Returns: the folder that is wanted, and the commit.
+  /// Checks the repository out into `folder`.
+  ///
+  /// - Parameter cell: The configuration of a cell with the limits of a build step.
+  /// - Returns: The requested folder of the repository, and the commit.
   func save(
     in folder: String, _ cell: CellConfiguration, _ cells: StepCells, output: @Sendable ([UInt8]) async throws -> Void
   ) async throws -> (files: LayerFile, commit: String) {
@@ -55,23 +58,25 @@ struct GitCheckout: Sendable {
     return try await Cancellation.run { _ in try result(in: folder) }
   }
 
+  /// Returns the cell with the host's root, an empty network namespace and `folder` as its writable mount.
   private func confined(_ cell: CellConfiguration, writing folder: String) -> CellConfiguration {
     var cell = cell
     cell.root = .host
     cell.namespaces.insert(.network)
     cell.network = nil
     cell.provided = [.bind(source: folder, target: Self.mountPoint, readOnly: false, keepsOwners: true)]
-    if let path = Dialer.shared.authorities { cell.provided.append(.bind(source: path, target: Self.authoritiesPath)) }
+    if let path = Dialer.shared.authorities { cell.provided.append(.bind(source: path, target: Self.caBundlePath)) }
     return cell
   }
 
+  /// The process that runs ``script``, with Git's configuration in its environment.
   private var process: StepCells.Process {
     var settings = [
       ("http.proxy", GitProxy.url), ("http.lowSpeedLimit", "1"), ("http.lowSpeedTime", "60"),
-      // Nothing may go on in the background.
+      // Git must not leave anything running in the background.
       ("gc.auto", "0"), ("maintenance.auto", "false"),
     ]
-    if Dialer.shared.authorities != nil { settings.append(("http.sslCAInfo", Self.authoritiesPath)) }
+    if Dialer.shared.authorities != nil { settings.append(("http.sslCAInfo", Self.caBundlePath)) }
     if let authorization {
       let server = "http.\(address.scheme)://\(address.host)/"
       // After a redirect, Git would send the header to the other server.
@@ -92,7 +97,7 @@ struct GitCheckout: Sendable {
     return StepCells.Process("git", script: Self.script, directory: Self.mountPoint, secrets: variables)
   }
 
-  /// The cell has written all of this, so no link is followed on the node.
+  /// Reads the checkout and its commit. The cell has written all of it, so no symbolic link is followed on the node.
   private func result(in folder: String) throws -> (files: LayerFile, commit: String) {
     let top = LayerFile(layers: [folder])
     guard let commit = try top.child("commit".utf8), commit.kind == .file, try top.child("files".utf8)?.kind == .folder
@@ -100,6 +105,6 @@ struct GitCheckout: Sendable {
     guard let files = try LayerFile(layers: [folder + "/files"]).file(following: repository.folder.utf8),
       files.kind == .folder
     else { throw APIError(.invalid, "it has no folder \(String(showing: repository.folder.utf8))") }
-    return (files, String(showing: try commit.open().readAll(limit: 128).prefix { $0 != 0x0A }))
+    return (files, String(showing: try commit.open().readAll(limit: 128).prefix { $0 != UInt8(ascii: "\n") }))
   }
 }

@@ -8,13 +8,14 @@ import Synchronization
 import System
 import Tunnels
 
-/// The only way out of the cell in which Git runs: a SOCKS 4A proxy on its loopback
+/// The only way out of the cell in which Git runs: a SOCKS 4A proxy on its loopback interface
 /// (https://www.openssh.com/txt/socks4a.protocol). Git names a host, and the daemon decides, resolves and connects.
 final class GitProxy: Sendable {
   static let url = "socks4a://127.0.0.1:\(port)"
   private static let port: UInt16 = 1080
   private static let connectionsMax = 8
   private static let requestBytesMax = 1024
+  /// The two replies of SOCKS 4: code 90 grants a request, and 91 rejects it.
   private static let granted: [UInt8] = [0, 90, 0, 0, 0, 0, 0, 0]
   private static let rejected: [UInt8] = [0, 91, 0, 0, 0, 0, 0, 0]
 
@@ -27,10 +28,12 @@ final class GitProxy: Sendable {
     self.loop = loop
   }
 
-  /// Why the last connection could not be made, which the protocol cannot tell Git.
+  /// Why the last failed connection could not be made. SOCKS has no way to tell Git the reason.
   var failure: APIError? { state.withLock { $0.failure } }
 
-  /// - Parameter socket: of the cell's network; it is closed in any case.
+  /// Starts listening.
+  ///
+  /// - Parameter socket: A socket in the cell's network namespace. The proxy closes it, even if this call throws.
   func start(on socket: Int32) throws(SystemError) {
     var address = sockaddr_in()
     address.sin_family = sa_family_t(AF_INET)
@@ -47,7 +50,7 @@ final class GitProxy: Sendable {
     state.withLock { $0.task = task }
   }
 
-  /// Also ends all connections.
+  /// Stops listening and closes all connections.
   func stop() { state.withLock { $0.task.take() }?.cancel() }
 
   private func accept(_ socket: Int32) async {
@@ -57,7 +60,7 @@ final class GitProxy: Sendable {
         _ = try? await Readiness.wait(socket, .readable, loop: loop)
         let accepted = clinux_accept(socket)
         guard accepted >= 0 else {
-          // Without descriptors, the socket stays readable.
+          // When the process has run out of descriptors the socket stays readable, so pause instead of spinning.
           try? await Task.sleep(for: .milliseconds(10))
           continue
         }
@@ -75,7 +78,7 @@ final class GitProxy: Sendable {
     do {
       let route = try await policy.route(to: host, port: port)
       let server = try await route.connect(to: host, port: port, on: loop, options: ConnectOptions()).stream
-      // If Git has left, copying ends at once.
+      // If Git has disconnected, the splice ends immediately.
       try? await client.write(Self.granted)
       await client.splice(with: server)
     } catch {
@@ -84,9 +87,10 @@ final class GitProxy: Sendable {
     }
   }
 
-  /// Reads the version, the command, a port and an address, then a user and a host that each end with a zero byte.
+  /// Reads a SOCKS request: the version, the command, a port and an address, then a user and a host that each end with
+  /// a zero byte.
   ///
-  /// - Returns: `nil` for anything else.
+  /// - Returns: The destination, or `nil` unless the request is a valid CONNECT of version 4.
   private static func destination(_ client: ByteStream) async throws -> (host: String, port: UInt16)? {
     var request: [UInt8] = []
     while request.count < requestBytesMax, let piece = try await client.read() {

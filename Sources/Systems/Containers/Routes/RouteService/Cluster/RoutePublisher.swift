@@ -149,8 +149,7 @@ actor RoutePublisher {
   }
 
   /// Returns the endpoints of the nodes that can have tunnels, by node name. Without the relay key there are none, and
-  /// all
-  /// traffic goes through the leader.
+  /// all traffic goes through the leader.
   private func relayEndpoints(of nodes: [Resource], logins: [UInt8]) -> [String: RelayEndpoint] {
     let nodeRanges = nodes.filter { $0.nodeStatus.overlay?.publicKey != nil }.compactMap { node in
       node.nodeStatus.overlay?.range.flatMap { IPNetwork($0) }.map { (node, $0) }
@@ -172,8 +171,7 @@ actor RoutePublisher {
   }
 
   /// Returns the key from which tokens are derived, creating it on first use. Control planes share it, so that tokens
-  /// stay
-  /// valid when the leader changes.
+  /// stay valid when the leader changes.
   private func relayKey() throws -> Crypto.Secret {
     let path = folder + "/relay.key"
     if let existing = try key ?? ProtectedFile.read(path) {

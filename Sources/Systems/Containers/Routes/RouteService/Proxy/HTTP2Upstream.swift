@@ -5,8 +5,7 @@ import Net
 /// A cleartext HTTP/2 (h2c) connection to a target.
 ///
 /// It carries one stream at a time, so that no client can delay or abort another client's call, and the target's limit
-/// on
-/// streams does not matter.
+/// on streams does not matter.
 final class HTTP2Upstream: Upstream, HTTP2SessionDelegate, HTTP2StreamHandler {
   private var session: HTTP2Session?
   private var stream: HTTP2Stream?

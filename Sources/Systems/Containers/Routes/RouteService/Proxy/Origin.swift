@@ -13,8 +13,7 @@ struct Origin: Equatable {
   /// Applies the `X-Forwarded-*` or `Forwarded` headers, if the request has come from one of the trusted `proxies`.
   ///
   /// Each proxy appends to these lists, and the client can choose how they begin. So they are read from the right, for
-  /// as
-  /// long as the sender of an entry is trusted.
+  /// as long as the sender of an entry is trusted.
   ///
   /// A proxy passes on the kind of header that it does not write, so the two kinds are never mixed.
   mutating func applyForwardingHeaders(_ headers: HTTPHeaders, from proxies: [IPNetwork]) {

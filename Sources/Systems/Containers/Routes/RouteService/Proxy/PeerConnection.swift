@@ -22,8 +22,7 @@ final class PeerConnection: ConnectionHandler, @unchecked Sendable {
   init(_ targets: Targets) { self.targets = targets }
 
   /// Returns the header line with which a peer authenticates. Its address is not enough, because any program on a node
-  /// can
-  /// send from the node's address.
+  /// can send from the node's address.
   static func authorization(_ token: String) -> String { "proxy-authorization: Bearer \(token)" }
 
   func connected(_ connection: Connection) {
@@ -67,8 +66,7 @@ final class PeerConnection: ConnectionHandler, @unchecked Sendable {
   }
 
   /// Sends a line with the ready cells whenever they change, and otherwise an empty line every second. It stops when
-  /// this
-  /// proxy is replaced or the peer's token or address is no longer accepted.
+  /// this proxy is replaced or the peer's token or address is no longer accepted.
   private func streamServingCells(on connection: Connection) {
     connection.write(Self.accepted)
     watch = Task { [offer = targets.offer, token = targets.offer.value.plan.token] in

@@ -110,7 +110,9 @@ final class ProxyProcess {
   private func relay(_ port: RoutePort, _ sockets: [Descriptor]) throws -> CloseListener {
     var options = ListenerOptions()
     options.sockets = sockets.map { $0.duplicate() }
-    let listener = try Listener.bind(port.address, group: group, options: options) { [targets] _ in PeerConnection(targets) }
+    let listener = try Listener.bind(port.address, group: group, options: options) { [targets] _ in
+      PeerConnection(targets)
+    }
     return { [targets] grace in
       await listener.stopAccepting()
       if grace == Self.retirementGrace { targets.offer.update { $0.hasEnded = true } }
