@@ -3,9 +3,9 @@ import DeviceRuntime
 import Glibc
 import System
 
-/// The lines of a GPIO chip, an I2C adapter, and the temperature of the machine.
+/// The peripherals of a Linux device: the lines of a GPIO chip, an I2C adapter, and the host's temperature.
 final class LinuxPeripherals: Peripherals {
-  /// A line is held from its first use until the device ends.
+  /// A requested GPIO line. It is held from its first use until the device exits.
   private final class Line {
     let descriptor: Int32
     var isOutput = false
@@ -14,31 +14,34 @@ final class LinuxPeripherals: Peripherals {
     deinit { close(descriptor) }
   }
 
+  /// The sensor channel of the temperature, numbered as in Zephyr.
+  private static let temperatureChannel = 13
+
   private let hardware: LinuxDevice.Hardware
   private let lineCount: Int
   private var lines: [Int: Line] = [:]
-  /// Inputs that become outputs with a high level.
-  private var preset: Set<Int> = []
+  /// The pins that were written high while they were not outputs. They start high once they become outputs.
+  private var presetHigh: Set<Int> = []
 
   init(_ hardware: LinuxDevice.Hardware) throws {
     self.hardware = hardware
     lineCount =
       try hardware.gpio.map { path in
-        guard let count = Self.with(path, cdevices_gpio_count) else {
+        guard let count = Self.withDevice(path, cdevices_gpio_count) else {
           throw AgentError(
             .invalid, "\(path) is no GPIO chip that this account can use; accepted: such as /dev/gpiochip0")
         }
         return Int(count)
       } ?? 0
-    if let path = hardware.i2c, Self.with(path, cdevices_i2c_check) == nil {
+    if let path = hardware.i2c, Self.withDevice(path, cdevices_i2c_check) == nil {
       throw AgentError(.invalid, "\(path) is no I2C adapter that this account can use; accepted: such as /dev/i2c-1")
     }
   }
 
-  /// Opens a device for one call, so that it can be unplugged.
+  /// Opens a device file for a single call, so that the device can be unplugged between calls.
   ///
-  /// - Returns: `nil` for a negative result.
-  private static func with(_ path: String?, _ call: (Int32) -> Int32) -> Int32? {
+  /// - Returns: The call's result, or `nil` if that is negative or the file cannot be opened.
+  private static func withDevice(_ path: String?, _ call: (Int32) -> Int32) -> Int32? {
     guard let path, let file = try? FileDescriptor.open(path, O_RDWR | O_NOCTTY | O_NONBLOCK) else { return nil }
     let result = call(file.raw)
     _ = consume file
@@ -56,15 +59,18 @@ final class LinuxPeripherals: Peripherals {
     }
   }
 
+  /// Reconfigures a line that is held, or requests it from the chip. Returns whether that has succeeded.
   private func request(_ pin: Int, flags: Int) -> Bool {
     guard has(pin: pin) else { return false }
     let isOutput = flags == cdevices_gpio_output
     if isOutput, lines[pin]?.isOutput == true { return true }
-    let level: Int32 = preset.remove(pin) == nil ? 0 : 1
+    let level: Int32 = presetHigh.remove(pin) == nil ? 0 : 1
     if let line = lines[pin], cdevices_gpio_change(line.descriptor, UInt32(flags), level) < 0 { lines[pin] = nil }
     if lines[pin] == nil {
-      lines[pin] = Self.with(hardware.gpio) { cdevices_gpio_take($0, UInt32(pin), UInt32(flags), level, "aether") }.map(
-        Line.init)
+      let descriptor = Self.withDevice(hardware.gpio) {
+        cdevices_gpio_take($0, UInt32(pin), UInt32(flags), level, "aether")
+      }
+      lines[pin] = descriptor.map(Line.init)
     }
     lines[pin]?.isOutput = isOutput
     return lines[pin] != nil
@@ -72,7 +78,7 @@ final class LinuxPeripherals: Peripherals {
 
   override func write(pin: Int, _ isHigh: Bool) -> Bool {
     guard let line = lines[pin], line.isOutput else {
-      if isHigh, has(pin: pin) { preset.insert(pin) } else { preset.remove(pin) }
+      if isHigh, has(pin: pin) { presetHigh.insert(pin) } else { presetHigh.remove(pin) }
       return false
     }
     guard cdevices_gpio_set(line.descriptor, isHigh ? 1 : 0) < 0 else { return true }
@@ -81,7 +87,8 @@ final class LinuxPeripherals: Peripherals {
     return false
   }
 
-  /// Only of a pin that is configured: requesting any other would turn it into an input.
+  /// Returns the level of a configured pin. Any other pin reads as `nil`, because requesting it would turn it into an
+  /// input.
   override func read(pin: Int) -> Bool? {
     guard let level = lines[pin].map({ cdevices_gpio_get($0.descriptor) }), level >= 0 else { return nil }
     return level == 1
@@ -90,16 +97,17 @@ final class LinuxPeripherals: Peripherals {
   override var hasI2C: Bool { hardware.i2c != nil }
 
   override func transferI2C(address: UInt8, _ bytes: [UInt8], reading count: Int) -> [UInt8]? {
-    var answer = [UInt8](repeating: 0, count: count)
-    return Self.with(hardware.i2c) { cdevices_i2c_transfer($0, address, bytes, bytes.count, &answer, count) }.map { _ in
-      answer
-    }
+    var reply = [UInt8](repeating: 0, count: count)
+    let status = Self.withDevice(hardware.i2c) { cdevices_i2c_transfer($0, address, bytes, bytes.count, &reply, count) }
+    return status == nil ? nil : reply
   }
 
   override func wait(milliseconds: Int) { usleep(UInt32(milliseconds) * 1000) }
 
-  /// The temperature is that of the first thermal zone, on most small computers that of the processor.
+  /// Reads the temperature of the first thermal zone, which on most small computers is the processor. There are no
+  /// other sensors.
   override func readSensor(channel: Int) -> Int32? {
-    channel == 13 ? (try? Files.text("/sys/class/thermal/thermal_zone0/temp")).flatMap { Int32($0) } : nil
+    guard channel == Self.temperatureChannel else { return nil }
+    return (try? Files.text("/sys/class/thermal/thermal_zone0/temp")).flatMap { Int32($0) }
   }
 }

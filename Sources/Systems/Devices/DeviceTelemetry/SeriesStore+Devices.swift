@@ -3,28 +3,30 @@ import DevicesSchema
 import Model
 import TimeSeries
 
-/// How much of the past is kept.
+/// How much of the devices' history is kept.
 struct Retention: Sendable {
   var age: Duration = .seconds(7 * 86_400)
-  /// For all devices together, before compression.
+  /// The size limit for all devices together, before compression.
   var bytes = 1 << 30
-  /// For one device.
+  /// The size limit for one device.
   var deviceBytes = 16 << 20
 
-  /// Each series has its own share, so that a flood of log lines costs nobody their events.
+  /// The size limit for one series. Each has its own share, so that a flood of log lines does not push out events.
   var seriesBytes: Int { deviceBytes / DeviceRecord.Series.allCases.count }
 }
 
+/// Selects records of one device.
 struct RecordQuery: Sendable {
   var series: Set<DeviceRecord.Series>
-  /// Only records with this cursor or a later one.
+  /// The earliest cursor to return.
   var cursor: Int64 = 0
   var from: Timestamp?
   var through: Timestamp?
   var limit = Int.max
 }
 
-/// The records of devices. A device has a series for each ``DeviceRecord/Series``, under the first letter of that.
+/// Stores the records of devices. A device has one series for each ``DeviceRecord/Series``, keyed by the first letter
+/// of its name.
 extension SeriesStore {
   /// The devices that have records.
   var devices: Set<ResourceKey> {
@@ -39,20 +41,20 @@ extension SeriesStore {
       })
   }
 
-  /// The newest records that fit, in the order of their arrival.
+  /// Returns the newest matching records, up to the query's limit, in the order of their arrival.
   func records(of device: ResourceKey, _ query: RecordQuery) throws -> [DeviceRecord] {
-    var all: [DeviceRecord] = []
+    var matches: [DeviceRecord] = []
     for series in query.series {
       let found = try records(
         of: Self.key(device, series), cursor: query.cursor, from: query.from, through: query.through, limit: query.limit
       )
-      all += found.map { stored in
+      matches += found.map { stored in
         var record = DeviceRecord(series, at: stored.at, source: stored.source, stored.fields)
         record.cursor = stored.cursor
         return record
       }
     }
-    return all.sorted { $0.cursor < $1.cursor }.suffix(query.limit)
+    return matches.sorted { $0.cursor < $1.cursor }.suffix(query.limit)
   }
 
   func remove(device: ResourceKey) throws {

@@ -1,9 +1,9 @@
 import Bytes
 import Flash
 
-/// What a port says about its board, in the code of its bootloader and its application (`port_description` of port.h).
+/// The description of a board that a port embeds in its bootloader and its application (`port_description` in port.h).
 public struct BoardDescription: Sendable, Equatable {
-  /// What the board's programmer takes.
+  /// The file format that the board's programmer accepts.
   public enum FileFormat: Sendable, Equatable {
     case binary, intelHex
     case uf2(family: UInt32)
@@ -17,22 +17,23 @@ public struct BoardDescription: Sendable, Equatable {
     }
   }
 
+  /// The bytes with which a description begins. They are followed by the board's name and `wordCount` 32-bit words.
   private static let mark = Array("Aether board 1\0\0".utf8)
   private static let nameBytes = 32
   private static let wordCount = 20
 
   public var format = FileFormat.binary
   public var hasNetwork = true
-  /// Where the processor sees the start of the flash.
+  /// The address at which the processor sees the start of the flash.
   public var address: UInt32 = 0
-  /// How much of the flash a programmer can write.
+  /// The number of bytes of the flash that a programmer can write.
   public var programmable = FlashLayout.standard.seed.end
   public var layout = FlashLayout.standard
 
-  /// For code without a description, such as that of version 0.1.
+  /// Creates the standard description, for code that has none, such as that of version 0.1.
   public init() {}
 
-  /// `nil` if the code has none.
+  /// Finds and validates the description in a firmware's code. Returns `nil` if the code has none.
   public init?(in code: [UInt8]) throws(FirmwareFileError) {
     let size = Self.mark.count + Self.nameBytes + 4 * Self.wordCount
     let start = stride(from: 0, through: code.count - size, by: 4).first {
@@ -41,26 +42,33 @@ public struct BoardDescription: Sendable, Equatable {
     guard let nameStart = start.map({ $0 + Self.mark.count }) else { return nil }
     let name = Array(code[nameStart...].prefix(Self.nameBytes).prefix { $0 != 0 })
     let words = (0..<Self.wordCount).map { Int(code.little(4, at: nameStart + Self.nameBytes + 4 * $0)) }
+    // Six single values are followed by the offset and the size of each region.
     let regions = stride(from: 6, to: Self.wordCount, by: 2).map { FlashRegion(offset: words[$0], size: words[$0 + 1]) }
-    format = words[0] == 0 ? .binary : words[0] == 1 ? .intelHex : .uf2(family: UInt32(words[0]))
+    switch words[0] {
+    case 0: format = .binary
+    case 1: format = .intelHex
+    default: format = .uf2(family: UInt32(words[0]))
+    }
     hasNetwork = words[1] != 0
     address = UInt32(words[2])
     programmable = words[3]
     layout = FlashLayout(
       sectorSize: words[4], blockSize: words[5], bootloader: regions[0], keys: regions[1], record: regions[2],
       primary: regions[3], secondary: regions[4], storage: regions[5], seed: regions[6], board: name)
-    guard name.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), layout.sectorSize >= 4096,
-      layout.sectorSize.nonzeroBitCount == 1,
-      layout.blockSize >= layout.sectorSize, words[2] + programmable <= 1 << 32, flashSize <= FirmwareFile.bytesMax,
-      (regions.flatMap { [$0.offset, $0.size] } + [programmable]).allSatisfy({ $0.isMultiple(of: words[4]) })
-    else {
+    let sectorSize = layout.sectorSize
+    let hasValidName = name.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+    let hasValidSectors = sectorSize >= 4096 && sectorSize.nonzeroBitCount == 1 && layout.blockSize >= sectorSize
+    let fitsAddressSpace = words[2] + programmable <= 1 << 32
+    let boundaries: [Int] = regions.flatMap { [$0.offset, $0.size] } + [programmable]
+    let isAligned = boundaries.allSatisfy { $0.isMultiple(of: sectorSize) }
+    guard hasValidName, hasValidSectors, fitsAddressSpace, flashSize <= FirmwareFile.bytesMax, isAligned else {
       throw FirmwareFileError("the code has a description of its board that is not valid; check the port's layout.h")
     }
   }
 
   public var name: String { String(decoding: layout.board, as: UTF8.self) }
 
-  /// Up to the end of the last region.
+  /// The size of the flash up to the end of the last region.
   public var flashSize: Int {
     let regions = [
       layout.bootloader, layout.keys, layout.record, layout.primary, layout.secondary, layout.storage, layout.seed,

@@ -3,18 +3,21 @@ import JSON
 import Model
 import Wiring
 
-/// Who follows the ports of automata on devices, by the name of the automaton.
+/// The subscribers to the ports of automata on devices, by automaton name and then by subscriber number.
 struct PortWatchers {
+  /// The subscribers to the values of one port.
   var values: [String: [Int: (address: PortAddress, stream: AsyncStream<JSON>.Continuation)]] = [:]
+  /// The subscribers that are signalled when an automaton is edited.
   var edits: [String: [Int: AsyncStream<Void>.Continuation]] = [:]
-  var count = 0
+  /// The number that the next subscriber gets.
+  var nextNumber = 0
 }
 
-/// For wires. A port exists while its device is online and has the automaton, so a wire from an output sends the safe value
-/// when the device is lost.
+/// Gives wires access to the ports of automata on devices. A port exists while its device is online and has the
+/// automaton, so a wire from an output sends the safe value when the device is lost.
 extension Placer: AutomatonPorts {
   func port(_ address: PortAddress) async throws(APIError) -> PortState {
-    if address.isInput { await outlastLoad(address) }
+    if address.isInput { await waitUntilLoaded(address) }
     let (instance, variable) = try find(address)
     var port = try PortState(variable, value: instance.values[address.name] ?? variable.initial, json: \.shown)
     port.isOnDevice = true
@@ -23,7 +26,7 @@ extension Placer: AutomatonPorts {
   }
 
   func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {
-    await outlastLoad(address)
+    await waitUntilLoaded(address)
     let (instance, variable) = try find(address)
     guard let automaton = instance.work.automaton,
       let value = try automaton.read([address.name: value], true).first?.value
@@ -41,23 +44,24 @@ extension Placer: AutomatonPorts {
     var address = address
     address.device = try find(address).instance.site.name
     let (values, stream) = AsyncStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(buffered))
-    watchers.values[address.automaton, default: [:]][watchers.count] = (address, stream)
-    stream.onTermination = { [forget = nextWatcher(of: address.automaton)] _ in forget() }
+    watchers.values[address.automaton, default: [:]][watchers.nextNumber] = (address, stream)
+    stream.onTermination = { [forget = finishAddingWatcher(of: address.automaton)] _ in forget() }
     return values
   }
 
   func edits(of address: PortAddress) -> AsyncStream<Void> {
     let (signals, stream) = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
-    watchers.edits[address.automaton, default: [:]][watchers.count] = stream
-    stream.onTermination = { [forget = nextWatcher(of: address.automaton)] _ in forget() }
+    watchers.edits[address.automaton, default: [:]][watchers.nextNumber] = stream
+    stream.onTermination = { [forget = finishAddingWatcher(of: address.automaton)] _ in forget() }
     return signals
   }
 
-  /// Devices go on without the daemon.
+  /// Does nothing, because devices keep running without the daemon.
   func halt() {}
 
+  /// Sends a port's new value to its subscribers.
   func noteValue(_ value: AutomatonValue, of name: String, on instance: Instance) {
-    // What a device has buffered is history.
+    // Values that a device has buffered while it was offline are out of date.
     guard instance.isLive else { return }
     for (address, stream) in watchers.values[instance.work.name]?.values ?? [:].values
     where address.name == name && address.device == instance.site.name {
@@ -65,14 +69,15 @@ extension Placer: AutomatonPorts {
     }
   }
 
+  /// Signals the subscribers to edits of an automaton.
   func noteEdit(of work: Work) {
     for stream in watchers.edits[work.name]?.values ?? [:].values { stream.yield() }
   }
 
-  /// - Returns: what removes the watcher that was just added.
-  private func nextWatcher(of automaton: String) -> @Sendable () -> Void {
-    defer { watchers.count += 1 }
-    return { [number = watchers.count] in Task { await self.forgetWatcher(number, of: automaton) } }
+  /// Advances the subscriber number, and returns the function that removes the subscriber that was just added.
+  private func finishAddingWatcher(of automaton: String) -> @Sendable () -> Void {
+    defer { watchers.nextNumber += 1 }
+    return { [number = watchers.nextNumber] in Task { await self.forgetWatcher(number, of: automaton) } }
   }
 
   private func forgetWatcher(_ number: Int, of automaton: String) {
@@ -82,8 +87,8 @@ extension Placer: AutomatonPorts {
     if watchers.edits[automaton]?.isEmpty == true { watchers.edits[automaton] = nil }
   }
 
-  /// Waits up to a minute for an update to end, since a wire that fails loses the messages that wait for it.
-  private func outlastLoad(_ address: PortAddress) async {
+  /// Waits up to a minute while the device loads a new version, because a wire that fails loses its queued messages.
+  private func waitUntilLoaded(_ address: PortAddress) async {
     for _ in 0..<1200 {
       guard let instances = automata[address.automaton]?.instances,
         let instance = address.device.map({ instances[$0] }) ?? (instances.count == 1 ? instances.first?.value : nil),
@@ -93,6 +98,8 @@ extension Placer: AutomatonPorts {
     }
   }
 
+  /// Returns the instance and the variable behind a port. It throws `notFound` unless the automaton is live on a
+  /// connected device.
   private func find(_ address: PortAddress) throws(APIError) -> (instance: Instance, variable: Variable) {
     guard let work = automata[address.automaton], let automaton = work.automaton, !work.instances.isEmpty else {
       throw APIError(.notFound, "automaton \(address.automaton) is not on any device")

@@ -3,15 +3,17 @@ import GuestProtocol
 import Hypervisors
 import System
 
-/// A larger disk. The guest grows its file system at the next boot, which a crash would damage, so that happens on a
-/// new layer, and starts again on an empty one until it has succeeded.
+/// Enlarges a machine's disk. The guest grows its file system at the next boot, and a crash during that would damage
+/// it.
+/// So the growth happens on a new overlay, which is emptied before each attempt until one succeeds.
 extension Machine {
   private static let growthAttemptsMax = 3
 
-  /// Does nothing unless the machine is stopped and its disk is smaller.
+  /// Enlarges the disk to `bytes`. It does nothing unless the machine is stopped and its disk is smaller.
   public func grow(to bytes: Int64) async throws {
     try await enqueue { machine in
-      let (folder, record) = (machine.folder, machine.record)
+      let folder = machine.folder
+      let record = machine.record
       guard record.state == .stopped, bytes > record.diskBytes else { return }
       guard machine.driver.features.contains(.diskOverlays) else {
         throw MachineError("spec.disk: the disk of a machine with the driver \(record.driver) cannot grow")
@@ -29,14 +31,17 @@ extension Machine {
         try folder.makeEmptyTopDisk(grown)
       }
       try machine.change(isDurable: true) {
-        ($0.diskBytes, $0.topDisk, $0.isGrowing) = (grown.diskBytes, grown.topDisk, true)
+        $0.diskBytes = grown.diskBytes
+        $0.topDisk = grown.topDisk
+        $0.isGrowing = true
         $0.growthAttempts = 0
       }
       if chmod(lower, 0o444) != 0 { throw SystemError("protect", lower, errno: errno) }
     }.value
   }
 
-  /// Before a boot. A file system that does not grow keeps its size, so that its files stay within reach.
+  /// Prepares an attempt to grow the file system before a boot. After too many attempts it keeps its size, so that its
+  /// files stay accessible.
   func beginGrowth() async throws {
     guard record.isGrowing else { return }
     try await Thread.attempt(name: "machine") { [folder, record] in try folder.makeEmptyTopDisk(record) }
@@ -52,6 +57,7 @@ extension Machine {
 }
 
 extension Folder {
+  /// Replaces the topmost disk overlay with an empty one, and syncs it.
   func makeEmptyTopDisk(_ record: Wire.Record) throws {
     let path = self[Folder.disk(record.topDisk)]
     unlink(path)

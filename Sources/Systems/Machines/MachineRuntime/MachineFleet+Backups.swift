@@ -4,13 +4,16 @@ import Node
 import System
 
 extension MachineFleet {
-  /// The folder of a machine or snapshot; `nil` if there is none.
+  /// Returns the folder of a machine or a snapshot, or `nil` if there is none.
   public func path(of workload: String) async -> String? {
     guard let machine = machine(workload) else { return await snapshots.folder(of: workload) }
     return folder(machine.id).path
   }
 
-  /// A running machine is restored as after a power cut, without its memory. That of a cell is created again.
+  /// Returns the files below `path` that a backup leaves out.
+  ///
+  /// These are the memory of a running machine, which is restored as if after a power cut, and the whole folder of a
+  /// machine that runs a cell, which is recreated.
   public func scratchFiles(in path: String) async -> [String] {
     var files: [String] = []
     for machine in all() where (machine.folder.path + "/").hasPrefix(path + "/") {
@@ -20,7 +23,7 @@ extension MachineFleet {
     return files
   }
 
-  /// Gives a folder from a backup to another workload.
+  /// Rewrites the record in a restored folder so that it belongs to another workload.
   public static func reassign(_ path: String, to workload: String, name: String) throws {
     let folder = Folder(path: path)
     guard var record = try folder.read() else { throw MachineError("the backup has no record of the machine") }
@@ -36,7 +39,7 @@ extension MachineFleet {
     record.name = name
     record.unsyncedIn = ""
     record.jailPid = 0
-    // Its ports and its network are then taken from its specification.
+    // Without this label, the machine's ports and network are taken from its spec.
     record.labels["network"] = nil
     try folder.write(record, isDurable: false)
   }

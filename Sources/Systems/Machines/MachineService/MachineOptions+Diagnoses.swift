@@ -7,7 +7,8 @@ import MachineRuntime
 import System
 
 extension MachineOptions {
-  /// Only warnings, since everything else runs without machines.
+  /// The checks of `aether doctor` for machines. Problems are only warnings, since everything else runs without
+  /// machines.
   var diagnoses: [Diagnosis] {
     guard Distribution.architecture == "x86_64" else {
       return [Diagnosis("machines", "none on this architecture; agents run in cells")]
@@ -29,9 +30,10 @@ extension MachineOptions {
     return [Diagnosis("machines", "driver \(driver)"), kvm]
   }
 
+  /// Whether KVM is available, and if it is not, why.
   private var kvm: Diagnosis {
     if Self.hasKVM { return Diagnosis("kvm", "available") }
-    let flags = ((try? Files.read("/proc/cpuinfo", limit: 8192)) ?? []).split { $0 <= 32 }
+    let flags = ((try? Files.read("/proc/cpuinfo", limit: 8192)) ?? []).split { $0 <= UInt8(ascii: " ") }
     let module = ["vmx": "kvm_intel", "svm": "kvm_amd"].first { flag, _ in
       flags.contains { $0.elementsEqual(flag.utf8) }
     }

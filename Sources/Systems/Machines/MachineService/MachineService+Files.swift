@@ -2,6 +2,7 @@ import ClusterAPI
 import MachineRuntime
 import Model
 
+/// Tells backups and the trash where the files of machines are.
 extension MachineService: BackupParticipant {
   public func files(of resource: Resource) async -> [String: String] {
     await machines.fleet.path(of: resource.metadata.uid).map { ["machine": $0] } ?? [:]

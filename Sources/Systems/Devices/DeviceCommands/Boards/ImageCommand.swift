@@ -9,7 +9,7 @@ import Glibc
 import Model
 import System
 
-/// `aether device image`
+/// `aether device image`, which writes the file with which a blank board is programmed.
 enum ImageCommand {
   static let command = Command(
     "image", "Write the file that turns a blank board into a device",
@@ -50,7 +50,7 @@ enum ImageCommand {
       do {
         server = try enrolment.map { try arguments.value("address") ?? $0.server(loopback: nil) }
         if let server, let enrolment {
-          factory.settings += [member("server", server), member("token", enrolment.token)]
+          factory.settings += [setting("server", server), setting("token", enrolment.token)]
         }
         try write(factory, into: flash, at: path)
       } catch {
@@ -59,28 +59,31 @@ enum ImageCommand {
       }
       try Output.write("\(path): firmware \(try flash.image().version) for \(board)\n")
       guard let server else { return }
-      let way = server == "serial" ? "its serial port, which the daemon's setting devices.serial must list" : server
-      try Output.write("The board enrols through \(way). `aether get devices` shows when it is online.\n")
+      let link = server == "serial" ? "its serial port, which the daemon's setting devices.serial must list" : server
+      try Output.write("The board enrols through \(link). `aether get devices` shows when it is online.\n")
     }
   }
 
-  private static func member(_ name: String, _ value: String) -> DataItem.Member {
+  /// Returns a setting of the device with a text value.
+  private static func setting(_ name: String, _ value: String) -> DataItem.Member {
     DataItem.Member(Array(name.utf8), .text(Array(value.utf8)))
   }
 
+  /// Returns the validated settings from `--set`, sorted by name.
   private static func settings(_ arguments: ParsedArguments) throws -> [DataItem.Member] {
     try RunCommands.pairs("set", arguments).sorted(by: <).map { name, value in
-      if let problem = Device.problem(with: member(name, value)) {
+      if let problem = Device.problem(with: setting(name, value)) {
         throw UsageError("--set: \(String(decoding: problem, as: UTF8.self))", path: arguments.path)
       }
-      guard arguments.flag("no-enrol") || name != "server" && name != "token" else {
+      let isSetByEnrolment = name == "server" || name == "token"
+      guard arguments.flag("no-enrol") || !isSetByEnrolment else {
         throw UsageError("--set \(name) needs --no-enrol", path: arguments.path)
       }
-      return member(name, value)
+      return setting(name, value)
     }
   }
 
-  /// Programmers choose by the suffix, and ignore a file with another one.
+  /// Returns the path of the output file. Programmers go by the suffix, and ignore a file with another one.
   private static func path(for board: BoardDescription, _ arguments: ParsedArguments) throws(UsageError) -> String {
     let output = arguments.operand("OUTPUT") ?? ""
     let suffix = "." + board.format.suffix
@@ -93,13 +96,14 @@ enum ImageCommand {
     return output
   }
 
-  /// In place: a drive that programs a board restarts with the last byte, and could not rename the file.
+  /// Writes the file in place. A drive that programs a board restarts after the last byte, so a temporary file could
+  /// not be renamed.
   private static func write(_ factory: FactorySettings, into flash: FlashContent, at path: String) throws {
     do { try factory.write(to: flash, flash.layout) } catch {
       throw APIError(.invalid, "the settings are too long; accepted: \(FactorySettings.bytesMax) bytes in all")
     }
     let file = try FileDescriptor.open(path, O_WRONLY | O_CREAT | O_TRUNC, mode: 0o600)
-    // Neither can succeed on every such drive.
+    // Some such drives support neither fchmod nor fsync, so their results are ignored.
     fchmod(file.raw, 0o600)
     try file.writeAll(flash.board.programmerFile(of: flash.bytes))
     fsync(file.raw)
