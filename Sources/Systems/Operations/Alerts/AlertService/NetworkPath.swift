@@ -6,29 +6,33 @@ import Net
 import Node
 import System
 
-/// Why a notice was not accepted, in words that hold no value of a secret.
+/// Why a notice was not accepted. The message never contains the value of a secret.
 struct DeliveryError: Error, Equatable {
   var message: String
 
   init(_ message: String) { self.message = message }
 }
 
+/// The host and port of a receiver of alerts.
 struct Server: Sendable, Equatable {
   var host: String
   var port: UInt16
 
-  /// - Parameter text: `HOST` or `HOST:PORT`, an IPv6 address in brackets.
+  /// Parses `HOST` or `HOST:PORT`, where an IPv6 address is in brackets. `standard` is the default port.
   init?(_ text: some StringProtocol, port standard: UInt16) {
     guard let parts = Dialer.split(String(text), standard: standard) else { return nil }
     (host, port) = parts
   }
 
+  /// The host and port as they are written in a URL.
   var authority: String { "\(Dialer.bracketed(host)):\(port)" }
 }
 
-/// Where a receiver may be, and whom to trust.
+/// The networks on which a receiver may be, and the CA that is trusted for it.
 struct NetworkPath: Sendable {
+  /// Whether the receiver may be on a private network or on this node, and not only on the internet.
   var isPrivate: Bool
+  /// The CA certificates in PEM that replace the default ones.
   var authority: String?
 
   func tls() throws(TLSError) -> TLSContext {
@@ -40,7 +44,7 @@ struct NetworkPath: Sendable {
 
   var scope: Dialer.Scope { Dialer.Scope(isPrivate ? .node : .internet, beyond: "private: true") }
 
-  /// Options with which libcurl reaches only what the daemon's policy allows.
+  /// Returns options with which libcurl reaches only what the daemon's policy allows.
   func options(for server: Server) async throws -> HTTPClient.Options {
     let dialer = Dialer.shared
     let trusted = authority.map(HTTPClient.PEM.text) ?? dialer.authorities.map(HTTPClient.PEM.file)

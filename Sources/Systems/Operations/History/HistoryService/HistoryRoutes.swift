@@ -9,32 +9,38 @@ import JSON
 import Model
 import OperationsSchema
 
+/// The API routes that serve the usage history of workloads and hosts.
 struct HistoryRoutes: Sendable {
-  /// For the answer of another node.
+  /// How long to wait for another node's reply.
   private static let timeout = Duration.seconds(3)
 
   let gateway: Gateway
   let settings: HistorySettings
-  /// `nil`: this daemon records nothing.
+  /// The recorder, or `nil` if this daemon records no history.
   let recorder: Recorder?
 
   var all: [Route] {
-    [Route(.get, "/v1/{kinds}/{name}/history", ofResource), Route(.get, "/v1/host/history", ofHost), call.route]
+    [
+      Route(.get, "/v1/{kinds}/{name}/history", resourceHistory), Route(.get, "/v1/host/history", hostHistory),
+      call.route,
+    ]
   }
 
+  /// The call with which one daemon asks another for its samples.
   private var call: NodeCall { NodeCall("history") { request, _ in try await answer(Query(request)).json } }
 
-  @Sendable private func ofHost(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  @Sendable private func hostHistory(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try context.caller().requireAdministrator()
     try request.requireAccept("application/json")
     let query = try Query(request, about: Recorder.host, settings)
     return try response(query, [try await answer(query)])
   }
 
-  @Sendable private func ofResource(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  /// Serves the history of a workload, summed over all nodes, or that of a node.
+  @Sendable private func resourceHistory(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.requireAccept("application/json")
     let key = try gateway.key(kind: kind(plural: context.parameter("kinds")), context)
-    guard key.kind != NodeRecord.kind else { return try await ofNode(key, request, context) }
+    guard key.kind != NodeRecord.kind else { return try await nodeHistory(key, request, context) }
     var query = try Query(request, about: key, settings)
     let metadata = try await gateway.find(key).metadata
     if let maker = WorkloadMeter.maker(of: key, metadata.annotations, gateway.kinds) {
@@ -43,21 +49,23 @@ struct HistoryRoutes: Sendable {
         "\(key.kind.lowercased()) \(key.name) is included in the history of \(maker.kind.lowercased()) \(maker.name)")
     }
     query.createdAt = metadata.createdAt.milliseconds
-    // It may have run on any node before.
+    // The workload may have run on any node before.
     let nodes = try await gateway.daemons().compactMap(\.name).filter { $0 != gateway.membership.node }
-    var asked = query
+    var nodeQuery = query
     // Nodes read their usage at different moments, so the newest sum would lack some of them.
     let lag = settings.readingIntervalMax + Controller.usageInterval
-    if !nodes.isEmpty { asked.until = min(query.until, (Timestamp.now() + lag * -1).milliseconds) }
-    let own = try await answer(asked)
-    let others = await withTaskGroup(of: Answer?.self) { [asked] group in
-      for node in nodes { group.addTask { try? await answer(asked, on: node) } }
-      return await group.reduce(into: [Answer]()) { if let answer = $1 { $0.append(answer) } }
+    if !nodes.isEmpty { nodeQuery.until = min(query.until, (Timestamp.now() + lag * -1).milliseconds) }
+    let local = try await answer(nodeQuery)
+    let others = await withTaskGroup(of: QueryResult?.self) { [nodeQuery] group in
+      for node in nodes { group.addTask { try? await answer(nodeQuery, on: node) } }
+      return await group.reduce(into: [QueryResult]()) { if let answer = $1 { $0.append(answer) } }
     }
-    return try response(query, [own] + others, isComplete: others.count == nodes.count)
+    return try response(query, [local] + others, isComplete: others.count == nodes.count)
   }
 
-  private func ofNode(_ key: ResourceKey, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+  private func nodeHistory(_ key: ResourceKey, _ request: HTTPRequest, _ context: HTTPContext) async throws
+    -> HTTPResponse
+  {
     try context.caller().requireAdministrator()
     let query = try Query(request, about: Recorder.host, settings)
     _ = try await gateway.find(key)
@@ -67,6 +75,7 @@ struct HistoryRoutes: Sendable {
     return try response(query, [try await answer(query, on: key.name)])
   }
 
+  /// Returns the kind with this plural name. It throws unless the kind has a history.
   private func kind(plural: String) throws(APIError) -> String {
     let measured = gateway.workloads.filter { $0.verbs.contains(.usage) }.map(\.kind) + [NodeRecord.kind]
     let kinds = measured.compactMap { gateway.kinds[$0] }
@@ -77,7 +86,8 @@ struct HistoryRoutes: Sendable {
     return kind.kind
   }
 
-  private func answer(_ query: Query) async throws(APIError) -> Answer {
+  /// Returns the samples of this node.
+  private func answer(_ query: Query) async throws(APIError) -> QueryResult {
     guard let recorder else {
       throw APIError(.failedPrecondition, "this daemon records no history; see history.enabled in its configuration")
     }
@@ -86,14 +96,17 @@ struct HistoryRoutes: Sendable {
     }
   }
 
-  private func answer(_ query: Query, on node: String) async throws -> Answer {
+  /// Returns the samples of another node.
+  private func answer(_ query: Query, on node: String) async throws -> QueryResult {
     guard let json = try await atMost(Self.timeout, { try await call(query.json, on: node, gateway) }) else {
       throw APIError(.unavailable, "node \(node) does not answer", retryAfterSeconds: 1)
     }
-    return Answer(json)
+    return QueryResult(json)
   }
 
-  private func response(_ query: Query, _ answers: [Answer], isComplete: Bool = true) throws(APIError) -> HTTPResponse {
+  private func response(_ query: Query, _ answers: [QueryResult], isComplete: Bool = true) throws(APIError)
+    -> HTTPResponse
+  {
     try .json(text: query.history(from: answers, isComplete: isComplete).json.bytes())
   }
 }

@@ -17,7 +17,7 @@ public struct HistoryService: Service {
     self.settings = settings
     let recorder = Recorder(settings, stateFolder: context.folders.state) {
       [store = context.store, membership = context.membership] subject in
-      // A worker has only the resources that are placed on it. There, samples stay until they are too old.
+      // A worker has only the resources that are placed on it, so it keeps samples until they expire.
       guard membership.isLeader else { return false }
       return try await store.find(subject) == nil
     }
@@ -42,7 +42,7 @@ public struct HistoryService: Service {
   public func stop(endsWork: Bool) {}
 }
 
-/// Backups leave the folder out: it is named as a database, and has no checkpoint.
+/// Backups leave the history out, because its folder is declared as a database that has no checkpoint.
 extension HistoryService: BackupParticipant {
   public var database: String? { Self.folder }
 }

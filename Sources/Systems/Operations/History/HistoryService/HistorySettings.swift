@@ -8,8 +8,10 @@ import Model
 public struct HistorySettings: ServiceSettings {
   /// One of the resolutions in which samples are kept.
   struct Tier: Sendable {
+    /// The letter that identifies the tier's series in the store.
     var letter: UInt8
     var stepMilliseconds: Int64
+    /// How long samples of this tier are kept.
     var ageMilliseconds: Int64
   }
 
@@ -20,6 +22,7 @@ public struct HistorySettings: ServiceSettings {
   var isEnabled = true
   var intervalMilliseconds: Int64 = 15_000
   var ageMilliseconds: Int64 = 7 * 86_400_000
+  /// The size limit of the database.
   var bytes: Int64 = 4 << 30
 
   public init() {}
@@ -29,8 +32,8 @@ public struct HistorySettings: ServiceSettings {
     max(Controller.usageInterval, min(Controller.restingUsageInterval, .milliseconds(intervalMilliseconds) * 2 / 3))
   }
 
-  /// Finest first; each step is a multiple of the one before. By default 15 seconds for 3 hours, 2 minutes for a day, and
-  /// 14 minutes for a week.
+  /// The tiers, finest first. Each step is a multiple of the one before. The defaults are 15 seconds for 3 hours, 2
+  /// minutes for a day, and 14 minutes for a week.
   var tiers: [Tier] {
     let middle = intervalMilliseconds * 8
     let coarse = (ageMilliseconds / Self.samplesPerTier).rounded(upTo: middle)
@@ -57,6 +60,6 @@ public struct HistorySettings: ServiceSettings {
     try reader.refuseUnknown()
   }
 
-  /// The state of a guest is in its memory, and its host records the machine.
+  /// Turns the history off inside a guest, whose state is in its memory and whose host already records the machine.
   public mutating func take(_ arguments: ParsedArguments) { if arguments.flag("guest") { isEnabled = false } }
 }

@@ -5,10 +5,10 @@ import JSON
 import Model
 import OperationsSchema
 
-/// What one node is asked for. Times are in milliseconds since 1970.
+/// A request for the samples that one node has of one subject. Times are in milliseconds since 1970.
 struct Query: Sendable {
   var subject: ResourceKey
-  /// Samples that began earlier are those of another workload with the same name.
+  /// When the workload was created. Earlier samples belong to another workload with the same name.
   var createdAt: Int64 = 0
   var since: Int64
   var until: Int64
@@ -16,7 +16,7 @@ struct Query: Sendable {
 }
 
 extension Query {
-  /// Reads the parameters of a request, and chooses the shortest step that gives no more points than it allows.
+  /// Reads the parameters of a request, and chooses the shortest step that stays within the requested number of points.
   init(_ request: HTTPRequest, about subject: ResourceKey, _ settings: HistorySettings) throws(APIError) {
     try request.checkQuery(["since", "until", "period", "points"])
     let until = try request.queryTime("until")?.milliseconds ?? Timestamp.now().milliseconds
@@ -34,7 +34,7 @@ extension Query {
     guard since < until else {
       throw .invalid("since", "is not before the end of the period", accepted: "a time before until, or in the past")
     }
-    // The period may begin within a step, and so touch one more.
+    // The period may begin in the middle of a step, and so touch one step more.
     let steps = (try request.queryInteger("points", 2...2000) ?? 500) - 1
     let shortest = (until - since).rounded(upTo: steps) / steps
     let unit = settings.tiers.map(\.stepMilliseconds).last { $0 <= shortest } ?? settings.intervalMilliseconds
@@ -56,8 +56,8 @@ extension Query {
     ]
   }
 
-  /// The sum of what the nodes have answered.
-  func history(from answers: [Answer], isComplete: Bool) -> V1.History {
+  /// Returns the history that results from adding up the samples of all nodes.
+  func history(from answers: [QueryResult], isComplete: Bool) -> V1.History {
     let samples = answers.flatMap(\.samples).filter { (since..<until).contains($0.start) }
     let steps = Dictionary(grouping: samples) { $0.start.rounded(downTo: stepMilliseconds) }
       .compactMapValues(Sample.init(together:)).sorted { $0.key < $1.key }
@@ -74,15 +74,15 @@ extension Query {
   }
 }
 
-/// What one node has recorded.
-struct Answer: Sendable {
-  /// At most one for each step.
+/// The samples that one node returns for a ``Query``.
+struct QueryResult: Sendable {
+  /// The samples, at most one for each step.
   var samples: [Sample]
-  /// Only for a host.
+  /// The capacity for each measure. It is empty unless the subject is a host.
   var capacity: [Measure: Int64] = [:]
 }
 
-extension Answer {
+extension QueryResult {
   init(_ json: JSON) {
     samples = json["samples"].items.compactMap { Sample(start: $0["start"].whole, fields: $0.objectValue ?? [:]) }
     for measure in Measure.allCases { capacity[measure] = json["capacity"]?[measure.code]?.integerValue }

@@ -6,8 +6,10 @@ import RocksDB
 import System
 import TimeSeries
 
-/// Keeps the samples of this node. The finest tier is written once in each interval, for all subjects in one batch. Each
-/// coarser tier is made from what the one before has stored, so that a restart loses nothing but the current interval.
+/// Stores the samples of this node.
+///
+/// The finest tier is written once in each interval, for all subjects in one batch. Each coarser tier is made from what
+/// the one before has stored, so a restart loses only the current interval.
 actor Recorder {
   /// The subject of the host's samples. No user can own it.
   static let host = ResourceKey(owner: NodeRecord.owner, kind: "Host", name: "self")
@@ -23,13 +25,14 @@ actor Recorder {
   private let logger = Logger("history")
 
   private var hostMeter: HostMeter
-  /// What has not been written yet.
+  /// The samples that have not been written yet, by subject.
   private var pending: [ResourceKey: Timeline] = [:]
   /// For each tier, the subjects with samples that the next tier lacks.
   private var unmerged: [Set<ResourceKey>]
   /// For each tier, the start of the step that was current when it was last written.
   private var writtenUntil: [Int64]
   private var sweptAt: Int64?
+  /// The last error that was logged, kept so that it is not logged repeatedly.
   private var lastProblem: String?
 
   init(
@@ -47,7 +50,7 @@ actor Recorder {
 
   // MARK: Recording
 
-  /// Until the task is cancelled.
+  /// Records the host and each round of workload usage, until the task is cancelled.
   func run(_ rounds: AsyncStream<UsageRound>, kinds: KindRegistry) async {
     var meter = WorkloadMeter(kinds: kinds)
     await open()
@@ -61,9 +64,10 @@ actor Recorder {
   }
 
   func open() async {
-    await attempt {
+    await loggingErrors {
       try await store.load()
-      // From the start, so that a daemon that is short of descriptors later still has its history.
+      // The database is created right away, so that a daemon that later runs short of descriptors still has its
+      // history.
       if DiskSpace(at: stateFolder)?.isUnderPressure != true { try await store.create() }
       let subjects = await storedSubjects()
       unmerged = tiers.map { _ in subjects }
@@ -71,25 +75,26 @@ actor Recorder {
   }
 
   func close() async {
-    await attempt { try await writePending(before: .max) }
+    await loggingErrors { try await writePending(before: .max) }
     await store.close()
   }
 
-  /// Takes samples that end now, and writes the steps that have ended.
+  /// Adds samples that end now, and writes the steps that have ended.
   func record(_ samples: [ResourceKey: Sample], at now: Int64) async {
     for (subject, sample) in samples { add(sample, to: subject) }
     guard isDue(0, at: now) else { return }
-    await attempt {
-      for index in tiers.indices where isDue(index, at: now) {
-        writtenUntil[index] = now.rounded(downTo: tiers[index].stepMilliseconds)
-        if index == 0 { try await writePending(before: writtenUntil[0]) } else { try await merge(into: index) }
+    await loggingErrors {
+      for tierIndex in tiers.indices where isDue(tierIndex, at: now) {
+        writtenUntil[tierIndex] = now.rounded(downTo: tiers[tierIndex].stepMilliseconds)
+        if tierIndex == 0 { try await writePending(before: writtenUntil[0]) } else { try await merge(into: tierIndex) }
       }
       try await sweepIfDue(at: now)
     }
   }
 
-  private func isDue(_ index: Int, at now: Int64) -> Bool {
-    now.rounded(downTo: tiers[index].stepMilliseconds) != writtenUntil[index]
+  /// Returns whether a step of the tier has ended since the tier was last written.
+  private func isDue(_ tierIndex: Int, at now: Int64) -> Bool {
+    now.rounded(downTo: tiers[tierIndex].stepMilliseconds) != writtenUntil[tierIndex]
   }
 
   private func sampleHost(at now: Int64) { if let sample = hostMeter.sample(at: now) { add(sample, to: Self.host) } }
@@ -107,32 +112,35 @@ actor Recorder {
     try await write(ended, to: 0)
   }
 
-  private func merge(into index: Int) async throws {
-    let end = writtenUntil[index]
-    for subject in unmerged[index - 1] where !Task.isCancelled {
-      let last = try await store.records(of: key(subject, index), through: Timestamp(milliseconds: end), limit: 1)
+  /// Fills a tier from the next finer one, up to the start of its current step.
+  private func merge(into tierIndex: Int) async throws {
+    let end = writtenUntil[tierIndex]
+    for subject in unmerged[tierIndex - 1] where !Task.isCancelled {
+      let last = try await store.records(of: key(subject, tierIndex), through: Timestamp(milliseconds: end), limit: 1)
       let start = last.compactMap(Sample.init).last?.end ?? 0
-      let finer = try await store.records(of: key(subject, index - 1), cursor: start).compactMap(Sample.init)
-      var merged = Timeline(stepMilliseconds: tiers[index].stepMilliseconds)
+      let finer = try await store.records(of: key(subject, tierIndex - 1), cursor: start).compactMap(Sample.init)
+      var merged = Timeline(stepMilliseconds: tiers[tierIndex].stepMilliseconds)
       for sample in finer { merged.add(sample, until: end) }
-      try await write([subject: merged.samples], to: index)
-      if finer.allSatisfy({ $0.end <= end }) { unmerged[index - 1].remove(subject) }
+      try await write([subject: merged.samples], to: tierIndex)
+      if finer.allSatisfy({ $0.end <= end }) { unmerged[tierIndex - 1].remove(subject) }
     }
   }
 
-  /// Leaves the last of the disk to others: when it is nearly full only the host is recorded, and then nothing.
-  private func write(_ samples: [ResourceKey: [Sample]], to index: Int) async throws {
+  /// Writes samples to a tier. To leave the remaining space to others, only the host is recorded when the disk is
+  /// nearly full, and nothing when it is full.
+  private func write(_ samples: [ResourceKey: [Sample]], to tierIndex: Int) async throws {
     let space = DiskSpace(at: stateFolder)
     guard space?.isFull != true else { return }
     var entries: [(series: SeriesKey, record: SeriesRecord)] = []
     for (subject, samples) in samples where !samples.isEmpty {
       guard space?.isUnderPressure != true || subject == Self.host else { continue }
-      entries += samples.map { (key(subject, index), SeriesRecord($0)) }
-      if index + 1 < tiers.count { unmerged[index].insert(subject) }
+      entries += samples.map { (key(subject, tierIndex), SeriesRecord($0)) }
+      if tierIndex + 1 < tiers.count { unmerged[tierIndex].insert(subject) }
     }
     try await store.write(entries)
   }
 
+  /// Removes expired samples and those of deleted workloads, unless that was done recently.
   private func sweepIfDue(at now: Int64) async throws {
     if let sweptAt, abs(now - sweptAt) < min(tiers[0].ageMilliseconds, Self.sweepMillisecondsMax) { return }
     guard DiskSpace(at: stateFolder)?.isFull != true else { return }
@@ -142,12 +150,12 @@ actor Recorder {
     }
     for subject in await storedSubjects() where subject != Self.host && !Task.isCancelled {
       guard try await isDeleted(subject) else { continue }
-      for index in tiers.indices { try await store.remove(key(subject, index)) }
+      for tierIndex in tiers.indices { try await store.remove(key(subject, tierIndex)) }
     }
   }
 
-  /// The daemon works without a history, so a failure is only logged, and a damaged database replaced.
-  private func attempt(_ work: () async throws -> Void) async {
+  /// Runs `work` and only logs a failure, since the daemon works without a history. A damaged database is replaced.
+  private func loggingErrors(_ work: () async throws -> Void) async {
     do {
       do { try await work() } catch RocksError.corruption(let message) {
         logger.warning("the history is damaged; starting a new one", ["error": .string(message)])
@@ -162,8 +170,8 @@ actor Recorder {
 
   // MARK: Reading
 
-  /// Takes each moment from the finest samples that reach back to it.
-  func answer(_ query: Query, at now: Int64) async throws -> Answer {
+  /// Returns this node's samples for a query. Each moment is taken from the finest tier that reaches back to it.
+  func answer(_ query: Query, at now: Int64) async throws -> QueryResult {
     let since = max(query.since, query.createdAt, now - settings.ageMilliseconds)
     var timeline = Timeline(stepMilliseconds: query.stepMilliseconds)
     var end = query.until
@@ -173,27 +181,27 @@ actor Recorder {
     let unwritten = pending[query.subject]?.samples ?? []
     add(unwritten)
     end = min(end, unwritten.first?.start ?? end)
-    for (index, tier) in tiers.enumerated() where since < end {
-      let series = key(query.subject, index)
+    for (tierIndex, tier) in tiers.enumerated() where since < end {
+      let series = key(query.subject, tierIndex)
       let records = try await store.records(
         of: series, cursor: max(0, since - tier.stepMilliseconds), through: Timestamp(milliseconds: end - 1))
       add(records.compactMap(Sample.init))
       end = min(end, try await store.firstCursor(of: series) ?? end)
     }
-    return Answer(samples: timeline.samples, capacity: query.subject == Self.host ? hostMeter.capacity : [:])
+    return QueryResult(samples: timeline.samples, capacity: query.subject == Self.host ? hostMeter.capacity : [:])
   }
 
   // MARK: Keys
 
-  private func key(_ subject: ResourceKey, _ index: Int) -> SeriesKey {
-    SeriesKey(owner: subject.owner, name: "\(subject.kind)/\(subject.name)", letter: tiers[index].letter)
+  private func key(_ subject: ResourceKey, _ tierIndex: Int) -> SeriesKey {
+    SeriesKey(owner: subject.owner, name: "\(subject.kind)/\(subject.name)", letter: tiers[tierIndex].letter)
   }
 
   private func storedSubjects() async -> Set<ResourceKey> {
     Set(
       await store.series.compactMap { series in
-        let words = series.name.split(separator: "/", maxSplits: 1).map(String.init)
-        return words.count == 2 ? ResourceKey(owner: series.owner, kind: words[0], name: words[1]) : nil
+        let parts = series.name.split(separator: "/", maxSplits: 1).map(String.init)
+        return parts.count == 2 ? ResourceKey(owner: series.owner, kind: parts[0], name: parts[1]) : nil
       })
   }
 }

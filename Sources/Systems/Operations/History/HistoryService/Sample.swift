@@ -1,11 +1,11 @@
 import JSON
 
-/// What is recorded, by its name in the API. Processor time is in thousandths of a core, amounts are in bytes, and the
-/// rest in bytes per second.
+/// A quantity that is recorded, with its name in the API as the raw value. Processor time is in thousandths of a core,
+/// memory and disk space are in bytes, and the rest are in bytes per second.
 enum Measure: String, CaseIterable, Sendable {
   case cpu, memory, diskSpace, diskRead, diskWritten, networkReceived, networkSent, networkLoopback
 
-  /// Its name on disk.
+  /// The key under which the measure is stored.
   var code: String {
     switch self {
     case .cpu: "c"
@@ -27,10 +27,10 @@ struct Sample: Sendable, Equatable {
     var peak: Double
   }
 
-  /// No real value or time is larger, and sums of such numbers still fit into an integer.
-  private static let numbers: ClosedRange<Int64> = 0...(1 << 53)
+  /// The range of valid values and times. No real one is larger, and sums of such numbers still fit into an integer.
+  private static let validNumbers: ClosedRange<Int64> = 0...(1 << 53)
 
-  /// In milliseconds since 1970; never empty.
+  /// The period in milliseconds since 1970. It is never empty.
   var span: Range<Int64>
   var levels: [Measure: Level]
 
@@ -47,8 +47,8 @@ struct Sample: Sendable, Equatable {
     self.init(span, levels: values.mapValues { Level(mean: $0, peak: $0) })
   }
 
-  /// What several nodes have measured in the same step: added up while they ran side by side, but not if one took over
-  /// from another.
+  /// Combines what several nodes have measured in the same step. Their usage is added up if they ran side by side, but
+  /// not if one took over from another. Returns `nil` if there are no samples.
   init?(together samples: [Sample]) {
     guard let start = samples.map(\.start).min(), let end = samples.map(\.end).max() else { return nil }
     self.init(start..<end, levels: [:])
@@ -62,14 +62,14 @@ struct Sample: Sendable, Equatable {
     }
   }
 
-  /// The span of two readings in a row; `nil` if the clock was set or the host slept between them.
+  /// Returns the span between two consecutive readings, or `nil` if the clock was set or the host slept between them.
   static func span(from earlier: Int64, to now: Int64, atMost milliseconds: Int64) -> Range<Int64>? {
     earlier < now && now - earlier <= milliseconds ? earlier..<now : nil
   }
 
   // MARK: Coding
 
-  /// `t` is the length of the span. A level is `[mean, peak]`, or one number if they are equal.
+  /// The stored form. `t` is the length of the span, and a level is `[mean, peak]`, or one number if the two are equal.
   var fields: JSONObject {
     var fields: JSONObject = ["t": .integer(end - start)]
     for measure in Measure.allCases {
@@ -81,18 +81,19 @@ struct Sample: Sendable, Equatable {
     return fields
   }
 
-  /// Takes nothing on trust, since the fields may come from another node.
+  /// Decodes the stored form. Every number is checked, since the fields may come from another node.
   init?(start: Int64, fields: JSONObject) {
-    func number(_ json: JSON?) -> Int64? { json?.integerValue.flatMap { Self.numbers.contains($0) ? $0 : nil } }
-    guard Self.numbers.contains(start), let length = number(fields["t"]), length > 0 else { return nil }
+    func number(_ json: JSON?) -> Int64? { json?.integerValue.flatMap { Self.validNumbers.contains($0) ? $0 : nil } }
+    guard Self.validNumbers.contains(start), let length = number(fields["t"]), length > 0 else { return nil }
     self.init(start..<start + length, levels: [:])
     for measure in Measure.allCases {
       guard let value = fields[measure.code] else { continue }
-      let both = value.arrayValue ?? [value]
-      guard let mean = number(both.first), let peak = number(both.last) else { continue }
+      let meanAndPeak = value.arrayValue ?? [value]
+      guard let mean = number(meanAndPeak.first), let peak = number(meanAndPeak.last) else { continue }
       levels[measure] = Level(mean: Double(mean), peak: Double(peak))
     }
   }
 
-  static func rounded(_ value: Double) -> Int64 { Int64(min(value, Double(numbers.upperBound)).rounded()) }
+  /// Rounds a value to an integer, capped at the largest valid one.
+  static func rounded(_ value: Double) -> Int64 { Int64(min(value, Double(validNumbers.upperBound)).rounded()) }
 }

@@ -1,7 +1,7 @@
-/// Merges samples that follow each other into steps of equal length, which begin at multiples of that length.
+/// Merges consecutive samples into steps of equal length, which begin at multiples of that length.
 struct Timeline: Sendable {
   private struct Step {
-    /// From the first to the last moment that was measured.
+    /// The period from the first to the last moment that was measured.
     var span: Range<Int64>
     var sums: [Measure: Sum] = [:]
 
@@ -15,6 +15,7 @@ struct Timeline: Sendable {
     }
   }
 
+  /// Accumulates the time-weighted mean and the peak of one measure.
   private struct Sum {
     var amount = 0.0
     var milliseconds = 0.0
@@ -33,10 +34,10 @@ struct Timeline: Sendable {
   init(stepMilliseconds: Int64) { self.stepMilliseconds = stepMilliseconds }
 
   var isEmpty: Bool { steps.isEmpty }
-  /// Oldest first, one for each step in which something was measured.
+  /// One sample for each step in which something was measured, oldest first.
   var samples: [Sample] { steps.sorted { $0.key < $1.key }.map(\.value.sample) }
 
-  /// Adds the part of a sample that lies in a period to each step that it overlaps.
+  /// Adds the part of a sample between `first` and `last` to each step that it overlaps.
   mutating func add(_ sample: Sample, from first: Int64 = 0, until last: Int64 = .max) {
     var start = max(sample.start, first)
     while start < min(sample.end, last) {
@@ -47,14 +48,15 @@ struct Timeline: Sendable {
     }
   }
 
-  /// Takes out the steps that begin before a time.
+  /// Removes and returns the steps that begin before `time`.
   mutating func removeSamples(before time: Int64) -> [Sample] {
     steps.keys.filter { $0 < time }.sorted().compactMap { steps.removeValue(forKey: $0)?.sample }
   }
 }
 
 extension Int64 {
-  /// For numbers that are not negative.
+  /// Rounds down to a multiple of `unit`. The number must not be negative.
   func rounded(downTo unit: Int64) -> Int64 { self / unit * unit }
+  /// Rounds up to a multiple of `unit`. The number must not be negative.
   func rounded(upTo unit: Int64) -> Int64 { (self + unit - 1).rounded(downTo: unit) }
 }

@@ -3,7 +3,8 @@ import Linux
 import Model
 import System
 
-/// The checks belong to the daemon's program, which knows its configuration and what its systems need.
+/// `aether doctor`, which runs `aetherd doctor`. The checks are in the daemon's executable, since it knows its
+/// configuration and what its systems need.
 enum DoctorCommand {
   static let command = Command(
     "doctor", "Check this host, and print the command that fixes each problem",
@@ -21,9 +22,9 @@ enum DoctorCommand {
     if let option = ["server", "context"].first(where: arguments.isGiven) {
       throw UsageError("--\(option) does not apply: run this command on the host to be checked", path: arguments.path)
     }
-    let beside = Files.programFolder + "/aetherd"
+    let siblingDaemon = Files.programFolder + "/aetherd"
     let options = ["root", "config", "output"].compactMap { name in arguments.value(name).map { "--\(name)=\($0)" } }
-    do { return try runProgram([Files.exists(beside) ? beside : "aetherd", "doctor"] + options) } catch {
+    do { return try runProgram([Files.exists(siblingDaemon) ? siblingDaemon : "aetherd", "doctor"] + options) } catch {
       throw APIError(.notFound, "aetherd is not installed here (\(error)); run this command on the daemon's host")
     }
   }

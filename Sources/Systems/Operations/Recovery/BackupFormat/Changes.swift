@@ -3,19 +3,20 @@ import Glibc
 import Model
 import System
 
-/// What a folder has that the base snapshot lacks, which restic has read while workloads were writing.
+/// The differences between a folder and the base snapshot, which restic has read while workloads were still writing.
 ///
-/// `NAME.tar` has all folders, and the files that have changed since the backup began. `NAME.list` names the other files:
-/// `/PATH` for one of the base snapshot, `ARCHIVE/PATH` for a large file with several links, each ended by a zero byte.
-/// All calls block.
+/// `NAME.tar` holds all folders, and the files that have changed since the backup began. `NAME.list` names the other
+/// files, each ended by a zero byte: `/PATH` for a file in the base snapshot, and `ARCHIVE/PATH` for a shared file,
+/// which is a large file with several hard links that gets an archive of its own. All calls block.
 public struct Changes: Sendable {
-  /// The folder.
+  /// The path of the folder.
   public var source: String
-  /// In seconds. The file system was synced afterwards, so that writes through mappings change the times of files again.
+  /// When the backup began, in seconds since 1970. The file system was synced afterwards, so that writes through memory
+  /// mappings update the times of files again.
   public var since: Int
-  /// Not part of the folder.
+  /// The paths that are left out, as if they were not in the folder.
   public var skipped: Set<TreePath> = []
-  /// What the base snapshot does not have, with all below it.
+  /// The paths that the base snapshot does not have, including everything below them.
   public var lacking: Set<TreePath> = []
   /// Folders up to this depth are never renamed.
   public var fixedDepth = 0
@@ -25,18 +26,25 @@ public struct Changes: Sendable {
     self.since = since
   }
 
-  /// Whether restic 0.14 would restore it wrongly: with its holes filled, or with a link's bytes replaced.
+  /// Returns whether restic 0.14 would restore a file wrongly: a sparse file with its holes filled, or a symbolic link
+  /// whose target is not UTF-8 with bytes replaced.
   public static func needsArchive(_ path: TreePath, _ status: stat, in folder: Int32) -> Bool {
-    guard status.st_mode & S_IFMT == S_IFLNK else { return status.st_size - status.st_blocks * 512 > 16 << 20 }
+    guard status.st_mode & S_IFMT == S_IFLNK else {
+      let holeBytes = status.st_size - status.st_blocks * 512
+      return holeBytes > 16 << 20
+    }
     return String(validating: path.withName { FileTree.target(of: $0, in: folder) } ?? [], as: UTF8.self) == nil
   }
 
+  /// Returns whether a file has changed since the backup began, or cannot be examined.
   public func hasChanged(_ path: String) -> Bool {
     var status = stat()
     return stat(path, &status) != 0 || status.st_ctim.tv_sec >= since
   }
 
-  /// - Returns: whether there are any, and a hash that changes with every write.
+  /// Walks the folder without copying anything.
+  ///
+  /// - Returns: Whether there are any changes, and a hash that changes with every write.
   public func survey(check: @escaping () throws -> Void) throws -> (exist: Bool, hash: Int) {
     var exist = !lacking.isEmpty || hasChanged(source)
     var hasher = Hasher()
@@ -50,10 +58,13 @@ public struct Changes: Sendable {
     return (exist, hasher.finalize())
   }
 
+  /// Writes `NAME.tar`, `NAME.list` and the archives of shared files into the folder `staging`.
+  ///
   /// - Parameters:
-  ///   - archived: the shared files that this backup has already.
-  ///   - check: called often; throws to end the work.
-  /// - Returns: the hash of ``survey(check:)`` for what was read, and the shared files that it refers to.
+  ///   - archived: The archives of shared files that this backup already has.
+  ///   - check: Called often. It throws to end the work.
+  /// - Returns: The hash of ``survey(check:)`` for what was read, and the archives of shared files that the list refers
+  ///   to.
   public func write(as name: String, in staging: String, archived: Set<String>, check: @escaping () throws -> Void)
     throws -> (hash: Int, shared: Set<String>)
   {
@@ -61,32 +72,34 @@ public struct Changes: Sendable {
     let list = try StagedFile("\(staging)/\(name).list", check: check)
     var hasher = Hasher()
     var shared: Set<String> = []
-    // For each folder above the current entry.
-    var above = [(hasChanged: hasChanged(source), isNew: lacking.contains(.top))]
+    // This stack has one element for each folder above the current entry.
+    var ancestors = [(hasChanged: hasChanged(source), isNew: lacking.contains(.top))]
     let select: FolderArchive.Selection = { path, status, folder in
       try check()
       if skipped.contains(path) || status.st_mode & S_IFMT == S_IFSOCK { return false }
       hasher.combine(path, status)
-      above.removeLast(above.count - path.depth)
-      let parent = above[path.depth - 1]
+      ancestors.removeLast(ancestors.count - path.depth)
+      let parent = ancestors[path.depth - 1]
       let hasChanged = status.st_ctim.tv_sec >= since
       let isNew = parent.isNew || lacking.contains(path)
       if status.st_mode & S_IFMT == S_IFDIR {
         // Renaming a folder changes it and its parent, but none of its files.
-        above.append((hasChanged, isNew || hasChanged && parent.hasChanged && path.depth > fixedDepth))
+        let mayBeRenamed = hasChanged && parent.hasChanged && path.depth > fixedDepth
+        ancestors.append((hasChanged, isNew || mayBeRenamed))
         return true
       }
-      var origin = ""
+      var sharedArchive = ""
       if hasChanged || isNew {
         guard status.st_mode & S_IFMT == S_IFREG else { return true }
         if status.st_mtim.tv_sec >= since { Self.touch(path, status, in: folder) }
         guard status.st_nlink > 1, status.st_size >= 1 << 20 else { return true }
-        origin = "shared-\(status.st_dev)-\(status.st_ino)-\(status.st_mtim.tv_sec)-\(status.st_mtim.tv_nsec).tar"
-        if shared.insert(origin).inserted, !archived.contains(origin) {
-          try Self.archive(path, in: folder, to: StagedFile("\(staging)/\(origin)", check: check))
+        sharedArchive =
+          "shared-\(status.st_dev)-\(status.st_ino)-\(status.st_mtim.tv_sec)-\(status.st_mtim.tv_nsec).tar"
+        if shared.insert(sharedArchive).inserted, !archived.contains(sharedArchive) {
+          try Self.archive(path, in: folder, to: StagedFile("\(staging)/\(sharedArchive)", check: check))
         }
       }
-      try list.append(Array(origin.utf8) + [UInt8(ascii: "/")] + path.bytes + [0])
+      try list.append(Array(sharedArchive.utf8) + [UInt8(ascii: "/")] + path.bytes + [0])
       return false
     }
     try archive.fill { try FolderArchive.write(source, selecting: select, to: $0) }
@@ -94,13 +107,15 @@ public struct Changes: Sendable {
     return (hasher.finalize(), shared)
   }
 
-  /// Only the first write to a mapped page changes the times of a file. A new change time keeps the next backup from
-  /// taking the base snapshot's copy for current.
+  /// Updates a file's change time, which keeps the next backup from treating the base snapshot's copy as current. This
+  /// is needed because only the first write to a mapped page updates the times of a file.
   private static func touch(_ path: TreePath, _ status: stat, in folder: Int32) {
+    // This is UTIME_OMIT, which leaves the modification time as it is.
     let omitted = timespec(tv_sec: 0, tv_nsec: (1 << 30) - 2)
     _ = path.withName { utimensat(folder, $0, [status.st_atim, omitted], AT_SYMLINK_NOFOLLOW) }
   }
 
+  /// Writes a tar archive whose only entry, `file`, is the file at `path`.
   private static func archive(_ path: TreePath, in folder: Int32, to output: StagedFile) throws {
     try output.fill { write in
       let raw = path.withName { openat(folder, $0, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC) }
@@ -115,7 +130,7 @@ public struct Changes: Sendable {
 }
 
 extension Hasher {
-  /// The times of a folder also change with entries that are skipped.
+  /// Hashes an entry. The times of a folder are left out, since they also change with entries that are skipped.
   fileprivate mutating func combine(_ path: TreePath, _ status: stat) {
     if status.st_mode & S_IFMT == S_IFSOCK { return }
     combine(path)
@@ -124,7 +139,7 @@ extension Hasher {
   }
 }
 
-/// A file that waits for its upload. It never fills the disk.
+/// A buffered file that is written for a later upload. Writing fails before it would fill the disk.
 private final class StagedFile {
   private let path: String
   private let file: FileDescriptor
@@ -144,14 +159,21 @@ private final class StagedFile {
 
   func flush() throws {
     try check()
-    if let space = DiskSpace(at: path), lseek(file.raw, 0, SEEK_CUR) > 16 << 20 ? space.isUnderPressure : space.isFull {
-      throw APIError(.storageFull, "no room for a copy of the files that have changed (\(space.summary))")
+    if let space = DiskSpace(at: path) {
+      // A small file may still be written while the disk is nearly full.
+      let isLarge = lseek(file.raw, 0, SEEK_CUR) > 16 << 20
+      let lacksRoom = isLarge ? space.isUnderPressure : space.isFull
+      if lacksRoom {
+        throw APIError(.storageFull, "no room for a copy of the files that have changed (\(space.summary))")
+      }
     }
     try file.writeAll(buffer)
     buffer.removeAll(keepingCapacity: true)
   }
 
-  /// - Parameter body: writes an archive to the function that it gets.
+  /// Writes the whole file, and removes it if that fails.
+  ///
+  /// - Parameter body: Writes an archive to the function that it is given.
   func fill(_ body: (@escaping (UnsafeRawBufferPointer) -> Bool) throws -> Void) throws {
     var failure: (any Error)?
     do {

@@ -1,18 +1,18 @@
 import JSON
 import Model
 
-/// What one backup of a node consists of (docs/internals/backups.md). Paths are relative to the state folder.
+/// The contents of one backup of a node (docs/internals/backups.md). Paths are relative to the state folder.
 public struct Manifest: Sendable {
   public static let fileName = "manifest.json"
 
   /// A folder as it was at one moment.
   public struct Folder: Sendable {
     public var path: String
-    /// Its absolute path in the base snapshot.
+    /// The folder's absolute path in the base snapshot.
     public var source: String
-    /// The name of its ``Changes``; `nil`: the base snapshot is right.
+    /// The name of the folder's ``Changes``, or `nil` if the base snapshot is up to date.
     public var changes: String?
-    /// The archives of shared files that these refer to.
+    /// The archives of shared files that the changes refer to.
     public var shared: [String] = []
 
     public init(path: String, source: String) {
@@ -21,14 +21,15 @@ public struct Manifest: Sendable {
     }
   }
 
-  /// The ids of restic's snapshots besides the one with the manifest; the base snapshot is the first.
+  /// The ids of restic's snapshots other than the one with the manifest. The base snapshot is the first.
   public var snapshots: [String] = []
-  /// Inner folders come before those around them.
+  /// The folders in the backup. Inner folders come before those that contain them.
   public var folders: [Folder] = []
   /// Folders that could not be copied.
   public var omitted: [String] = []
+  /// The resources, each with the paths of its folders by name.
   public var resources: [(resource: Resource, files: [String: String])] = []
-  /// What is missing.
+  /// Descriptions of what is missing from the backup.
   public var problems: [String] = []
   public var warnings: [String] = []
 
@@ -68,9 +69,10 @@ public struct Manifest: Sendable {
 
 /// One of restic's snapshots that Aether has made.
 public struct Snapshot: Sendable {
+  /// What a snapshot contributes to a backup.
   public enum Role: String, Sendable {
     case base, changes
-    /// These two have the manifest, and are written last.
+    /// A snapshot with one of these two roles holds the manifest, and is written last.
     case complete, incomplete
   }
 
@@ -81,14 +83,17 @@ public struct Snapshot: Sendable {
   /// The start of the run in UTC, as in `20270131-020000`.
   public let run: String
   public let role: Role
+  /// The first path that the snapshot holds. For a snapshot with a manifest, it is the folder of that file.
   let path: String
 
   public var hasManifest: Bool { role == .complete || role == .incomplete }
 
+  /// Returns the value of restic's `--tag` option for a new snapshot.
   public static func tags(plan: String, run: String, _ role: Role) -> String {
     "aether,plan=\(plan),run=\(run),role=\(role.rawValue)"
   }
 
+  /// Decodes an entry of `restic snapshots`. Returns `nil` if it lacks Aether's tags.
   public init?(_ json: JSON) {
     func tag(_ name: String) -> String? {
       json["tags"].words.first { $0.hasPrefix(name + "=") }.map { String($0.dropFirst(name.count + 1)) }
@@ -104,7 +109,7 @@ public struct Snapshot: Sendable {
 }
 
 extension Restic {
-  /// The oldest first.
+  /// Returns Aether's snapshots in the repository, oldest first.
   public func snapshots() async throws -> [Snapshot] {
     try await run(["snapshots", "--json", "--no-lock", "--tag=aether"]).last.items.compactMap(Snapshot.init).sorted {
       $0.run < $1.run

@@ -9,15 +9,17 @@ import Node
 import Synchronization
 import System
 
-/// A repository of restic 0.14 or later.
+/// Runs restic 0.14 or later on one repository.
 public struct Restic: Sendable {
+  /// Receives a line of progress for the user.
   public typealias Tell = @Sendable (String) -> Void
 
   public var repository: String
-  /// With `RESTIC_PASSWORD`, and the credentials of the storage.
+  /// The environment variables for restic, with `RESTIC_PASSWORD` and the credentials of the storage.
   public var environment: [String: String]
-  /// For restic's `-o`.
+  /// The values for restic's `--option`.
   public var options: [String]
+  /// The folder of restic's cache, or `nil` to use none.
   public var cache: String?
 
   public init(repository: String, environment: [String: String], options: [String]) {
@@ -35,12 +37,12 @@ public struct Restic: Sendable {
     ["repository": .string(repository), "environment": JSON(texts: environment), "options": JSON(texts: options)]
   }
 
-  /// Those that a secret may set.
+  /// The environment variables that a secret may set.
   public static let variables = [
     "RESTIC_PASSWORD", "AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY", "AWS_SESSION_TOKEN", "AWS_DEFAULT_REGION",
   ]
 
-  /// A password as restic reads it from a file: without a byte order mark, and without white space around it.
+  /// Returns a password as restic reads it from a file: without a byte order mark, and without white space around it.
   public static func line(_ bytes: [UInt8], of name: String) throws(APIError) -> String {
     var text = (String(validating: bytes, as: UTF8.self) ?? "").drop { $0.isWhitespace || $0 == "\u{FEFF}" }
     while text.last?.isWhitespace == true { text.removeLast() }
@@ -52,24 +54,24 @@ public struct Restic: Sendable {
 
   public static func isRemote(_ repository: String) -> Bool { ["s3:", "sftp:"].contains(where: repository.hasPrefix) }
 
-  /// A worker has a repository of its own, and a password from which it cannot derive that of the control plane.
+  /// Returns a worker's own repository, with a password from which the worker cannot derive that of the control plane.
   public func forWorker(_ name: String) -> Restic {
-    var own = self
-    own.repository += "/nodes/" + name
-    own.environment["RESTIC_PASSWORD"] = Hex.encode(
+    var worker = self
+    worker.repository += "/nodes/" + name
+    worker.environment["RESTIC_PASSWORD"] = Hex.encode(
       hmacSHA256(name.utf8, key: Secret(Array(environment["RESTIC_PASSWORD", default: ""].utf8))))
-    return own
+    return worker
   }
 
-  /// Stores folders.
+  /// Runs `restic backup` with these arguments, and reports its progress under the name `activity`.
   ///
   /// - Returns: restic's summary, and the paths that it could not read.
-  public func store(_ words: [String], as activity: String, _ tell: @escaping Tell) async throws -> (
+  public func store(_ arguments: [String], as activity: String, _ report: @escaping Tell) async throws -> (
     summary: JSON, unread: [String]
   ) {
-    // Status 3: some files could not be read.
-    let lines = try await run(["backup", "--json"] + words, accepting: 3) { status in
-      tell("\(activity): \(status["bytes_done"].whole >> 20) of \(status["total_bytes"].whole >> 20) MiB")
+    // restic exits with status 3 if some files could not be read.
+    let lines = try await run(["backup", "--json"] + arguments, accepting: 3) { status in
+      report("\(activity): \(status["bytes_done"].whole >> 20) of \(status["total_bytes"].whole >> 20) MiB")
     }
     guard let summary = lines.last(where: { $0["snapshot_id"] != nil }) else {
       throw APIError(.unavailable, "restic created no snapshot")
@@ -77,25 +79,26 @@ public struct Restic: Sendable {
     return (summary, lines.filter { $0["message_type"] == "error" }.map { $0["item"].text })
   }
 
-  /// The company's CA, and its proxy if the repository is reached through that.
+  /// Returns the variables for the daemon's outbound CA, and for its proxy if the repository is reached through that.
   private func outboundVariables() async throws(APIError) -> [String: String] {
     var variables: [String: String] = [:]
     variables["SSL_CERT_FILE"] = Dialer.shared.authorities
     guard repository.hasPrefix("s3:") else { return variables }
-    let place = String(repository.dropFirst("s3:".count))
+    let endpoint = String(repository.dropFirst("s3:".count))
     do {
-      let proxy = try await Dialer.shared.proxyURL(for: place.contains("://") ? place : "https://" + place)
+      let proxy = try await Dialer.shared.proxyURL(for: endpoint.contains("://") ? endpoint : "https://" + endpoint)
       for name in ["HTTP_PROXY", "HTTPS_PROXY"] { variables[name] = proxy }
     } catch { throw APIError(.failedPrecondition, error.description) }
     return variables
   }
 
-  /// Cancelling the task interrupts restic, which then removes its lock.
+  /// Runs a restic command. Cancelling the task interrupts restic, which then removes its lock.
   ///
-  /// - Returns: the lines of JSON that it has printed, except for those about its progress.
+  /// - Parameter accepted: An exit status that counts as success if restic has named the files that it skipped.
+  /// - Returns: The lines of JSON that restic has printed, except for those about its progress.
   @discardableResult
   public func run(
-    _ words: [String], accepting accepted: Int32 = 0, progress: @escaping @Sendable (JSON) -> Void = { _ in }
+    _ arguments: [String], accepting accepted: Int32 = 0, progress: @escaping @Sendable (JSON) -> Void = { _ in }
   ) async throws -> [JSON] {
     guard let program = ChildProgram.path("restic") else {
       throw APIError(.failedPrecondition, "restic is not installed: apt install restic")
@@ -105,7 +108,7 @@ public struct Restic: Sendable {
         "setpriv", "--pdeathsig", "INT", program, "--repo=" + repository,
         cache.map { "--cache-dir=" + $0 } ?? "--no-cache",
       ]
-      + options.map { "--option=" + $0 } + words
+      + options.map { "--option=" + $0 } + arguments
     let home = getpwuid(geteuid()).map { String(cString: $0.pointee.pw_dir) } ?? "/"
     let outbound = try await outboundVariables()
     let variables = ["PATH": "/usr/local/bin:/usr/bin:/bin", "HOME": home, "RESTIC_PROGRESS_FPS": "1"]
@@ -129,27 +132,32 @@ public struct Restic: Sendable {
         if let interruptedAt, .now - interruptedAt > .seconds(3) { child.send(signal: SIGKILL) }
       }
       try cancellation.check()
-      // Files that were skipped must be known by name.
-      guard exit == .code(0) || exit == .code(accepted) && lines.contains(where: { $0["message_type"] == "error" })
-      else {
+      // Skipped files are accepted only if they are known by name.
+      let hasNamedSkippedFiles = lines.contains { $0["message_type"] == "error" }
+      guard exit == .code(0) || (exit == .code(accepted) && hasNamedSkippedFiles) else {
         let text = errors.isEmpty ? "it was killed" : errors.joined(separator: " ")
-        // Version 0.14 has no exit status for these.
-        let cause: APIError.Cause? =
-          text.contains("Is there a repository") ? .neverCreated : text.contains("no space left") ? .diskFull : nil
-        throw APIError(.unavailable, "restic \(words[0]): \(text)", cause: cause)
+        // restic 0.14 has no separate exit statuses for these causes.
+        var cause: APIError.Cause?
+        if text.contains("Is there a repository") {
+          cause = .neverCreated
+        } else if text.contains("no space left") {
+          cause = .diskFull
+        }
+        throw APIError(.unavailable, "restic \(arguments[0]): \(text)", cause: cause)
       }
       return lines
     }
   }
 }
 
-/// Tells work that blocks that its task has been cancelled.
+/// Tells blocking work that its task has been cancelled.
 public final class Cancellation: Sendable {
   private let flag = Atomic(false)
 
   public var isRequested: Bool { flag.load(ordering: .relaxed) }
   public func check() throws { if isRequested { throw CancellationError() } }
 
+  /// Runs `work` on a thread of its own, with a flag that is set when the calling task is cancelled.
   public static func onThread<Value: Sendable>(_ work: @escaping @Sendable (Cancellation) throws -> Value) async throws
     -> Value
   {
@@ -169,6 +177,7 @@ extension JSON {
 }
 
 extension JSON? {
+  /// The members of an object whose values are strings.
   var texts: [String: String] {
     (self?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
   }

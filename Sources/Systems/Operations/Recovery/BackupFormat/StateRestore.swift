@@ -5,29 +5,34 @@ import Node
 import Store
 import System
 
-/// Restores the whole state folder of a node while no daemon runs. Nothing in it changes until all has been downloaded.
+/// Restores the whole state folder of a node while no daemon runs. Nothing in the folder is replaced until everything
+/// has been downloaded.
 public struct StateRestore: Sendable {
   private let state: String
 
   public init(state: String) { self.state = state }
 
+  /// The temporary folder into which the backup is downloaded.
   public var work: String { state + "/restoring" }
   private var assembled: String { work + "/state" }
-  private var mark: String { state + "/restore-unfinished" }
+  /// A file that exists while the state is being replaced, so that an interrupted restore is detected.
+  private var unfinishedMarker: String { state + "/restore-unfinished" }
 
-  /// What has no data: it is neither backed up nor replaced.
+  /// Returns whether an entry of the state folder holds no data, and so is neither backed up nor replaced.
   public static func isTransient(_ name: String) -> Bool {
     ["run", "restoring", "restore-unfinished", "lost+found", "aetherd.yaml", DiskReserve.fileName].contains(name)
       || name.hasPrefix("replaced-")
   }
 
+  /// Throws if a restore into the folder `state` was interrupted.
   public static func refuseUnfinished(in state: String) throws {
-    guard Files.exists(StateRestore(state: state).mark) else { return }
+    guard Files.exists(StateRestore(state: state).unfinishedMarker) else { return }
     throw APIError(
       .failedPrecondition, "a restore into \(state) was interrupted; run `aetherd restore` again, with --replace")
   }
 
-  /// The names of what a restore would move aside. Empty folders may be the mount points of disks, and stay.
+  /// Returns the names of the entries that a restore would move aside. Empty folders stay, since they may be the mount
+  /// points of disks.
   public func existing() throws -> [String] {
     try Files.names(in: state).filter {
       try !Self.isTransient($0) && (!Files.isDirectory("\(state)/\($0)") || !contents("\(state)/\($0)").isEmpty)
@@ -38,28 +43,29 @@ public struct StateRestore: Sendable {
     try Files.names(in: folder).filter { $0 != "lost+found" }
   }
 
-  /// Puts the state together in ``work``. Blocks.
+  /// Assembles the new state in ``work``. It blocks.
   ///
-  /// - Returns: the number of resources.
+  /// - Returns: The number of resources.
   public func prepare(_ download: Download) throws -> Int {
     try Files.rename(download.staging + "/files", to: assembled)
-    let folders = download.manifest.folders.enumerated().map { (folder: $1, place: "\(work)/\($0)") }
-    for (folder, place) in folders { try download.assemble(folder, at: place) }
-    for (folder, place) in folders.reversed() {
-      // A link to another disk of the old host becomes a folder. This fails for what is a folder already.
+    let folders = download.manifest.folders.enumerated().map { (folder: $1, temporaryPath: "\(work)/\($0)") }
+    for (folder, temporaryPath) in folders { try download.assemble(folder, at: temporaryPath) }
+    for (folder, temporaryPath) in folders.reversed() {
+      // A link to another disk of the old host is replaced by a folder. `unlink` fails harmlessly on what is already a
+      // folder.
       for path in sequence(first: folder.path, next: ResourceName.parent).reversed() { unlink("\(assembled)/\(path)") }
-      try Files.rename(place, to: "\(assembled)/\(folder.path)")
+      try Files.rename(temporaryPath, to: "\(assembled)/\(folder.path)")
     }
     for path in download.manifest.omitted { try Files.removeTree("\(assembled)/\(path)") }
     return try ResourceStore.restore(from: download.staging + "/store", to: assembled + "/store").resources
   }
 
-  /// Moves the prepared state into place. Blocks.
+  /// Moves the prepared state into place. It blocks.
   ///
-  /// - Returns: the folder with what was there before, if anything was.
+  /// - Returns: The folder that holds the previous contents, or `nil` if there were none.
   public func commit(_ download: Download, configuration: String) throws -> String? {
     let aside = "\(state)/replaced-\(Timestamp.now().milliseconds)"
-    try Files.replace(mark, with: [], durable: true)
+    try Files.replace(unfinishedMarker, with: [], durable: true)
     for name in try existing() { try move(name, from: state, to: aside, keepsFolder: true) }
     for name in try Files.names(in: assembled) { try move(name, from: assembled, to: state, keepsFolder: false) }
     try restore(configuration: configuration, from: download.staging, aside: aside)
@@ -67,17 +73,19 @@ public struct StateRestore: Sendable {
     for name in try existing() where Files.isDirectory("\(state)/\(name)") {
       try FileTree.syncFileSystem(of: "\(state)/\(name)")
     }
-    try Files.removeTree(mark)
+    try Files.removeTree(unfinishedMarker)
     try Files.sync(directory: state)
     return Files.exists(aside) ? aside : nil
   }
 
-  /// The standard folder of the configuration also has the files that it names. Another one could be anything.
+  /// Returns the folder of a configuration file if it is a standard one, which also holds the files that the
+  /// configuration names. Any other folder could hold anything.
   public func folder(ofConfiguration file: String) -> String? {
     ["/etc/aether/aetherd.yaml", "/.config/aether/aetherd.yaml"].contains(where: file.hasSuffix)
       ? ResourceName.parent(file) : nil
   }
 
+  /// Restores the configuration file and its standard folder, and copies what they replace to `aside`.
   private func restore(configuration: String, from staging: String, aside: String) throws {
     func replace(_ target: String, by name: String) throws {
       guard Files.exists("\(staging)/\(name)") else { return }
@@ -95,7 +103,8 @@ public struct StateRestore: Sendable {
     if let folder = folder(ofConfiguration: configuration) { try replace(Files.resolved(folder), by: "configuration") }
   }
 
-  /// For a mount point, or a link to a folder on another disk, the contents move.
+  /// Moves an entry to another folder. For a mount point, or with `keepsFolder` for a link to a folder on another disk,
+  /// the contents are moved instead.
   private func move(_ name: String, from source: String, to target: String, keepsFolder: Bool) throws {
     try Files.makeDirectories(target, mode: 0o700)
     let old = "\(source)/\(name)"
@@ -103,7 +112,7 @@ public struct StateRestore: Sendable {
     let isLink = Files.resolved(old) != "\(Files.resolved(source))/\(name)"
     if !(keepsFolder && isLink && Files.isDirectory(old)), rename(old, new) == 0 { return }
     try Files.makeDirectories(new, mode: 0o700)
-    // One call, so that hard links stay.
+    // A single call of `mv` preserves hard links between the entries.
     let entries = try contents(old).map { "\(old)/\($0)" }
     if !entries.isEmpty { try SystemProgram.run(["mv", "-t", new] + entries, input: .open("/dev/null")) }
   }

@@ -5,6 +5,7 @@ import JSON
 import Model
 import OperationsSchema
 
+/// `aether backup` and its subcommands.
 enum BackupCommands {
   static let command = Command(
     "backup", "Run, list, verify and restore backups",
@@ -17,6 +18,7 @@ enum BackupCommands {
   private static let nameOperand = Operand(
     "BACKUP", "name of the Backup resource", completion: .dynamic("kind:backups"))
 
+  /// Returns the API path of a subresource of the Backup that the operand names.
   private static func path(_ arguments: ParsedArguments, _ rest: String) throws -> String {
     guard let name = arguments.operand("BACKUP"), !name.isEmpty else {
       throw UsageError("BACKUP is empty", path: arguments.path)
@@ -24,19 +26,20 @@ enum BackupCommands {
     return "/v1/backups/\(APIClient.segment(name))/\(rest)"
   }
 
-  /// Shows the progress on standard error: in one line on a terminal, otherwise every ten seconds.
+  /// Posts a request and returns its result. Progress goes to standard error: on one line on a terminal, and otherwise
+  /// every ten seconds.
   private static func follow(_ path: String, body: JSON? = nil, _ client: APIClient) async throws -> JSON {
-    let clear = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : nil
+    let clearLine = isatty(STDERR_FILENO) == 1 ? "\r\u{1B}[K" : nil
     var shownAt = ContinuousClock.now
     var result: JSON?
-    defer { try? Output.write(clear ?? "", to: STDERR_FILENO) }
+    defer { try? Output.write(clearLine ?? "", to: STDERR_FILENO) }
     try await client.lines("POST", path, body: body) { json in
       let line = V1.BackupProgress(json)
       result = line.result
-      guard let text = line.progress.map(Readable.line), clear != nil || .now - shownAt > .seconds(10)
+      guard let text = line.progress.map(Readable.line), clearLine != nil || .now - shownAt > .seconds(10)
       else { return }
       shownAt = .now
-      try Output.write(clear.map { $0 + text.prefix(79) } ?? text + "\n", to: STDERR_FILENO)
+      try Output.write(clearLine.map { $0 + text.prefix(79) } ?? text + "\n", to: STDERR_FILENO)
     }
     guard let result else { throw APIError(.unavailable, "the daemon exited before it was done") }
     return result
@@ -98,7 +101,7 @@ enum BackupCommands {
       body[field] = arguments.value(option).map(JSON.string)
     }
     let resource = try await follow(path(arguments, "restores"), body: .object(body), client)
-    try await RecoveryCommands.announce(resource, arguments.value("of").map(client.acting) ?? client)
+    try await RecoveryCommands.waitAndReport(resource, arguments.value("of").map(client.acting) ?? client)
     return 0
   }
 }

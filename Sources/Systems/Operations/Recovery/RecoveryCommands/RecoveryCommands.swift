@@ -11,23 +11,23 @@ public enum RecoveryCommands {
 
   static let asOption = Option.value("as", nil, "NAME", "Restore it under a different name")
 
-  /// Reads `KIND/NAME`.
-  static func target(_ word: String, _ client: APIClient) async throws -> (kind: KindDescription, name: String)? {
-    guard let slash = word.firstIndex(of: "/") else { return nil }
-    return (try await client.kind(String(word[..<slash])), String(word[slash...].dropFirst()))
+  /// Parses `KIND/NAME`. Returns `nil` if there is no slash.
+  static func target(_ operand: String, _ client: APIClient) async throws -> (kind: KindDescription, name: String)? {
+    guard let slash = operand.firstIndex(of: "/") else { return nil }
+    return (try await client.kind(String(operand[..<slash])), String(operand[slash...].dropFirst()))
   }
 
-  /// Waits until a resource that has been declared again has its data.
-  static func announce(_ resource: JSON, _ client: APIClient) async throws {
+  /// Waits until a restored resource has its data back, then prints that it is restored.
+  static func waitAndReport(_ resource: JSON, _ client: APIClient) async throws {
     let declared = try Resource(json: resource)
     if declared.kind == "Image" { return try Output.write("image \(Readable.line(declared.metadata.name)) restored\n") }
     let kind = try await client.kind(declared.kind)
     try await Waiting.poll(.now + .seconds(120)) {
-      let isBack = !V1.Trash(try await client.call("GET", "/v1/trash")).items.contains {
+      let hasLeftTrash = !V1.Trash(try await client.call("GET", "/v1/trash")).items.contains {
         $0.id == declared.metadata.uid
       }
       let status = try await client.resource(kind.path(declared.metadata.name)).commonStatus
-      return (isBack && status.phase != nil && status.reason != "Moving", status.message ?? "")
+      return (hasLeftTrash && status.phase != nil && status.reason != "Moving", status.message ?? "")
     }
     try Output.write("\(kind.singular) \(declared.metadata.name) restored\n")
   }

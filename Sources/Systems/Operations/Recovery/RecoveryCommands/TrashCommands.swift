@@ -4,6 +4,7 @@ import JSON
 import Model
 import OperationsSchema
 
+/// `aether trash` and its subcommands.
 enum TrashCommands {
   static let command = Command(
     "trash", "List, restore or erase the data of deleted resources",
@@ -14,6 +15,7 @@ enum TrashCommands {
       """,
     subcommands: [list, restore, purge])
 
+  /// Returns the contents of the trash, and warns of nodes that did not answer.
   private static func contents(_ client: APIClient) async throws -> V1.Trash {
     let answer = V1.Trash(try await client.call("GET", "/v1/trash"))
     for node in answer.unreachable { Output.error("node \(node) does not answer; its trash is left out") }
@@ -23,19 +25,20 @@ enum TrashCommands {
   private static func title(_ item: V1.Trash.Item) -> String { Readable.line("\(item.kind.lowercased())/\(item.name)") }
   private static func path(_ item: V1.Trash.Item) -> String { "/v1/trash/" + APIClient.segment(item.id) }
 
-  private static func find(_ word: String, among items: [V1.Trash.Item], _ client: APIClient) async throws
+  /// Returns the only item with this id or `KIND/NAME`. It throws if there is none, or more than one.
+  private static func find(_ operand: String, among items: [V1.Trash.Item], _ client: APIClient) async throws
     -> V1.Trash.Item
   {
-    let target = word.hasPrefix("image/") ? nil : try await RecoveryCommands.target(word, client)
+    let target = operand.hasPrefix("image/") ? nil : try await RecoveryCommands.target(operand, client)
     let found = items.filter {
-      $0.id == word || title($0) == word || $0.kind == target?.kind.kind && $0.name == target?.name
+      $0.id == operand || title($0) == operand || $0.kind == target?.kind.kind && $0.name == target?.name
     }
     guard found.count == 1 else {
       let problem =
         found.isEmpty
         ? "is not in the trash; accepted: KIND/NAME or an id" : "is in the trash \(found.count) times; give its id"
       throw APIError(
-        found.isEmpty ? .notFound : .conflict, "\"\(word.prefix(80))\" \(problem) from `aether trash list`")
+        found.isEmpty ? .notFound : .conflict, "\"\(operand.prefix(80))\" \(problem) from `aether trash list`")
     }
     return found[0]
   }
@@ -64,7 +67,7 @@ enum TrashCommands {
     let client = try APIClient(arguments)
     let item = try await find(arguments.operand("WHICH") ?? "", among: contents(client).items, client)
     let query = arguments.value("as").map { "?name=" + APIClient.segment($0) } ?? ""
-    try await RecoveryCommands.announce(client.call("POST", path(item) + "/restore" + query), client)
+    try await RecoveryCommands.waitAndReport(client.call("POST", path(item) + "/restore" + query), client)
     return 0
   }
 
@@ -72,20 +75,20 @@ enum TrashCommands {
     "purge", "Erase data permanently", options: [.flag("all", nil, "Erase everything that `aether trash list` shows")],
     operands: [Operand("WHICH", "KIND/NAME, or an ID", .any)]
   ) { arguments in
-    let words = arguments.allOperands("WHICH")
-    guard words.isEmpty == arguments.flag("all") else {
+    let operands = arguments.allOperands("WHICH")
+    guard operands.isEmpty == arguments.flag("all") else {
       throw UsageError("either WHICH or --all", path: arguments.path)
     }
     let client = try APIClient(arguments)
     let trash = try await contents(client)
     let items = trash.items
     var chosen: [V1.Trash.Item] = []
-    for word in words { chosen.append(try await find(word, among: items, client)) }
-    for item in items where words.isEmpty || chosen.contains(item) {
+    for operand in operands { chosen.append(try await find(operand, among: items, client)) }
+    for item in items where operands.isEmpty || chosen.contains(item) {
       _ = try await client.call("DELETE", path(item))
       try Output.write("\(title(item)) erased\n")
     }
-    guard words.isEmpty, !trash.unreachable.isEmpty else { return 0 }
+    guard operands.isEmpty, !trash.unreachable.isEmpty else { return 0 }
     throw APIError(.unavailable, "not all of the trash is erased; run this again when every node answers")
   }
 }

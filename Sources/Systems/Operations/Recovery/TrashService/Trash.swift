@@ -13,14 +13,18 @@ import Model
 import Store
 import System
 
-/// The trash of one node. `trash/UID` in the state is the entry; the data is in the folder `UID` of ``DataOwner/trash``.
+/// The trash of one node. An entry is the file `trash/UID` in the state folder, and its data is the folder `UID` in
+/// ``DataOwner/trash``.
 ///
-/// Data goes back when the store declares its uid on this node again. The entry is written before data moves in and removed
-/// after it has moved out, so that a daemon can be killed at any point.
+/// Data is moved back when the store declares its uid on this node again. The entry is written before data moves in and
+/// removed after it has moved out, so the daemon can be killed at any point.
 public actor Trash {
   private static let erasingSuffix = ".erasing"
-  /// Of the folder in ``DataOwner/trash`` for what is on its way from a backup. Nothing is erased to make room for it.
+  /// The name of the folder in ``DataOwner/trash`` into which a backup is downloaded. Nothing is erased to make room
+  /// for it.
   public static let downloadName = "download" + erasingSuffix
+  /// How long an entry is protected from erasure after it is claimed for a restore.
+  private static let claimDuration = Duration.seconds(600)
 
   private struct Scope: Hashable {
     var kind: String
@@ -31,19 +35,20 @@ public actor Trash {
   private let directory: String
   private let store: ResourceStore
   private let membership: Membership
+  /// The services that own data, by kind.
   private let owners: [String: any DataOwner]
   private let kinds: KindRegistry
-  /// The kinds whose drivers may not list their data.
-  private let unlisted: Set<String>
+  /// The kinds whose drivers do not list their data.
+  private let unlistedKinds: Set<String>
   private let images: TrashedImages?
   private let logger = Logger("trash")
   private var controller: Controller?
   private var entries: [String: TrashEntry] = [:]
   /// The uids whose files are being moved or erased.
   private var busy: Set<String> = []
-  /// Until when entries are kept because they are about to be declared.
+  /// The entries that are about to be restored, each with the time until which it is protected.
   private var claims: [String: ContinuousClock.Instant] = [:]
-  /// What the store declared at a revision. Dropped after each sweep.
+  /// A cache of the uids that the store declared at a revision. It is dropped after each sweep.
   private var declared: [Scope: (revision: Int64, uids: Set<String>)] = [:]
   private let sweeps = WorkQueue<Never>()
 
@@ -58,7 +63,7 @@ public actor Trash {
     owners = context.dataOwners
     let controlled = context.services.flatMap { type(of: $0).kinds }
     kinds = KindRegistry(controlled.map(\.definition))
-    unlisted = Set(controlled.filter { !$0.listsData }.map(\.definition.kind))
+    unlistedKinds = Set(controlled.filter { !$0.listsData }.map(\.definition.kind))
     var found: [String: TrashEntry] = [:]
     let uids = Files.exists(directory) ? try Files.names(in: directory) : []
     let images = context.service((any ImageLibrary).self).map { TrashedImages(store: $0.store) }
@@ -74,7 +79,8 @@ public actor Trash {
     context.membership.initialHolds.withLock { $0.merge(found.mapValues { _ in .trash }) { $1 } }
   }
 
-  /// Images are on the disk of the files that are written over them.
+  /// Returns the service whose trash folder holds a resource's data. Images use that of cells, since they are on the
+  /// same disk as the cells' writable layers.
   private func owner(of resource: Resource) -> (any DataOwner)? {
     owners[resource.kind == TrashedImages.kind ? V1.Cell.kind : resource.kind]
   }
@@ -86,8 +92,11 @@ public actor Trash {
     return "\(owner.trash)/\(resource.metadata.uid)"
   }
 
-  // MARK: In
+  // MARK: Moving data in
 
+  /// Moves the data of a deleted resource to the trash, unless it is meant to be erased immediately.
+  ///
+  /// - Returns: Whether the trash has an entry for the resource.
   func take(_ resource: Resource) async throws -> Bool {
     let uid = resource.metadata.uid
     guard let owner = owners[resource.kind], !owner.skipsTrash, !resource.metadata.skipsTrash, settings.keep > .zero,
@@ -105,6 +114,7 @@ public actor Trash {
     return true
   }
 
+  /// Moves files that a service has collected to the trash, unless the trash is turned off.
   func keep(_ remains: Remains) async throws {
     guard settings.keep > .zero else { return }
     try add(remains)
@@ -112,7 +122,7 @@ public actor Trash {
   }
 
   private func add(_ remains: Remains) throws {
-    // Folders take space too.
+    // Even the folders need space, so on a full disk some is borrowed from the reserve.
     let giveBack = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
     defer { giveBack?() }
     let folder = try folder(of: remains.resource)
@@ -124,23 +134,27 @@ public actor Trash {
     sweeps.wake()
   }
 
-  /// Before the control loop starts, which sends no removal for data that a driver does not list.
+  /// Finishes interrupted deletions before the control loop starts, since the loop sends no removal for data that a
+  /// driver does not list.
   func finishDeletions() async {
-    for kind in unlisted where owners[kind] != nil {
-      await attempt("finish a deletion") {
+    for kind in unlistedKinds where owners[kind] != nil {
+      await loggingErrors("finish a deletion") {
         for resource in try await store.all(kind: kind, passing: .deleting) { await finishDeletion(of: resource) }
       }
     }
   }
 
+  /// Moves the data of a deleted resource to the trash and releases it, if its driver does not list data.
+  ///
+  /// - Returns: `false` if that has failed.
   @discardableResult
   func finishDeletion(of resource: Resource) async -> Bool {
-    guard unlisted.contains(resource.kind), let owner = owners[resource.kind] else { return true }
+    guard unlistedKinds.contains(resource.kind), let owner = owners[resource.kind] else { return true }
     let uid = resource.metadata.uid
     // The control loop also finds some of these, such as snapshots, and tries until it succeeds.
     guard !busy.contains(uid) else { return true }
     var isFinished = false
-    await attempt("finish a deletion") {
+    await loggingErrors("finish a deletion") {
       if try await take(resource) {
         membership.initialHolds.withLock { $0[uid] = .trash }
         await controller?.hold([uid: .trash])
@@ -151,7 +165,8 @@ public actor Trash {
     return isFinished
   }
 
-  /// A file stays in its place too, for the driver that removes it.
+  /// Moves a folder into the trash. A file is hard-linked instead, so that the driver still finds it when it removes
+  /// it.
   private static func move(_ source: String, to target: String) throws {
     let parent = String(target[..<(target.lastIndex(of: "/") ?? target.endIndex)])
     try Files.makeDirectories(parent, mode: 0o700)
@@ -161,16 +176,17 @@ public actor Trash {
     try Files.sync(directory: parent)
   }
 
-  /// Takes data from a backup, for a resource that is about to be declared.
+  /// Takes in data from a backup, for a resource that is about to be declared.
   ///
-  /// - Parameter source: a folder on the file system of its service's data.
+  /// - Parameter source: A folder on the same file system as the data of the resource's service.
   public func put(_ source: String, for resource: Resource) async throws {
-    claims[resource.metadata.uid] = .now + .seconds(600)
+    claims[resource.metadata.uid] = .now + Self.claimDuration
     try record(Remains(resource))
     try Self.move(source, to: folder(of: resource))
     await controller?.hold([resource.metadata.uid: .trash])
   }
 
+  /// Writes an entry durably, and holds the image that it needs.
   private func record(_ remains: Remains) throws {
     var entry = TrashEntry(
       resource: remains.resource, deletedAt: .now(), parts: remains.parts.map(\.json), name: remains.name)
@@ -183,9 +199,11 @@ public actor Trash {
 
   // MARK: Requests
 
+  /// Returns entries in the form of the API.
+  ///
   /// - Parameters:
-  ///   - owner: `nil`: of all owners.
-  ///   - uid: `nil`: all entries.
+  ///   - owner: The owner whose entries are wanted, or `nil` for all owners.
+  ///   - uid: The only entry that is wanted, or `nil` for all.
   func list(owner: String?, uid: String?) async -> [JSON] {
     await measure(uid.map { [$0] } ?? Array(entries.keys))
     let uids = uid.map { [$0] } ?? Array(entries.keys)
@@ -200,16 +218,17 @@ public actor Trash {
     }
   }
 
+  /// Returns the folders that hold an owner's data in the trash.
   public func folders(of owner: String) -> [String] {
     entries.values.filter { $0.resource.metadata.owner.isExactly(owner) }.compactMap { try? folder(of: $0.resource) }
   }
 
-  /// Keeps an entry for some minutes, whatever the limits say.
+  /// Returns an entry, and protects it from the limits of the trash for ``claimDuration``.
   func claim(_ uid: String) throws -> TrashEntry {
     guard let entry = entries[uid], Files.exists(try folder(of: entry.resource)) else {
       throw APIError(.notFound, "the data of \(uid.prefix(80)) is not in the trash, or its disk is not mounted")
     }
-    claims[uid] = .now + .seconds(600)
+    claims[uid] = .now + Self.claimDuration
     return entry
   }
 
@@ -220,12 +239,13 @@ public actor Trash {
     try await forget(uid)
   }
 
+  /// Erases an entry and its data. It throws if the resource has been declared again or its data is being moved.
   func erase(_ uid: String, because reason: String) async throws {
     guard let entry = entries[uid] else { return }
     guard try await !isDeclared(entry), entries[uid] != nil, !busy.contains(uid) else {
       throw APIError(.conflict, "\(entry.resource.metadata.name) is being moved; try again")
     }
-    // Renamed first, so that half of the data never comes back.
+    // The folder is renamed first, so that half-erased data can never be restored.
     let folder = try folder(of: entry.resource)
     try Files.move(folder, over: folder + Self.erasingSuffix)
     try await forget(uid)
@@ -233,17 +253,19 @@ public actor Trash {
     try await Thread.attempt(name: "trash") { try Files.removeTree(folder + Self.erasingSuffix) }
   }
 
-  /// It may have another name by now. The store is read again only after a write, since entries are erased in thousands.
+  /// Returns whether the store declares the entry's uid, under any name. The store is read again only after a write,
+  /// since entries are erased by the thousand.
   private func isDeclared(_ entry: TrashEntry) async throws -> Bool {
     let scope = Scope(kind: entry.resource.kind, owner: ExactString(entry.resource.metadata.owner))
     let revision = store.revision
-    if let known = declared[scope], known.revision == revision { return known.uids.contains(entry.uid) }
+    if let cached = declared[scope], cached.revision == revision { return cached.uids.contains(entry.uid) }
     let stored = try await store.all(kind: scope.kind, owner: scope.owner.text)
     let uids = Set(stored.filter { !$0.isDeleting }.map(\.metadata.uid))
     declared[scope] = (revision, uids)
     return uids.contains(entry.uid)
   }
 
+  /// Removes an entry whose data is gone, and releases its resource and its image.
   private func forget(_ uid: String) async throws {
     try Files.removeTree("\(directory)/\(uid)")
     let entry = entries.removeValue(forKey: uid)
@@ -253,22 +275,22 @@ public actor Trash {
     if let entry { try await images?.release(entry) }
   }
 
-  // MARK: Out
+  // MARK: Moving data out
 
-  /// Until the task is cancelled.
+  /// Restores the data of resources that are declared again and enforces the limits, until the task is cancelled.
   func run(_ controller: Controller) async {
     self.controller = controller
     await controller.hold(entries.mapValues { _ in .trash })
     async let following: Void = followStore()
     for trash in Set(owners.values.map(\.trash)) where Files.exists(trash) {
-      await attempt("finish erasing") {
+      await loggingErrors("finish erasing") {
         for name in try Files.names(in: trash) where name.hasSuffix(Self.erasingSuffix) {
           try await Thread.attempt(name: "trash") { try Files.removeTree("\(trash)/\(name)") }
         }
       }
     }
     sweeps.wake()
-    // Deletions often come in thousands.
+    // Deletions often come by the thousand, so sweeps are spaced out.
     await sweeps.run(pause: .milliseconds(500)) { _ in
       await sweep()
       return .seconds(15)
@@ -276,7 +298,8 @@ public actor Trash {
     await following
   }
 
-  /// After a failure it starts over, which retries what is not back yet.
+  /// Watches the store for resources whose data is in the trash. After a failure it starts over, which retries whatever
+  /// is not back yet.
   private func followStore() async {
     await store.follow(logger: logger) {
       var resources: [Resource] = []
@@ -287,7 +310,7 @@ public actor Trash {
     }
   }
 
-  /// One that fails does not hold up the others.
+  /// Moves the data of these resources back. A failure does not hold up the others, and is thrown at the end.
   private func putBack(_ resources: [Resource]) async throws {
     var failure: (any Error)?
     for resource in resources where entries[resource.metadata.uid] != nil {
@@ -303,9 +326,9 @@ public actor Trash {
     defer { busy.remove(uid) }
     let folder = try folder(of: resource)
     do {
-      // The loop must know the resource, or it would take the data for an orphan's.
+      // The control loop must know the resource first, or it would treat the data as orphaned.
       if owner.driver != nil { try await controller?.untilAtRest(uid, atMost: .seconds(10)) }
-      // Fails if its disk is not mounted.
+      // This fails if the disk is not mounted.
       try Files.sync(directory: owner.trash)
       try await owner.adopt(resource, from: folder)
       try await Thread.attempt(name: "trash") { try FileTree.syncFileSystem(of: owner.trash) }
@@ -322,34 +345,36 @@ public actor Trash {
 
   // MARK: Limits
 
+  /// Erases the entries that have expired or exceed the limits, in the order of ``TrashEntry/erasureOrder``.
   private func sweep() async {
     defer { declared = [:] }
     await measure(Array(entries.keys))
     var bytes = entries.values.reduce(0) { $0 + ($1.bytes ?? 0) }
     var count = entries.count
-    for entry in entries.values.sorted(by: { $0.rank < $1.rank }) where !Task.isCancelled {
+    for entry in entries.values.sorted(by: { $0.erasureOrder < $1.erasureOrder }) where !Task.isCancelled {
       defer {
         bytes -= entry.bytes ?? 0
         count -= 1
       }
-      guard claims[entry.uid].map({ $0 < .now }) ?? true, !busy.contains(entry.uid),
-        let owner = owner(of: entry.resource),
-        !Files.exists("\(owner.trash)/\(Self.downloadName)"),
-        // Its disk may not be mounted.
-        let space = DiskSpace(at: owner.trash),
-        let reason = settings.verdict(age: .now() - entry.deletedAt, count: count, bytes: bytes, space: space)
+      let isClaimed = claims[entry.uid].map { $0 >= .now } ?? false
+      guard !isClaimed, !busy.contains(entry.uid), let owner = owner(of: entry.resource) else { continue }
+      let isDownloading = Files.exists("\(owner.trash)/\(Self.downloadName)")
+      // There is no space to read if the disk is not mounted.
+      guard !isDownloading, let space = DiskSpace(at: owner.trash),
+        let reason = settings.reasonToErase(age: .now() - entry.deletedAt, count: count, bytes: bytes, space: space)
       else { continue }
-      await attempt("erase data") { try await erase(entry.uid, because: reason) }
+      await loggingErrors("erase data") { try await erase(entry.uid, because: reason) }
     }
   }
 
+  /// Fills in the sizes of these entries, and erases those of images that have been pruned.
   private func measure(_ uids: [String]) async {
     for entry in uids.compactMap({ entries[$0] }) where entry.isImage && claims[entry.uid] == nil {
       if entry.bytes != nil, images?.store.heldImage(of: TrashedImages.holder(entry)) != nil { continue }
       if let image = images?.image(of: entry) {
         entries[entry.uid]?.bytes = Int64(image.byteCount)
       } else if (try? Files.exists(folder(of: entry.resource))) == true {
-        await attempt("forget an image") { try await erase(entry.uid, because: "it is pruned") }
+        await loggingErrors("forget an image") { try await erase(entry.uid, because: "it is pruned") }
       }
     }
     var folders: [String: String] = [:]
@@ -367,7 +392,8 @@ public actor Trash {
     for (uid, bytes) in sizes { entries[uid]?.bytes = bytes }
   }
 
-  private func attempt(_ purpose: String, _ work: () async throws -> Void) async {
+  /// Runs `work`, and only logs a failure.
+  private func loggingErrors(_ purpose: String, _ work: () async throws -> Void) async {
     do { try await work() } catch {
       if !Task.isCancelled { logger.warning("cannot " + purpose, ["error": .init(error)]) }
     }

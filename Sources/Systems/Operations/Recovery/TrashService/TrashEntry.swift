@@ -7,16 +7,18 @@ import System
 struct TrashEntry: Sendable {
   var resource: Resource
   var deletedAt: Timestamp
-  /// `nil` until it has been measured.
+  /// The size of the data, or `nil` until it has been measured.
   var bytes: Int64?
-  /// As in ``Remains``.
+  /// The resources that are restored with this one. See ``Remains/parts``.
   var parts: [JSON] = []
+  /// The name under which the resource is restored, if that is not its own.
   var name: String?
 
   var uid: String { resource.metadata.uid }
   var isImage: Bool { resource.kind == TrashedImages.kind }
-  /// The order of erasure when room is needed. Every rollout adds cells, which must not push out a volume.
-  var rank: (Int, Timestamp) { (isImage || resource.kind == V1.Cell.kind ? 0 : 1, deletedAt) }
+  /// The sort key for erasure when room is needed. Cells and images go first, because every rollout adds cells, which
+  /// must not push out a volume.
+  var erasureOrder: (Int, Timestamp) { (isImage || resource.kind == V1.Cell.kind ? 0 : 1, deletedAt) }
 
   var json: JSON {
     [

@@ -10,31 +10,32 @@ import Net
 import OperationsSchema
 import Synchronization
 
-/// Keeps the data of deleted resources for some days. Each node has its own; the leader answers for all.
+/// Keeps the data of deleted resources for some days. Each node has its own trash, and the leader answers for all of
+/// them.
 public final class TrashService: Service, DataTrash {
   public static var contract: [UInt8] { PackageResources.trash_yaml }
 
   public let trash: Trash
-  private let listing: NodeCall
-  private let claiming: NodeCall
-  private let erasing: NodeCall
-  private let naming: NodeCall
-  /// The ids that a request is working on.
+  private let listCall: NodeCall
+  private let claimCall: NodeCall
+  private let eraseCall: NodeCall
+  private let restoreImageCall: NodeCall
+  /// The ids of the items that a request is working on.
   private let busy = Mutex<Set<String>>([])
 
   public init(_ settings: TrashSettings, _ context: ServiceContext) async throws {
     let trash = try Trash(settings, context)
     self.trash = trash
     await trash.finishDeletions()
-    listing = NodeCall("trash-list") { request, _ in
+    listCall = NodeCall("trash-list") { request, _ in
       .array(await trash.list(owner: request["owner"]?.stringValue, uid: request["id"]?.stringValue))
     }
-    claiming = NodeCall("trash-claim") { request, _ in try await trash.claim(request["id"].text).json }
-    erasing = NodeCall("trash-erase") { request, _ in
+    claimCall = NodeCall("trash-claim") { request, _ in try await trash.claim(request["id"].text).json }
+    eraseCall = NodeCall("trash-erase") { request, _ in
       try await trash.erase(request["id"].text, because: "it is purged")
       return true
     }
-    naming = NodeCall("trash-image") { request, _ in
+    restoreImageCall = NodeCall("trash-image") { request, _ in
       try await trash.restoreImage(request["id"].text, as: request["name"]?.stringValue)
       return true
     }
@@ -57,12 +58,12 @@ public final class TrashService: Service, DataTrash {
 
   public func routes(_ gateway: Gateway) -> [Route] {
     [
-      listing.route, claiming.route, erasing.route, naming.route,
+      listCall.route, claimCall.route, eraseCall.route, restoreImageCall.route,
       Route(.get, "/v1/trash") { [self] request, context in
         try request.checkQuery([])
         try request.requireAccept("application/json")
-        let (items, silent) = try await list(for: context.caller(), gateway)
-        return .json(["items": .array(items), "unreachable": .array(silent.map(JSON.string))])
+        let (items, unreachable) = try await list(for: context.caller(), gateway)
+        return .json(["items": .array(items), "unreachable": .array(unreachable.map(JSON.string))])
       },
       Route(.post, "/v1/trash/{id}/restore") { [self] request, context in
         try request.checkQuery(["name"])
@@ -76,36 +77,38 @@ public final class TrashService: Service, DataTrash {
         return try await withItem(context, gateway, .delete) { item, caller in
           if gateway.hasApprovals(caller.user) {
             do {
-              let entry = try TrashEntry(await claiming(item.only(.id).json, on: item.node, gateway))
+              let entry = try TrashEntry(await claimCall(item.only(.id).json, on: item.node, gateway))
               try await gateway.requireApproval(toErase: entry.resource, by: caller)
             } catch let error as APIError where error.code == .notFound {
-              // It has no data to lose.
+              // The entry has no data to lose, so no approval is needed.
             }
           }
-          try await erasing(item.only(.id).json, on: item.node, gateway)
+          try await eraseCall(item.only(.id).json, on: item.node, gateway)
           return HTTPResponse(status: .noContent)
         }
       },
     ]
   }
 
+  /// Declares an item's resource and its parts again, which makes its node move the data back. An image gets its names
+  /// back instead.
   private func restore(_ item: V1.Trash.Item, as name: String?, _ gateway: Gateway, by caller: Caller) async throws
     -> Resource
   {
-    let entry = try TrashEntry(await claiming(item.only(.id).json, on: item.node, gateway))
+    let entry = try TrashEntry(await claimCall(item.only(.id).json, on: item.node, gateway))
     var resource = entry.resource
     resource.metadata.owner = caller.user
     if entry.isImage {
-      // As for loading one: any cell of the owner may use it.
+      // This needs the same permission as loading an image, since any cell of the owner may use it.
       try gateway.authorize(
         .apply, kind: V1.Cell.kind, caller.user.isExactly(caller.account) ? .some : .every, by: caller)
-      try await naming(item.only(.id).json.with(["name": name?.json]), on: item.node, gateway)
+      try await restoreImageCall(item.only(.id).json.with(["name": name?.json]), on: item.node, gateway)
       resource.metadata.name = name ?? resource.metadata.name
       return resource
     }
     let name = name ?? entry.name ?? resource.metadata.name
     let declared = try await gateway.redeclare(resource, as: name, on: item.node, by: caller)
-    // The entry is gone by now, so one that fails or waits for approval must not cost the others.
+    // The entry is gone by now, so a part that fails or waits for approval must not keep the others from being created.
     var failures: [APIError] = []
     for var part in try entry.parts.map({ try Resource(json: $0) })
     where gateway.kinds[part.kind]?.parentKind == resource.kind {
@@ -122,19 +125,21 @@ public final class TrashService: Service, DataTrash {
     return declared
   }
 
-  /// - Parameter id: the only one that is needed. Nodes of earlier versions still answer with all.
-  /// - Returns: the oldest first, and the nodes that did not answer.
+  /// Collects the items that the caller may see from all nodes.
+  ///
+  /// - Parameter id: The only item that is needed. Nodes of earlier versions still answer with all.
+  /// - Returns: The items, oldest first, and the nodes that did not answer.
   private func list(for caller: Caller, id: String? = nil, _ gateway: Gateway) async throws -> (
-    items: [JSON], silent: [String]
+    items: [JSON], unreachable: [String]
   ) {
     let request: JSON = ["owner": caller.listedOwner.map(JSON.string) ?? .null, "id": id.map(JSON.string) ?? .null]
     var items: [JSON] = []
-    var silent: [String] = []
+    var unreachable: [String] = []
     for (node, _) in try await gateway.daemons() {
       guard
-        let found = try? await listing(request, on: node, gateway).arrayValue
+        let found = try? await listCall(request, on: node, gateway).arrayValue
       else {
-        silent.append(node ?? "")
+        unreachable.append(node ?? "")
         continue
       }
       items += found.map { $0.with(["node": node.map(JSON.string)]) }
@@ -143,9 +148,11 @@ public final class TrashService: Service, DataTrash {
       gateway.allows(.get, kind: V1.Trash.Item($0).kind, name: V1.Trash.Item($0).name, by: caller)
     }
     let dated = visible.map { (item: $0, deletedAt: V1.Trash.Item($0).deletedAt) }
-    return (dated.sorted { $0.deletedAt < $1.deletedAt }.map(\.item), silent)
+    return (dated.sorted { $0.deletedAt < $1.deletedAt }.map(\.item), unreachable)
   }
 
+  /// Finds the item that the request names, authorizes `action` on it, and runs `body` while no other request may use
+  /// it.
   private func withItem(
     _ context: HTTPContext, _ gateway: Gateway, _ action: AccessAction,
     _ body: (V1.Trash.Item, Caller) async throws -> HTTPResponse

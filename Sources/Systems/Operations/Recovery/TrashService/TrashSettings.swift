@@ -6,12 +6,15 @@ import System
 /// The section `trash` of the daemon's configuration.
 public struct TrashSettings: ServiceSettings {
   public static let section = "trash"
+  /// The number of entries above which the trash counts as full.
   static let countMax = 10_000
-  /// For this long, data stays even if it is over the size: the largest volume is the one that is missed most.
+  /// How long data is kept even if the trash is over its limits, because the largest volume is the one that is missed
+  /// most.
   private static let grace = Duration.seconds(3600)
 
+  /// How long data is kept. Zero turns the trash off.
   var keep = Duration.seconds(7 * 86_400)
-  /// `nil`: a fifth of the file system.
+  /// The size limit, or `nil` for a fifth of the file system.
   private var sizeBytes: Int64?
 
   public init() {}
@@ -19,7 +22,7 @@ public struct TrashSettings: ServiceSettings {
   public mutating func read(_ section: JSON) throws(APIError) {
     var reader = try FieldReader(section, path: Self.section)
     if let value = reader.optional("keep") {
-      // A bare 7 would be seconds.
+      // A unit is required, because a bare 7 would mean seconds.
       guard value.stringValue?.last?.isLetter == true, let milliseconds = section.quantity("keep", .duration),
         (0...365 * 86_400_000).contains(milliseconds)
       else {
@@ -29,7 +32,7 @@ public struct TrashSettings: ServiceSettings {
       keep = .milliseconds(milliseconds)
     }
     if reader.optional("size") != nil {
-      // A bare 50 would be bytes.
+      // There is a minimum, because a bare 50 would mean bytes.
       guard let bytes = section.quantity("size", .bytes), bytes >= 1024 else {
         throw .invalid("trash.size", "is not a size of 1Ki or more", accepted: "such as 50Gi")
       }
@@ -38,15 +41,18 @@ public struct TrashSettings: ServiceSettings {
     try reader.refuseUnknown()
   }
 
-  /// Why an entry is to be erased; `nil`: it stays.
+  /// Returns why an entry should be erased, or `nil` if it stays.
   ///
   /// - Parameters:
-  ///   - count: of this entry and those that would go later; likewise `bytes`.
-  ///   - space: of its file system.
-  func verdict(age: Duration, count: Int, bytes: Int64, space: DiskSpace?) -> String? {
+  ///   - age: The time since the deletion.
+  ///   - count: The number of entries, counting this one and those that would be erased after it.
+  ///   - bytes: The total size of the same entries.
+  ///   - space: The space on the entry's file system.
+  func reasonToErase(age: Duration, count: Int, bytes: Int64, space: DiskSpace?) -> String? {
     if age >= keep { return "it has expired" }
     if space?.isUnderPressure == true { return "the disk is nearly full" }
-    let isTooLarge = count > Self.countMax || bytes > sizeBytes ?? (space?.totalBytes ?? .max) / 5
+    let bytesMax = sizeBytes ?? (space?.totalBytes ?? .max) / 5
+    let isTooLarge = count > Self.countMax || bytes > bytesMax
     return isTooLarge && age >= Self.grace ? "the trash is full" : nil
   }
 }

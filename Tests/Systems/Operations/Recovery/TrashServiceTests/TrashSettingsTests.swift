@@ -9,7 +9,7 @@ import Testing
     var settings = TrashSettings()
     try settings.read(["keep": "2d", "size": "1Ki"])
     func verdict(hours: Double, count: Int = 1, bytes: Int64) -> String? {
-      settings.verdict(age: .seconds(hours * 3600), count: count, bytes: bytes, space: nil)
+      settings.reasonToErase(age: .seconds(hours * 3600), count: count, bytes: bytes, space: nil)
     }
     #expect(verdict(hours: 47, bytes: 1024) == nil)
     #expect(verdict(hours: 48, bytes: 0) == "it has expired")
