@@ -198,6 +198,17 @@ def check_script_types(files: Files) -> list[Command]:
     return commands + grouped(single_files, type_checker_for)
 
 
+# Generated files
+
+GENERATED_HEADER = re.compile(r"^(?://|#|/\*|<!--)? *Generated (?:by|from) |(?i:\bdo not edit\b)", re.MULTILINE)
+# A header may follow a shebang, a directive for a formatter, or the title of a page.
+HEADER_LINES = 3
+
+
+def has_generated_header(file: ProjectFile) -> bool:
+    return GENERATED_HEADER.search(file.first_lines(HEADER_LINES)) is not None
+
+
 # The checks start in this order, so the slowest come first.
 CHECKS = [
     Check(
@@ -212,6 +223,7 @@ CHECKS = [
         setup=["scripts/dependencies/setup-python", "packages.docs.pip"],
     ),
     Check("generated", named("schemas/*", "proto/*"), once(PYTHON, "scripts/generate", "--check")),
+    Check("generated-marks", has_generated_header, on_files(PYTHON, "scripts/checking/check-marks")),
     Check("shell-lint", written_in(Language.SHELL), lint_shell),
     Check("layers", named("Sources/*.swift"), once(PYTHON, "scripts/testing/check-layers")),
     Check("c-compile", written_in(Language.C), compile_c),

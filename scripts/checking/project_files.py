@@ -9,6 +9,7 @@ from contextlib import contextmanager
 from dataclasses import dataclass
 from enum import Enum, auto
 from fnmatch import fnmatchcase
+from itertools import islice
 from pathlib import Path
 
 
@@ -51,6 +52,10 @@ class ProjectFile:
 
     def text(self) -> str:
         return Path(self.path).read_text(errors="replace")
+
+    def first_lines(self, count: int) -> str:
+        with open(self.path, errors="replace") as file:
+            return "".join(islice(file, count))
 
 
 @contextmanager
