@@ -1,5 +1,5 @@
-// One row for each workload that the user declared. The daemon computes the rows, so they are requested again when the
-// store changes.
+// Keeps the list of the workloads that the user declared. The daemon computes its rows, so they are requested again
+// when the store changes.
 import { useEffect } from "react";
 import type { Schemas } from "aether";
 import { client } from "./client";
@@ -9,7 +9,7 @@ import { connection, workloadsVersion } from "./store";
 
 export type Workload = Schemas["WorkloadRow"];
 
-/** The worst first. */
+/** The tone of each health state. The keys are ordered from worst to best, and tables sort by that order. */
 export const healthTones: Record<Workload["health"], Tone> = {
   failed: "bad",
   degraded: "warn",
@@ -19,36 +19,41 @@ export const healthTones: Record<Workload["health"], Tone> = {
 };
 
 const debounceMilliseconds = 100;
-/** Between two requests; a long list gets a millisecond more for each row. */
+/** The minimum pause between two requests. It grows by a millisecond for each row of the list. */
 const pauseMilliseconds = 500;
 const retryMilliseconds = 5000;
-const usageMilliseconds = 10_000;
+const usageRefreshMilliseconds = 10_000;
 
 const listing = new Signal<{ items?: readonly Workload[]; error?: unknown }>({});
+/** Whether requests also ask for the cells and processes inside workloads. */
 let includesInner = false;
 let isStale = false;
-let isPending = false;
-let notBefore = 0;
+let isLoadScheduled = false;
+/** The earliest time for the next request, on the clock of `performance.now()`. */
+let nextRequestTime = 0;
 
 async function load(): Promise<void> {
   isStale = false;
   try {
     const { items } = await client.call("GET /v1/workloads", { query: { all: includesInner || undefined } });
     listing.set({ items });
-    notBefore = performance.now() + pauseMilliseconds + items.length;
+    nextRequestTime = performance.now() + pauseMilliseconds + items.length;
   } catch (error) {
     listing.set({ items: listing.get().items, error });
-    notBefore = performance.now() + pauseMilliseconds;
+    nextRequestTime = performance.now() + pauseMilliseconds;
     setTimeout(refresh, retryMilliseconds);
   }
-  isPending = false;
+  isLoadScheduled = false;
   schedule();
 }
 
+/** Schedules a request if the list is stale, the page is visible and the daemon is connected. */
 function schedule(): void {
-  if (!isStale || isPending || document.hidden || connection.get() !== "live") return;
-  isPending = true;
-  setTimeout(load, listing.get().items ? Math.max(debounceMilliseconds, notBefore - performance.now()) : 0);
+  if (!isStale || isLoadScheduled || document.hidden || connection.get() !== "live") return;
+  isLoadScheduled = true;
+  const isFirstLoad = !listing.get().items;
+  const delay = isFirstLoad ? 0 : Math.max(debounceMilliseconds, nextRequestTime - performance.now());
+  setTimeout(load, delay);
 }
 
 function refresh(): void {
@@ -60,17 +65,21 @@ workloadsVersion.subscribe(refresh);
 connection.subscribe(schedule);
 document.addEventListener("visibilitychange", schedule);
 
+/** Returns the number of failed workloads, without the cells and processes inside them. */
 export function useFailingCount(): number {
   const { items = [] } = useSignal(listing);
   return items.filter(({ health, partOf }) => health === "failed" && !partOf).length;
 }
 
-/** The rows, with current usage. They may include inner ones, which have `partOf`, even without `withInner`. */
+/**
+ * Returns the rows, and keeps their usage current. Even without `withInner` they may include inner rows, which have
+ * `partOf`.
+ */
 export function useWorkloads(withInner: boolean) {
   useEffect(() => {
     includesInner = withInner;
     refresh();
-    const timer = setInterval(refresh, usageMilliseconds);
+    const timer = setInterval(refresh, usageRefreshMilliseconds);
     return () => {
       clearInterval(timer);
       includesInner = false;

@@ -3,10 +3,11 @@ import { bytes } from "@/ui";
 
 export interface Progress {
   text: string;
-  /** From 0 to 1, if the total is known. */
+  /** The completed fraction, from 0 to 1. It is undefined if the total size is not known. */
   share?: number;
 }
 
+/** One line of JSON in the daemon's response to a pull. */
 interface PullLine {
   bytes?: number;
   bytesTotal?: number;
@@ -16,21 +17,25 @@ interface PullLine {
   error?: { message: string };
 }
 
-/** Has the daemon fetch an image from its registry. */
-export async function pullImage(name: string, show: (progress: Progress) => void, signal?: AbortSignal): Promise<void> {
-  show({ text: "Asking the registry" });
+/** Asks the daemon to pull an image from its registry, and resolves when the image is complete. */
+export async function pullImage(
+  name: string,
+  onProgress: (progress: Progress) => void,
+  signal?: AbortSignal,
+): Promise<void> {
+  onProgress({ text: "Asking the registry" });
   const { body } = await client.fetch("POST", "/v1/image-pulls", { json: { name }, signal });
   const reader = body?.pipeThrough(new TextDecoderStream()).getReader();
-  let text = "";
-  for (let piece = await reader?.read(); piece?.value !== undefined; piece = await reader?.read()) {
-    // Only the newest whole line matters.
-    const [line, rest] = ("{}\n" + text + piece.value).split("\n").slice(-2);
-    text = rest;
+  let partialLine = "";
+  for (let chunk = await reader?.read(); chunk?.value !== undefined; chunk = await reader?.read()) {
+    // Only the newest complete line matters. The empty object stands in while there is none.
+    const [line, rest] = ("{}\n" + partialLine + chunk.value).split("\n").slice(-2);
+    partialLine = rest;
     const { bytes: done, bytesTotal, layers, layersDone, digest, error } = JSON.parse(line) as PullLine;
     if (error) throw new Error(error.message);
     if (digest) return;
     if (done === undefined) continue;
-    show({
+    onProgress({
       text: `${bytes(done)}, ${layersDone} of ${layers} layers`,
       share: bytesTotal ? done / bytesTotal : undefined,
     });

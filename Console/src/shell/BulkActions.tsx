@@ -13,10 +13,10 @@ interface Target {
   name: string;
 }
 
-/** As commands take it, such as `pod/shop`. */
+/** Returns the name of a resource as commands take it, such as `pod/shop`. */
 export const targetName = ({ kind, name }: Target) => `${kindOf(kind)?.singular ?? kind}/${name}`;
 
-/** A cell is started and stopped through its processes. */
+/** Whether the user may start and stop resources of this kind. A cell is controlled through its processes. */
 const mayControl = (kind: string) => can("control", kind === "Cell" ? "Process" : kind);
 
 /** Whether the caller may do anything with a selection of this kind. */
@@ -32,7 +32,7 @@ async function remove({ kind, name }: Target): Promise<void> {
   try {
     await client.delete(kindOf(kind)?.plural ?? "", name);
   } catch (error) {
-    // It was inside something that was deleted just before.
+    // The resource may have been deleted together with its parent, earlier in the same selection.
     if (!(error instanceof ApiError && error.status === 404)) throw error;
   }
 }
@@ -44,17 +44,20 @@ interface BulkActionsProps<Row> {
 
 /** Starts, stops, restarts or deletes the selected resources. */
 export function BulkActions<Row>({ selection, targetOf }: BulkActionsProps<Row>) {
-  const [open, setOpen] = useState<string>();
+  const [openVerb, setOpenVerb] = useState<string>();
   const targets = selection.rows.map(targetOf);
   const kinds = [...new Set(targets.map(({ kind }) => kind))];
-  const only = kinds.length === 1 ? kindOf(kinds[0]) : undefined;
-  const dialog = {
+  const onlyKind = kinds.length === 1 ? kindOf(kinds[0]) : undefined;
+  const dialogProps = {
     selection,
-    subject: counted(targets.length, only?.singular ?? "resource", only?.plural),
-    command: [open ?? "", ...targets.map(targetName)],
-    onClose: () => setOpen(undefined),
+    subject: counted(targets.length, onlyKind?.singular ?? "resource", onlyKind?.plural),
+    command: [openVerb ?? "", ...targets.map(targetName)],
+    onClose: () => setOpenVerb(undefined),
   };
-  const chosen = controls.find(({ verb }) => verb === open);
+  const openControl = controls.find(({ verb }) => verb === openVerb);
+  const availableControls = controls.filter(({ verb }) =>
+    kinds.some((kind) => hasVerb(kind, verb) && mayControl(kind))
+  );
   const effectOf = (row: Row) => {
     const { kind, name } = targetOf(row);
     return deletionEffect(kind, resourceOf(kind, name));
@@ -62,24 +65,24 @@ export function BulkActions<Row>({ selection, targetOf }: BulkActionsProps<Row>)
   return (
     <>
       <SelectionBar selection={selection}>
-        {controls.filter(({ verb }) => kinds.some((kind) => hasVerb(kind, verb) && mayControl(kind))).map((
-          { verb, icon },
-        ) => <Button key={verb} icon={icon} onClick={() => setOpen(verb)}>{label(verb)}</Button>)}
+        {availableControls.map(({ verb, icon }) => (
+          <Button key={verb} icon={icon} onClick={() => setOpenVerb(verb)}>{label(verb)}</Button>
+        ))}
         {kinds.some((kind) => can("delete", kind)) && (
-          <Button icon={trash} onClick={() => setOpen("delete")}>Delete</Button>
+          <Button icon={trash} onClick={() => setOpenVerb("delete")}>Delete</Button>
         )}
       </SelectionBar>
-      {chosen && (
+      {openControl && (
         <BulkDialog
-          {...dialog}
-          verb={label(chosen.verb)}
-          done={chosen.done}
-          run={(row) => control(targetOf(row), chosen.verb)}
+          {...dialogProps}
+          verb={label(openControl.verb)}
+          done={openControl.done}
+          run={(row) => control(targetOf(row), openControl.verb)}
         />
       )}
-      {open === "delete" && (
+      {openVerb === "delete" && (
         <BulkDialog
-          {...dialog}
+          {...dialogProps}
           verb="Delete"
           done="Deleted"
           danger

@@ -3,6 +3,7 @@ import { Logs } from "@/parts/Logs";
 import { useCommand } from "@/ui";
 import type { ResourceProps } from "./registry";
 
+/** The Logs tab for a kind whose system has no such tab of its own. */
 export default function WorkloadLogs({ resource }: ResourceProps) {
   const { name } = resource.metadata;
   useCommand(["logs", "-f", `${kindOf(resource.kind)?.singular}/${name}`]);

@@ -5,6 +5,7 @@ import { Terminal } from "@/parts/Terminal";
 import { useCommand } from "@/ui";
 import type { ResourceProps } from "./registry";
 
+/** The Terminal tab for a kind whose system has no such tab of its own. */
 export default function WorkloadTerminal({ resource }: ResourceProps) {
   const { name } = resource.metadata;
   const kind = kindOf(resource.kind);

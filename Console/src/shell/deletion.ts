@@ -4,16 +4,20 @@ import { registry } from "./registry";
 
 export const trashNote = "The trash keeps data for 7 days, unless it is full or the daemon is configured otherwise.";
 
+/** Whether this resource's data is erased at once, even if its kind usually goes to the trash. */
 function skipsTrash(resource: Resource | undefined): boolean {
-  return resource?.metadata.annotations?.["aether/purge"] === "true" || valueAt(resource, "spec.autoRemove") === true ||
-    valueAt(resource, "status.kubernetes") !== undefined;
+  const isPurged = resource?.metadata.annotations?.["aether/purge"] === "true";
+  const isAutoRemoved = valueAt(resource, "spec.autoRemove") === true;
+  const runsOnKubernetes = valueAt(resource, "status.kubernetes") !== undefined;
+  return isPurged || isAutoRemoved || runsOnKubernetes;
 }
 
+/** Whether deleting the resource moves its data to the trash. */
 export function usesTrash(kind: string, resource: Resource | undefined): boolean {
   return registry.kinds[kind]?.deletion?.trashed !== undefined && !skipsTrash(resource);
 }
 
-/** What deleting a resource does to its data. */
+/** Returns sentences that tell the user what deleting a resource does to its data. */
 export function deletionEffect(kind: string, resource: Resource | undefined): string {
   const { trashed, erased, note } = registry.kinds[kind]?.deletion ?? {};
   const isTrashed = usesTrash(kind, resource);

@@ -1,4 +1,4 @@
-// Tabs and buttons for the verbs that a kind has in the API, where its system brings none of its own.
+// Provides default tabs and buttons for the verbs that a kind has in the API, unless its system defines its own.
 import { lazy } from "react";
 import restart from "bootstrap-icons/svg/arrow-repeat.svg";
 import play from "bootstrap-icons/svg/play.svg";
@@ -10,6 +10,7 @@ import { control } from "@/parts/actions";
 import { label } from "@/ui";
 import type { Action, KindView, Tab } from "./registry";
 
+/** The verbs that control a workload. `done` is the word that reports success. */
 export const controls = [
   { verb: "start", done: "Started", icon: play },
   { verb: "stop", done: "Stopped", icon: stop },
@@ -21,6 +22,7 @@ const verbTabs: [verb: string, tab: Tab][] = [
   ["exec", { path: "terminal", title: "Terminal", needs: "exec", component: lazy(() => import("./WorkloadTerminal")) }],
 ];
 
+/** Returns the kind's own tabs, followed by the default Logs and Terminal tabs if it lacks them. */
 export function tabsOf(kind: Kind, { tabs = [] }: KindView): Tab[] {
   const added = verbTabs.filter(([verb, { path }]) =>
     kind.verbs.includes(verb) && !tabs.some((own) => own.path === path)
@@ -30,6 +32,7 @@ export function tabsOf(kind: Kind, { tabs = [] }: KindView): Tab[] {
 
 const isInactive = (resource: Resource) => toneOf(resource) === "idle" || phaseOf(resource) === "Failed";
 
+/** Returns the default Start, Stop and Restart buttons that the kind lacks, followed by its own actions. */
 export function actionsOf(kind: Kind, { actions = [], hasOwnControls }: KindView): Action[] {
   const missing = controls.filter(({ verb }) =>
     !hasOwnControls && kind.verbs.includes(verb) && !actions.some(({ title }) => title === label(verb))

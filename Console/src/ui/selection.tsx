@@ -1,4 +1,4 @@
-// Selecting rows of a table, and doing one thing to all of them.
+// Lets the user select rows of a table and apply one action to all of them.
 import { type FormEvent, type ReactNode, useEffect, useRef, useState } from "react";
 import type { Tone } from "@/data/status";
 import { Badge, Button, Notice } from "./basics";
@@ -7,13 +7,14 @@ import { Dialog } from "./Dialog";
 import { errorText, number } from "./format";
 
 export interface Selection<Row> {
-  /** Selected rows that a filter hides are left out, so that no action reaches what is not listed. */
+  /** The selected rows. Rows that a filter hides are left out, so that no action affects a row that is not listed. */
   rows: readonly Row[];
   has(row: Row): boolean;
   set(rows: readonly Row[], isSelected: boolean): void;
   nameOf(row: Row): string;
 }
 
+/** Keeps track of the selected rows. `keyOf` identifies a row, and `nameOf` names it for the user. */
 export function useSelection<Row>(
   rows: readonly Row[],
   keyOf: (row: Row) => string,
@@ -24,16 +25,22 @@ export function useSelection<Row>(
   const set = (changed: readonly Row[], isSelected: boolean) =>
     setKeys((last) => {
       const next = new Set(last);
-      for (const row of changed) next[isSelected ? "add" : "delete"](keyOf(row));
+      for (const row of changed) {
+        if (isSelected) next.add(keyOf(row));
+        else next.delete(keyOf(row));
+      }
       return next;
     });
   return { rows: keys.size > 0 ? rows.filter(has) : [], has, set, nameOf };
 }
 
-/** Put it before the table, where the keyboard finds it. It is shown below, so that the rows do not move. */
+/**
+ * Shows the number of selected rows, and the actions in `children`. Put it before the table, where the keyboard reaches
+ * it first. It is drawn below the table, so that the rows do not move when it appears.
+ */
 export function SelectionBar<Row>({ selection, children }: { selection: Selection<Row>; children: ReactNode }) {
   const isEmpty = selection.rows.length === 0;
-  // The bar goes after an action, and the focus with it.
+  // The bar disappears after an action. If it had the focus, the focus moves to the page.
   useEffect(() => {
     if (isEmpty && document.activeElement === document.body) document.querySelector("main")?.focus();
   }, [isEmpty]);
@@ -48,14 +55,16 @@ export function SelectionBar<Row>({ selection, children }: { selection: Selectio
 }
 
 interface BulkDialogProps<Row> {
-  /** Its rows as they are when the dialog opens. Those that succeed are deselected. */
+  /** The dialog acts on the rows that are selected when it opens, and deselects those that succeed. */
   selection: Selection<Row>;
-  /** Such as `Stop`, `Stopped` and `3 workloads`. */
+  /** The action, such as `Stop`. */
   verb: string;
+  /** The word that reports success, such as `Stopped`. */
   done: string;
+  /** A description of the rows, such as `3 workloads`. */
   subject: string;
   danger?: boolean;
-  /** What happens to a row; rows with the same text are listed together. */
+  /** Describes what happens to a row. Rows with the same description are listed together. */
   effectOf?: (row: Row) => string;
   command: readonly string[];
   run: (row: Row) => Promise<unknown>;
@@ -72,22 +81,25 @@ interface Failure {
 const namesMax = 20;
 const commandWordsMax = 24;
 
-/** Asks, then acts on one row after the other. It stays open to report the rows that failed. */
+/** Asks for confirmation, then acts on one row after the other. It stays open to report the rows that failed. */
 export function BulkDialog<Row>(props: BulkDialogProps<Row>) {
-  const [{ selection: { rows, nameOf, set }, verb, done, subject, danger, effectOf, command, run }] = useState(props);
-  const [finished, setFinished] = useState<number>();
+  // The first props are kept, because the selection shrinks while the action runs.
+  const [initialProps] = useState(props);
+  const { selection, verb, done, subject, danger, effectOf, command, run } = initialProps;
+  const { rows, nameOf, set } = selection;
+  const [finishedCount, setFinishedCount] = useState<number>();
   const [failures, setFailures] = useState<Failure[]>();
   const isOpen = useRef(true);
   useEffect(() => () => void (isOpen.current = false), []);
 
   async function submit(event: FormEvent) {
     event.preventDefault();
-    if (finished !== undefined) return;
+    if (finishedCount !== undefined) return;
     currentCommand.set(command);
     const failed: Failure[] = [];
     for (const [index, row] of rows.entries()) {
       if (!isOpen.current) return;
-      setFinished(index);
+      setFinishedCount(index);
       try {
         await run(row);
         set([row], false);
@@ -114,15 +126,17 @@ export function BulkDialog<Row>(props: BulkDialogProps<Row>) {
       </Dialog>
     );
   }
-  const groups = new Map<string, string[]>();
+  const namesByEffect = new Map<string, string[]>();
   for (const row of rows) {
     const effect = effectOf?.(row) ?? "";
-    if (!groups.get(effect)?.push(nameOf(row))) groups.set(effect, [nameOf(row)]);
+    const names = namesByEffect.get(effect) ?? [];
+    names.push(nameOf(row));
+    namesByEffect.set(effect, names);
   }
   return (
     <Dialog title={`${verb} ${subject}?`} onClose={props.onClose}>
       <form className="stack" onSubmit={submit}>
-        {[...groups].map(([effect, names]) => (
+        {[...namesByEffect].map(([effect, names]) => (
           <p key={effect} className="effect">
             <strong>
               {names.slice(0, namesMax).join(", ")}
@@ -133,10 +147,14 @@ export function BulkDialog<Row>(props: BulkDialogProps<Row>) {
         ))}
         {props.children}
         {command.length <= commandWordsMax && <Command words={command} />}
-        {finished !== undefined && <Notice tone="busy">{number(finished)} of {number(rows.length)} done</Notice>}
+        {finishedCount !== undefined && (
+          <Notice tone="busy">{number(finishedCount)} of {number(rows.length)} done</Notice>
+        )}
         <div className="row actions">
           <Button onClick={props.onClose}>Cancel</Button>
-          <Button type="submit" look={danger ? "danger" : "primary"} aria-busy={finished !== undefined}>{verb}</Button>
+          <Button type="submit" look={danger ? "danger" : "primary"} aria-busy={finishedCount !== undefined}>
+            {verb}
+          </Button>
         </div>
       </form>
     </Dialog>

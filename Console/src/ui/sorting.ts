@@ -10,7 +10,7 @@ export interface Order {
   direction: "ascending" | "descending";
 }
 
-/** The value to sort a column of ages by. */
+/** Returns the value by which a column of ages is sorted, so that the youngest row comes first. */
 export function ageOrder(moment: string | number | undefined): SortValue {
   return moment ? -new Date(moment).getTime() : undefined;
 }
@@ -18,34 +18,38 @@ export function ageOrder(moment: string | number | undefined): SortValue {
 const collator = new Intl.Collator("en", { numeric: true });
 const slug = (title: string) => title.toLowerCase().replaceAll(" ", "-");
 
-/** Rows without a value come last in both directions. */
+/** Sorts ascending if `sign` is 1, and descending if it is -1. Rows without a value come last in both directions. */
 function sorted<Row>(rows: readonly Row[], valueOf: (row: Row) => SortValue, sign: number): Row[] {
-  const valued = rows.map((row) => ({ row, value: valueOf(row) ?? "" }));
-  valued.sort(({ value: left }, { value: right }) => {
+  const entries = rows.map((row) => ({ row, value: valueOf(row) ?? "" }));
+  entries.sort(({ value: left }, { value: right }) => {
     if (left === "" || right === "") return Number(left === "") - Number(right === "");
     if (typeof left === "number" && typeof right === "number") return sign * (left - right);
     return sign * collator.compare(String(left), String(right));
   });
-  return valued.map(({ row }) => row);
+  return entries.map(({ row }) => row);
 }
 
 /**
  * Sorts by the column that the URL names, such as `sort=-memory`.
- * @param section tells a table from the others on its page.
+ * @param section distinguishes the table from others on the same page.
  */
-export function useSorting<Row>(given: readonly Row[], columns: readonly Column<Row>[], section?: string) {
-  const [text, setText] = useParameter(section ? `sort-${slug(section)}` : "sort");
-  const isDescending = text.startsWith("-");
-  const column = columns.find(({ title, sortBy }) => sortBy && slug(title) === text.replace(/^-/, ""));
+export function useSorting<Row>(unsortedRows: readonly Row[], columns: readonly Column<Row>[], section?: string) {
+  const [parameter, setParameter] = useParameter(section ? `sort-${slug(section)}` : "sort");
+  const isDescending = parameter.startsWith("-");
+  const column = columns.find(({ title, sortBy }) => sortBy && slug(title) === parameter.replace(/^-/, ""));
   const sortBy = column?.sortBy;
-  const rows = useMemo(() => sortBy ? sorted(given, sortBy, isDescending ? -1 : 1) : given, [given, sortBy, text]);
+  const sign = isDescending ? -1 : 1;
+  const rows = useMemo(
+    () => sortBy ? sorted(unsortedRows, sortBy, sign) : unsortedRows,
+    [unsortedRows, sortBy, parameter],
+  );
   const order: Order | undefined = column &&
     { title: column.title, direction: isDescending ? "descending" : "ascending" };
-  /** Numbers start with the largest. The third click returns to the table's own order. */
+  /** Moves to the next order of a column. Numbers start with the largest, and the third click removes the sorting. */
   const cycle = (clicked: Column<Row>) => {
     const steps = [slug(clicked.title), `-${slug(clicked.title)}`];
     if (clicked.align === "right") steps.reverse();
-    setText(steps[steps.indexOf(text) + 1] ?? "");
+    setParameter(steps[steps.indexOf(parameter) + 1] ?? "");
   };
   return { rows, column, order, cycle };
 }

@@ -7,26 +7,38 @@ import { go } from "@/data/route";
 import { can } from "@/data/session";
 import { resourcesOf, useResources } from "@/data/store";
 import { Copy, errorText, Field, FormDialog } from "@/ui";
-import { atInput, blankForm, defaultsOf, FieldError, type Form, inputOf, madeFor, manifestsOf } from "./container";
-import { marksOf, portRange, Ports, Refusal, Variables, Volumes } from "./containerRows";
+import {
+  blankForm,
+  defaultsOf,
+  FieldError,
+  type Form,
+  inputOf,
+  manifestsOf,
+  podLabel,
+  toFieldError,
+} from "./container";
+import { errorAttributes, InputError, portRange, Ports, Variables, Volumes } from "./containerRows";
 import "./container.css";
 
+/** The keys of the form whose values are strings. */
 type TextField = { [Key in keyof Form]: Form[Key] extends string ? Key : never }[keyof Form];
 
-/** Creates them all or none, and never replaces what somebody else has declared. */
+/** Creates all of the resources or none. It never replaces a resource that this form did not create. */
 async function create(form: Form, manifests: Manifest[]): Promise<void> {
   const { results } = await client.apply(manifests, { dryRun: true });
   for (const [index, manifest] of manifests.entries()) {
     const { kind, metadata: { name } } = manifest;
     const labels = resourcesOf(kind).find(({ metadata }) => metadata.name === name)?.metadata.labels;
-    if (results[index].planned === "created" || kind !== "Pod" && labels?.[madeFor] === form.name.trim()) continue;
+    const isNew = results[index].planned === "created";
+    const isLeftFromEarlierPod = kind !== "Pod" && labels?.[podLabel] === form.name.trim();
+    if (isNew || isLeftFromEarlierPod) continue;
     const message = `There is a ${kind.toLowerCase()} ${name} already; choose another name`;
     throw new FieldError(inputOf(form, manifest, "metadata.name") ?? "name", message);
   }
   await client.apply(manifests);
 }
 
-/** Secret values are left out. */
+/** Returns the manifests as YAML, with the values of secrets left empty. */
 function yamlOf(manifests: Manifest[]): string {
   const shown = manifests.map((manifest) => {
     if (manifest.kind !== "Secret") return manifest;
@@ -40,35 +52,39 @@ function yamlOf(manifests: Manifest[]): string {
 export function RunContainer({ image = "", onClose }: { image?: string; onClose: () => void }) {
   const [form, setForm] = useState<Form>({ ...blankForm, image });
   const [problem, setProblem] = useState<FieldError>();
-  const box = useRef<HTMLDivElement>(null);
+  const formElement = useRef<HTMLDivElement>(null);
   const { data: images } = useFetch<{ items: Schemas["Image"][] }>("/v1/images");
   const volumes = useResources("Volume").map(({ metadata }) => metadata.name);
   const networks = useResources("Network");
 
-  // The image's defaults follow the image, until the user changes them.
-  const edited = useRef(new Set<string>());
-  const wanted = form.image.trim();
-  const local = images?.items.find(({ name, names }) =>
-    [name, ...names].some((each) => each === wanted || each === `${wanted}:latest`)
+  // Choosing an image fills in its defaults, except in the fields that the user has edited.
+  const editedFields = useRef(new Set<string>());
+  const imageName = form.image.trim();
+  const localImage = images?.items.find(({ name, names }) =>
+    [name, ...names].some((each) => each === imageName || each === `${imageName}:latest`)
   );
   useEffect(() => {
-    const defaults = Object.entries(defaultsOf(wanted, local)).filter(([key]) => !edited.current.has(key));
+    const defaults = Object.entries(defaultsOf(imageName, localImage)).filter(([key]) =>
+      !editedFields.current.has(key)
+    );
     setForm((last) => ({ ...last, ...Object.fromEntries(defaults) }));
-  }, [wanted, local]);
-  useEffect(() => box.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(), [problem]);
+  }, [imageName, localImage]);
+  useEffect(() => formElement.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(), [problem]);
 
   function change(fields: Partial<Form>) {
-    for (const key of Object.keys(fields)) edited.current.add(key);
+    for (const key of Object.keys(fields)) editedFields.current.add(key);
     if (problem && problem.input.split(".")[0] in fields) setProblem(undefined);
     setForm((last) => ({ ...last, ...fields }));
   }
+  /** Returns the props that connect an input to a field of the form. */
   const bind = (name: TextField) => ({
     value: form[name],
     onChange: ({ target }: ChangeEvent<{ value: string }>) => change({ [name]: target.value }),
-    ...marksOf(name, problem),
+    ...errorAttributes(name, problem),
   });
+  /** Returns the field's error if it has one, and otherwise the given text. */
   const hint = (name: TextField, text?: string) =>
-    problem?.input === name ? <Refusal of={name} problem={problem} /> : text;
+    problem?.input === name ? <InputError of={name} problem={problem} /> : text;
 
   async function submit() {
     setProblem(undefined);
@@ -77,7 +93,7 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
       manifests = manifestsOf(form, volumes);
       await create(form, manifests);
     } catch (error) {
-      const failure = atInput(error, form, manifests);
+      const failure = toFieldError(error, form, manifests);
       if (!(failure instanceof FieldError)) throw failure;
       setProblem(failure);
       throw new Error("Nothing was created. Correct the marked field, and try again.");
@@ -92,7 +108,7 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
     }
   }
 
-  const lists = { form, problem, onChange: change };
+  const listProps = { form, problem, onChange: change };
   const fileName = `${form.name.trim() || "container"}.yaml`;
   const yaml = preview();
   return (
@@ -104,9 +120,12 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
       onSubmit={submit}
       onClose={onClose}
     >
-      <div className="stack" ref={box}>
+      <div className="stack" ref={formElement}>
         <div className="run-fields wide">
-          <Field label="Image" hint={hint("image", local ? "On the node." : "If the node lacks it, it is pulled.")}>
+          <Field
+            label="Image"
+            hint={hint("image", localImage ? "On the node." : "If the node lacks it, it is pulled.")}
+          >
             <input required list="run-images" placeholder="nginx:alpine" spellCheck={false} {...bind("image")} />
           </Field>
           <Field label="Name" hint={hint("name")}>
@@ -116,9 +135,9 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
         <Field label="Command" hint={hint("command", "It follows the image's entry point. Default: the image's own.")}>
           <input className="mono" spellCheck={false} {...bind("command")} />
         </Field>
-        <Ports {...lists} />
-        <Variables {...lists} />
-        <Volumes {...lists} />
+        <Ports {...listProps} />
+        <Variables {...listProps} />
+        <Volumes {...listProps} />
         <h3>Limits and network</h3>
         <div className="run-fields">
           <Field label="CPU limit" hint={hint("cpu", "In cores, such as 0.5")}>

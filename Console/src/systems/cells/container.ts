@@ -1,4 +1,4 @@
-// What the form "Run a container" holds, and the resources that it stands for.
+// Defines the values of the form "Run a container", and turns them into manifests.
 import { ApiError, type Manifest, type Schemas } from "aether";
 
 export interface PortRow {
@@ -12,14 +12,14 @@ export interface PortRow {
 export interface VariableRow {
   id: number;
   name: string;
-  /** `plain`, `secret` for a value that is stored in a new secret, or `SECRET KEY` of an existing one. */
+  /** The source is `plain`, `secret` for a value to store in a new secret, or `SECRET KEY` for an existing secret. */
   source: string;
   value: string;
 }
 
 export interface VolumeRow {
   id: number;
-  /** Empty: a new one, named after the container and the path. */
+  /** The name of the volume. If it is empty, a name is derived from the container's name and the target path. */
   volume: string;
   target: string;
   mode: string;
@@ -43,10 +43,10 @@ export const blankForm = {
 };
 export type Form = typeof blankForm;
 
-/** Marks what the form has made for a pod, which the next pod of that name may therefore replace. */
-export const madeFor = "console/pod";
+/** The label that marks what the form has created for a pod. The next pod of that name may replace such resources. */
+export const podLabel = "console/pod";
 
-/** A problem with one input: a key of the form, or a row such as `ports.0`. */
+/** An error in one input. `input` is a key of the form, or a row such as `ports.0`. */
 export class FieldError extends Error {
   constructor(readonly input: string, message: string) {
     super(message);
@@ -54,32 +54,47 @@ export class FieldError extends Error {
 }
 
 let lastId = 0;
+/** Returns a unique ID for a row, which React uses as its key. */
 export const nextId = () => ++lastId;
 
-const asName = (text: string) => text.toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, 63).replace(/^-+|-+$/g, "");
+const nameLengthMax = 63;
+const secretSuffix = "-environment";
+const firstUnprivilegedPort = 1024;
+/** A privileged port is published this much higher, so that 80 becomes 8080. */
+const privilegedPortOffset = 8000;
 
-/** What the image says about itself. Its ports are published to this host only, and above the privileged ones. */
+function toResourceName(text: string): string {
+  return text.toLowerCase().replace(/[^a-z0-9]+/g, "-").slice(0, nameLengthMax).replace(/^-+|-+$/g, "");
+}
+
+/**
+ * Returns the name, ports and volumes that an image suggests. Ports are published on unprivileged ports of this host
+ * only.
+ */
 export function defaultsOf(name: string, image?: Schemas["Image"]): Pick<Form, "name" | "ports" | "volumes"> {
   const { ports = [], volumes = [] } = image?.configuration ?? {};
   return {
-    name: asName(name.replace(/@.*/, "").split("/").at(-1)?.replace(/:.*/, "") ?? ""),
+    name: toResourceName(name.replace(/@.*/, "").split("/").at(-1)?.replace(/:.*/, "") ?? ""),
     ports: ports.map((each) => {
       const [port, protocol] = each.split("/");
-      const hostPort = String(Number(port) < 1024 ? Number(port) + 8000 : port);
+      const hostPort = Number(port) < firstUnprivilegedPort ? String(Number(port) + privilegedPortOffset) : port;
       return { id: nextId(), port, hostPort, protocol: protocol === "udp" ? "udp" : "tcp", hostAddress: "127.0.0.1" };
     }),
     volumes: volumes.map((target) => ({ id: nextId(), volume: "", target, mode: "readWrite" })),
   };
 }
 
+/** Returns the volume name that the user has entered in a row, or else the derived one. */
 export const volumeNameOf = ({ name }: Form, { volume, target }: VolumeRow) =>
-  volume.trim() || asName(`${name}-${target.trim() ? target : "data"}`);
+  volume.trim() || toResourceName(`${name}-${target.trim() ? target : "data"}`);
 
 /** Splits a command as a shell would, since the image may have none to do so. */
-function wordsOf(line: string): string[] {
-  const part = /\s+|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|([^\s'"\\;&|<>]+)|(.)/gs;
+function splitCommand(line: string): string[] {
+  // The alternatives are: white space, single quotes, double quotes, an escape, plain text, and any other character.
+  const token = /\s+|'([^']*)'|"((?:\\.|[^"\\])*)"|\\(.)|([^\s'"\\;&|<>]+)|(.)/gs;
+  // An undefined entry is a word that has not begun yet, which differs from an empty word in quotes.
   const words: (string | undefined)[] = [undefined];
-  for (const [, single, double, escaped, plain, other] of line.matchAll(part)) {
+  for (const [, single, double, escaped, plain, other] of line.matchAll(token)) {
     if (other) {
       const advice = ";&|<>".includes(other) ? "needs a shell; write sh -c '…'" : "is not closed";
       throw new FieldError("command", `${other} ${advice}`);
@@ -91,26 +106,35 @@ function wordsOf(line: string): string[] {
   return words.flatMap((word) => word ?? []);
 }
 
-const filled = <Items extends object>(items: Items) =>
+/** Returns the object or array, or undefined if it has no defined value, so that the manifest omits it. */
+const unlessEmpty = <Items extends object>(items: Items) =>
   Object.values(items).some((item) => item !== undefined) ? items : undefined;
 
 /**
- * The pod comes first.
+ * Returns the manifests of the pod and of the secret, volumes and route that it needs. The pod comes first.
  *
- * @param volumes the names of those that exist.
+ * @param existingVolumes the names of the volumes that need no manifest.
  */
-export function manifestsOf(form: Form, volumes: readonly string[]): Manifest[] {
-  const [name, host, network] = [form.name.trim(), form.host.trim(), form.network.trim()];
-  const secret = `${name.slice(0, 51)}-environment`;
-  const labels = { [madeFor]: name };
+export function manifestsOf(form: Form, existingVolumes: readonly string[]): Manifest[] {
+  const name = form.name.trim();
+  const host = form.host.trim();
+  const network = form.network.trim();
+  const secret = name.slice(0, nameLengthMax - secretSuffix.length) + secretSuffix;
+  const labels = { [podLabel]: name };
   const environment = new Map<string, unknown>();
-  for (const [index, { name: given, source, value }] of form.variables.entries()) {
-    const key = given.trim();
+  for (const [index, { name: variableName, source, value }] of form.variables.entries()) {
+    const key = variableName.trim();
     if (environment.has(key)) throw new FieldError(`variables.${index}`, `${key} is set twice`);
-    const [from, fromKey] = source === "secret" ? [secret, key] : source.split(" ");
-    environment.set(key, source === "plain" ? value : { secret: from, key: fromKey });
+    if (source === "plain") {
+      environment.set(key, value);
+    } else if (source === "secret") {
+      environment.set(key, { secret, key });
+    } else {
+      const [existingSecret, existingKey] = source.split(" ");
+      environment.set(key, { secret: existingSecret, key: existingKey });
+    }
   }
-  const hidden = form.variables.filter(({ source }) => source === "secret");
+  const secretVariables = form.variables.filter(({ source }) => source === "secret");
   const mounts = form.volumes.map((row) => ({
     volume: volumeNameOf(form, row),
     target: row.target.trim(),
@@ -120,46 +144,55 @@ export function manifestsOf(form: Form, volumes: readonly string[]): Manifest[] 
     containers: [{
       name: "main",
       image: form.image.trim(),
-      args: filled(wordsOf(form.command)),
-      environment: filled(Object.fromEntries(environment)),
-      mounts: filled(mounts),
+      args: unlessEmpty(splitCommand(form.command)),
+      environment: unlessEmpty(Object.fromEntries(environment)),
+      mounts: unlessEmpty(mounts),
       restart: { policy: form.restart },
     }],
-    limits: filled({ cpu: form.cpu.trim() || undefined, memory: form.memory.trim() || undefined }),
-    ports: filled(form.ports.map(({ port, hostPort, protocol, hostAddress }) => (
+    limits: unlessEmpty({ cpu: form.cpu.trim() || undefined, memory: form.memory.trim() || undefined }),
+    ports: unlessEmpty(form.ports.map(({ port, hostPort, protocol, hostAddress }) => (
       { port: Number(port), hostPort: Number(hostPort), protocol, hostAddress }
     ))),
-    network: filled({ name: network || undefined, egress: form.egress === "all" ? "all" : undefined }),
+    network: unlessEmpty({ name: network || undefined, egress: form.egress === "all" ? "all" : undefined }),
   };
-  const all: Manifest[] = [{ kind: "Pod", metadata: { name }, spec }];
-  if (hidden.length > 0) {
-    const data = Object.fromEntries(hidden.map(({ name, value }) => [name.trim(), value]));
-    all.push({ kind: "Secret", metadata: { name: secret, labels }, spec: { data } });
+  const manifests: Manifest[] = [{ kind: "Pod", metadata: { name }, spec }];
+  if (secretVariables.length > 0) {
+    const data = Object.fromEntries(secretVariables.map(({ name, value }) => [name.trim(), value]));
+    manifests.push({ kind: "Secret", metadata: { name: secret, labels }, spec: { data } });
   }
   for (const volume of new Set(mounts.map(({ volume }) => volume))) {
-    if (!volumes.includes(volume)) all.push({ kind: "Volume", metadata: { name: volume }, spec: {} });
+    if (!existingVolumes.includes(volume)) manifests.push({ kind: "Volume", metadata: { name: volume }, spec: {} });
   }
   if (host) {
     const paths = [{ pod: name, port: Number(form.routePort || form.ports[0]?.port) }];
     const tls = form.issuer ? { issuer: form.issuer } : undefined;
-    all.push({ kind: "Route", metadata: { name, labels }, spec: { host, paths, tls } });
+    manifests.push({ kind: "Route", metadata: { name, labels }, spec: { host, paths, tls } });
   }
-  return all;
+  return manifests;
 }
 
-/** The input that a resource or one of its fields comes from. */
+/** Returns the row of the variable that a field path names, or else the first row that uses a secret, or else row 0. */
+function variableInputOf({ variables }: Form, field: string): string {
+  const namedIndex = variables.findIndex(({ name }) => `${field}.`.includes(`.${name.trim()}.`));
+  if (namedIndex >= 0) return `variables.${namedIndex}`;
+  const secretIndex = variables.findIndex(({ source }) => source !== "plain");
+  return `variables.${Math.max(0, secretIndex)}`;
+}
+
+function routeInputOf(field: string): string {
+  if (field.includes(".tls")) return "issuer";
+  return field.endsWith(".port") ? "routePort" : "host";
+}
+
+/** Returns the input of the form that a manifest, or one of its fields, comes from. */
 export function inputOf(form: Form, { kind, metadata }: Manifest, field = ""): string | undefined {
-  const variable = () => {
-    const index = form.variables.findIndex(({ name }) => `${field}.`.includes(`.${name.trim()}.`));
-    return `variables.${index < 0 ? Math.max(0, form.variables.findIndex(({ source }) => source !== "plain")) : index}`;
-  };
   if (kind === "Volume") return `volumes.${form.volumes.findIndex((row) => volumeNameOf(form, row) === metadata.name)}`;
   if (field.startsWith("metadata")) return "name";
-  if (kind === "Secret" || field.includes(".environment")) return variable();
-  if (kind === "Route") return field.includes(".tls") ? "issuer" : field.endsWith(".port") ? "routePort" : "host";
+  if (kind === "Secret" || field.includes(".environment")) return variableInputOf(form, field);
+  if (kind === "Route") return routeInputOf(field);
   const [, list, index] = /\.(ports|mounts)\[(\d+)\]/.exec(field) ?? [];
   if (list) return `${list === "ports" ? "ports" : "volumes"}.${index}`;
-  const inputs = {
+  const inputsByField = {
     image: "image",
     args: "command",
     cpu: "cpu",
@@ -167,17 +200,21 @@ export function inputOf(form: Form, { kind, metadata }: Manifest, field = ""): s
     egress: "egress",
     network: "network",
   };
-  return Object.entries(inputs).find(([part]) => field.includes(`.${part}`))?.[1];
+  return Object.entries(inputsByField).find(([part]) => field.includes(`.${part}`))?.[1];
 }
 
-/** The daemon's refusal at the input that has caused it, if it names one. */
-export function atInput(error: unknown, form: Form, manifests: Manifest[]): unknown {
+/**
+ * Turns an error of the daemon into a `FieldError` at the input that caused it. Other errors are returned unchanged.
+ */
+export function toFieldError(error: unknown, form: Form, manifests: Manifest[]): unknown {
   if (!(error instanceof ApiError) || !error.field) return error;
+  // The daemon prefixes the field with the index of its manifest, as in `[1].spec.data`.
   const [, index = 0, field = ""] = /^(?:\[(\d+)\])?\.?(.*)$/s.exec(error.field) ?? [];
   const manifest = manifests.at(Number(index));
   const input = manifest && inputOf(form, manifest, field);
   if (!input) return error;
   const message = error.message.replace(/^\[\d+\]: /, "");
   // In a row, the field's path tells which of the inputs is meant.
-  return new FieldError(input, input.includes(".") ? message : message.replace(`${field} is `, "The value is "));
+  const isRow = input.includes(".");
+  return new FieldError(input, isRow ? message : message.replace(`${field} is `, "The value is "));
 }

@@ -1,4 +1,4 @@
-// The lists of the form "Run a container".
+// Shows the lists of ports, variables and volumes in the form "Run a container".
 import type { ChangeEvent, ReactNode } from "react";
 import plus from "bootstrap-icons/svg/plus-lg.svg";
 import trash from "bootstrap-icons/svg/trash3.svg";
@@ -15,15 +15,16 @@ export interface ListProps {
 
 export const problemId = "run-problem";
 
-/** The message of the problem, if it is about this input. */
-export function Refusal({ of, problem }: { of: string; problem?: FieldError }) {
+/** Shows the message of the problem if it is about the input named by `of`. */
+export function InputError({ of, problem }: { of: string; problem?: FieldError }) {
   return problem?.input === of ? <span id={problemId} className="bad">{problem.message}</span> : null;
 }
 
-/** For the input itself. */
-export const marksOf = (input: string, problem?: FieldError) =>
+/** Returns the ARIA attributes that mark an input as invalid, if the problem is about it. */
+export const errorAttributes = (input: string, problem?: FieldError) =>
   problem?.input === input ? { "aria-invalid": true, "aria-describedby": problemId } : {};
 
+/** Returns the props that connect an input to one field of a row. */
 type Bind<Row> = (name: Exclude<keyof Row, "id">) => {
   value: string;
   onChange: (event: ChangeEvent<{ value: string }>) => void;
@@ -31,16 +32,19 @@ type Bind<Row> = (name: Exclude<keyof Row, "id">) => {
 
 interface RowsProps<Row> {
   title: string;
-  /** Of one row. */
+  /** The word for one row, such as `Port`. */
   noun: string;
+  /** The key of the list in the form, such as `ports`. */
   input: string;
   rows: Row[];
+  /** The values of a new row. */
   blank: Omit<Row, "id">;
   problem?: FieldError;
   onChange: (rows: Row[]) => void;
   children: (bind: Bind<Row>, row: Row) => ReactNode;
 }
 
+/** A list with buttons to add and remove rows. `children` renders the inputs of one row. */
 function Rows<Row extends { id: number }>(props: RowsProps<Row>) {
   const { title, noun, input, rows, blank, problem, onChange, children } = props;
   return (
@@ -58,7 +62,7 @@ function Rows<Row extends { id: number }>(props: RowsProps<Row>) {
               value: String(row[name]),
               onChange: ({ target }) =>
                 onChange(rows.map((each) => each === row ? { ...row, [name]: target.value } : each)),
-              ...marksOf(`${input}.${index}`, problem),
+              ...errorAttributes(`${input}.${index}`, problem),
             }), row)}
           </div>
           <Button
@@ -68,7 +72,7 @@ function Rows<Row extends { id: number }>(props: RowsProps<Row>) {
           />
           {problem?.input === `${input}.${index}` && (
             <small>
-              <Refusal of={problem.input} problem={problem} />
+              <InputError of={problem.input} problem={problem} />
             </small>
           )}
         </div>
@@ -117,7 +121,7 @@ export function Ports({ form, problem, onChange }: ListProps) {
 }
 
 export function Variables({ form, problem, onChange }: ListProps) {
-  const stored = useResources("Secret").flatMap((secret) =>
+  const existingSecretKeys = useResources("Secret").flatMap((secret) =>
     Object.keys(specOf<{ data: object }>(secret).data ?? {}).map((key) => [secret.metadata.name, key])
   );
   return (
@@ -139,13 +143,13 @@ export function Variables({ form, problem, onChange }: ListProps) {
             <select {...bind("source")}>
               <option value="plain">Plain text</option>
               <option value="secret">New secret</option>
-              {stored.map(([secret, key]) => (
+              {existingSecretKeys.map(([secret, key]) => (
                 <option key={`${secret} ${key}`} value={`${secret} ${key}`}>Secret {secret}: {key}</option>
               ))}
             </select>
           </Field>
           <Field label="Value">
-            {/* Without `value`, which React would copy into the page's markup. */}
+            {/* The input gets no `value`, because React would copy a secret into the page's markup. */}
             <input
               className="mono"
               type={source === "plain" ? "text" : "password"}

@@ -16,16 +16,17 @@ import {
   toast,
 } from "@/ui";
 import { blankFiles, type ProjectFile, withFiles } from "./files";
-import { FilesEditor, type Spot } from "./FilesEditor";
+import { type EditorPosition, FilesEditor } from "./FilesEditor";
 import { Findings, Review } from "./Review";
-import { type Finding, hasErrors, operate, type Plan, planOf, Refused, type Request } from "./steps";
+import { type Finding, hasErrors, type Plan, PlanError, planOf, type Request, runComposeCommand } from "./steps";
 import "./compose.css";
 
 interface Props {
   /** The project to update. */
   project?: string;
-  /** To begin with: the text of a Compose file, or files that were dropped. */
+  /** The initial text of the Compose file. */
   text?: string;
+  /** The files that the user has dropped to open the dialog. */
   dropped?: File[];
   onClose: () => void;
 }
@@ -38,10 +39,23 @@ interface Form {
   removeOrphans: boolean;
 }
 
-/** For the next update. Only in memory, since the files may hold secrets. */
-const deployed = new Map<string, Form>();
+/**
+ * The last form of each project, which its next update starts from. It stays in memory, since files may hold secrets.
+ */
+const deployedForms = new Map<string, Form>();
 
 const profilesOf = ({ profiles }: Form) => profiles.split(/[\s,]+/).filter(Boolean);
+
+/** Returns the arguments of the `aether` command that does the same as the form. */
+function commandOf(form: Form): string[] {
+  const name = form.name.trim();
+  const command = ["compose"];
+  if (name) command.push("-p", name);
+  for (const profile of profilesOf(form)) command.push("--profile", profile);
+  command.push("up", "-d");
+  if (form.removeOrphans) command.push("--remove-orphans");
+  return command;
+}
 
 function requestOf(form: Form): Request {
   return {
@@ -60,64 +74,61 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     profiles: "",
     files: text ? [{ ...blankFiles[0], text }] : blankFiles,
     variables: {},
-    ...deployed.get(project ?? ""),
+    ...deployedForms.get(project ?? ""),
     name: project ?? "",
     removeOrphans: false,
   }));
-  const [spot, setSpot] = useState<Spot>({ index: 0 });
+  const [position, setPosition] = useState<EditorPosition>({ index: 0 });
   const [plan, setPlan] = useState<Plan>();
   const [isReviewing, setReviewing] = useState(false);
-  const [work, setWork] = useState<{ text: string; isDeploying?: boolean }>();
+  const [activity, setActivity] = useState<{ text: string; isDeploying?: boolean }>();
   const [error, setError] = useState<unknown>();
-  const [hasBegun, setBegun] = useState(false);
+  const [hasStartedDeploying, setStartedDeploying] = useState(false);
   const isOpen = useRef(true);
   const outcome = useRef<HTMLDivElement>(null);
   const change = (fields: Partial<Form>) => setForm((last) => ({ ...last, ...fields }));
-  const name = form.name.trim();
-  const command = [
-    ...["compose", ...name ? ["-p", name] : [], ...profilesOf(form).flatMap((each) => ["--profile", each])],
-    ...["up", "-d", ...form.removeOrphans ? ["--remove-orphans"] : []],
-  ];
+  const command = commandOf(form);
 
-  function open(added: File[]) {
-    if (isReviewing || work) return;
+  function addFiles(added: File[]) {
+    if (isReviewing || activity) return;
     setError(undefined);
     withFiles(form.files, added).then((files) => change({ files }), setError);
   }
   useEffect(() => {
-    if (dropped) open(dropped);
+    if (dropped) addFiles(dropped);
     return () => void (isOpen.current = false);
   }, []);
   useEffect(() => {
     if (error || plan && !isReviewing) outcome.current?.scrollIntoView({ block: "nearest" });
   }, [plan, error]);
 
-  async function review(wanted = form) {
-    if (work) return;
-    setWork({ text: "Checking the files" });
+  /** Asks the daemon for a plan, and goes on to the review unless there are errors or new variables to fill in. */
+  async function review(values = form) {
+    if (activity) return;
+    setActivity({ text: "Checking the files" });
     setError(undefined);
     try {
-      const made = await planOf(requestOf(wanted));
-      const unset = made.unsetVariables.filter((each) => !Object.hasOwn(wanted.variables, each));
-      change({ variables: { ...wanted.variables, ...Object.fromEntries(unset.map((each) => [each, ""])) } });
-      setPlan(made);
+      const newPlan = await planOf(requestOf(values));
+      const unset = newPlan.unsetVariables.filter((each) => !Object.hasOwn(values.variables, each));
+      change({ variables: { ...values.variables, ...Object.fromEntries(unset.map((each) => [each, ""])) } });
+      setPlan(newPlan);
       // Variables are asked for once; after that they may stay empty.
-      setReviewing(!hasErrors(made) && unset.length === 0);
+      setReviewing(!hasErrors(newPlan) && unset.length === 0);
     } catch (failure) {
       setError(failure);
     }
-    setWork(undefined);
+    setActivity(undefined);
   }
 
   async function deploy({ name }: Plan) {
-    // If the dialog is closed meanwhile, the deployment goes on and reports in the corner.
-    const tell = (text: string) => isOpen.current ? setWork({ text, isDeploying: true }) : showProgress(text);
-    tell("Checking the files");
+    // If the dialog is closed meanwhile, the deployment continues and reports its progress in the corner.
+    const onProgress = (text: string) => isOpen.current ? setActivity({ text, isDeploying: true }) : showProgress(text);
+    onProgress("Checking the files");
     setError(undefined);
-    setBegun(true);
-    deployed.set(name, form);
+    setStartedDeploying(true);
+    deployedForms.set(name, form);
     try {
-      await operate(requestOf(form), tell);
+      await runComposeCommand(requestOf(form), onProgress);
       currentCommand.set(command);
       toast(`Deployed ${name}`);
       if (!isOpen.current) return;
@@ -125,31 +136,31 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
       onClose();
     } catch (failure) {
       if (!isOpen.current) return report(failure);
-      if (!(failure instanceof Refused)) return setError(failure);
+      if (!(failure instanceof PlanError)) return setError(failure);
       setPlan(failure.plan);
       setReviewing(false);
     } finally {
       showProgress(undefined);
-      setWork(undefined);
+      setActivity(undefined);
     }
   }
 
   function submit(event: FormEvent) {
     event.preventDefault();
     event.stopPropagation();
-    if (isReviewing && plan && !work) deploy(plan);
+    if (isReviewing && plan && !activity) deploy(plan);
     else review();
   }
   function close() {
-    if (work?.isDeploying) showProgress(work.text);
+    if (activity?.isDeploying) showProgress(activity.text);
     onClose();
   }
   function back() {
     setReviewing(false);
     setError(undefined);
   }
-  function show({ file, line }: Finding) {
-    setSpot({ index: Math.max(0, form.files.findIndex(({ path }) => path === file)), line });
+  function showFinding({ file, line }: Finding) {
+    setPosition({ index: Math.max(0, form.files.findIndex(({ path }) => path === file)), line });
   }
   function chooseOrphans(removeOrphans: boolean) {
     change({ removeOrphans });
@@ -157,10 +168,11 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
   }
 
   const findings = plan?.findings ?? [];
-  const title = isReviewing ? `Deploy ${plan?.name}?` : project ? `Update ${project}` : "Deploy a Compose file";
+  const editingTitle = project ? `Update ${project}` : "Deploy a Compose file";
+  const title = isReviewing ? `Deploy ${plan?.name}?` : editingTitle;
   return (
     <Dialog title={title} wide onClose={close}>
-      <DropZone onFiles={open}>
+      <DropZone onFiles={addFiles}>
         <form className="stack" onSubmit={submit}>
           {isReviewing && plan
             ? (
@@ -172,7 +184,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
                     <input
                       type="checkbox"
                       checked={form.removeOrphans}
-                      disabled={!!work}
+                      disabled={!!activity}
                       onChange={({ target }) => chooseOrphans(target.checked)}
                     />
                     Delete the services that are no longer in the file: {plan.orphans.join(", ")}
@@ -182,26 +194,26 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
             )
             : (
               <>
-                <Options form={form} isNamed={!!project} onChange={change} />
+                <Options form={form} isNameFixed={!!project} onChange={change} />
                 <FilesEditor
                   files={form.files}
-                  spot={spot}
+                  position={position}
                   findings={findings}
                   onChange={(files) => change({ files })}
-                  onSpot={setSpot}
-                  onFiles={open}
+                  onPosition={setPosition}
+                  onFiles={addFiles}
                   onSubmit={() => review()}
                 />
-                <Findings findings={findings} onShow={show} />
+                <Findings findings={findings} onShow={showFinding} />
                 <Variables values={form.variables} onChange={(variables) => change({ variables })} />
               </>
             )}
           <div className="stack compose-outcome" ref={outcome}>
-            {work && <Notice tone="busy">{work.text}…</Notice>}
+            {activity && <Notice tone="busy">{activity.text}…</Notice>}
             {awaitsApproval(error)
               ? <Notice tone="warn">Waiting for approval: {errorText(error)}. Deploy again once it is approved.</Notice>
               : <Problem error={error} />}
-            {!!error && isReviewing && hasBegun && plan && (
+            {!!error && isReviewing && hasStartedDeploying && plan && (
               <p>
                 What was deployed so far stays.{" "}
                 <a href={href("compose", plan.name)} onClick={onClose}>Open the project</a>
@@ -209,10 +221,10 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
             )}
             <Command words={command} />
             <div className="row actions">
-              {isReviewing && !work
+              {isReviewing && !activity
                 ? <Button onClick={back}>Back</Button>
-                : <Button onClick={close}>{work?.isDeploying ? "Continue in the background" : "Cancel"}</Button>}
-              <Button type="submit" look="primary" disabled={!form.files[0].text?.trim()} aria-busy={!!work}>
+                : <Button onClick={close}>{activity?.isDeploying ? "Continue in the background" : "Cancel"}</Button>}
+              <Button type="submit" look="primary" disabled={!form.files[0].text?.trim()} aria-busy={!!activity}>
                 {isReviewing ? "Deploy" : "Review"}
               </Button>
             </div>
@@ -225,15 +237,16 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
 
 export default DeployCompose;
 
+/** The inputs for the project's name and profiles. */
 function Options(
-  { form, isNamed, onChange }: { form: Form; isNamed: boolean; onChange: (some: Partial<Form>) => void },
+  { form, isNameFixed, onChange }: { form: Form; isNameFixed: boolean; onChange: (fields: Partial<Form>) => void },
 ) {
   return (
     <div className="compose-fields">
       <Field label="Project name">
         <input
           placeholder="Default: the name in the file"
-          readOnly={isNamed}
+          readOnly={isNameFixed}
           value={form.name}
           onChange={({ target }) => onChange({ name: target.value })}
         />
@@ -249,6 +262,7 @@ function Options(
   );
 }
 
+/** The inputs for the variables that the Compose file uses and no file sets. */
 function Variables({ values, onChange }: { values: Form["variables"]; onChange: (values: Form["variables"]) => void }) {
   if (Object.keys(values).length === 0) return null;
   return (

@@ -5,46 +5,50 @@ import { Button, Empty, Field, FileButton } from "@/ui";
 import type { ProjectFile } from "./files";
 import type { Finding } from "./steps";
 
-/** The file that is shown, and a line to scroll to. */
-export interface Spot {
+/** The index of the file that is shown, and a line to scroll to. */
+export interface EditorPosition {
   index: number;
   line?: number;
 }
 
 interface Props {
   files: ProjectFile[];
-  spot: Spot;
+  position: EditorPosition;
   findings: Finding[];
   onChange: (files: ProjectFile[]) => void;
-  onSpot: (spot: Spot) => void;
+  onPosition: (position: EditorPosition) => void;
   onFiles: (files: File[]) => void;
   onSubmit: () => void;
 }
 
-export function FilesEditor({ files, spot: { index, line }, findings, onChange, onSpot, onFiles, onSubmit }: Props) {
+/** Edits the files of a project, one at a time. The first one is the Compose file, which cannot be removed. */
+export function FilesEditor(
+  { files, position: { index, line }, findings, onChange, onPosition, onFiles, onSubmit }: Props,
+) {
   const file = files[index];
   const change = (fields: Partial<ProjectFile>) =>
     onChange(files.map((each) => each === file ? { ...each, ...fields } : each));
   function add() {
     onChange([...files, { path: files.some(({ path }) => path === ".env") ? "" : ".env", text: "" }]);
-    onSpot({ index: files.length });
+    onPosition({ index: files.length });
   }
   function remove() {
     onChange(files.filter((each) => each !== file));
-    onSpot({ index: index - 1 });
+    onPosition({ index: index - 1 });
   }
-  const problems = findings.flatMap(({ file: path, line, field, severity, message }) =>
-    path === file.path && line ? [{ line, column: 1, severity, message: field ? `${field}: ${message}` : message }] : []
-  );
+  const problems = findings.flatMap(({ file: path, line, field, severity, message }) => {
+    if (path !== file.path || !line) return [];
+    return [{ line, column: 1, severity, message: field ? `${field}: ${message}` : message }];
+  });
   return (
     <div className="section">
       <div className="row" role="group" aria-label="Files">
-        {files.map(({ path }, at) => (
+        {files.map(({ path }, fileIndex) => (
           <Button
-            key={at}
+            key={fileIndex}
             className="compose-file"
-            aria-pressed={at === index}
-            onClick={() => onSpot({ index: at })}
+            aria-pressed={fileIndex === index}
+            onClick={() => onPosition({ index: fileIndex })}
           >
             {path || "Unnamed"}
           </Button>

@@ -5,11 +5,13 @@ import { mergedSourcesMax } from "@/parts/logs/feeds";
 import { Notice, useCommand } from "@/ui";
 import type { Project } from "./project";
 
-/** The logs of all services, merged by time, or of the one that is wanted. */
-export default function ProjectLogs({ project: { name, services }, wanted }: { project: Project; wanted?: string }) {
-  const one = services.find((service) => service.name === wanted);
-  const shown = one ? [one] : services;
-  useCommand(["compose", "-p", name, "logs", "-f", ...one ? [one.name] : []]);
+/** Shows the logs of the service called `serviceName`, or else those of all services, merged by time. */
+export default function ProjectLogs(
+  { project: { name, services }, serviceName }: { project: Project; serviceName?: string },
+) {
+  const selected = services.find((service) => service.name === serviceName);
+  const shown = selected ? [selected] : services;
+  useCommand(["compose", "-p", name, "logs", "-f", ...selected ? [selected.name] : []]);
   const sources = shown.flatMap(({ name, processes }) =>
     processes.map((process, index) => ({
       name: processes.length > 1 ? `${name}-${index + 1}` : name,
@@ -25,14 +27,14 @@ export default function ProjectLogs({ project: { name, services }, wanted }: { p
         </Notice>
       )}
       <Logs
-        name={one ? `${name}/${one.name}` : name}
+        name={selected ? `${name}/${selected.name}` : name}
         sources={sources}
         version={shown.map(({ phase }) => phase).join()}
       >
         <select
           aria-label="Service"
-          autoFocus={wanted !== undefined}
-          value={one?.name ?? "*"}
+          autoFocus={serviceName !== undefined}
+          value={selected?.name ?? "*"}
           onChange={({ target }) => go("compose", name, "logs", target.value)}
         >
           <option value="*">All services</option>

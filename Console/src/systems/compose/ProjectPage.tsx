@@ -26,15 +26,15 @@ import {
   toast,
   useCommand,
 } from "@/ui";
-import { canStart, canStop, type Project, type Service, State, text } from "./project";
-import { operate } from "./steps";
+import { canStart, canStop, type Project, type Service, State, textCell } from "./project";
+import { runComposeCommand } from "./steps";
 
 const ProjectLogs = lazy(() => import("./ProjectLogs"));
 
 const controls = [
-  { action: "start", icon: play, fits: canStart },
-  { action: "stop", icon: stop, fits: canStop },
-  { action: "restart", icon: restart, fits: canStop },
+  { action: "start", icon: play, appliesTo: canStart },
+  { action: "stop", icon: stop, appliesTo: canStop },
+  { action: "restart", icon: restart, appliesTo: canStop },
 ] as const;
 type Control = typeof controls[number]["action"];
 
@@ -64,9 +64,9 @@ const serviceColumns: Column<Service>[] = [
     from: 640,
     cell: ({ processes }) => processes.reduce((sum, each) => sum + (statusOf(each).restarts ?? 0), 0),
   },
-  { title: "Image", from: 900, cell: ({ image }) => text(image) },
-  { title: "Ports", from: 480, cell: ({ ports }) => text(ports.join(", ")) },
-  { title: "Message", from: 1000, cell: ({ message }) => text(message) },
+  { title: "Image", from: 900, cell: ({ image }) => textCell(image) },
+  { title: "Ports", from: 480, cell: ({ ports }) => textCell(ports.join(", ")) },
+  { title: "Message", from: 1000, cell: ({ message }) => textCell(message) },
 ];
 
 const otherColumns: Column<Resource>[] = [
@@ -75,6 +75,7 @@ const otherColumns: Column<Resource>[] = [
   { title: "Phase", width: 120, from: 480, cell: (row) => <Phase resource={row} /> },
 ];
 
+/** The page of a project. `rest` is the path after the project's name: the tab, and for logs the service. */
 export function ProjectPage({ project, rest, onUpdate }: { project: Project; rest: string[]; onUpdate?: () => void }) {
   const { name, services } = project;
   const [isBusy, setBusy] = useState(false);
@@ -83,20 +84,21 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   const tabs = ["status", ...can("logs", "Process") ? ["logs"] : []];
   const tab = tabs.find((each) => each === rest[0]) ?? "status";
 
-  /** Without names, for all services. */
-  async function send(action: Control, ...named: string[]) {
+  /** Starts, stops or restarts the named services, or all services if none is named. */
+  async function send(action: Control, ...serviceNames: string[]) {
     if (isBusy) return;
     setBusy(true);
-    const work = () => operate({ action, name, services: named }, showProgress).finally(() => showProgress(undefined));
-    await perform(["compose", "-p", name, action, ...named], work);
+    const work = () =>
+      runComposeCommand({ action, name, services: serviceNames }, showProgress).finally(() => showProgress(undefined));
+    await perform(["compose", "-p", name, action, ...serviceNames], work);
     setBusy(false);
   }
-  // One that has run to its end is no reason to offer a start while the others run.
-  const lasting = services.some(canStop) ? services.filter(({ phase }) => phase !== "Completed") : services;
+  // While other services run, a completed one is no reason to offer a Start button.
+  const relevantServices = services.some(canStop) ? services.filter(({ phase }) => phase !== "Completed") : services;
   const actions = (
     <>
       {mayControl &&
-        controls.filter(({ fits }) => lasting.some(fits)).map(({ action, icon }) => (
+        controls.filter(({ appliesTo }) => relevantServices.some(appliesTo)).map(({ action, icon }) => (
           <Button
             key={action}
             icon={icon}
@@ -110,12 +112,12 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
       {can("delete", "Pod") && <Button icon={trash} onClick={() => setRemoving(true)}>Remove</Button>}
     </>
   );
-  const buttons: Column<Service> = {
+  const actionsColumn: Column<Service> = {
     title: "Actions",
     width: 112,
     cell: (service) => (
       <div className="row">
-        {controls.filter(({ fits }) => fits(service)).map(({ action, icon }) => (
+        {controls.filter(({ appliesTo }) => appliesTo(service)).map(({ action, icon }) => (
           <Button
             key={action}
             look="quiet"
@@ -144,10 +146,10 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
       </nav>
       <Suspense fallback={<Loading />}>
         {tab === "logs"
-          ? <ProjectLogs project={project} wanted={rest[1]} />
-          : <Status project={project} columns={mayControl ? [...serviceColumns, buttons] : serviceColumns} />}
+          ? <ProjectLogs project={project} serviceName={rest[1]} />
+          : <Status project={project} columns={mayControl ? [...serviceColumns, actionsColumn] : serviceColumns} />}
       </Suspense>
-      {isRemoving && <Remove project={project} onClose={() => setRemoving(false)} />}
+      {isRemoving && <RemoveDialog project={project} onClose={() => setRemoving(false)} />}
     </PageFrame>
   );
 }
@@ -176,12 +178,14 @@ function Status({ project: { name, services, others }, columns }: { project: Pro
   );
 }
 
-function Remove({ project: { name, others }, onClose }: { project: Project; onClose: () => void }) {
+function RemoveDialog({ project: { name, others }, onClose }: { project: Project; onClose: () => void }) {
   const [volumes, setVolumes] = useState(false);
-  const own = others.filter(({ kind }) => kind === "Volume").map(({ metadata }) => metadata.name);
+  const volumeNames = others.filter(({ kind }) => kind === "Volume").map(({ metadata }) => metadata.name);
   async function remove() {
     const page = location.hash;
-    const plan = await operate({ action: "down", name, volumes }, showProgress).finally(() => showProgress(undefined));
+    const plan = await runComposeCommand({ action: "down", name, volumes }, showProgress).finally(() =>
+      showProgress(undefined)
+    );
     toast(`Removed ${name}`);
     if (plan.findings.length > 0) toast(plan.findings.map(({ message }) => message).join("; "), "warn");
     if (location.hash === page) go("compose");
@@ -196,12 +200,13 @@ function Remove({ project: { name, others }, onClose }: { project: Project; onCl
       onClose={onClose}
     >
       <p>
-        This deletes its services, networks, secrets and configs.{own.length > 0 && !volumes && " Its volumes stay."}
+        This deletes its services, networks, secrets and configs.{volumeNames.length > 0 && !volumes &&
+          " Its volumes stay."}
       </p>
-      {own.length > 0 && can("delete", "Volume") && (
+      {volumeNames.length > 0 && can("delete", "Volume") && (
         <label className="check">
           <input type="checkbox" checked={volumes} onChange={({ target }) => setVolumes(target.checked)} />
-          Also delete the volumes, with their data: {own.join(", ")}
+          Also delete the volumes, with their data: {volumeNames.join(", ")}
         </label>
       )}
     </FormDialog>

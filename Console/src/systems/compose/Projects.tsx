@@ -5,7 +5,7 @@ import { can } from "@/data/session";
 import { useSignal } from "@/data/signal";
 import { changes, useLoading } from "@/data/store";
 import { Button, type Column, Command, DropZone, Empty, Loading, PageFrame, Table, useCommand } from "@/ui";
-import { type Project, projects, State, stateOf, text } from "./project";
+import { type Project, projects, State, stateOf, textCell } from "./project";
 import { ProjectPage } from "./ProjectPage";
 
 const DeployCompose = lazy(() => import("./DeployCompose"));
@@ -16,10 +16,10 @@ const columns: Column<Project>[] = [
     title: "State",
     width: 150,
     cell: (project) => <State project={project} />,
-    sortBy: (project) => stateOf(project).words,
+    sortBy: (project) => stateOf(project).summary,
   },
-  { title: "Services", from: 560, cell: ({ services }) => text(services.map(({ name }) => name).join(", ")) },
-  { title: "Ports", from: 760, cell: ({ services }) => text(services.flatMap(({ ports }) => ports).join(", ")) },
+  { title: "Services", from: 560, cell: ({ services }) => textCell(services.map(({ name }) => name).join(", ")) },
+  { title: "Ports", from: 760, cell: ({ services }) => textCell(services.flatMap(({ ports }) => ports).join(", ")) },
 ];
 
 /** `#/compose`, and `#/compose/NAME/…`. */

@@ -1,9 +1,9 @@
 import type { ApplyResult } from "aether";
 import { Changes } from "@/parts/Diff";
 import { Badge, Notice } from "@/ui";
-import { type Finding, placeOf, type Plan } from "./steps";
+import { type Finding, locationOf, type Plan } from "./steps";
 
-/** With `onShow`, the place of each leads to its line. */
+/** Shows the errors and warnings of a plan. With `onShow`, the location of each is a button that goes to its line. */
 export function Findings({ findings, onShow }: { findings: Finding[]; onShow?: (finding: Finding) => void }) {
   if (findings.length === 0) return null;
   return (
@@ -17,10 +17,10 @@ export function Findings({ findings, onShow }: { findings: Finding[]; onShow?: (
                 className="compose-place"
                 onClick={() => onShow(finding)}
               >
-                {placeOf(finding)}
+                {locationOf(finding)}
               </button>
             )
-            : placeOf(finding)}
+            : locationOf(finding)}
           {finding.file && ": "}
           {finding.message}
         </Notice>
@@ -30,23 +30,23 @@ export function Findings({ findings, onShow }: { findings: Finding[]; onShow?: (
 }
 
 const outcomes = {
-  created: ["busy", "will be created"],
-  updated: ["busy", "will be changed"],
-  unchanged: ["idle", "stays as it is"],
+  created: { tone: "busy", text: "will be created" },
+  updated: { tone: "busy", text: "will be changed" },
+  unchanged: { tone: "idle", text: "stays as it is" },
 } as const;
 
-/** What deploying will do. */
+/** Shows what deploying the plan will pull, restart, delete, create and change. */
 export function Review({ plan: { pulls, results, steps } }: { plan: Plan }) {
   const targets = (action: string) => steps.flatMap((step) => step.action === action ? step.targets ?? [] : []);
   const services = (action: string) => steps.flatMap((step) => step.action === action ? step.service ?? [] : []);
-  const others: [string, string[]][] = [
+  const notices: [string, string[]][] = [
     ["Images to pull", pulls],
     ["Services that will restart", services("restart")],
     ["Services that will start again", services("start")],
   ];
   return (
     <>
-      {others.map(([title, names]) => names.length > 0 && <Notice key={title}>{title}: {names.join(", ")}</Notice>)}
+      {notices.map(([title, names]) => names.length > 0 && <Notice key={title}>{title}: {names.join(", ")}</Notice>)}
       <ul className="compose-changes" aria-label="Changes">
         {targets("delete").map(({ kind, name }) => (
           <li key={`${kind} ${name}`} className="row">
@@ -56,7 +56,8 @@ export function Review({ plan: { pulls, results, steps } }: { plan: Plan }) {
         {(results as ApplyResult[]).map(({ resource: { kind, metadata }, planned = "unchanged", changes = [] }) => (
           <li key={`${kind} ${metadata.name}`}>
             <div className="row">
-              <strong>{kind} {metadata.name}</strong> <Badge tone={outcomes[planned][0]}>{outcomes[planned][1]}</Badge>
+              <strong>{kind} {metadata.name}</strong>{" "}
+              <Badge tone={outcomes[planned].tone}>{outcomes[planned].text}</Badge>
             </div>
             {planned === "updated" && <Changes changes={changes} />}
             {planned === "created" && kind === "Pod" && changes.length > 0 && (

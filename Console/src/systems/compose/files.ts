@@ -1,20 +1,20 @@
-// The files of a project, as they are edited and sent.
+// Reads the files of a Compose project into the form in which they are edited and sent.
 import { isMap, parseDocument } from "yaml";
 import { base64 } from "@/data/bytes";
 import { readText } from "@/ui";
 
-/** Binary files have `base64` instead of `text`. */
+/** A file of a project. A binary file has `base64` instead of `text`. */
 export interface ProjectFile {
   path: string;
   text?: string;
   base64?: string;
 }
 
-/** Leaves room in the daemon's limit for a request. */
+/** The most that can be added at once. It leaves room within the daemon's size limit for a request. */
 const bytesMax = 2 << 20;
-const isMainName = (name: string) => /^(docker-)?compose\.ya?ml$/.test(name);
+const isComposeFileName = (name: string) => /^(docker-)?compose\.ya?ml$/.test(name);
 
-/** The Compose file is always the first. */
+/** The files of a new project. The Compose file is always the first. */
 export const blankFiles: ProjectFile[] = [{ path: "compose.yaml", text: "" }];
 
 /** Whether the root of a YAML document is that of a Compose file. */
@@ -22,7 +22,7 @@ export const isComposeRoot = (node: unknown) => isMap(node) && !node.has("kind")
 
 const isComposeText = (text = "") => isComposeRoot(parseDocument(text).contents);
 
-/** Byte for byte, since it may be a secret. */
+/** Reads a file as text if it is valid UTF-8, and otherwise as Base64. Every byte is kept, since it may be a secret. */
 async function contentOf(file: File): Promise<Omit<ProjectFile, "path">> {
   const content = new Uint8Array(await file.arrayBuffer());
   try {
@@ -32,29 +32,40 @@ async function contentOf(file: File): Promise<Omit<ProjectFile, "path">> {
   }
 }
 
-/** Whether one of them is a Compose file. */
+/** Whether one of the files is a Compose file, by its name or its content. */
 export async function hasComposeFile(files: File[]): Promise<boolean> {
   for (const file of files) {
-    if (isMainName(file.name) || /\.ya?ml$/.test(file.name) && isComposeText(await readText(file))) return true;
+    if (isComposeFileName(file.name)) return true;
+    const isYaml = /\.ya?ml$/.test(file.name);
+    if (isYaml && isComposeText(await readText(file))) return true;
   }
   return false;
 }
 
-/** Adds files. Browsers do not tell their directories, so each replaces the one whose path ends in its name. */
+/**
+ * Returns the project's files together with the added ones. Browsers do not reveal directories, so an added file
+ * replaces the one whose path ends in its name.
+ */
 export async function withFiles(present: ProjectFile[], added: File[]): Promise<ProjectFile[]> {
   const size = added.reduce((sum, file) => sum + file.size, 0);
   if (size > bytesMax) throw new Error(`The files have ${size} bytes; accepted: up to ${bytesMax}`);
-  const all = [...present];
-  const needsMain = !added.some(({ name }) => isMainName(name));
+  const files = [...present];
+  const lacksComposeFileName = !added.some(({ name }) => isComposeFileName(name));
   for (const file of added) {
     const { name } = file;
     const content = await contentOf(file);
-    const index = all.findIndex(({ path }) => path.split("/").at(-1) === name);
-    const isMain = isMainName(name) ||
-      needsMain && !all[0].text?.trim() && /(?<!\.override)\.ya?ml$/.test(name) && isComposeText(content.text);
-    if (isMain) all[0] = { path: isMainName(name) ? name : "compose.yaml", text: await readText(file) };
-    else if (index > 0) all[index] = { path: all[index].path, ...content };
-    else all.push({ path: name, ...content });
+    const index = files.findIndex(({ path }) => path.split("/").at(-1) === name);
+    const needsComposeFile = lacksComposeFileName && !files[0].text?.trim();
+    const isYamlButNoOverride = /(?<!\.override)\.ya?ml$/.test(name);
+    if (isComposeFileName(name)) {
+      files[0] = { path: name, text: await readText(file) };
+    } else if (needsComposeFile && isYamlButNoOverride && isComposeText(content.text)) {
+      files[0] = { path: "compose.yaml", text: await readText(file) };
+    } else if (index > 0) {
+      files[index] = { path: files[index].path, ...content };
+    } else {
+      files.push({ path: name, ...content });
+    }
   }
-  return all;
+  return files;
 }

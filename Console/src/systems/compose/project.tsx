@@ -1,4 +1,4 @@
-// A project is what `aether compose` or the console has labelled with its name.
+// A project consists of the resources that `aether compose` or the console has labelled with its name.
 import type { Resource } from "aether";
 import { messageOf, phaseOf, specOf, statusOf, type Tone, toneOf, toneOfPhase } from "@/data/status";
 import { resourcesOf } from "@/data/store";
@@ -10,7 +10,7 @@ export interface Service {
   pod: Resource;
   image: string;
   ports: string[];
-  /** One for each replica. */
+  /** The process of each replica. */
   processes: Resource[];
   phase: string;
   tone: Tone;
@@ -20,21 +20,21 @@ export interface Service {
 export interface Project {
   name: string;
   services: Service[];
-  /** Volumes, networks, secrets and configs. */
+  /** The project's volumes, networks, secrets and configs. */
   others: Resource[];
 }
 
 const labelOf = ({ metadata }: Resource, name: string) => metadata.labels?.[name];
 const worstFirst: Tone[] = ["bad", "warn", "busy", "good", "idle"];
 
-/** Services that share a network are containers of one pod, in the order of its annotation. */
-function servicesOf(pod: Resource, all: Resource[]): Service[] {
+/** Returns the services of a pod. Services that share a network are its containers, in the order of its annotation. */
+function servicesOf(pod: Resource, podProcesses: Resource[]): Service[] {
   const { containers = [], ports = [] } = specOf<CellSpec & { containers: { name: string; image?: string }[] }>(pod);
   const names = pod.metadata.annotations?.["compose/services"]?.split(" ") ??
     [labelOf(pod, "compose/service") ?? pod.metadata.name];
   return names.map((name, index) => {
-    const processes = all.filter((each) => labelOf(each, "aether/container") === containers[index]?.name);
-    // Services are stopped process by process, which leaves their pod merely not ready.
+    const processes = podProcesses.filter((each) => labelOf(each, "aether/container") === containers[index]?.name);
+    // A service has the phase of its worst process, because stopping its processes only makes the pod unready.
     const rank = (process: Resource) => worstFirst.indexOf(toneOfPhase(phaseOf(process) ?? ""));
     const worst = pod.metadata.deletedAt ? undefined : [...processes].sort((a, b) => rank(a) - rank(b)).at(0);
     return {
@@ -52,6 +52,7 @@ function servicesOf(pod: Resource, all: Resource[]): Service[] {
   });
 }
 
+/** Returns all projects, sorted by name. */
 export function projects(): Project[] {
   const processes = new Map<string | undefined, Resource[]>();
   for (const process of resourcesOf("Process")) {
@@ -59,37 +60,38 @@ export function projects(): Project[] {
     const pod = labelOf(process, "aether/pod");
     processes.set(pod, [...processes.get(pod) ?? [], process]);
   }
-  const found = new Map<string, Project>();
+  const projectsByName = new Map<string, Project>();
   for (const resource of ["Pod", "Volume", "Network", "Secret", "Config"].flatMap(resourcesOf)) {
     const name = labelOf(resource, "compose/project");
     if (!name) continue;
-    const project = found.get(name) ?? { name, services: [], others: [] };
+    const project = projectsByName.get(name) ?? { name, services: [], others: [] };
     if (resource.kind !== "Pod") project.others.push(resource);
     else project.services.push(...servicesOf(resource, processes.get(resource.metadata.name) ?? []));
-    found.set(name, project);
+    projectsByName.set(name, project);
   }
-  return [...found.values()].sort((left, right) => left.name.localeCompare(right.name));
+  return [...projectsByName.values()].sort((left, right) => left.name.localeCompare(right.name));
 }
 
-const isAtRest = (resource: Resource) => ["Stopped", "Completed", "Failed"].includes(statusOf(resource).phase ?? "");
-export const canStart = ({ pod, processes }: Service) => pod.spec.stopped === true || processes.some(isAtRest);
-export const canStop = ({ processes }: Service) => !processes.every(isAtRest);
+const hasStopped = (resource: Resource) => ["Stopped", "Completed", "Failed"].includes(statusOf(resource).phase ?? "");
+export const canStart = ({ pod, processes }: Service) => pod.spec.stopped === true || processes.some(hasStopped);
+export const canStop = ({ processes }: Service) => !processes.every(hasStopped);
 
-/** Services that have run to their end do not count. */
-export function stateOf({ services }: Project): { words: string; tone?: Tone } {
-  if (services.length === 0) return { words: "Down" };
+/** Returns a summary of the project, such as "2 of 3 running", and its tone. Completed services do not count. */
+export function stateOf({ services }: Project): { summary: string; tone?: Tone } {
+  if (services.length === 0) return { summary: "Down" };
   const tones = services.filter(({ phase }) => phase !== "Completed").map(({ tone }) => tone);
-  if (tones.length === 0) return { words: "Completed" };
+  if (tones.length === 0) return { summary: "Completed" };
   const running = tones.filter((tone) => tone === "good").length;
   const worst = worstFirst.find((tone) => tones.includes(tone));
-  if (worst === "idle") return { words: "Stopped" };
+  if (worst === "idle") return { summary: "Stopped" };
   const tone = worst === "good" && running < tones.length ? "warn" : worst;
-  return { words: `${running} of ${tones.length} running`, tone };
+  return { summary: `${running} of ${tones.length} running`, tone };
 }
 
 export function State({ project }: { project: Project }) {
-  const { words, tone } = stateOf(project);
-  return <Badge tone={tone}>{words}</Badge>;
+  const { summary, tone } = stateOf(project);
+  return <Badge tone={tone}>{summary}</Badge>;
 }
 
-export const text = (value: string) => <span title={value}>{value}</span>;
+/** Returns a table cell with a tooltip, which shows the full text if the column cuts it off. */
+export const textCell = (value: string) => <span title={value}>{value}</span>;

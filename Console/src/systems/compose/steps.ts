@@ -1,4 +1,4 @@
-// The daemon works out what `aether compose` would do; this sends those requests.
+// The daemon plans the steps of an `aether compose` command, and this module carries them out.
 import { ApiError, path, type Reference, type Resource, type Schemas } from "aether";
 import { client } from "@/data/client";
 import { kindOf } from "@/data/session";
@@ -12,94 +12,120 @@ export type Request = Schemas["ComposeRequest"];
 export type Plan = Schemas["ComposePlan"];
 export type Finding = Schemas["ComposeFinding"];
 type Step = Schemas["ComposeStep"];
-/** Says what is being done. */
-export type Tell = (text: string) => void;
+/** Receives a description of the step that is running. */
+export type ProgressHandler = (text: string) => void;
 
 export const planOf = (json: Request) => client.call("POST /v1/compose/plans", { json });
 export const hasErrors = ({ findings }: Plan) => findings.some(({ severity }) => severity === "error");
 
-export const placeOf = ({ file, line, field }: Finding) =>
+/** Returns the file, line and field that a finding is about, as far as they are known. */
+export const locationOf = ({ file, line, field }: Finding) =>
   [file && (line ? `${file}:${line}` : file), field].filter(Boolean).join(": ");
 
-/** The plan has errors, and so nothing was changed. */
-export class Refused extends Error {
+/** Thrown if the plan has errors. None of its steps has run. */
+export class PlanError extends Error {
   constructor(readonly plan: Plan) {
     const errors = plan.findings.filter(({ severity }) => severity === "error");
-    super(errors.map((each) => [placeOf(each), each.message].filter(Boolean).join(": ")).join("\n"));
+    super(errors.map((each) => [locationOf(each), each.message].filter(Boolean).join(": ")).join("\n"));
   }
 }
 
-/** Plans, and carries that out. Leaving the page would stop it halfway, so the browser asks first. */
-export async function operate(request: Request, tell: Tell): Promise<Plan> {
-  const ask = (event: Event) => event.preventDefault();
-  addEventListener("beforeunload", ask);
+/**
+ * Plans a command, pulls its images and runs its steps. Leaving the page would stop it halfway, so the browser asks for
+ * confirmation meanwhile.
+ */
+export async function runComposeCommand(request: Request, onProgress: ProgressHandler): Promise<Plan> {
+  const confirmLeaving = (event: Event) => event.preventDefault();
+  addEventListener("beforeunload", confirmLeaving);
   try {
     let plan = await planOf(request);
     if (!hasErrors(plan) && plan.pulls.length > 0) {
-      for (const image of plan.pulls) await pullImage(image, ({ text }) => tell(`Pulling ${image}: ${text}`));
+      for (const image of plan.pulls) await pullImage(image, ({ text }) => onProgress(`Pulling ${image}: ${text}`));
       plan = await planOf(request);
     }
-    if (hasErrors(plan)) throw new Refused(plan);
-    for (const step of plan.steps) await carryOut(step, plan, tell);
+    if (hasErrors(plan)) throw new PlanError(plan);
+    for (const step of plan.steps) await runStep(step, plan, onProgress);
     return plan;
   } finally {
-    removeEventListener("beforeunload", ask);
+    removeEventListener("beforeunload", confirmLeaving);
   }
 }
 
-const doing = { apply: "Applying", delete: "Deleting", start: "Starting", stop: "Stopping", restart: "Restarting" };
+const progressVerbs = {
+  apply: "Applying",
+  delete: "Deleting",
+  start: "Starting",
+  stop: "Stopping",
+  restart: "Restarting",
+};
 
-async function carryOut(step: Step, plan: Plan, tell: Tell): Promise<void> {
+/** Sends the requests of a step, and waits until they have taken effect on all of its targets. */
+async function runStep(step: Step, plan: Plan, onProgress: ProgressHandler): Promise<void> {
   const { action, service, resources = [], targets = [], seconds = 0 } = step;
-  if (action === "wait") return await waitFor(step, plan.name, tell);
-  const named = targets.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`).join(", ");
-  tell(`${doing[action]} ${service ?? (named || "networks and volumes")}`);
-  if (action === "apply") return void await client.apply(resources, { set: plan.set });
-  const begun: [Reference, IsDone][] = [];
+  if (action === "wait") return await waitForCondition(step, plan.name, onProgress);
+  const targetNames = targets.map(({ kind, name }) => `${kind.toLowerCase()} ${name}`).join(", ");
+  onProgress(`${progressVerbs[action]} ${service ?? (targetNames || "networks and volumes")}`);
+  if (action === "apply") {
+    await client.apply(resources, { set: plan.set });
+    return;
+  }
+  const pending: [Reference, IsDone][] = [];
   for (const target of targets) {
     const before = await find(target);
-    if (before) begun.push([target, await begin(action, before)]);
+    if (before) pending.push([target, await sendAction(action, before)]);
   }
   const deadline = Date.now() + seconds * 1000;
-  for (const [target, isDone] of begun) {
-    for (let now = await find(target); now && !isDone(now); now = await find(target)) {
-      const { phase, message = "" } = statusOf(now);
+  for (const [target, isDone] of pending) {
+    for (let current = await find(target); current && !isDone(current); current = await find(target)) {
+      const { phase, message = "" } = statusOf(current);
       if (Date.now() > deadline) throw new Error(`Timed out: ${target.name} is ${phase}. ${message}`);
       await nextChange();
     }
   }
 }
 
-type IsDone = (now: Resource) => boolean;
+type IsDone = (current: Resource) => boolean;
 
-/** Sends the request, and returns how to tell that it has taken effect. */
-async function begin(action: "delete" | "start" | "stop" | "restart", before: Resource): Promise<IsDone> {
+/** Sends the request, and returns a function that tells whether it has taken effect. */
+async function sendAction(action: "delete" | "start" | "stop" | "restart", before: Resource): Promise<IsDone> {
   if (action === "delete") {
     await client.delete(pluralOf(before), before.metadata.name);
-    return (now) => now.metadata.uid !== before.metadata.uid;
+    return (current) => current.metadata.uid !== before.metadata.uid;
   }
   await control(before, action);
   if (before.kind === "Pod") {
-    const count = (pod: Resource) => statusOf<"pods">(pod).restartCount;
-    return (now) => action === "start" || count(now) !== count(before);
+    const restartCountOf = (pod: Resource) => statusOf<"pods">(pod).restartCount;
+    return (current) => action === "start" || restartCountOf(current) !== restartCountOf(before);
   }
-  const run = (process: Resource) => {
+  const runTimesOf = (process: Resource) => {
     const { startedAt, finishedAt } = statusOf<"processes">(process);
     return `${startedAt} ${finishedAt}`;
   };
   // Something else may have started it since the plan was made.
   const wasRunning = action === "start" && ["Running", "Unready"].includes(statusOf(before).phase ?? "");
-  return (now) => {
-    const { phase, observedGeneration = 0 } = statusOf(now);
-    if (observedGeneration < now.metadata.generation) return false;
-    return action === "stop" ? phase === "Stopped" : wasRunning || run(now) !== run(before) && phase !== "Stopped";
+  return (current) => {
+    const { phase, observedGeneration = 0 } = statusOf(current);
+    if (observedGeneration < current.metadata.generation) return false;
+    if (action === "stop") return phase === "Stopped";
+    const hasRunAgain = runTimesOf(current) !== runTimesOf(before) && phase !== "Stopped";
+    return wasRunning || hasRunAgain;
   };
 }
 
-const goals: Record<string, string> = { service_healthy: "become healthy", service_completed_successfully: "complete" };
+const conditionPhrases: Record<string, string> = {
+  service_healthy: "become healthy",
+  service_completed_successfully: "complete",
+};
 
-async function waitFor({ service = "", condition = "", dependent, optional }: Step, project: string, tell: Tell) {
-  tell(`Waiting for ${service} to ${goals[condition] ?? "start"}`);
+/**
+ * Waits until a service meets a `depends_on` condition. If it fails to, an optional dependency only causes a warning.
+ */
+async function waitForCondition(
+  { service = "", condition = "", dependent, optional }: Step,
+  project: string,
+  onProgress: ProgressHandler,
+) {
+  onProgress(`Waiting for ${service} to ${conditionPhrases[condition] ?? "start"}`);
   let last = { stage: "", since: performance.now() };
   while (true) {
     const query = { condition, stage: last.stage, waited: Math.round(performance.now() - last.since) };
@@ -117,6 +143,7 @@ async function waitFor({ service = "", condition = "", dependent, optional }: St
 
 const pluralOf = ({ kind }: { kind: string }) => kindOf(kind)?.plural ?? "";
 
+/** Returns the resource, or undefined if it does not exist. */
 async function find(target: Reference): Promise<Resource | undefined> {
   try {
     return await client.get(pluralOf(target), target.name);
@@ -126,13 +153,13 @@ async function find(target: Reference): Promise<Resource | undefined> {
   }
 }
 
-/** Also after a second without one, since time limits pass without a change. */
+/** Resolves at the next change of the store, or after a second, since a time limit can pass without a change. */
 function nextChange(): Promise<void> {
-  return new Promise((resume) => {
+  return new Promise((resolve) => {
     const end = () => {
       clearTimeout(timer);
       unsubscribe();
-      resume();
+      resolve();
     };
     const timer = setTimeout(end, 1000);
     const unsubscribe = changes.subscribe(end);

@@ -4,7 +4,7 @@ import { Section } from "@/ui";
 import { UsageCharts } from "./UsageCharts";
 import { hostPath, useHistory } from "./useHistory";
 
-/** The last hour of the daemon's host, as a `Section`; nothing if the user may not read it, or none is recorded. */
+/** Shows the usage of the daemon's host in the last hour, if the user may read it and some is recorded. */
 export function HostMetrics() {
   const { history } = useHistory(session.isAdministrator ? hostPath : undefined, "1h");
   if (!history?.items.length) return null;

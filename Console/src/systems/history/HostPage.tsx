@@ -5,9 +5,9 @@ import { Metrics } from "./Metrics";
 import { hostPath } from "./useHistory";
 
 export default function HostPage() {
-  const others = session.isCluster && <a href={href("nodes")}>Other nodes</a>;
+  const nodesLink = session.isCluster && <a href={href("nodes")}>Other nodes</a>;
   return (
-    <PageFrame title="Host metrics" actions={others} fills>
+    <PageFrame title="Host metrics" actions={nodesLink} fills>
       <Metrics path={hostPath} />
     </PageFrame>
   );

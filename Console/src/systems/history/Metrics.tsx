@@ -5,21 +5,21 @@ import { UsageCharts } from "./UsageCharts";
 import { useHistory } from "./useHistory";
 import "./history.css";
 
-/** The history at a path of the API, with a choice of period. It fills the page; `children` follow the charts. */
+/** Shows the history at a path of the API, with a choice of period. It fills the page; `children` follow the charts. */
 export function Metrics({ path, children }: { path: string; children?: ReactNode }) {
   const [period, setPeriod] = useState<PeriodName>(() => {
-    const chosen = preference("period");
-    return isPeriod(chosen) ? chosen : "1h";
+    const saved = preference("period");
+    return isPeriod(saved) ? saved : "1h";
   });
   const { history, error } = useHistory(path, period);
-  const choose = (name: PeriodName) => {
+  const choosePeriod = (name: PeriodName) => {
     prefer("period", name);
     setPeriod(name);
   };
   return (
     <>
       <div className="toolbar">
-        <Period initial={period} onChange={choose} />
+        <Period initial={period} onChange={choosePeriod} />
         {!!history?.items.length && (
           <small>
             Lines are means over {duration(history.stepMilliseconds)}, and shading reaches the peaks. 100 % is one core.

@@ -3,32 +3,42 @@ import { bytes, Chart, type ChartProps, counted, cpu, type Point } from "@/ui";
 import type { History } from "./useHistory";
 
 interface Panel extends Pick<ChartProps, "label" | "format" | "base" | "topMin"> {
-  /** With the names of their lines. */
+  /** The measures to draw, each with an optional name for its line. */
   measures: [Schemas["HistoryMeasure"], string?][];
+  /** Formats the total capacity, which the chart shows after the current value. */
   capacity?: (amount: number) => string;
 }
 
-const amount = { format: bytes, base: 1024, topMin: 1024, capacity: bytes };
-const rate = { format: (value: number) => `${bytes(value)}/s`, base: 1024, topMin: 1024 };
-const cores = (thousandths: number) => counted(thousandths / 1000, "core");
+const byteAxis = { format: bytes, base: 1024, topMin: 1024, capacity: bytes };
+const byteRateAxis = { format: (value: number) => `${bytes(value)}/s`, base: 1024, topMin: 1024 };
+const cores = (millicores: number) => counted(millicores / 1000, "core");
 
 const panels: Panel[] = [
-  { label: "CPU", measures: [["cpu"]], format: cpu, topMin: 10, capacity: (all) => `${cpu(all)} (${cores(all)})` },
-  { label: "Memory", measures: [["memory"]], ...amount },
-  { label: "Disk space", measures: [["diskSpace"]], ...amount },
+  {
+    label: "CPU",
+    measures: [["cpu"]],
+    format: cpu,
+    topMin: 10,
+    capacity: (total) => `${cpu(total)} (${cores(total)})`,
+  },
+  { label: "Memory", measures: [["memory"]], ...byteAxis },
+  { label: "Disk space", measures: [["diskSpace"]], ...byteAxis },
   {
     label: "Network",
     measures: [["networkReceived", "in"], ["networkSent", "out"], ["networkLoopback", "ports and loopback"]],
-    ...rate,
+    ...byteRateAxis,
   },
-  { label: "Disk", measures: [["diskRead", "read"], ["diskWritten", "written"]], ...rate },
+  { label: "Disk", measures: [["diskRead", "read"], ["diskWritten", "written"]], ...byteRateAxis },
 ];
 
-/** A chart for each thing that was measured. Compact ones are lower, and leave out the disk's rates. */
+/** The compact view leaves out the last panel, which shows the disk's rates. */
+const compactPanels = panels.slice(0, -1);
+
+/** Shows a chart for each panel that has measurements. Compact charts are lower. */
 export function UsageCharts({ history, isCompact }: { history: History; isCompact?: boolean }) {
   return (
     <div className={isCompact ? "charts" : "charts usage-charts"}>
-      {panels.slice(0, isCompact ? 4 : undefined).map(({ measures, capacity, ...look }) => {
+      {(isCompact ? compactPanels : panels).map(({ measures, capacity, ...chartProps }) => {
         const lines = measures.flatMap(([measure, name]) =>
           history.items.filter((series) => series.name === measure).map((series) => ({
             name,
@@ -40,8 +50,8 @@ export function UsageCharts({ history, isCompact }: { history: History; isCompac
         const total = lines[0].total;
         return (
           <Chart
-            key={look.label}
-            {...look}
+            key={chartProps.label}
+            {...chartProps}
             lines={lines}
             range={[Date.parse(history.since), Date.parse(history.until)]}
             step={history.stepMilliseconds}

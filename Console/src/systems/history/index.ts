@@ -2,7 +2,7 @@ import { lazy } from "react";
 import graph from "bootstrap-icons/svg/graph-up.svg";
 import type { System } from "@/shell/registry";
 
-/** Apps have a tab of their own, with further counters. */
+/** The kinds that get the Metrics tab. Apps have a tab of their own, with further counters. */
 const kinds = ["Cell", "Process", "Deployment", "Pod", "Job", "Machine", "Agent", "Node"];
 
 export const history: System = {

@@ -7,6 +7,7 @@ import { Button } from "@/ui";
 const RunContainer = lazy(() => import("@/systems/cells/RunContainer"));
 const DeployCompose = lazy(() => import("@/systems/compose/DeployCompose"));
 
+/** The buttons that open the dialogs for running a container and for deploying a Compose file. */
 export function CreateButtons() {
   const [open, setOpen] = useState<"container" | "compose">();
   const close = () => setOpen(undefined);

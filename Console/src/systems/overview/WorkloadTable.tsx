@@ -27,7 +27,7 @@ import {
 
 const healthRank = ({ health }: Workload) => Object.keys(healthTones).indexOf(health);
 const text = (value = "") => <span title={value}>{value}</span>;
-/** Without its registry, which would leave no room for its name and tag. */
+/** Removes the registry from an image reference, since it would leave no room for the name and tag. */
 const shortImage = (image: string) => image.replace(/^[^/]*[.:][^/]*\/(library\/)?/, "");
 const shortPort = (port: string) => port.replace("->", " → ").replace(/\/tcp$/, "");
 
@@ -110,49 +110,57 @@ const columns: Column<Workload>[] = [
   { title: "Message", from: 1100, cell: ({ message }) => text(message) },
 ];
 
-/** Problems first, and inner rows below the workload that they belong to. */
-function arranged(rows: readonly Workload[]): Workload[] {
+/** Puts failed and degraded workloads first, and each inner row below the workload that it belongs to. */
+function inDisplayOrder(rows: readonly Workload[]): Workload[] {
   const keyOf = ({ kind, name }: Workload) => `${kind}/${name}`.toLowerCase();
-  const inner = new Map<string, Workload[]>();
-  const listed = new Set(rows.filter(({ partOf }) => !partOf).map(keyOf));
-  const outer: Workload[] = [];
+  const innerRows = new Map<string, Workload[]>();
+  const topLevelKeys = new Set(rows.filter(({ partOf }) => !partOf).map(keyOf));
+  const topLevelRows: Workload[] = [];
   for (const row of rows) {
-    const whole = row.partOf?.toLowerCase() ?? "";
-    if (!listed.has(whole)) outer.push(row);
-    else if (!inner.get(whole)?.push(row)) inner.set(whole, [row]);
+    const parentKey = row.partOf?.toLowerCase() ?? "";
+    if (topLevelKeys.has(parentKey)) {
+      const siblings = innerRows.get(parentKey) ?? [];
+      siblings.push(row);
+      innerRows.set(parentKey, siblings);
+    } else {
+      topLevelRows.push(row);
+    }
   }
   const urgency = (row: Workload) => ["degraded", "failed"].indexOf(row.health);
-  outer.sort((left, right) => urgency(right) - urgency(left));
-  return outer.flatMap((row) => [row, ...inner.get(keyOf(row)) ?? []]);
+  topLevelRows.sort((left, right) => urgency(right) - urgency(left));
+  return topLevelRows.flatMap((row) => [row, ...innerRows.get(keyOf(row)) ?? []]);
 }
 
+/** Returns the text and the labels that the filter is matched against. */
 const searchable = ({ name, kind, state, health, images, ports, labels }: Workload) => ({
   text: [name, kind, state, health === "failed" ? health : "", ...images, ...ports].join(" "),
   labels,
 });
 
 interface WorkloadTableProps {
-  /** Undefined until they are loaded. */
+  /** The workloads, or undefined while they are loading. */
   rows: readonly Workload[] | undefined;
   error: unknown;
   filter: string;
-  /** Only rows of this kind. */
+  /** Limits the table to the workloads of this kind. */
   kind?: string;
 }
 
-/** Fills a `.fill`. */
+/** A table of workloads with bulk actions. It takes the height of its parent, which must have the class `fill`. */
 export function WorkloadTable({ rows, error, filter, kind }: WorkloadTableProps) {
-  const state = useSignal(connection);
+  const connectionState = useSignal(connection);
   const shown = useMemo(
-    () => arranged(matching(rows?.filter((row) => !kind || row.kind === kind) ?? [], filter, searchable)),
+    () => inDisplayOrder(matching(rows?.filter((row) => !kind || row.kind === kind) ?? [], filter, searchable)),
     [rows, filter, kind],
   );
   const selection = useSelection(shown, targetName);
-  const unmatched = <Empty title="Nothing matches the filter" />;
-  const empty = !rows ? !error && <Loading /> : rows.length > 0 ? unmatched : <Nothing />;
+  function placeholder() {
+    if (!rows) return !error && <Loading />;
+    return rows.length > 0 ? <Empty title="Nothing matches the filter" /> : <NoWorkloads />;
+  }
   return (
     <>
-      {state === "live" && <Problem error={error} />}
+      {connectionState === "live" && <Problem error={error} />}
       <BulkActions selection={selection} targetOf={(row) => row} />
       <Table
         label="Workloads"
@@ -160,13 +168,13 @@ export function WorkloadTable({ rows, error, filter, kind }: WorkloadTableProps)
         rows={shown}
         rowKey={targetName}
         selection={readableKinds().some((each) => hasBulkActions(each.kind)) ? selection : undefined}
-        empty={empty}
+        empty={placeholder()}
       />
     </>
   );
 }
 
-function Nothing() {
+function NoWorkloads() {
   return (
     <Empty title="Nothing runs yet">
       {can("apply", "Cell") && (

@@ -6,7 +6,7 @@ import { PageFrame, useCommand } from "@/ui";
 import { CreateButtons } from "./CreateButtons";
 import { WorkloadTable } from "./WorkloadTable";
 
-/** What `aether ps` prints. */
+/** The page that lists the same workloads as `aether ps`. */
 export function Workloads() {
   const [filter, setFilter] = useParameter("filter");
   const [all, setAll] = useParameter("all");

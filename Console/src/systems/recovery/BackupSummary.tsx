@@ -24,17 +24,19 @@ import {
 } from "@/ui";
 import RestoreBackup, { type Snapshot } from "./RestoreBackup";
 
-/** An ID is the start time in UTC, such as 20270131-020000. */
+/** Returns a snapshot's start time in ISO format. Its ID is that time in UTC, such as 20270131-020000. */
 const startOf = ({ id }: Snapshot) => id.replace(/^(....)(..)(..)-(..)(..)(..).*/, "$1-$2-$3T$4:$5:$6Z");
 
+/** Shows the last run of a backup, its snapshots and its settings. */
 export default function BackupSummary({ resource }: ResourceProps) {
   const { repository, secret = "", schedule, timeZone = "UTC" } = specOf<BackupSpec>(resource);
   const keep = resource.spec.keep ?? valueAt(kindOf(resource.kind)?.schema, "properties.keep.default") ?? {};
   const { lastRun, lastSuccessAt, nextRunAt } = statusOf<"backups">(resource);
-  // The status at the top of the page has some of them.
-  const unsaid = (texts: string[] = []) => texts.filter((text) => !messageOf(resource).includes(text)).join("\n");
-  const problems = unsaid(lastRun?.problems);
-  const warnings = unsaid(lastRun?.warnings);
+  // The status message at the top of the page already shows some of the problems and warnings.
+  const withoutStatusMessage = (texts: string[] = []) =>
+    texts.filter((text) => !messageOf(resource).includes(text)).join("\n");
+  const problems = withoutStatusMessage(lastRun?.problems);
+  const warnings = withoutStatusMessage(lastRun?.warnings);
   return (
     <>
       <div className="figures">
@@ -69,7 +71,7 @@ function Snapshots({ resource }: ResourceProps) {
   const { lastRun } = statusOf<"backups">(resource);
   const version = `${resource.metadata.generation} ${lastRun?.id}`;
   const { data, error } = useFetch<Schemas["BackupRuns"]>(routeOf(resource, "runs"), { version });
-  const [chosen, choose] = useState<Snapshot>();
+  const [snapshotToRestore, setSnapshotToRestore] = useState<Snapshot>();
   const columns: Column<Snapshot>[] = [
     { title: "Time", cell: (row) => time(startOf(row)), sortBy: ({ id }) => id },
     { title: "ID", from: 640, cell: ({ id }) => <code>{id}</code> },
@@ -84,7 +86,7 @@ function Snapshots({ resource }: ResourceProps) {
       title: "Action",
       width: 90,
       align: "right",
-      cell: (row) => <Button onClick={() => choose(row)}>Restore</Button>,
+      cell: (row) => <Button onClick={() => setSnapshotToRestore(row)}>Restore</Button>,
     },
   ];
   const problems = data?.problems.join("\n");
@@ -102,7 +104,8 @@ function Snapshots({ resource }: ResourceProps) {
     <Section title="Snapshots">
       <Problem error={error} />
       {lastRun && problems && <Notice tone="warn">{problems}</Notice>}
-      {!data ? !error && <Loading /> : (
+      {!data && !error && <Loading />}
+      {data && (
         <Table
           label="Snapshots"
           columns={columns}
@@ -112,7 +115,13 @@ function Snapshots({ resource }: ResourceProps) {
           empty={empty}
         />
       )}
-      {chosen && <RestoreBackup resource={resource} snapshot={chosen} onClose={() => choose(undefined)} />}
+      {snapshotToRestore && (
+        <RestoreBackup
+          resource={resource}
+          snapshot={snapshotToRestore}
+          onClose={() => setSnapshotToRestore(undefined)}
+        />
+      )}
     </Section>
   );
 }

@@ -8,6 +8,7 @@ import { useForm } from "@/systems/admin/forms";
 import { valuesOf } from "@/systems/secrets/entries";
 import { errorText, Field, FormDialog } from "@/ui";
 
+/** A dialog that creates a backup, and a secret with its credentials unless the user chooses an existing one. */
 export default function CreateBackup({ onClose }: { onClose: () => void }) {
   const secrets = useResources("Secret");
   const [form, bind] = useForm({ name: "nightly", repository: "", schedule: "0 2 * * *", secret: "" });
@@ -21,24 +22,24 @@ export default function CreateBackup({ onClose }: { onClose: () => void }) {
       ? [{ key: "AWS_ACCESS_KEY_ID", label: "Access key ID" }, { key: "AWS_SECRET_ACCESS_KEY", label: "Secret key" }]
       : [],
   ];
-  // Their inputs are uncontrolled, so that React does not copy the values into the document.
-  const typed = useRef<Record<string, string>>({});
+  // The inputs of credentials are uncontrolled, so that React does not copy the values into the document.
+  const credentialValues = useRef<Record<string, string>>({});
   const create = async () => {
     const secret = form.secret || `${name}-restic`;
     const documents: Manifest[] = [
       { kind: "Backup", metadata: { name }, spec: { repository, secret, schedule, timeZone: schedule && timeZone } },
     ];
     if (!form.secret) {
-      const entries = credentials.map(({ key }, id) => ({ id, key, value: utf8(typed.current[key] ?? "") }));
+      const entries = credentials.map(({ key }, id) => ({ id, key, value: utf8(credentialValues.current[key] ?? "") }));
       documents.unshift({ kind: "Secret", metadata: { name: secret }, spec: valuesOf(entries) });
     }
-    // Replacing the password of an existing repository would lock its snapshots away.
+    // Replacing the password of an existing repository would make its snapshots unreadable.
     const { results } = await client.apply(documents, { dryRun: true }).catch((error) => {
-      // Without the index of the document, which the form does not show.
+      // The message begins with the index of a document, which means nothing in this form.
       throw new Error(errorText(error).replace(/^\[\d+\]: /, ""));
     });
-    const taken = results.filter(({ planned }) => planned !== "created").pop()?.resource;
-    if (taken) throw new Error(`${taken.kind} ${taken.metadata.name} already exists. Choose another name.`);
+    const existing = results.filter(({ planned }) => planned !== "created").pop()?.resource;
+    if (existing) throw new Error(`${existing.kind} ${existing.metadata.name} already exists. Choose another name.`);
     await client.apply(documents);
     go("backups", name);
   };
@@ -68,7 +69,7 @@ export default function CreateBackup({ onClose }: { onClose: () => void }) {
             required
             type="password"
             autoComplete="new-password"
-            onChange={({ target }) => typed.current[key] = target.value}
+            onChange={({ target }) => credentialValues.current[key] = target.value}
           />
         </Field>
       ))}

@@ -11,13 +11,14 @@ import { useProgress } from "./progress";
 export type Snapshot = Schemas["BackupRuns"]["items"][number];
 
 const kinds: Schemas["BackupRestore"]["kind"][] = ["Volume", "Machine", "MachineSnapshot", "Agent", "Cell"];
+const suggestionsMax = 200;
 
-/** Without `snapshot`, from the latest. */
+/** A dialog that restores one resource from `snapshot`, or else from the latest snapshot. */
 export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapshot; onClose: () => void }) {
   const { resource, snapshot, onClose } = props;
   const [form, bind] = useForm({ kind: "Volume", name: "", as: "", owner: "" });
   const { post, progress } = useProgress(resource);
-  const names = useId();
+  const nameListId = useId();
   const name = form.name.trim();
   const options = {
     as: form.as.trim() || undefined,
@@ -31,9 +32,10 @@ export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapsh
     toast(`Restored ${label(restored.kind).toLowerCase()} ${restored.metadata.name}`);
     if (restored.metadata.owner === session.owner) location.hash = hrefOf(restored);
   };
-  const flags = Object.entries(options).flatMap(([option, value]) =>
-    value ? [option === "owner" ? "--of" : `--${option}`, value] : []
-  );
+  const flags = Object.entries(options).flatMap(([option, value]) => {
+    if (!value) return [];
+    return [option === "owner" ? "--of" : `--${option}`, value];
+  });
   return (
     <FormDialog
       title={`Restore from ${snapshot ? `snapshot ${snapshot.id}` : "the latest snapshot"}`}
@@ -48,10 +50,10 @@ export default function RestoreBackup(props: ResourceProps & { snapshot?: Snapsh
         </select>
       </Field>
       <Field label="Name" hint="The name that it had at the time of the backup.">
-        <input required list={names} autoComplete="off" {...bind("name")} />
+        <input required list={nameListId} autoComplete="off" {...bind("name")} />
       </Field>
-      <datalist id={names}>
-        {resourcesOf(form.kind).slice(0, 200).map(({ metadata }) => (
+      <datalist id={nameListId}>
+        {resourcesOf(form.kind).slice(0, suggestionsMax).map(({ metadata }) => (
           <option
             key={metadata.uid}
             value={metadata.name}

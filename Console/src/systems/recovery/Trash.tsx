@@ -40,18 +40,21 @@ const titleOf = ({ kind, name }: Item) => `${kind.toLowerCase()}/${name}`;
 const erase = ({ id }: Item) => client.call("DELETE /v1/trash/{id}", { params: { id } });
 const restore = ({ id }: Item, name?: string) =>
   client.call("POST /v1/trash/{id}/restore", { params: { id }, query: { name } });
-const erasure = ({ bytes: size }: Item) => `Its data (${bytes(size)}) is erased permanently.`;
+const eraseWarning = ({ bytes: size }: Item) => `Its data (${bytes(size)}) is erased permanently.`;
 const mayRestore = ({ kind }: Item) => can("apply", kind);
 const mayErase = ({ kind }: Item) => can("delete", kind);
 
-/** The API lists an item until its data has moved back, which is after its resource has been declared again. */
+/**
+ * Hides the items that are being restored. The API lists an item until its data has moved back, which happens after its
+ * resource has been declared again.
+ */
 function withoutRestored(items: readonly Item[]): Item[] {
   const resources = session.kinds.flatMap(({ kind }) => resourcesOf(kind));
   const declared = new Set(resources.filter(({ metadata }) => !metadata.deletedAt).map(({ metadata }) => metadata.uid));
   return items.filter(({ id }) => !declared.has(id));
 }
 
-const facts: Column<Item>[] = [
+const itemColumns: Column<Item>[] = [
   { title: "Name", cell: ({ name }) => <span title={name}>{name}</span>, sortBy: ({ name }) => name },
   { title: "Kind", width: 140, from: 560, cell: ({ kind }) => label(kind), sortBy: ({ kind }) => kind },
   { title: "Size", width: 84, align: "right", from: 640, cell: (row) => bytes(row.bytes), sortBy: (row) => row.bytes },
@@ -70,11 +73,18 @@ const facts: Column<Item>[] = [
     sortBy: ({ expiresAt }) => expiresAt,
   },
 ];
-const node: Column<Item> = { title: "Node", width: 120, from: 980, cell: (row) => row.node, sortBy: (row) => row.node };
+const nodeColumn: Column<Item> = {
+  title: "Node",
+  width: 120,
+  from: 980,
+  cell: (row) => row.node,
+  sortBy: (row) => row.node,
+};
 
+/** The page that lists deleted resources, and restores or erases them. */
 export default function Trash() {
   useSignal(changes);
-  // The trash changes when resources go or come back.
+  // The trash changes when resources are deleted or restored, so their counts trigger a reload.
   const version = session.kinds.map(({ kind }) => resourcesOf(kind).length).join();
   const { data, error, reload } = useFetch<Schemas["Trash"]>("/v1/trash", { version });
   const { dialog, open, close, confirm } = useDialog(reload);
@@ -83,16 +93,18 @@ export default function Trash() {
   const items = withoutRestored(data?.items ?? []).reverse();
   const rows = matching(items, filter, (item) => ({ text: titleOf(item) }));
   const selection = useSelection(rows, ({ id }) => id, titleOf);
-  const action: Column<Item> = {
+  const actionsColumn: Column<Item> = {
     title: "Actions",
     width: 166,
     cell: (item) => (
       <div className="row">
-        {mayRestore(item) && <Button onClick={() => open(<Restore item={item} onClose={close} />)}>Restore</Button>}
+        {mayRestore(item) && (
+          <Button onClick={() => open(<RestoreDialog item={item} onClose={close} />)}>Restore</Button>
+        )}
         {mayErase(item) && (
           <Button
             onClick={() =>
-              confirm("Erase", titleOf(item), erasure(item), ["trash", "purge", item.id], () => erase(item))}
+              confirm("Erase", titleOf(item), eraseWarning(item), ["trash", "purge", item.id], () => erase(item))}
           >
             Erase
           </Button>
@@ -100,11 +112,11 @@ export default function Trash() {
       </div>
     ),
   };
-  const bulk = { selection, subject: counted(selection.rows.length, "item"), onClose: close };
+  const bulkProps = { selection, subject: counted(selection.rows.length, "item"), onClose: close };
   const ids = selection.rows.map(({ id }) => id);
   const eraseSelected = () =>
     open(
-      <BulkDialog {...bulk} verb="Erase" done="Erased" danger command={["trash", "purge", ...ids]} run={erase}>
+      <BulkDialog {...bulkProps} verb="Erase" done="Erased" danger command={["trash", "purge", ...ids]} run={erase}>
         <p>Their data ({bytes(selection.rows.reduce((sum, item) => sum + item.bytes, 0))}) is erased permanently.</p>
       </BulkDialog>,
     );
@@ -129,10 +141,11 @@ export default function Trash() {
       <SelectionBar selection={selection}>
         <Button onClick={eraseSelected}>Erase</Button>
       </SelectionBar>
-      {!data ? !error && <Loading /> : (
+      {!data && !error && <Loading />}
+      {data && (
         <Table
           label="Trash"
-          columns={[...facts, ...session.isCluster ? [node] : [], action]}
+          columns={[...itemColumns, ...session.isCluster ? [nodeColumn] : [], actionsColumn]}
           rows={rows}
           rowKey={({ id }) => id}
           selection={items.some(mayErase) ? selection : undefined}
@@ -144,12 +157,12 @@ export default function Trash() {
   );
 }
 
-function Restore({ item, onClose }: { item: Item; onClose: () => void }) {
-  const [typed, setTyped] = useState(item.name);
-  const name = typed.trim();
-  const other = name === item.name ? undefined : name;
+function RestoreDialog({ item, onClose }: { item: Item; onClose: () => void }) {
+  const [enteredName, setEnteredName] = useState(item.name);
+  const name = enteredName.trim();
+  const newName = name === item.name ? undefined : name;
   const submit = async () => {
-    const { kind, metadata } = await restore(item, other);
+    const { kind, metadata } = await restore(item, newName);
     toast(`Restored ${label(kind).toLowerCase()} ${metadata.name}`);
   };
   const isTaken = resourceOf(item.kind, name) !== undefined;
@@ -157,7 +170,7 @@ function Restore({ item, onClose }: { item: Item; onClose: () => void }) {
     <FormDialog
       title={`Restore ${titleOf(item)}`}
       submit="Restore"
-      command={["trash", "restore", item.id, ...other ? ["--as", other] : []]}
+      command={["trash", "restore", item.id, ...newName ? ["--as", newName] : []]}
       onSubmit={submit}
       onClose={onClose}
     >
@@ -165,7 +178,7 @@ function Restore({ item, onClose }: { item: Item; onClose: () => void }) {
         label="Restore as"
         hint={isTaken ? "This name is in use. Enter another one." : "It comes back with its data."}
       >
-        <input required value={typed} onChange={({ target }) => setTyped(target.value)} />
+        <input required value={enteredName} onChange={({ target }) => setEnteredName(target.value)} />
       </Field>
     </FormDialog>
   );

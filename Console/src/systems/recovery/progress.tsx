@@ -4,7 +4,10 @@ import { client } from "@/data/client";
 import { routeOf } from "@/data/session";
 import { Notice } from "@/ui";
 
-/** For the routes of a backup that answer with lines of progress, and then with the result or an error. */
+/**
+ * Returns `post`, which calls a route of the backup, and `progress`, a notice that shows how far the call is. These
+ * routes stream lines of progress, and then the result or an error.
+ */
 export function useProgress(backup: Resource) {
   const [text, setText] = useState<string>();
   async function post<Result>(route: string, json?: unknown): Promise<Result> {

@@ -9,7 +9,7 @@ import { Pool } from "./Pool";
 import { type Agent, type AgentGroup, type AgentReport, isLocal, type SwarmState, versionOf } from "./types";
 import { usePart, useSwarm } from "./useSwarm";
 
-/** An agent's problem and the prompt that it is answering are not in the log, so its height does not announce them. */
+/** Agents are polled, because their problems and current prompts are not in the log and do not change its height. */
 const refreshMilliseconds = 3000;
 
 const example = `title: Add workers
@@ -18,9 +18,9 @@ agents:
     roles: [executor]
     scale: {max: 4}`;
 
-const executes = ({ spec: { roles } }: AgentGroup) => Array.isArray(roles) && roles.includes("executor");
+const isExecutor = ({ spec: { roles } }: AgentGroup) => Array.isArray(roles) && roles.includes("executor");
 
-/** What `aether swarm agents` and `aether swarm messages` print. */
+/** The tab that shows what `aether swarm agents` and `aether swarm messages` print. */
 export default function Agents({ resource }: ResourceProps) {
   const swarm = useSwarm(resource);
   const { name, state } = swarm;
@@ -30,11 +30,21 @@ export default function Agents({ resource }: ResourceProps) {
   if (!data || !state) return <Pending error={error} />;
 
   const columns: Column<Agent>[] = [
-    { title: "Agent", sortBy: (one) => one.name, cell: (one) => <Name swarm={name} state={state} agent={one} /> },
-    { title: "Roles", from: 560, cell: (one) => <Cut text={one.roles.join(", ")} /> },
-    { title: "Member", width: 110, from: 680, sortBy: (one) => one.member, cell: (one) => <Cut text={one.member} /> },
-    { title: "State", width: 110, sortBy: (one) => one.state, cell: (one) => <Word is={one.state} /> },
-    { title: "Activity", cell: (one) => <Cut text={one.activity} /> },
+    {
+      title: "Agent",
+      sortBy: (agent) => agent.name,
+      cell: (agent) => <Name swarm={name} state={state} agent={agent} />,
+    },
+    { title: "Roles", from: 560, cell: (agent) => <Cut text={agent.roles.join(", ")} /> },
+    {
+      title: "Member",
+      width: 110,
+      from: 680,
+      sortBy: (agent) => agent.member,
+      cell: (agent) => <Cut text={agent.member} />,
+    },
+    { title: "State", width: 110, sortBy: (agent) => agent.state, cell: (agent) => <Word is={agent.state} /> },
+    { title: "Activity", cell: (agent) => <Cut text={agent.activity} /> },
   ];
   return (
     <div className="sections" tabIndex={0} role="group" aria-label="Agents of the swarm">
@@ -42,21 +52,21 @@ export default function Agents({ resource }: ResourceProps) {
       {data.groups.length === 0 ? <NoAgents swarm={name} state={state} /> : (
         <>
           <Section title="Agents">
-            {data.items.filter((one) => one.problem).map((one) => (
-              <Notice key={one.name} tone="warn">
-                <strong>{one.name}</strong>: {one.problem}
+            {data.items.filter((agent) => agent.problem).map((agent) => (
+              <Notice key={agent.name} tone="warn">
+                <strong>{agent.name}</strong>: {agent.problem}
               </Notice>
             ))}
             <Table
               label="Agents"
               columns={columns}
               rows={data.items}
-              rowKey={(one) => one.name}
+              rowKey={(agent) => agent.name}
               rowsMax={12}
               empty={<Empty title="None yet: a pool starts agents when tasks wait" />}
             />
           </Section>
-          {data.groups.filter(executes).map((group) => <Pool key={group.name} group={group} />)}
+          {data.groups.filter(isExecutor).map((group) => <Pool key={group.name} group={group} />)}
           {can("logs") && <Messages swarm={swarm} />}
         </>
       )}
@@ -64,10 +74,11 @@ export default function Agents({ resource }: ResourceProps) {
   );
 }
 
+/** Shows an agent's name, as a link if its resource is on this node. */
 function Name({ swarm, state, agent }: { swarm: string; state: SwarmState; agent: Agent }) {
   const resource = useResource("Agent", `${swarm}-${agent.name}`);
-  const isHere = isLocal(state, agent.member) && resource?.metadata.labels?.["aether/swarm"] === swarm;
-  return isHere ? <a href={hrefOf(resource)} title={agent.name}>{agent.name}</a> : <Cut text={agent.name} />;
+  const isOnThisNode = isLocal(state, agent.member) && resource?.metadata.labels?.["aether/swarm"] === swarm;
+  return isOnThisNode ? <a href={hrefOf(resource)} title={agent.name}>{agent.name}</a> : <Cut text={agent.name} />;
 }
 
 function NoAgents({ swarm, state }: { swarm: string; state: SwarmState }) {

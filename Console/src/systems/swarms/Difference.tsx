@@ -2,14 +2,21 @@ import { Section } from "@/ui";
 import { type Initiative, type SwarmState, versionOf } from "./types";
 import "@/parts/Diff.css";
 
-const looks: Partial<Record<string, string>> = { "+": "diff-added", "-": "diff-removed", "!": "warn" };
+const classesBySign: Partial<Record<string, string>> = { "+": "diff-added", "-": "diff-removed", "!": "warn" };
 
-/** Resources, fields and the lines of a text have their sign after 0, 4 and 8 spaces; unchanged lines are further in. */
-function lookOf(line: string): string | undefined {
-  return looks[/^(?: {4}){0,2}(\S) /.exec(line)?.[1] ?? ""];
+/**
+ * Returns the CSS class for a line of the diff. The sign of a resource, a field or a line of text follows 0, 4 or 8
+ * spaces. Unchanged lines are indented further.
+ */
+function classOf(line: string): string | undefined {
+  const sign = /^(?: {4}){0,2}(\S) /.exec(line)?.[1] ?? "";
+  return classesBySign[sign];
 }
 
-/** The daemon's account of what the tasks change. Version 1 records none, so there each node works it out when asked. */
+/**
+ * Shows what the initiative's tasks change, as the daemon describes it. Version 1 of the protocol does not record that
+ * description, so each node computes it on request.
+ */
 export function Difference({ initiative, state }: { initiative: Initiative; state: SwarmState }) {
   if (!initiative.difference) return null;
   return (
@@ -20,7 +27,8 @@ export function Difference({ initiative, state }: { initiative: Initiative; stat
           : "As this node sees it."}
       </p>
       <div className="diff swarm-difference">
-        {initiative.difference.split("\n").map((line, at) => <div key={at} className={lookOf(line)}>{line}</div>)}
+        {initiative.difference.split("\n").map((line, index) => <div key={index} className={classOf(line)}>{line}
+        </div>)}
       </div>
     </Section>
   );

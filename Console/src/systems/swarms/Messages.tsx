@@ -3,19 +3,19 @@ import { Age, Button, Empty, Problem, Section } from "@/ui";
 import type { Items, Message } from "./types";
 import { type Swarm, usePart } from "./useSwarm";
 
-const shownAtFirst = 20;
+const initialCount = 20;
 
-/** The latest messages between agents, newest first. Every member has verified their signatures. */
+/** Shows the latest messages between agents, newest first. Every member has verified their signatures. */
 export function Messages({ swarm }: { swarm: Swarm }) {
   const { data, error } = usePart<Items<Message>>(swarm, "messages");
   const [showsAll, setShowsAll] = useState(false);
   const messages = [...data?.items ?? []].reverse();
-  const shown = showsAll ? messages : messages.slice(0, shownAtFirst);
-  const more = shown.length < messages.length && (
+  const shown = showsAll ? messages : messages.slice(0, initialCount);
+  const showAllButton = shown.length < messages.length && (
     <Button onClick={() => setShowsAll(true)}>Show all {messages.length}</Button>
   );
   return (
-    <Section title="Signed messages" actions={more}>
+    <Section title="Signed messages" actions={showAllButton}>
       <Problem error={error} />
       {data && messages.length === 0 && <Empty title="The agents have sent no messages" />}
       {shown.map((message) => (

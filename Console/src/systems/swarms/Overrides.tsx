@@ -3,6 +3,7 @@ import type { Resource, Schemas } from "aether";
 import { statusOf } from "@/data/status";
 import { Notice, time } from "@/ui";
 
+/** Shows a warning for each swarm that has an active override, which lets an account act without approval. */
 export default function Overrides({ resources }: { resources: readonly Resource[] }) {
   return (
     <>
@@ -15,15 +16,15 @@ export default function Overrides({ resources }: { resources: readonly Resource[
   );
 }
 
-/** The status keeps an override that has ended until the swarm has recorded it. */
+/** Shows one override until it expires. The status still contains it until the swarm has recorded its end. */
 function Override({ swarm, override }: { swarm: string; override: Schemas["SwarmOverride"] }) {
-  const remaining = () => Date.parse(override.until) - Date.now();
-  const [isOver, setOver] = useState(remaining() <= 0);
+  const remainingMilliseconds = () => Date.parse(override.until) - Date.now();
+  const [hasExpired, setExpired] = useState(remainingMilliseconds() <= 0);
   useEffect(() => {
-    const timer = setTimeout(() => setOver(true), remaining());
+    const timer = setTimeout(() => setExpired(true), remainingMilliseconds());
     return () => clearTimeout(timer);
   }, []);
-  if (isOver) return null;
+  if (hasExpired) return null;
   return (
     <Notice tone="bad">
       <strong>Swarm {swarm} is overridden.</strong> Until {time(override.until)}, {override.account}{" "}

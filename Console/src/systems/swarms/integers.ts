@@ -1,16 +1,16 @@
 import { parse, parseDocument, visit } from "yaml";
 
-/** The digits of a decimal number before its exponent, without leading zeros. */
+/** Returns the digits of a decimal number before its exponent, without leading zeros. */
 function digits(number: string): string {
   return number.replace(/e.*/i, "").replace(/\D/g, "").replace(/^0+/, "");
 }
 
-/** Whether a number from 2⁵³ on spells out its whole part, and `JSON.stringify` would write other digits. */
+/** Whether a number of at least 2⁵³ spells out its integer part, and `JSON.stringify` would write other digits. */
 function losesDigits(number: string): boolean {
-  const size = Math.abs(Number(number));
+  const magnitude = Math.abs(Number(number));
   const written = digits(number);
-  if (!(size >= 2 ** 53 && size <= Number(`1e${written.length}`))) return false;
-  return digits(String(size)).padEnd(written.length, "0") !== written;
+  if (!(magnitude >= 2 ** 53 && magnitude <= Number(`1e${written.length}`))) return false;
+  return digits(String(magnitude)).padEnd(written.length, "0") !== written;
 }
 
 /** Reads YAML, and refuses a number that would become another integer. */
@@ -29,7 +29,10 @@ export function parseUnrounded(text: string) {
   return value;
 }
 
-/** Reads JSON to be shown, with all digits of its integers. Older browsers do not tell them. */
+/**
+ * Parses JSON for display, and keeps all digits of large integers. Older browsers do not provide the source text, so
+ * there such a number becomes "about N".
+ */
 export function parseForShowing(text: string): Record<string, unknown> {
   return JSON.parse(text, (_, value: unknown, context?: { source?: string }) => {
     if (typeof value !== "number" || Math.abs(value) <= Number.MAX_SAFE_INTEGER) return value;

@@ -3,26 +3,27 @@ import { isComposing } from "@/ui";
 import type { Point } from "./geometry";
 
 interface NameInputProps {
-  /** In pixels of the graph's frame. */
+  /** The position of the input, in pixels of the graph's frame. */
   at: Point;
-  /** Returns false if the name is refused. */
+  /** Adds a state with this name. Returns false if the name is refused. */
   onName(name: string): boolean;
-  onClose(returnsFocus: boolean): void;
+  onClose(shouldRestoreFocus: boolean): void;
 }
 
-/** Names a new state where it will be drawn. Enter or leaving the input adds it, and Escape does not. */
+/** Asks for the name of a new state where it will be drawn. Enter or leaving the input adds it, and Escape cancels. */
 export function NameInput({ at, onName, onClose }: NameInputProps) {
   // Closing moves the focus, which must not add the state again.
   const isClosed = useRef(false);
-  const close = (returnsFocus: boolean) => {
+  const close = (shouldRestoreFocus: boolean) => {
     isClosed.current = true;
-    onClose(returnsFocus);
+    onClose(shouldRestoreFocus);
   };
   const onKeyDown = (event: KeyboardEvent<HTMLInputElement>) => {
     if (isComposing(event.nativeEvent) || !["Enter", "Escape"].includes(event.key)) return;
     event.preventDefault();
     const name = event.currentTarget.value.trim();
-    if (event.key === "Escape" || !name || onName(name)) close(true);
+    const isCancelled = event.key === "Escape" || !name;
+    if (isCancelled || onName(name)) close(true);
   };
   return (
     <input

@@ -1,4 +1,4 @@
-// Links that carry a whole draft in the fragment of the URL, which browsers do not send to any server.
+// Creates and opens links that carry a whole draft in the fragment of the URL, which browsers never send to a server.
 import { useEffect, useState } from "react";
 import { base64, fromBase64 } from "@/data/bytes";
 import { href } from "@/data/route";
@@ -10,58 +10,60 @@ type Codec = new (format: "deflate") => ReadableWritablePair<Uint8Array, Uint8Ar
 declare const CompressionStream: Codec;
 declare const DecompressionStream: Codec;
 
-type Shared = Content & Pick<Draft, "main">;
+type SharedDraft = Content & Pick<Draft, "main">;
 
 const linkBytesMax = 64 << 10;
 const draftBytesMax = 4 << 20;
 
-async function linkOf({ main, files, positions }: Shared): Promise<string> {
+/** Returns a link that contains the draft as deflated JSON in base64url. Throws if the draft is too large. */
+async function linkOf({ main, files, positions }: SharedDraft): Promise<string> {
   const plain = new Blob([JSON.stringify({ main, files, positions })]);
   const stream = new Response(plain).body?.pipeThrough(new CompressionStream("deflate"));
-  const packed = base64(new Uint8Array(await new Response(stream).arrayBuffer()));
-  if (packed.length > linkBytesMax || plain.size > draftBytesMax) {
+  const encoded = base64(new Uint8Array(await new Response(stream).arrayBuffer()));
+  if (encoded.length > linkBytesMax || plain.size > draftBytesMax) {
     throw new Error(`This draft is too large for a link of up to ${bytes(linkBytesMax)}. Use Export instead.`);
   }
-  const text = packed.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
+  const text = encoded.replaceAll("+", "-").replaceAll("/", "_").replaceAll("=", "");
   return location.origin + location.pathname + href("studio", "shared", text);
 }
 
-/** Stops at the limit, since a short link can expand to gigabytes. */
-async function unpacked(text: string): Promise<string> {
+/** Decodes and inflates the text of a link. It stops at the size limit, since a short link can expand to gigabytes. */
+async function decompress(text: string): Promise<string> {
   const reader = new Response(fromBase64(text)).body?.pipeThrough(new DecompressionStream("deflate")).getReader();
-  const pieces: Uint8Array[] = [];
+  const chunks: Uint8Array[] = [];
   for (let size = 0; size <= draftBytesMax;) {
-    const piece = (await reader?.read())?.value;
-    if (!piece) return new Blob(pieces).text();
-    pieces.push(piece);
-    size += piece.length;
+    const chunk = (await reader?.read())?.value;
+    if (!chunk) return new Blob(chunks).text();
+    chunks.push(chunk);
+    size += chunk.length;
   }
   await reader?.cancel();
   throw new RangeError("the draft is too large");
 }
 
-/** Undefined for anything but a draft. */
-async function sharedIn(text: string): Promise<Shared | undefined> {
+/** Returns the draft in the text of a link, or undefined if the text is not a valid draft. */
+async function parseSharedDraft(text: string): Promise<SharedDraft | undefined> {
   try {
-    const { main, files, positions }: Shared = JSON.parse(await unpacked(text));
-    const isValid = typeof main === "string" && Object.keys(files).includes(main) &&
-      Object.values(files).every((file) => typeof file === "string") &&
-      Object.values(positions).every(({ x, y }) => Number.isFinite(x) && Number.isFinite(y));
-    return isValid ? { main, files: { ...files }, positions: { ...positions } } : undefined;
+    const { main, files, positions }: SharedDraft = JSON.parse(await decompress(text));
+    const hasMainFile = typeof main === "string" && Object.keys(files).includes(main);
+    const hasOnlyText = Object.values(files).every((file) => typeof file === "string");
+    const hasValidPositions = Object.values(positions).every(({ x, y }) => Number.isFinite(x) && Number.isFinite(y));
+    if (!hasMainFile || !hasOnlyText || !hasValidPositions) return undefined;
+    return { main, files: { ...files }, positions: { ...positions } };
   } catch {
     return undefined;
   }
 }
 
-/** The id of a draft with the content of a link. Opening the link again does not add another one. */
+/** Returns the ID of a draft with the content of a link, and creates the draft unless an equal one exists. */
 export async function draftOfLink(text: string): Promise<string> {
-  const shared = await sharedIn(text);
+  const shared = await parseSharedDraft(text);
   if (!shared) throw new Error("This link is incomplete or damaged. Ask for it again, or for an exported file.");
   const { main, files, positions } = shared;
-  const known = allDrafts().find((draft) =>
+  const existing = allDrafts().find((draft) =>
     draft.main === main && JSON.stringify(draft.files) === JSON.stringify(files)
   );
-  if (known) return known.id;
+  if (existing) return existing.id;
   const id = createDraft(main, files);
   if (Object.keys(positions).length > 0) openDraft(id)?.change({ positions });
   return id;
@@ -77,7 +79,8 @@ export function ShareDialog({ draft, onClose }: { draft: Draft; onClose: () => v
         opening it in this console.
       </p>
       <Problem error={error} />
-      {!link ? !error && <Loading /> : (
+      {!link && !error && <Loading />}
+      {link && (
         <div className="studio-share">
           <Field label="Link">
             <input readOnly autoFocus value={link} onFocus={({ target }) => target.select()} />
