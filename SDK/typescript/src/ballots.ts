@@ -1,4 +1,4 @@
-// What the voters and validators of a swarm sign (docs/reference/swarms.md, API). Nothing here uses the network.
+// Builds and signs the ballots of a swarm's voters and validators (docs/reference/swarms.md, API), without the network.
 import type { Schemas } from "./contract.js";
 import { invalid } from "./errors.js";
 import { hexOf, sign, type SigningKey, subtle } from "./keys.js";
@@ -7,14 +7,14 @@ import { bytesOf } from "./streams.js";
 type Ballot = Schemas["Ballot"];
 export type Choice = "approve" | "reject" | "abstain";
 
-/** What a ballot's text says. */
+/** The fields in the signed text of a ballot. */
 export interface BallotFields {
-  /** From `subjectOf`. */
+  /** The result of `subjectOf`, which identifies what the ballot is about. */
   subject: string;
   role: "voter" | "validator" | "proposer";
   name: string;
   choice: Choice;
-  /** Higher than that of the signer's previous ballot. */
+  /** The sequence number, which must be higher than that of the signer's previous ballot. */
   number: number;
   reason?: string;
   feasibility?: number;
@@ -24,16 +24,20 @@ export interface BallotFields {
 const choices = ["approve", "reject", "abstain"];
 const textBytesMax = 2048;
 
-/** Binds a ballot to a swarm's ID, an initiative and the exact text of its proposal. A deposit has 0 as the `id`. */
+/**
+ * Returns the hash that binds a ballot to a swarm's ID, an initiative and the exact text of its proposal. A deposit has
+ * 0 as the `id`.
+ */
 export async function subjectOf(swarm: string, id: number, proposal: string): Promise<string> {
   return hexOf(await subtle().digest("SHA-256", bytesOf(`${swarm} ${id} ${proposal}`)));
 }
 
-/** The digest that `aether swarm show` prints, computed from the proposal's text. */
+/** Returns the digest that `aether swarm show` prints, computed from the proposal's text. */
 export function digestOf(initiative: Pick<Schemas["Initiative"], "swarm" | "id" | "proposal">): Promise<string> {
   return subjectOf(initiative.swarm, initiative.id, initiative.proposal);
 }
 
+/** Validates the fields, and returns them as JSON together with the key's signature. */
 export async function signBallot(fields: BallotFields, key: SigningKey): Promise<Ballot> {
   if (!choices.includes(fields.choice)) throw invalid("choice", `is "${fields.choice}"`, choices.join(", "));
   requireInteger("number", fields.number, 0, Number.MAX_SAFE_INTEGER);
@@ -49,7 +53,7 @@ export async function signBallot(fields: BallotFields, key: SigningKey): Promise
   return { text, signature: await sign(key, bytesOf(`aether ballot\n${text}`)) };
 }
 
-/** The last ballot of each person, by name. The signatures are not checked. */
+/** Returns the last ballot of each person, by name. The signatures are not checked. */
 export function latestBallots(ballots: readonly Ballot[]): Map<string, BallotFields & Ballot> {
   return new Map(ballots.map((ballot) => {
     const fields = JSON.parse(ballot.text) as BallotFields;
@@ -62,7 +66,10 @@ export function requireInteger(field: string, value: number, min: number, max: n
   throw invalid(field, `is ${value}`, `an integer from ${min} to ${max}`);
 }
 
-/** Refuses what would be signed as something else: `JSON.stringify` writes NaN as null, and UTF-8 has no surrogates. */
+/**
+ * Serializes a value as JSON, and refuses values that would be signed as something else: `JSON.stringify` writes NaN as
+ * null, and UTF-8 cannot encode an unpaired surrogate.
+ */
 export function exactJson(field: string, content: unknown): string {
   return JSON.stringify(content, (_, value: unknown) => {
     if (typeof value === "bigint" || (typeof value === "number" && !Number.isFinite(value))) {

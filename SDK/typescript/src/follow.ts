@@ -1,4 +1,4 @@
-// Following a swarm's audit log, with requests that the daemon holds until there is a new event.
+// Follows a swarm's audit log by long polling: the daemon holds each request until there is a new event.
 import { requireInteger } from "./ballots.js";
 import { type Connection, path, type Query } from "./connection.js";
 import type { Schemas } from "./contract.js";
@@ -24,8 +24,8 @@ export interface FollowOptions {
   onGap?: (gap: Gap) => void;
 }
 
-const holdSeconds = 30;
-/** An answer that is this late counts as a lost connection. */
+const longPollSeconds = 30;
+/** A response that is this much overdue counts as a lost connection. */
 const graceSeconds = 15;
 const pauseMinMilliseconds = 100;
 const pauseMaxMilliseconds = 3000;
@@ -41,54 +41,60 @@ export class Follower {
     private readonly options: Pick<FollowOptions, "signal" | "onState">,
   ) {}
 
-  /** Waits for events after a number, or without one returns those that are kept. None once the signal has aborted. */
+  /**
+   * Waits for the events after a number. Without a number it returns the events that the swarm keeps. The list is empty
+   * if none has arrived in time, or the signal has aborted.
+   */
   async next(after?: number): Promise<SwarmEvent[]> {
-    const wait = after === undefined ? 0 : holdSeconds;
-    const answer = await this.persist(async () => {
-      this.requireSame((await this.get<Schemas["SwarmState"]>("state")).id);
-      this.report(true);
+    const wait = after === undefined ? 0 : longPollSeconds;
+    const answer = await this.withRetries(async () => {
+      this.requireSameSwarm((await this.get<Schemas["SwarmState"]>("state")).id);
+      this.reportConnection(true);
       return await this.get<{ items: SwarmEvent[] }>("audit", { after, wait }, wait);
     });
     if (answer?.items.length === 0) await sleep(pauseMinMilliseconds, this.options.signal);
     return answer?.items ?? [];
   }
 
-  /** `undefined` once the signal has aborted. */
+  /** Returns an initiative, or `undefined` once the signal has aborted. */
   initiative(id: number): Promise<Schemas["Initiative"] | undefined> {
-    return this.persist(async () => {
+    return this.withRetries(async () => {
       const initiative = await this.get<Schemas["Initiative"]>(path`initiatives/${id}`);
-      this.requireSame(initiative.swarm);
-      this.report(true);
+      this.requireSameSwarm(initiative.swarm);
+      this.reportConnection(true);
       return initiative;
     });
   }
 
-  /** Another swarm of the same name numbers its events and initiatives from 1 again. */
-  private requireSame(swarmId: string): void {
+  /** Throws if the swarm has been recreated, since the new one numbers its events and initiatives from 1 again. */
+  private requireSameSwarm(swarmId: string): void {
     this.swarmId ??= swarmId;
     if (swarmId !== this.swarmId) throw new ApiError(409, "CONFLICT", `swarm ${this.name} has been recreated`);
   }
 
-  private report(connected: boolean): void {
+  private reportConnection(connected: boolean): void {
     if (connected !== this.connected) this.options.onState?.(connected);
     this.connected = connected;
   }
 
-  private async persist<T>(attempt: () => Promise<T>): Promise<T | undefined> {
+  /** Repeats `attempt` with back-off after transient errors. Returns `undefined` once the signal has aborted. */
+  private async withRetries<T>(attempt: () => Promise<T>): Promise<T | undefined> {
     const { signal, onState } = this.options;
     for (let pause = pauseMinMilliseconds; !signal?.aborted; pause = Math.min(pause * 2, pauseMaxMilliseconds)) {
       try {
         return await attempt();
       } catch (error) {
         if (signal?.aborted) break;
-        if (!isTransient(error) || (this.connected === undefined && !onState)) throw error;
+        const isUnreportedFirstFailure = this.connected === undefined && !onState;
+        if (!isTransient(error) || isUnreportedFirstFailure) throw error;
       }
-      this.report(false);
+      this.reportConnection(false);
       await sleep(pause, signal);
     }
     return undefined;
   }
 
+  /** Gets a route of the swarm. `heldSeconds` is how long the daemon may hold the request. */
   private async get<T>(route: string, query?: Query, heldSeconds = 0): Promise<T> {
     const seconds = heldSeconds + graceSeconds;
     const { signal, release } = timeLimit(seconds, this.options.signal);
@@ -102,6 +108,7 @@ export class Follower {
   }
 }
 
+/** Yields a swarm's events in order, and reports gaps. See `SwarmHandle.follow`. */
 export async function* follow(
   connection: Connection,
   name: string,

@@ -1,10 +1,12 @@
-// The keys of a swarm's voters and validators: Ed25519, through WebCrypto. No daemon sees a private key.
+// Handles the Ed25519 keys of a swarm's voters and validators with WebCrypto. No daemon sees a private key.
 import { ApiError, invalid } from "./errors.js";
 
-/** Plain data, so a page can keep it in IndexedDB, also if the private key is not extractable. */
+/**
+ * A named key pair. It is plain data, so a page can keep it in IndexedDB even if the private key is not extractable.
+ */
 export interface SigningKey {
   name: string;
-  /** The public key in hex, as a Swarm has it. */
+  /** The public key in hex, as it appears in the spec of a Swarm. */
   key: string;
   privateKey: CryptoKey;
 }
@@ -16,6 +18,7 @@ export interface KeyOptions {
 
 const ed25519 = { name: "Ed25519" };
 
+/** Returns WebCrypto, or throws an error that says how to make it available. */
 export function subtle(): SubtleCrypto {
   if (typeof crypto !== "undefined" && crypto.subtle) return crypto.subtle;
   const remedy = 'a page needs HTTPS or localhost, and Node 18 needs an import of "aether/node"';
@@ -46,8 +49,8 @@ export async function importKey(
   try {
     const der = decodeBase64(body);
     // WebCrypto reveals the public half only by exporting the private one.
-    const readable = await subtle().importKey("pkcs8", der, ed25519, true, ["sign"]);
-    const { x = "" } = await subtle().exportKey("jwk", readable);
+    const extractableKey = await subtle().importKey("pkcs8", der, ed25519, true, ["sign"]);
+    const { x = "" } = await subtle().exportKey("jwk", extractableKey);
     const privateKey = await subtle().importKey("pkcs8", der, ed25519, extractable, ["sign"]);
     return { name, key: hexOf(decodeBase64(x)), privateKey };
   } catch (error) {
@@ -57,7 +60,7 @@ export async function importKey(
   }
 }
 
-/** The text of a key file. */
+/** Returns the private key as the text of a key file (PKCS #8 in PEM). */
 export async function exportKey({ name, privateKey }: SigningKey): Promise<string> {
   if (!privateKey.extractable) {
     throw invalid("key", `of ${name} is not extractable`, "a key that was made or read with { extractable: true }");
@@ -67,7 +70,7 @@ export async function exportKey({ name, privateKey }: SigningKey): Promise<strin
   return `-----BEGIN PRIVATE KEY-----\n${lines}-----END PRIVATE KEY-----\n`;
 }
 
-/** The signature in hex. */
+/** Signs a message, and returns the signature in hex. */
 export async function sign({ privateKey }: SigningKey, message: Uint8Array): Promise<string> {
   return hexOf(await subtle().sign(ed25519, privateKey, message));
 }

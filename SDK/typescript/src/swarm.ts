@@ -11,7 +11,7 @@ type Initiative = Schemas["Initiative"];
 type Person = { name: string; key?: string };
 
 export interface ProposeOptions extends Cancellable {
-  /** The voter who pays the deposit. It is used only if the swarm requires one. */
+  /** The key of the voter who pays the deposit. It is used only if the swarm requires one. */
   key?: SigningKey;
 }
 
@@ -23,14 +23,14 @@ export interface VoteOptions extends Cancellable {
 }
 
 export interface AttestOptions extends VoteOptions {
-  /** 0 to 100. */
+  /** The score for feasibility, from 0 to 100. */
   feasibility?: number;
-  /** 0 to 100. */
+  /** The score for impact, from 0 to 100. */
   impact?: number;
 }
 
 export interface InitiativeWaitOptions extends WaitOptions {
-  /** "closed" by default. "validated" ends as soon as the initiative is in any other phase than `validating`. */
+  /** The state to wait for, "closed" by default. "validated" is reached in any other phase than `validating`. */
   until?: "closed" | "validated";
 }
 
@@ -45,7 +45,7 @@ export function isOpen({ phase }: { phase: string }): boolean {
   return openPhases.includes(phase);
 }
 
-/** The person who has this key. As in the CLI, the key's own name does not have to be theirs. */
+/** Returns the person who has this key. As in the CLI, the key's own name does not have to be theirs. */
 function holderOf<P extends Person>(key: SigningKey, people: P[], role: string): P {
   if (typeof key?.key !== "string") {
     throw invalid("key", "is not a key", "the result of generateKey, importKey or loadKey");
@@ -60,23 +60,24 @@ function holderOf<P extends Person>(key: SigningKey, people: P[], role: string):
   });
 }
 
-/** Lets a `SigningKey` stand for a voter or validator. */
+/** Removes the private key, so that callers can pass a `SigningKey` as a voter or validator. */
 function withoutPrivateKey<P extends Person>(person: P): P {
   return { ...person, privateKey: undefined };
 }
 
+/** Creates a swarm, and waits until it has a quorum unless it is stopped. */
 export async function createSwarm(
   client: Client,
   name: string,
-  given: SwarmSpec,
+  requestedSpec: SwarmSpec,
   { timeoutSeconds = 60, signal }: WaitOptions,
 ): Promise<SwarmHandle> {
   requireTimeout(timeoutSeconds);
   const spec: SwarmSpec = {
-    ...given,
-    members: given.members ?? defaultMembers.map((member) => ({ name: member })),
-    voters: given.voters?.map(withoutPrivateKey),
-    validators: given.validators?.map(withoutPrivateKey),
+    ...requestedSpec,
+    members: requestedSpec.members ?? defaultMembers.map((member) => ({ name: member })),
+    voters: requestedSpec.voters?.map(withoutPrivateKey),
+    validators: requestedSpec.validators?.map(withoutPrivateKey),
   };
   await client.request("POST", "/v1/resources/swarms", { json: { kind: "Swarm", metadata: { name }, spec }, signal });
   const swarm = client.swarm(name);
@@ -98,12 +99,12 @@ export async function createSwarm(
 export class SwarmHandle {
   constructor(private readonly client: Client, readonly name: string) {}
 
-  /** Its members, voters, rules and fingerprint. */
+  /** Returns the swarm's members, voters, rules and fingerprint. */
   state({ signal }: Cancellable = {}): Promise<Schemas["SwarmState"]> {
     return this.client.call("GET /v1/swarms/{name}/state", { params: { name: this.name }, signal });
   }
 
-  /** The open initiatives and the most recent closed ones. */
+  /** Returns the open initiatives and the most recent closed ones. */
   async initiatives({ signal }: Cancellable = {}): Promise<Schemas["InitiativeSummary"][]> {
     return (await this.client.call("GET /v1/swarms/{name}/initiatives", { params: { name: this.name }, signal })).items;
   }
@@ -112,7 +113,10 @@ export class SwarmHandle {
     return this.client.call("GET /v1/swarms/{name}/initiatives/{id}", { params: { name: this.name, id }, signal });
   }
 
-  /** A string is JSON, and is proposed byte for byte. Repeating a proposal that is open returns the same initiative. */
+  /**
+   * Proposes an initiative. A string must be JSON, and is proposed byte for byte. Repeating a proposal that is still
+   * open returns the same initiative.
+   */
   async propose(proposal: InitiativeSpec | string, { key, signal }: ProposeOptions = {}): Promise<Initiative> {
     const text = typeof proposal === "string" ? proposal : exactJson("initiative", proposal);
     const send = (ballot?: Schemas["Ballot"]) => {
@@ -147,13 +151,13 @@ export class SwarmHandle {
 
   /** Votes, or changes the vote of the key's holder. */
   async vote(id: number, choice: Choice, options: VoteOptions): Promise<Initiative> {
-    return await this.cast(id, { role: "voter", choice, reason: options.reason }, options);
+    return await this.castBallot(id, { role: "voter", choice, reason: options.reason }, options);
   }
 
-  /** Says as a validator whether the initiative should go to a vote. */
+  /** States, as a validator, whether the initiative should go to a vote. */
   async attest(id: number, choice: Choice, options: AttestOptions): Promise<Initiative> {
     const { reason, feasibility, impact } = options;
-    return await this.cast(id, { role: "validator", choice, reason, feasibility, impact }, options);
+    return await this.castBallot(id, { role: "validator", choice, reason, feasibility, impact }, options);
   }
 
   /** Withdraws your own initiative before it is decided. */
@@ -173,7 +177,8 @@ export class SwarmHandle {
     try {
       for (let initiative = await follower.initiative(id); initiative; initiative = await follower.initiative(id)) {
         phase = initiative.phase;
-        if (until === "closed" ? !isOpen(initiative) : phase !== "validating") return initiative;
+        const isReached = until === "closed" ? !isOpen(initiative) : phase !== "validating";
+        if (isReached) return initiative;
         after = (await follower.next(after)).pop()?.number ?? after;
       }
     } finally {
@@ -183,24 +188,25 @@ export class SwarmHandle {
     throw new ApiError(408, "REQUEST_TIMEOUT", `after ${timeoutSeconds} s initiative ${id} is ${phase}`);
   }
 
-  /** The events that the swarm keeps, oldest first. */
+  /** Returns the events that the swarm keeps, oldest first. */
   async events({ after, signal }: Cancellable & { after?: number } = {}): Promise<Schemas["SwarmEvent"][]> {
     const params = { name: this.name };
     return (await this.client.call("GET /v1/swarms/{name}/audit", { params, query: { after }, signal })).items;
   }
 
-  /** The events that the swarm keeps, then each new one. Connects again, and neither skips nor repeats an event. */
+  /** Yields the events that the swarm keeps, then each new one. It reconnects without skipping or repeating any. */
   follow(options: FollowOptions = {}): AsyncGenerator<Schemas["SwarmEvent"], void> {
     return follow(this.client, this.name, options);
   }
 
-  /** Proof of an initiative's state, for `verifyReceipt` of "aether/engine". */
+  /** Returns the proof of an initiative's state, which `verifyReceipt` of "aether/engine" checks. */
   receipt(id: number, { signal }: Cancellable = {}): Promise<Schemas["Receipt"]> {
     const params = { name: this.name, id };
     return this.client.call("GET /v1/swarms/{name}/initiatives/{id}/receipt", { params, signal });
   }
 
-  private async cast(
+  /** Checks the initiative's phase and digest, then signs and sends a vote or an attestation. */
+  private async castBallot(
     id: number,
     fields: Omit<BallotFields, "subject" | "name" | "number">,
     { key, digest, signal }: VoteOptions,
@@ -210,7 +216,7 @@ export class SwarmHandle {
     }
     const isVote = fields.role === "voter";
     const state = await this.state({ signal });
-    const initiative = isVote ? await this.afterValidation(id, state, signal) : await this.initiative(id, { signal });
+    const initiative = isVote ? await this.waitForValidation(id, state, signal) : await this.initiative(id, { signal });
     const phase = isVote ? "voting" : "validating";
     if (initiative.phase !== phase) {
       throw new ApiError(422, "FAILED_PRECONDITION", `initiative ${id} is ${initiative.phase}, not ${phase}`);
@@ -221,17 +227,17 @@ export class SwarmHandle {
       throw new ApiError(409, "CONFLICT", message, { field: "digest" });
     }
     const names = isVote ? initiative.electorate.map(({ name }) => name) : initiative.validators;
-    // Today's keys count, not those from when the vote began.
-    const everyone: Person[] = isVote ? state.voters : state.validators;
-    const { name } = holderOf(key, everyone.filter((person) => names.includes(person.name)), fields.role);
+    // The current keys count, not the keys from when the vote began.
+    const currentPeople: Person[] = isVote ? state.voters : state.validators;
+    const { name } = holderOf(key, currentPeople.filter((person) => names.includes(person.name)), fields.role);
     const previous = latestBallots(isVote ? initiative.votes : initiative.attestations).get(name);
     const json = await signBallot({ ...fields, subject, name, number: (previous?.number ?? 0) + 1 }, key);
     const params = { name: this.name, id };
     return await this.client.call("POST /v1/swarms/{name}/initiatives/{id}/ballots", { params, json, signal });
   }
 
-  /** Like the CLI, gives automata and apps a moment to validate. */
-  private async afterValidation(id: number, state: Schemas["SwarmState"], signal?: AbortSignal): Promise<Initiative> {
+  /** Returns the initiative after giving automata and apps a moment to validate it, as the CLI does. */
+  private async waitForValidation(id: number, state: Schemas["SwarmState"], signal?: AbortSignal): Promise<Initiative> {
     const polls = state.validators.some(({ key }) => key === undefined) ? validationPollsMax : 0;
     let initiative = await this.initiative(id, { signal });
     for (let poll = 0; poll < polls && initiative.phase === "validating"; poll++) {

@@ -1,4 +1,4 @@
-"""What the voters and validators of a swarm sign (docs/reference/swarms.md, API). Nothing here uses the network."""
+"""Builds and signs the ballots of voters and validators (docs/reference/swarms.md, API), without the network."""
 
 import hashlib
 import json
@@ -28,26 +28,28 @@ class Signer(Protocol):
 
     @property
     def public_key(self) -> str:
-        """In hex."""
+        """The public key in hex."""
 
     def sign(self, message: bytes) -> bytes: ...
 
 
 class BallotDetails(TypedDict, total=False):
+    """The optional fields of a ballot."""
+
     reason: str
     feasibility: int
     impact: int
 
 
 class BallotFields(TypedDict):
-    """What a ballot's text says."""
+    """The fields in the signed text of a ballot."""
 
-    # From `subject_of`.
+    # The result of `subject_of`, which identifies what the ballot is about.
     subject: str
     role: Role
     name: str
     choice: Choice
-    # Higher than that of the signer's previous ballot.
+    # The sequence number, which must be higher than that of the signer's previous ballot.
     number: int
     reason: NotRequired[str]
     feasibility: NotRequired[int]
@@ -55,21 +57,25 @@ class BallotFields(TypedDict):
 
 
 def is_open(initiative: contract.Initiative | contract.InitiativeSummary) -> bool:
-    """Whether it can still change. Phases that this SDK does not know count as closed."""
+    """Whether an initiative can still change. Phases that this SDK does not know count as closed."""
     return initiative["phase"] in OPEN_PHASES
 
 
 def subject_of(swarm: str, id: int, proposal: str) -> str:
-    """Binds a ballot to a swarm's ID, an initiative and the exact text of its proposal. A deposit has 0 as the `id`."""
+    """Returns the hash that binds a ballot to a swarm's ID, an initiative and the exact text of its proposal.
+
+    A deposit has 0 as the `id`.
+    """
     return hashlib.sha256(utf8("initiative", f"{swarm} {id} {proposal}")).hexdigest()
 
 
 def digest_of(initiative: contract.Initiative) -> str:
-    """The digest that `aether swarm show` prints, computed from the proposal's text."""
+    """Returns the digest that `aether swarm show` prints, computed from the proposal's text."""
     return subject_of(initiative["swarm"], initiative["id"], initiative["proposal"])
 
 
 def sign_ballot(fields: BallotFields, key: Signer) -> contract.Ballot:
+    """Validates the fields, and returns them as JSON together with the key's signature."""
     if fields["choice"] not in get_args(Choice):
         raise invalid("choice", f'is "{fields["choice"]}"', ", ".join(get_args(Choice)))
     require_integer("number", fields["number"], 0, NUMBER_MAX)
@@ -83,7 +89,7 @@ def sign_ballot(fields: BallotFields, key: Signer) -> contract.Ballot:
 
 
 def latest_ballots(ballots: Iterable[contract.Ballot]) -> dict[str, BallotFields]:
-    """The last ballot of each person, by name. The signatures are not checked."""
+    """Returns the last ballot of each person, by name. The signatures are not checked."""
     latest: dict[str, BallotFields] = {}
     for ballot in ballots:
         fields = json.loads(ballot["text"])
@@ -93,7 +99,7 @@ def latest_ballots(ballots: Iterable[contract.Ballot]) -> dict[str, BallotFields
 
 
 def holder_of(key: Signer, people: Sequence[Person], role: Role) -> Person:
-    """The person who has this key. As in the CLI, the key's own name does not have to be theirs."""
+    """Returns the person who has this key. As in the CLI, the key's own name does not have to be theirs."""
     if not isinstance(key, Signer):
         raise invalid("key", "is not a key", "the result of generate_key, import_key or load_key")
     for person in people:
@@ -105,13 +111,16 @@ def holder_of(key: Signer, people: Sequence[Person], role: Role) -> Person:
     raise ApiError(403, "FORBIDDEN", message, "key", accepted)
 
 
-def require_integer(field: str, value: object, least: int, most: int) -> None:
-    if isinstance(value, bool) or not isinstance(value, int) or not least <= value <= most:
-        raise invalid(field, f"is {value!r}", f"an integer from {least} to {most}")
+def require_integer(field: str, value: object, minimum: int, maximum: int) -> None:
+    if isinstance(value, bool) or not isinstance(value, int) or not minimum <= value <= maximum:
+        raise invalid(field, f"is {value!r}", f"an integer from {minimum} to {maximum}")
 
 
 def exact_json(field: str, content: object) -> str:
-    """Without escapes for other scripts, since people read the text and its size is limited."""
+    """Serializes content as compact JSON, and raises ApiError for `field` if JSON or UTF-8 cannot represent it.
+
+    Non-ASCII characters are not escaped, since people read the text and its size is limited.
+    """
     try:
         text = json.dumps(content, ensure_ascii=False, allow_nan=False, separators=(",", ":"))
     except (ValueError, TypeError) as error:

@@ -49,7 +49,10 @@ class Client(Typed):
         return cast(contract.ApplyResults, self.request("POST", "/v1/apply", query=query, **content))
 
     def delete(self, plural: str, name: str, *, revision: int | None = None) -> Resource:
-        """Deletes a resource and what is inside it; with `revision` only if it is unchanged. It may still be stopping."""
+        """Deletes a resource and what is inside it. It may still be stopping when this returns.
+
+        revision: delete it only if it still has this revision.
+        """
         headers = {} if revision is None else {"if-match": f'"{revision}"'}
         return cast(Resource, self.request("DELETE", path("/v1/resources/{}/{}", plural, name), headers=headers))
 
@@ -62,7 +65,7 @@ class Client(Typed):
         seconds: float | None = None,
         on_state: Callable[[bool], object] | None = None,
     ) -> Generator[WatchEvent, None, None]:
-        """What there is, then every change, for `seconds` or without end. Connects again, and misses nothing.
+        """Yields the existing resources, then every change, for `seconds` or forever. It reconnects without a gap.
 
         since: begin after this revision instead of with a listing.
         on_state: called when the connection is made or lost. Without it, a failure of the first attempt is raised.
@@ -80,6 +83,10 @@ class Client(Typed):
         if not timeout > 0:
             raise invalid("timeout", f"is {timeout}", "more than 0 seconds")
         title = f"{plural}/{name}"
+
+        def is_reached(resource: Resource) -> object:
+            return until(resource) if callable(until) else has_reached(resource, until, title)
+
         last: Resource | None = None
         with contextlib.closing(self.watch([plural], seconds=timeout)) as events:
             for event in events:
@@ -90,7 +97,7 @@ class Client(Typed):
                     if event["resource"]["metadata"]["name"] != name:
                         continue
                     last = None if event["type"] == "deleted" else event["resource"]
-                    if last and (until(last) if callable(until) else has_reached(last, until, title)):
+                    if last and is_reached(last):
                         return last
                 if not last:
                     raise ApiError(404, "NOT_FOUND", f"{title} does not exist")
@@ -109,9 +116,9 @@ class Client(Typed):
         container: str | None = None,
         previous: bool = False,
     ) -> Generator[LogEntry, None, None]:
-        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods.
+        """Yields the log of a workload. `console` applies to machines, `container` to pods, and `stream` not to apps.
 
-        previous: the log of the previous run, such as before a crash or a rollback.
+        previous: read the log of the previous run, such as before a crash or a rollback.
         """
         if isinstance(since, datetime):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
@@ -146,7 +153,7 @@ class Client(Typed):
         input: str | bytes | None = None,
         **options: Unpack[RunOptions],
     ) -> RunResult:
-        """Runs a command to its end, and returns its output as text. An exit code other than 0 is no error."""
+        """Runs a command until it exits, and returns its output as text. A nonzero exit code raises no error."""
         with self.exec(plural, name, command, stdin=input is not None, **options) as running:
             return running.communicate(input)
 
@@ -160,21 +167,15 @@ class Client(Typed):
         return cast(contract.App, installed["resource"])
 
     def _upload(self, content: bytes, install: str | None, on_progress: Progress | None) -> Any:
-        """In parts; one that does not arrive is sent again, also after a restart of the daemon."""
+        """Uploads content in parts. A part that does not arrive is sent again, even after a restart of the daemon.
+
+        install: the name to install the app under. If it is empty, the manifest's name is used. None installs nothing.
+        """
         upload = self.call("POST /v1/app-uploads", json={"size": len(content)})
         address = path("/v1/app-uploads/{}", upload["id"])
         try:
             for offset in range(0, len(content), PART_BYTES):
-                for attempt in range(1, PART_ATTEMPTS_MAX + 1):
-                    try:
-                        self.request(
-                            "PUT", address, query={"offset": offset}, body=content[offset : offset + PART_BYTES]
-                        )
-                        break
-                    except ApiError as error:
-                        if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
-                            raise
-                        sleep(attempt / 10)
+                self._upload_part(address, offset, content[offset : offset + PART_BYTES])
                 if on_progress:
                     on_progress(min(offset + PART_BYTES, len(content)), len(content))
             return self.request("POST", address + "/commit", query={"install": install})
@@ -184,27 +185,38 @@ class Client(Typed):
                 self.request("DELETE", address)
             raise
 
+    def _upload_part(self, address: str, offset: int, part: bytes) -> None:
+        """Sends one part, and retries while the daemon is unavailable."""
+        for attempt in range(1, PART_ATTEMPTS_MAX + 1):
+            try:
+                self.request("PUT", address, query={"offset": offset}, body=part)
+                return
+            except ApiError as error:
+                if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
+                    raise
+                sleep(attempt / 10)
+
     def load_image(self, archive: Body, *, name: str | None = None) -> contract.Image:
         """Uploads what `docker save` writes, or an archive of an OCI layout or of a root file system."""
         return self.call("POST /v1/images", query={"name": name} if name else {}, body=archive)
 
     def download_engine(self) -> bytes:
-        """The daemon's toolchain.wasm, for `aether.engine.Engine`. The daemon serves it as a part of its console."""
+        """Returns toolchain.wasm for `aether.engine.Engine`. The daemon serves it as a part of its console."""
         return self._read("GET", "/console/toolchain.wasm")
 
     def workloads(self, *, selector: str | None = None, all: bool = False) -> list[contract.WorkloadRow]:
-        """One row for each declared workload, as in `aether ps`. `all` adds the cells and processes inside them."""
+        """Returns a row for each declared workload, as `aether ps` does. `all` adds their cells and processes."""
         query: contract.ListWorkloadsQuery = {"all": all}
         if selector is not None:
             query["selector"] = selector
         return (self.call("GET /v1/workloads", query=query))["items"]
 
     def workload(self, name: str) -> WorkloadHandle:
-        """A workload of any kind, by NAME, KIND/NAME or POD/CONTAINER."""
+        """Returns a handle to a workload of any kind, named as NAME, KIND/NAME or POD/CONTAINER."""
         return WorkloadHandle(self, name)
 
     def agent(self, name: str) -> AgentHandle:
-        """An agent that exists, by its name."""
+        """Returns a handle to an existing agent."""
         return AgentHandle(self, name)
 
     def create_agent(self, name: str, spec: contract.AgentSpec | None = None) -> AgentHandle:
@@ -217,7 +229,7 @@ class Client(Typed):
         return agent
 
     def swarm(self, name: str) -> SwarmHandle:
-        """A swarm that exists, by its name."""
+        """Returns a handle to an existing swarm."""
         return SwarmHandle(self, name)
 
     def create_swarm(self, name: str, spec: contract.SwarmSpec, *, timeout: float = 60) -> SwarmHandle:

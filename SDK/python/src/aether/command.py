@@ -19,10 +19,14 @@ __all__ = ["PROTOCOL", "Exec", "ExecOptions", "Exit", "RunOptions", "RunResult"]
 
 PROTOCOL = "aether.exec.v1"
 MESSAGE_BYTES_MAX = 8 << 10
-KEPT_BYTES_MAX = 64 << 20
+OUTPUT_BYTES_MAX = 64 << 20
+TERMINAL_SIZE_MAX = 65535
+SIGNAL_MAX = 64
 
 
 class Channel(IntEnum):
+    """The first byte of each message of the exec protocol, which says what the rest is."""
+
     STDIN = 0
     STDOUT = 1
     STDERR = 2
@@ -33,27 +37,31 @@ class Channel(IntEnum):
     READY = 7
 
 
-def whole(field: str, value: int, maximum: int) -> int:
+def require_in_range(field: str, value: int, maximum: int) -> int:
+    """Returns the value if it is between 1 and `maximum`, and raises ApiError otherwise."""
     if not 1 <= value <= maximum:
         raise invalid(field, f"is {value}", f"1 to {maximum}")
     return value
 
 
 class Exec:
-    """A command that runs. Iterating gives its output; leaving the `with` ends it. It can be written to while it is read."""
+    """A running command. Iterating over it yields its output, and leaving its `with` block ends it.
+
+    Input can be written while the output is being read.
+    """
 
     def __init__(self, socket: WebSocket, *, waits_for_ready: bool = False) -> None:
         self._socket = socket
         self._is_starting = waits_for_ready
         self._exit: Exit | None = None
-        # What a machine says while it starts.
-        self._early: collections.deque[bytes] = collections.deque(maxlen=1024)
+        # The messages that a machine sends before it is ready are kept here until the caller reads them.
+        self._startup_messages: collections.deque[bytes] = collections.deque(maxlen=1024)
 
     def _wait_until_ready(self) -> None:
         try:
             while self._is_starting:
                 message = self._receive()
-                self._early.append(message)
+                self._startup_messages.append(message)
                 self._is_starting = message[0] not in (Channel.READY, Channel.EXIT)
         except BaseException:
             self.close()
@@ -68,7 +76,7 @@ class Exec:
     def __iter__(self) -> Iterator[tuple[Literal["stdout", "stderr"], bytes]]:
         self._wait_until_ready()
         while self._exit is None:
-            message = self._early.popleft() if self._early else self._receive()
+            message = self._startup_messages.popleft() if self._startup_messages else self._receive()
             if message[0] in (Channel.STDOUT, Channel.STDERR):
                 yield "stdout" if message[0] == Channel.STDOUT else "stderr", message[1:]
             elif message[0] == Channel.EXIT:
@@ -79,28 +87,30 @@ class Exec:
                 self._exit = Exit(end.get("code"), end.get("signal"), end.get("message"))
 
     def wait(self) -> Exit:
-        """Returns when the command has ended; output that has not been read is dropped."""
+        """Waits until the command has exited. Output that has not been read is dropped."""
         while self._exit is None:
             for _ in self:
                 pass
         return self._exit
 
     def write(self, content: str | bytes) -> None:
-        """Waits while the command does not read. Input after its end is dropped."""
+        """Writes to standard input, and waits while the command does not read. Input after its exit is dropped."""
         content = content.encode() if isinstance(content, str) else content
         for start in range(0, len(content), MESSAGE_BYTES_MAX):
             self._send(Channel.STDIN, content[start : start + MESSAGE_BYTES_MAX])
 
     def end(self) -> None:
-        """Ends standard input."""
+        """Closes standard input."""
         self._send(Channel.END_OF_INPUT, b"")
 
     def resize(self, columns: int, rows: int) -> None:
-        size = whole("columns", columns, 65535) << 16 | whole("rows", rows, 65535)
+        require_in_range("columns", columns, TERMINAL_SIZE_MAX)
+        require_in_range("rows", rows, TERMINAL_SIZE_MAX)
+        size = columns << 16 | rows
         self._send(Channel.SIZE, size.to_bytes(4, "big"))
 
     def signal(self, number: int) -> None:
-        self._send(Channel.SIGNAL, bytes([whole("signal", number, 64)]))
+        self._send(Channel.SIGNAL, bytes([require_in_range("signal", number, SIGNAL_MAX)]))
 
     def close(self) -> None:
         """Closes the connection; the daemon then ends the command."""
@@ -109,24 +119,24 @@ class Exec:
     def communicate(self, input: str | bytes | None = None) -> RunResult:
         """Sends all input, and returns the output as text when the command has ended."""
 
-        def feed() -> None:
+        def write_input() -> None:
             if input is not None:
                 self.write(input)
                 self.end()
 
         self._wait_until_ready()
         output = {"stdout": bytearray(), "stderr": bytearray()}
-        with in_background(feed):
-            for stream, piece in self:
-                output[stream] += piece
-                if len(output[stream]) > KEPT_BYTES_MAX:
+        with in_background(write_input):
+            for stream, chunk in self:
+                output[stream] += chunk
+                if len(output[stream]) > OUTPUT_BYTES_MAX:
                     raise ApiError(
                         413, "TOO_LARGE", "the command wrote more than 64 MiB; use exec, which streams its output"
                     )
         end = self.wait()
-        return RunResult(
-            end.code, end.signal, end.message, *(text.decode(errors="replace") for text in output.values())
-        )
+        stdout = output["stdout"].decode(errors="replace")
+        stderr = output["stderr"].decode(errors="replace")
+        return RunResult(end.code, end.signal, end.message, stdout, stderr)
 
     def _receive(self) -> bytes:
         try:

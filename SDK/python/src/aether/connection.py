@@ -13,23 +13,36 @@ from websockets.exceptions import InvalidStatus
 from .endpoint import MESSAGE_BYTES_MAX, Endpoint, File, Headers, Query, path, segment, target
 from .errors import ApiError, invalid, refusal
 from .resource import Resource
-from .transport import Body, Exchange, Response, WebSocket, open_websocket, reaching, send_request, sleep
+from .transport import (
+    Body,
+    Exchange,
+    Response,
+    WebSocket,
+    open_websocket,
+    send_request,
+    sleep,
+    translating_network_errors,
+)
 
 __all__ = ["Body", "Connection", "Untyped", "File", "Headers", "Query", "lines_of", "path"]
 
 ATTEMPTS_MAX = 5
 RETRY_AFTER_MAX_SECONDS = 30
+PAGE_SIZE = 1000
 
 
 def lines_of(exchange: Exchange) -> Iterator[str]:
-    """Leaves closing to its caller: at its end an event loop closes all generators at once, also nested ones."""
+    """Yields the lines of a response as they arrive.
+
+    The caller must close the exchange, because an event loop that ends closes all generators at once, even nested ones.
+    """
     rest = b""
     while True:
-        with reaching():
-            piece = exchange.read_piece()
-        if not piece:
+        with translating_network_errors():
+            chunk = exchange.read_chunk()
+        if not chunk:
             break
-        *lines, rest = (rest + piece).split(b"\n")
+        *lines, rest = (rest + chunk).split(b"\n")
         if len(rest) > MESSAGE_BYTES_MAX:
             raise ApiError(413, "TOO_LARGE", "the answer has a line of more than 16 MiB")
         for line in lines:
@@ -38,18 +51,19 @@ def lines_of(exchange: Exchange) -> Iterator[str]:
         yield rest.decode(errors="replace")
 
 
-def refusal_of(exchange: Exchange) -> ApiError:
+def read_error(exchange: Exchange) -> ApiError:
+    """Reads the body of an error response, and returns it as an ApiError."""
     answer = b""
-    with reaching():
-        while len(answer) < MESSAGE_BYTES_MAX and (piece := exchange.read_piece()):
-            answer += piece
+    with translating_network_errors():
+        while len(answer) < MESSAGE_BYTES_MAX and (chunk := exchange.read_chunk()):
+            answer += chunk
     return refusal(exchange.response.status, answer)
 
 
 class Connection:
-    """Requests, streams and WebSockets with the caller's credentials.
+    """Sends requests and opens streams and WebSockets, with the caller's credentials.
 
-    Each has a connection of its own, so threads and tasks can share a client, and it does not have to be closed.
+    Each request has its own connection, so threads and tasks can share a client, and it does not have to be closed.
     """
 
     def __init__(
@@ -62,12 +76,12 @@ class Connection:
         cert: File | None = None,
         key: File | None = None,
     ) -> None:
-        """Connects with the first request.
+        """Stores the address and the credentials. No connection is made until the first request.
 
-        url: https://HOST:PORT or unix:///PATH; by default AETHER_SERVER, or else the daemon of this machine.
+        url: https://HOST:PORT or unix:///PATH; by default AETHER_SERVER, or else the daemon of this host.
         token: by default AETHER_TOKEN.
-        owner: act for this owner; for administrators.
-        ca: file of the daemon's authority; by default the one in the token, or else those of the system.
+        owner: the owner to act for. Only administrators may set it.
+        ca: the file with the daemon's CA; by default the CA in the token, or else the CAs of the system.
         cert, key: files of a client certificate, in place of a token.
         """
         self._endpoint = Endpoint(url, token=token, owner=owner, ca=ca, cert=cert, key=key)
@@ -98,7 +112,10 @@ class Connection:
         body: Body | None = None,
         headers: Headers | None = None,
     ) -> Iterator[Response]:
-        """Raises ApiError for an error status. When the caller is rate limited it waits and tries again, four times."""
+        """Sends a request and yields its response. An error status raises ApiError.
+
+        If the caller is rate limited, it waits and retries up to four times.
+        """
         exchange = self._send(method, path, query=query, json=json, body=body, headers=headers)
         with contextlib.closing(exchange):
             yield exchange.response
@@ -106,16 +123,16 @@ class Connection:
     def lines(
         self, path: str, *, query: Query | None = None, headers: Headers | None = None
     ) -> Generator[str, None, None]:
-        """The lines of the answer to a GET as they arrive. Leaving the loop ends the request."""
+        """Sends a GET request, and yields the lines of the response as they arrive. Leaving the loop ends it."""
         exchange = self._send("GET", path, query=query, headers=headers)
         with contextlib.closing(exchange):
             for line in lines_of(exchange):
                 yield line
 
     def socket(self, path: str, *, query: Query | None = None, protocols: Sequence[str] = ()) -> WebSocket:
-        """An open WebSocket; use it as a context manager."""
+        """Opens a WebSocket. Use the result as a context manager."""
         address = self._endpoint.prefix + target(path, query)
-        with reaching():
+        with translating_network_errors():
             try:
                 return open_websocket(self._endpoint, address, protocols)
             except InvalidStatus as error:
@@ -123,14 +140,14 @@ class Connection:
 
     def _read(self, method: str, path: str, **options: Any) -> bytes:
         with self.fetch(method, path, **options) as response:
-            with reaching():
+            with translating_network_errors():
                 return response.read()
 
     def _get_within(self, seconds: float, path: str, query: Query | None) -> Any:
-        """A daemon that is silent for `seconds` counts as unreachable."""
+        """Gets JSON from a path. A daemon that is silent for `seconds` counts as unreachable."""
         exchange = self._send("GET", path, query=query, silence_seconds=seconds)
         with contextlib.closing(exchange):
-            with reaching():
+            with translating_network_errors():
                 answer = exchange.response.read()
         return jsonlib.loads(answer)
 
@@ -145,6 +162,7 @@ class Connection:
         headers: Headers | None = None,
         silence_seconds: float | None = None,
     ) -> Exchange:
+        """Sends a request, retries it if it is rate limited, and raises ApiError for an error status."""
         fields = self._endpoint.credentials | {"host": self._endpoint.authority}
         if json is not None:
             body = jsonlib.dumps(json)
@@ -158,27 +176,23 @@ class Connection:
         attempts = ATTEMPTS_MAX if content is None or isinstance(content, bytes) else 1
         attempt = 1
         while True:
-            with reaching():
+            with translating_network_errors():
                 exchange = send_request(self._endpoint, method, address, content, fields, silence_seconds)
             if exchange.response.status < 400:
                 return exchange
             with contextlib.closing(exchange):
-                error = refusal_of(exchange)
-            seconds = exchange.response.headers.get("retry-after", "")
-            if (
-                error.status != 429
-                or attempt == attempts
-                or not seconds.isdecimal()
-                or int(seconds) > RETRY_AFTER_MAX_SECONDS
-            ):
+                error = read_error(exchange)
+            retry_after = exchange.response.headers.get("retry-after", "")
+            can_retry_soon = retry_after.isdecimal() and int(retry_after) <= RETRY_AFTER_MAX_SECONDS
+            if error.status != 429 or attempt == attempts or not can_retry_soon:
                 raise error
-            # At random, so that requests that were refused together do not come back together.
-            sleep(int(seconds) + random.uniform(0, attempt / 4))
+            # The jitter keeps requests that were refused together from coming back together.
+            sleep(int(retry_after) + random.uniform(0, attempt / 4))
             attempt += 1
 
 
 class Untyped(Connection):
-    """What `call`, `get` and `list` do; `Typed` gives them their types."""
+    """Implements `call`, `get` and `list`. The generated subclass `Typed` adds their types."""
 
     def _call(self, operation: str, /, **options: Any) -> Any:
         method, _, template = operation.partition(" ")
@@ -198,7 +212,7 @@ class Untyped(Connection):
         items: list[Resource] = []
         page: dict[str, Any] = {}
         while not page or page.get("continue"):
-            query = {"selector": selector, "limit": 1000, "continue": page.get("continue")}
+            query = {"selector": selector, "limit": PAGE_SIZE, "continue": page.get("continue")}
             page = self.request("GET", path("/v1/resources/{}", plural), query=query)
             items += page["items"]
         return items

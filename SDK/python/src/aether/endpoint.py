@@ -1,4 +1,4 @@
-"""Where a daemon is and how requests to it are written. Nothing here uses the network."""
+"""Finds a daemon's address and the caller's credentials, and encodes request paths, without using the network."""
 
 import base64
 import json
@@ -21,47 +21,56 @@ CONNECT_SECONDS = 10
 CLOSE_SECONDS = 2
 KEEPALIVE_IDLE_SECONDS = 15
 MESSAGE_BYTES_MAX = 16 << 20
-PIECE_BYTES = 64 << 10
+CHUNK_BYTES = 64 << 10
 
 
 def path(template: str, *parts: str | int) -> str:
-    """Fills in and encodes: `path("/v1/cells/{}", "shop/web")` is "/v1/cells/shop%2Fweb"."""
+    """Fills a template with percent-encoded parts: `path("/v1/cells/{}", "shop/web")` is "/v1/cells/shop%2Fweb"."""
     return template.format(*map(segment, parts))
 
 
 def segment(part: str | int) -> str:
+    """Percent-encodes one segment of a path, and refuses values that would change the path's meaning."""
     if part in ("", ".", ".."):
         raise invalid("name", f'is "{part}"', "the name of something")
     return quote(str(part), safe="")
 
 
 def target(path: str, query: Query | None) -> str:
+    """Returns the request target, which is the path with its query string."""
     if not re.fullmatch(r"/[\w.][!-~]*", path, re.ASCII):
         raise invalid("path", f'is "{path}"', "a percent-encoded path such as /v1/cells")
-    pairs = [
-        f"{quote(name)}={quote(str(item).lower() if isinstance(item, bool) else str(item), safe='')}"
-        for name, value in (query or {}).items()
-        for item in (value if isinstance(value, list | tuple) else [value])
-        if item is not None
-    ]
-    return path + (("&" if "?" in path else "?") + "&".join(pairs) if pairs else "")
+    pairs = []
+    for name, value in (query or {}).items():
+        items = value if isinstance(value, list | tuple) else [value]
+        for item in items:
+            if item is not None:
+                text = str(item).lower() if isinstance(item, bool) else str(item)
+                pairs.append(f"{quote(name)}={quote(text, safe='')}")
+    if not pairs:
+        return path
+    separator = "&" if "?" in path else "?"
+    return path + separator + "&".join(pairs)
 
 
-def authority_of(token: str) -> bytes | None:
-    """The authority in a token of the daemon. It is trusted like the source of the token."""
+def ca_in_token(token: str) -> bytes | None:
+    """Returns the CA certificate that a token of the daemon contains. It is trusted as much as the token's source."""
     try:
-        return base64.b64decode(json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))["ca"]) or None
+        claims = json.loads(base64.urlsafe_b64decode(token.split(".")[1] + "=="))
+        return base64.b64decode(claims["ca"]) or None
     except (ValueError, LookupError, TypeError):
         # The daemon says what is wrong with the token.
         return None
 
 
-def local_daemon(token: str | None) -> str:
+def local_daemon_url(token: str | None) -> str:
+    """Returns the URL of the user's own daemon if there is one, and otherwise that of the system's daemon."""
     if token:
-        # On its socket the caller would be an administrator, and not who the token says.
+        # On the Unix socket the caller would be an administrator, and not the user that the token names.
         raise invalid("url", "is missing, and there is a token", "the argument url, or AETHER_SERVER")
-    own = os.path.expanduser("~/.local/share/aether/run/aetherd.sock")
-    return "unix://" + (own if os.path.exists(own) and os.geteuid() != 0 else "/run/aether/aetherd.sock")
+    user_socket = os.path.expanduser("~/.local/share/aether/run/aetherd.sock")
+    has_own_daemon = os.path.exists(user_socket) and os.geteuid() != 0
+    return "unix://" + (user_socket if has_own_daemon else "/run/aether/aetherd.sock")
 
 
 def set_tcp_options(opened: socket.socket) -> None:
@@ -77,8 +86,8 @@ def tls_context(token: str | None, ca: File | None, cert: File | None, key: File
     try:
         if ca:
             context.load_verify_locations(ca)
-        elif authority := authority_of(token or ""):
-            context.load_verify_locations(cadata=authority)
+        elif certificate := ca_in_token(token or ""):
+            context.load_verify_locations(cadata=certificate)
         else:
             context.load_default_certs()
         field = "cert"
@@ -103,16 +112,17 @@ class Endpoint:
         key: File | None,
     ) -> None:
         token = (os.environ.get("AETHER_TOKEN") or None) if token is None else token
-        self.url = url or os.environ.get("AETHER_SERVER") or local_daemon(token)
+        self.url = url or os.environ.get("AETHER_SERVER") or local_daemon_url(token)
         self.credentials = {"aether-owner": quote(owner, safe="*")} if owner else {}
         if token is not None:
-            if not re.fullmatch(r"[\w.~+/=-]+", token := token.strip(), re.ASCII):
+            token = token.strip()
+            if not re.fullmatch(r"[\w.~+/=-]+", token, re.ASCII):
                 raise invalid(
                     "token", "is empty or has other characters than a token", "what `aether user token` prints"
                 )
             self.credentials["authorization"] = "Bearer " + token
         self.socket_path = self.url.removeprefix("unix://")
-        # None for a Unix socket.
+        # The context stays None for a Unix socket.
         self.tls: ssl.SSLContext | None = None
         self.host = "localhost"
         self.port = 0
@@ -133,7 +143,7 @@ class Endpoint:
         self.tls = tls_context(token, ca, cert, key)
 
     def websocket_options(self, address: str, protocols: Sequence[str]) -> dict[str, Any]:
-        """The arguments for `connect` of websockets, except for the socket."""
+        """Returns the arguments for `connect` of the websockets library, except for the socket."""
         return {
             "uri": f"{'wss' if self.tls else 'ws'}://{self.authority}{address}",
             "ssl": self.tls,

@@ -1,7 +1,7 @@
 # Written by scripts/generate from aio/follow.py; do not edit.
 # fmt: off
 # ruff: noqa
-"""Following a swarm's audit log, with requests that the daemon holds until there is a new event."""
+"""Follows a swarm's audit log by long polling: the daemon holds each request until there is a new event."""
 
 import math
 import time
@@ -18,8 +18,8 @@ from .transport import sleep
 
 __all__ = ["Follower", "follow"]
 
-HOLD_SECONDS = 30
-# An answer that is this late counts as a lost connection.
+LONG_POLL_SECONDS = 30
+# A response that is this much overdue counts as a lost connection.
 GRACE_SECONDS = 15
 STOP_CHECK_SECONDS = 1
 PAUSE_MIN_SECONDS = 0.1
@@ -53,55 +53,61 @@ class Follower:
         return self.is_stopped() or time.monotonic() >= self._deadline
 
     def next(self, after: int | None) -> list[SwarmEvent]:
-        """Waits for events after a number, or without one returns those that are kept. The list can be empty."""
+        """Waits for the events after a number, or without one returns the kept events. The list can be empty."""
         while not self.has_ended():
             try:
-                self._confirm((self._get("state"))["id"])
-                held = 0 if after is None else int(self._capped(HOLD_SECONDS))
-                events: list[SwarmEvent] = (self._get("audit", {"after": after, "wait": held}, held))["items"]
+                state = self._get("state")
+                self._require_same_swarm(state["id"])
+                held_seconds = 0 if after is None else int(self._cap_wait(LONG_POLL_SECONDS))
+                answer = self._get("audit", {"after": after, "wait": held_seconds}, held_seconds)
+                events: list[SwarmEvent] = answer["items"]
             except ApiError as error:
-                self._recover(error)
+                self._back_off_or_raise(error)
                 continue
             self._pause = PAUSE_MIN_SECONDS
             if not events:
-                sleep(self._capped(PAUSE_MIN_SECONDS))
+                sleep(self._cap_wait(PAUSE_MIN_SECONDS))
             return events
         return []
 
     def initiative(self, id: int) -> Initiative | None:
-        """None once it has ended."""
+        """Returns an initiative, or None once the time is up or `stop` is set."""
         while not self.has_ended():
             try:
                 initiative: Initiative = self._get(path("initiatives/{}", id))
             except ApiError as error:
-                self._recover(error)
+                self._back_off_or_raise(error)
                 continue
-            self._confirm(initiative["swarm"])
+            self._require_same_swarm(initiative["swarm"])
             return initiative
         return None
 
-    def _capped(self, seconds: float) -> float:
-        """No longer than until it has to check whether to end."""
-        left = max(0, self._deadline - time.monotonic())
-        return min(seconds, left, math.inf if self._stop is None else STOP_CHECK_SECONDS)
+    def _cap_wait(self, seconds: float) -> float:
+        """Shortens a wait so that it ends by the deadline, and by the next check of `stop`."""
+        remaining = max(0, self._deadline - time.monotonic())
+        return min(seconds, remaining, math.inf if self._stop is None else STOP_CHECK_SECONDS)
 
-    def _confirm(self, swarm_id: str) -> None:
-        """Another swarm of the same name numbers its events and initiatives from 1 again."""
+    def _require_same_swarm(self, swarm_id: str) -> None:
+        """Raises ApiError if the swarm has been recreated, and otherwise reports that the connection is up.
+
+        A recreated swarm numbers its events and initiatives from 1 again.
+        """
         self._swarm_id = self._swarm_id or swarm_id
         if swarm_id != self._swarm_id:
             raise ApiError(409, "CONFLICT", f"swarm {self.name} has been recreated")
-        self._report(True)
+        self._report_connection(True)
 
-    def _report(self, connected: bool) -> None:
+    def _report_connection(self, connected: bool) -> None:
         if self._on_state and connected != self._connected:
             self._on_state(connected)
         self._connected = connected
 
-    def _recover(self, error: ApiError) -> None:
-        if not is_transient(error) or (self._connected is None and not self._on_state):
+    def _back_off_or_raise(self, error: ApiError) -> None:
+        is_unreported_first_failure = self._connected is None and not self._on_state
+        if not is_transient(error) or is_unreported_first_failure:
             raise error
-        self._report(False)
-        sleep(self._capped(self._pause))
+        self._report_connection(False)
+        sleep(self._cap_wait(self._pause))
         self._pause = min(self._pause * 2, PAUSE_MAX_SECONDS)
 
     def _get(self, route: str, query: Query | None = None, held_seconds: int = 0) -> Any:
@@ -112,6 +118,7 @@ class Follower:
 def follow(
     follower: Follower, after: int | None, on_gap: Callable[[Gap], object] | None
 ) -> Generator[SwarmEvent, None, None]:
+    """Yields a swarm's events in order, and reports gaps. See `SwarmHandle.follow`."""
     if after is not None:
         require_integer("after", after, 0, NUMBER_MAX)
     while not follower.has_ended():

@@ -1,4 +1,4 @@
-"""The keys of a swarm's voters and validators, and the key files of `aether swarm key`. No daemon sees a private key."""
+"""Handles the keys of voters and validators, and the files of `aether swarm key`. No daemon sees a private key."""
 
 import contextlib
 import os
@@ -23,7 +23,7 @@ __all__ = ["SigningKey", "ensure_key", "export_key", "generate_key", "import_key
 
 
 class SigningKey:
-    """An Ed25519 key. `public_key` is in hex, as a Swarm has it."""
+    """A named Ed25519 key. `public_key` is in hex, as it appears in the spec of a Swarm."""
 
     def __init__(self, name: str, private_key: Ed25519PrivateKey) -> None:
         public_bytes = private_key.public_key().public_bytes(serialization.Encoding.Raw, serialization.PublicFormat.Raw)
@@ -55,7 +55,7 @@ def import_key(name: str, pem: str | bytes) -> SigningKey:
 
 
 def export_key(key: SigningKey) -> str:
-    """The text of a key file."""
+    """Returns the private key as the text of a key file (PKCS #8 in PEM)."""
     pem = key.private_key.private_bytes(
         serialization.Encoding.PEM, serialization.PrivateFormat.PKCS8, serialization.NoEncryption()
     )
@@ -63,6 +63,7 @@ def export_key(key: SigningKey) -> str:
 
 
 def path_of(name: str, file: File | None) -> Path:
+    """Returns `file` if it is given, and otherwise the default path of the named key."""
     if file is not None:
         return Path(file)
     if not re.fullmatch(r"(?!-)[a-zA-Z0-9-]{1,63}(?<!-)", name):
@@ -73,7 +74,7 @@ def path_of(name: str, file: File | None) -> Path:
 
 
 def load_key(name: str, *, file: File | None = None) -> SigningKey:
-    """Like the CLI, refuses a file that other users can access.
+    """Reads a key file. Like the CLI, it refuses a file that other users can access.
 
     file: by default ~/.aether/keys/NAME.pem, or keys/NAME.pem beside the file that AETHER_CONFIG names.
     """
@@ -95,13 +96,13 @@ def save_key(key: SigningKey, *, file: File | None = None) -> Path:
     for folder in reversed(path.parents):
         if not folder.exists():
             folder.mkdir(mode=0o700, exist_ok=True)
-    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=f"{path.name}.") as draft:
-        draft.write(export_key(key).encode())
-        draft.flush()
-        os.fsync(draft.fileno())
+    with tempfile.NamedTemporaryFile(dir=path.parent, prefix=f"{path.name}.") as temporary_file:
+        temporary_file.write(export_key(key).encode())
+        temporary_file.flush()
+        os.fsync(temporary_file.fileno())
         try:
             # Readers never see half a key, and unlike a rename, a link fails if the file exists.
-            os.link(draft.name, path)
+            os.link(temporary_file.name, path)
         except FileExistsError:
             raise ApiError(409, "ALREADY_EXISTS", f"{path} exists, and a key is never replaced") from None
     return path
@@ -111,7 +112,7 @@ def ensure_key(name: str, *, file: File | None = None) -> SigningKey:
     """Loads a key, and creates it first if there is none, as `aether swarm key` does."""
     path = path_of(name, file)
     if not path.exists():
-        # Another program may be first.
+        # Another program may create the key in the meantime.
         with contextlib.suppress(ApiError):
             save_key(generate_key(name), file=path)
     return load_key(name, file=path)

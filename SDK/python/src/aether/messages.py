@@ -20,7 +20,7 @@ class LogEntry(TypedDict):
     stream: NotRequired[Literal["stdout", "stderr"]]
     level: NotRequired[str]
     number: NotRequired[int]
-    # Where the log is that of several.
+    # The name of the process, if the log merges several.
     process: NotRequired[str]
 
 
@@ -28,13 +28,13 @@ class LogOptions(TypedDict, total=False):
     follow: bool
     tail: int
     since: datetime | str
-    # Not for apps.
+    # Apps have no streams.
     stream: Literal["stdout", "stderr", "all"]
-    # The log of the previous run, such as before a crash or a rollback.
+    # Whether to read the log of the previous run, such as before a crash or a rollback.
     previous: bool
-    # Of a machine: its console instead of its process.
+    # Whether to read a machine's console instead of the output of its process.
     console: bool
-    # Of a pod: only this one.
+    # Limits the log of a pod to this container.
     container: str
 
 
@@ -42,7 +42,7 @@ class RunOptions(TypedDict, total=False):
     user: str
     directory: str
     env: Mapping[str, str]
-    # Of a pod; otherwise its first.
+    # The container of a pod to run in. The default is the first.
     container: str
 
 
@@ -56,7 +56,7 @@ class ExecOptions(RunOptions, total=False):
 
 @dataclass(frozen=True)
 class Exit:
-    """Has `code` or `signal`."""
+    """How a command has ended. Either `code` or `signal` is set."""
 
     code: int | None
     signal: int | None
@@ -76,12 +76,14 @@ class Change(TypedDict):
 
 
 class Reset(TypedDict):
-    """Forget all resources; those that exist follow as "created", then "synced"."""
+    """Tells the caller to forget all resources. The existing ones follow as "created" events, and then "synced"."""
 
     type: Literal["reset"]
 
 
 class Synced(TypedDict):
+    """Marks the end of the initial listing."""
+
     type: Literal["synced"]
     revision: int
 
@@ -94,7 +96,7 @@ class TurnMark(TypedDict):
 
 
 class StepStart(TypedDict):
-    """With a number that was there before, the text of this step starts over."""
+    """Begins a step of a turn. If the number has been seen before, the text of that step starts over."""
 
     type: Literal["step_start"]
     step: int
@@ -149,6 +151,6 @@ class Gap(TypedDict):
 
 
 class StopEvent(Protocol):
-    """Such as `threading.Event`."""
+    """A flag that tells a loop to stop, such as `threading.Event`."""
 
     def is_set(self) -> bool: ...

@@ -42,6 +42,7 @@ def require_seconds(field: str, seconds: float) -> None:
 
 
 def details_of(reason: str | None, feasibility: int | None = None, impact: int | None = None) -> BallotDetails:
+    """Returns the optional fields of a ballot, without those that are None."""
     details: BallotDetails = {}
     if reason is not None:
         details["reason"] = reason
@@ -55,6 +56,7 @@ def details_of(reason: str | None, feasibility: int | None = None, impact: int |
 def create_swarm(
     client: "Client", name: str, spec: contract.SwarmSpec, timeout: float
 ) -> "SwarmHandle":
+    """Creates a swarm, and waits until it has a quorum unless it is stopped."""
     require_seconds("timeout", timeout)
     members = [{"name": member} for member in DEFAULT_MEMBERS]
     manifest = {"kind": "Swarm", "metadata": {"name": name}, "spec": {"members": members, **spec}}
@@ -65,7 +67,8 @@ def create_swarm(
     deadline = time.monotonic() + timeout
     while time.monotonic() < deadline:
         state = swarm.state()
-        failed = [each for each in state["members"] if each["local"] and "height" not in each and "problem" in each]
+        local_members = [member for member in state["members"] if member["local"]]
+        failed = [member for member in local_members if "height" not in member and "problem" in member]
         if failed:
             raise ApiError(503, "UNAVAILABLE", "; ".join(f"{each['name']}: {each['problem']}" for each in failed))
         if state["quorum"] and state["height"] > 0:
@@ -82,20 +85,21 @@ class SwarmHandle:
         self.name = name
 
     def state(self) -> contract.SwarmState:
-        """Its members, voters, rules and fingerprint."""
+        """Returns the swarm's members, voters, rules and fingerprint."""
         return self.client.call("GET /v1/swarms/{name}/state", name=self.name)
 
     def initiatives(self) -> list[contract.InitiativeSummary]:
-        """The open initiatives and the most recent closed ones."""
+        """Returns the open initiatives and the most recent closed ones."""
         return (self.client.call("GET /v1/swarms/{name}/initiatives", name=self.name))["items"]
 
     def initiative(self, id: int) -> Initiative:
         return self.client.call("GET /v1/swarms/{name}/initiatives/{id}", name=self.name, id=id)
 
     def propose(self, proposal: contract.InitiativeSpec | str, *, key: Signer | None = None) -> Initiative:
-        """A string is JSON, and is proposed byte for byte. Repeating a proposal that is open returns the same initiative.
+        """Proposes an initiative. Repeating a proposal that is still open returns the same initiative.
 
-        key: of the voter who pays the deposit. It is used only if the swarm requires one.
+        proposal: a string must be JSON, and is proposed byte for byte.
+        key: the key of the voter who pays the deposit. It is used only if the swarm requires one.
         """
         text = proposal if isinstance(proposal, str) else exact_json("initiative", proposal)
         state = self.state()
@@ -128,7 +132,7 @@ class SwarmHandle:
 
         digest: sign only if the initiative's digest starts with this. See `digest_of`.
         """
-        return self._cast(id, "voter", choice, details_of(reason), key, digest)
+        return self._cast_ballot(id, "voter", choice, details_of(reason), key, digest)
 
     def attest(
         self,
@@ -141,8 +145,8 @@ class SwarmHandle:
         feasibility: int | None = None,
         impact: int | None = None,
     ) -> Initiative:
-        """Says as a validator whether the initiative should go to a vote. The scores are 0 to 100."""
-        return self._cast(id, "validator", choice, details_of(reason, feasibility, impact), key, digest)
+        """States, as a validator, whether the initiative should go to a vote. The scores are 0 to 100."""
+        return self._cast_ballot(id, "validator", choice, details_of(reason, feasibility, impact), key, digest)
 
     def withdraw(self, id: int) -> Initiative:
         """Withdraws your own initiative before it is decided."""
@@ -170,7 +174,7 @@ class SwarmHandle:
         raise ApiError(408, "REQUEST_TIMEOUT", f"after {timeout} s initiative {id} is {phase}")
 
     def events(self, *, after: int = 0) -> list[SwarmEvent]:
-        """The events that the swarm keeps, oldest first."""
+        """Returns the events that the swarm keeps, oldest first."""
         return (self.client.call("GET /v1/swarms/{name}/audit", name=self.name, query={"after": after}))["items"]
 
     def follow(
@@ -182,7 +186,7 @@ class SwarmHandle:
         on_state: Callable[[bool], object] | None = None,
         on_gap: Callable[[Gap], object] | None = None,
     ) -> Generator[SwarmEvent, None, None]:
-        """The events that the swarm keeps, then each new one. Connects again, and neither skips nor repeats an event.
+        """Yields the events that the swarm keeps, then each new one. It reconnects without skipping or repeating any.
 
         after: begin after the event with this number; by default with the oldest that the swarm keeps.
         seconds: end after this time.
@@ -195,13 +199,13 @@ class SwarmHandle:
         return follow(Follower(self.client, self.name, seconds, stop, on_state), after, on_gap)
 
     def receipt(self, id: int) -> contract.Receipt:
-        """Proof of an initiative's state, for `aether.engine.Engine.verify_receipt`."""
+        """Returns the proof of an initiative's state, which `aether.engine.Engine.verify_receipt` checks."""
         return self.client.call("GET /v1/swarms/{name}/initiatives/{id}/receipt", name=self.name, id=id)
 
     def _submit(self, proposal: contract.ProposeJson) -> Initiative:
         return self.client.call("POST /v1/swarms/{name}/initiatives", name=self.name, json=proposal)
 
-    def _cast(
+    def _cast_ballot(
         self,
         id: int,
         role: Literal["voter", "validator"],
@@ -210,11 +214,12 @@ class SwarmHandle:
         key: Signer,
         digest: str | None,
     ) -> Initiative:
+        """Checks the initiative's phase and digest, then signs and sends a vote or an attestation."""
         if digest is not None and not re.fullmatch(r"[0-9a-fA-F]{1,64}", digest):
             raise invalid("digest", f'is "{digest}"', "1 to 64 hex digits, the start of an initiative's digest")
         is_vote = role == "voter"
         state = self.state()
-        initiative = (self._after_validation(id, state) if is_vote else self.initiative(id))
+        initiative = (self._wait_for_validation(id, state) if is_vote else self.initiative(id))
         phase = "voting" if is_vote else "validating"
         if initiative["phase"] != phase:
             raise ApiError(422, "FAILED_PRECONDITION", f"initiative {id} is {initiative['phase']}, not {phase}")
@@ -223,9 +228,9 @@ class SwarmHandle:
             message = f"digest is {digest}, but that of initiative {id} is {subject}: it is not what you have read"
             raise ApiError(409, "CONFLICT", message, "digest")
         names = [voter["name"] for voter in initiative["electorate"]] if is_vote else initiative["validators"]
-        # Today's keys count, not those from when the vote began.
-        everyone = state["voters"] if is_vote else state["validators"]
-        name = holder_of(key, [person for person in everyone if person["name"] in names], role)["name"]
+        # The current keys count, not the keys from when the vote began.
+        current_people = state["voters"] if is_vote else state["validators"]
+        name = holder_of(key, [person for person in current_people if person["name"] in names], role)["name"]
         previous = latest_ballots(initiative["votes"] if is_vote else initiative["attestations"]).get(name)
         number = previous["number"] + 1 if previous else 1
         fields: BallotFields = {
@@ -241,8 +246,8 @@ class SwarmHandle:
             "POST /v1/swarms/{name}/initiatives/{id}/ballots", name=self.name, id=id, json=ballot
         )
 
-    def _after_validation(self, id: int, state: contract.SwarmState) -> Initiative:
-        """Like the CLI, gives automata and apps a moment to validate."""
+    def _wait_for_validation(self, id: int, state: contract.SwarmState) -> Initiative:
+        """Returns the initiative after giving automata and apps a moment to validate it, as the CLI does."""
         is_automated = any("key" not in validator for validator in state["validators"])
         initiative = self.initiative(id)
         for _ in range(VALIDATION_POLLS_MAX if is_automated else 0):

@@ -1,4 +1,4 @@
-"""The I/O of `Client`, which blocks. aio/transport.py has the same names for asyncio."""
+"""Does the blocking I/O of `Client`. aio/transport.py defines the same names for asyncio."""
 
 import contextlib
 import http.client
@@ -13,7 +13,7 @@ from typing import IO, TypeAlias
 from websockets.exceptions import WebSocketException
 from websockets.sync.client import ClientConnection, connect
 
-from .endpoint import CONNECT_SECONDS, PIECE_BYTES, Endpoint, Headers, set_tcp_options
+from .endpoint import CHUNK_BYTES, CONNECT_SECONDS, Endpoint, Headers, set_tcp_options
 from .errors import unavailable
 
 Body: TypeAlias = str | bytes | IO[bytes] | Iterable[bytes]
@@ -22,7 +22,8 @@ WebSocket: TypeAlias = ClientConnection
 
 
 @contextlib.contextmanager
-def reaching() -> Iterator[None]:
+def translating_network_errors() -> Iterator[None]:
+    """Turns the errors of sockets and of the HTTP and WebSocket libraries into an UNAVAILABLE ApiError."""
     try:
         yield
     except (OSError, http.client.HTTPException, WebSocketException) as error:
@@ -35,7 +36,7 @@ def sleep(seconds: float) -> None:
 
 @contextlib.contextmanager
 def in_background(function: Callable[[], None]) -> Iterator[None]:
-    """A thread cannot be cancelled, so the function must return by itself."""
+    """Runs the function in a thread. A thread cannot be cancelled, so the function must return by itself."""
     threading.Thread(target=function, daemon=True).start()
     yield
 
@@ -47,9 +48,9 @@ class Exchange:
         self._connection = connection
         self.response = response
 
-    def read_piece(self) -> bytes:
-        """Empty at the end of the response."""
-        return self.response.read1(PIECE_BYTES)
+    def read_chunk(self) -> bytes:
+        """Returns the next bytes of the body, or no bytes at its end."""
+        return self.response.read1(CHUNK_BYTES)
 
     def close(self) -> None:
         self.response.close()
@@ -59,8 +60,8 @@ class Exchange:
 def send_request(
     endpoint: Endpoint, method: str, address: str, body: Body | None, headers: Headers, seconds: float | None = None
 ) -> Exchange:
-    """seconds: how long the daemon may be silent."""
-    connection = http.client.HTTPConnection(endpoint.host, blocksize=PIECE_BYTES)
+    """Sends a request on a new connection. `seconds` is how long the daemon may be silent."""
+    connection = http.client.HTTPConnection(endpoint.host, blocksize=CHUNK_BYTES)
     try:
         connection.sock = open_socket(endpoint)
         if endpoint.tls:
@@ -96,14 +97,14 @@ def open_websocket(endpoint: Endpoint, address: str, protocols: Sequence[str]) -
 
 
 def receive_message(websocket: WebSocket, seconds: float | None) -> str | bytes:
-    """Raises TimeoutError after `seconds`."""
+    """Returns the next message, or raises TimeoutError after `seconds`."""
     return websocket.recv(seconds)
 
 
 def send_message(websocket: WebSocket, message: bytes) -> None:
-    """Lets others receive while it waits for the daemon to read."""
+    """Sends a message. Other threads can receive while it waits for the daemon to read."""
     with selectors.DefaultSelector() as selector:
-        # A send that blocks keeps the library from receiving, and a command whose output waits stops reading.
+        # A blocked send keeps the library from receiving. That would deadlock with a command whose output is unread.
         selector.register(websocket.socket, selectors.EVENT_WRITE)
         while not selector.select(1) and websocket.socket.fileno() >= 0:
             pass

@@ -19,17 +19,18 @@ if TYPE_CHECKING:
 __all__ = ["WorkloadHandle"]
 
 Verb = Literal["logs", "exec", "copy", "start", "stop", "restart", "scale", "events"]
-TAR = "application/x-tar"
-# These restart after the response, and keep their generation.
+TAR_MEDIA_TYPE = "application/x-tar"
+# These kinds restart only after the response to the action, and keep their generation.
 RESTARTED_LATER = {"start": ("Process", "Deployment", "Pod"), "restart": ("Process", "Deployment", "Pod", "Machine")}
 
 
 def plural_of(part: contract.WorkloadPart) -> str:
+    """Returns the plural of the part's kind, from a route such as /v1/pods/shop/logs."""
     return part["route"].split("/")[2]
 
 
-def run_of(resource: Resource) -> list[object]:
-    """What tells one run from the next."""
+def run_identity(resource: Resource) -> list[object]:
+    """Returns the status fields that differ between one run of a workload and the next."""
     return [resource["status"].get(field) for field in ("phase", "pid", "startedAt", "finishedAt", "restartCount")]
 
 
@@ -41,71 +42,71 @@ class WorkloadHandle:
         self.name = name
 
     def get(self) -> Resource:
-        return cast(Resource, self.client.request("GET", (self._itself())["path"]))
+        return cast(Resource, self.client.request("GET", (self._own_part())["path"]))
 
     def events(self) -> list[contract.EventListItemsItem]:
-        """Its recent events, oldest first."""
-        answer: contract.EventList = self.client.request("GET", (self._itself())["route"])
+        """Returns the workload's recent events, oldest first."""
+        answer: contract.EventList = self.client.request("GET", (self._own_part())["route"])
         return answer["items"]
 
     def wait(self, until: str | Callable[[Resource], object] = "ready", *, timeout: float = 60) -> Resource:
-        """Waits until it is ready or in a phase, or until a condition holds. See `wait` of the client."""
-        part = self._itself()
+        """Waits until the workload is ready or in a phase, or until a condition holds. See the client's `wait`."""
+        part = self._own_part()
         return self.client.wait(plural_of(part), part["name"], until, timeout=timeout)
 
     def logs(self, **options: Unpack[LogOptions]) -> Generator[LogEntry, None, None]:
-        """Its output. If it has several processes, each entry names its `process`."""
+        """Yields the workload's output. If it has several processes, each entry names its `process`."""
         match = self._find("logs")
-        part = self._whole(match)
+        part = self._enclosing_part(match)
         container = self.name.rpartition("/")[2]
-        if (
-            match["kind"] == "Pod"
-            and self.name != "pod/pod"
-            and f"/{self.name}".endswith(f"/{match['name']}/{container}")
-        ):
+        ends_with_container = f"/{self.name}".endswith(f"/{match['name']}/{container}")
+        # "pod/pod" is KIND/NAME for a pod called "pod", although it looks like POD/CONTAINER.
+        if match["kind"] == "Pod" and ends_with_container and self.name != "pod/pod":
             options["container"] = container
         with contextlib.closing(self.client.logs(plural_of(part), part["name"], **options)) as entries:
             for entry in entries:
                 yield entry
 
     def exec(self, command: Sequence[str], **options: Unpack[ExecOptions]) -> Exec:
-        """Starts a command; with several replicas, in one that runs."""
-        part = self._place("exec", options.pop("container", None))
+        """Starts a command. If the workload has several replicas, a running one is chosen."""
+        part = self._part_for("exec", options.pop("container", None))
         return self.client.exec(cast(Sandboxes, plural_of(part)), part["name"], command, **options)
 
     def run(
         self, command: Sequence[str], *, input: str | bytes | None = None, **options: Unpack[RunOptions]
     ) -> RunResult:
-        """Runs a command to its end, and returns its output as text. An exit code other than 0 is no error."""
-        part = self._place("exec", options.pop("container", None))
+        """Runs a command until it exits, and returns its output as text. A nonzero exit code raises no error."""
+        part = self._part_for("exec", options.pop("container", None))
         return self.client.run(cast(Sandboxes, plural_of(part)), part["name"], command, input=input, **options)
 
     def download(self, path: str, *, user: str | None = None) -> bytes:
-        """A file or directory as a tar archive, whose names begin with the last part of `path`."""
-        route = (self._place("copy"))["route"]
-        return self.client._read("GET", route, query={"path": path, "user": user}, headers={"accept": TAR})
+        """Returns a file or directory as a tar archive, whose names begin with the last part of `path`."""
+        route = (self._part_for("copy"))["route"]
+        return self.client._read(
+            "GET", route, query={"path": path, "user": user}, headers={"accept": TAR_MEDIA_TYPE}
+        )
 
     def upload(self, path: str, archive: Body, *, user: str | None = None) -> None:
         """Unpacks a tar archive into the directory `path`, or else writes its single file or directory as `path`."""
-        route = (self._place("copy"))["route"]
+        route = (self._part_for("copy"))["route"]
         query = {"path": path, "user": user}
-        self.client.request("PUT", route, query=query, body=archive, headers={"content-type": TAR})
+        self.client.request("PUT", route, query=query, body=archive, headers={"content-type": TAR_MEDIA_TYPE})
 
     def start(self, *, timeout: float = 60) -> None:
-        """Returns when it has begun to start; `wait` tells when it is ready."""
+        """Starts the workload, and returns once it has begun to start. Use `wait` to wait until it is ready."""
         self._control("start", timeout)
 
     def stop(self) -> None:
-        """It may still be stopping afterwards."""
+        """Stops the workload. It may still be stopping when this returns."""
         self._control("stop", 0)
 
     def restart(self, *, timeout: float = 60) -> None:
-        """Returns when it has begun to restart; `wait` tells when it is ready."""
+        """Restarts the workload, and returns once it has begun to restart. Use `wait` to wait until it is ready."""
         self._control("restart", timeout)
 
     def scale(self, replicas: int) -> Resource:
-        """Sets the number of replicas; `wait` tells when they are ready."""
-        route = (self._place("scale"))["route"]
+        """Sets the number of replicas. Use `wait` to wait until they are ready."""
+        route = (self._part_for("scale"))["route"]
         return cast(Resource, self.client.request("POST", route, json={"replicas": replicas}))
 
     def _control(self, action: Literal["start", "stop", "restart"], timeout: float) -> None:
@@ -117,22 +118,27 @@ class WorkloadHandle:
                 self._wait_for_next_run(part, answer, timeout)
 
     def _wait_for_next_run(self, part: contract.WorkloadPart, before: Resource, timeout: float) -> None:
-        """Otherwise a following `wait` would judge the previous run."""
+        """Waits until the previous run is over, so that a following `wait` does not judge that one."""
         self.client.wait(
-            plural_of(part), part["name"], lambda now: run_of(now) != run_of(before), timeout=timeout
+            plural_of(part), part["name"], lambda now: run_identity(now) != run_identity(before), timeout=timeout
         )
 
     def _find(self, verb: Verb, name: str | None = None) -> contract.WorkloadMatch:
+        """Asks the daemon which resources, or parts, the verb applies to for this name."""
         return self.client.call("GET /v1/workloads/{name}", name=name or self.name, query={"verb": verb})
 
-    def _place(self, verb: Verb, container: str | None = None) -> contract.WorkloadPart:
-        return (self._find(verb, container and f"{self.name}/{container}"))["parts"][0]
+    def _part_for(self, verb: Verb, container: str | None = None) -> contract.WorkloadPart:
+        """Returns the first part that the verb applies to."""
+        name = f"{self.name}/{container}" if container else self.name
+        match = self._find(verb, name)
+        return match["parts"][0]
 
-    def _itself(self) -> contract.WorkloadPart:
-        return self._whole(self._find("events"))
+    def _own_part(self) -> contract.WorkloadPart:
+        """Returns the part that stands for the workload itself."""
+        return self._enclosing_part(self._find("events"))
 
-    def _whole(self, match: contract.WorkloadMatch) -> contract.WorkloadPart:
-        """Its only part, or else the resource that its parts belong to."""
+    def _enclosing_part(self, match: contract.WorkloadMatch) -> contract.WorkloadPart:
+        """Returns the only part of a match, or else the resource that its parts belong to."""
         if match["several"]:
             query: contract.FindWorkloadQuery = {"verb": "events", "kind": match["kind"]}
             match = self.client.call("GET /v1/workloads/{name}", name=match["name"], query=query)

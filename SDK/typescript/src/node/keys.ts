@@ -1,4 +1,4 @@
-// The key files of `aether swarm key`.
+// Reads and writes the key files of `aether swarm key`.
 import { randomBytes } from "node:crypto";
 import * as fs from "node:fs";
 import { dirname, join } from "node:path";
@@ -7,7 +7,10 @@ import { ApiError, invalid } from "../errors.js";
 import { exportKey, generateKey, hexOf, importKey, type KeyOptions, type SigningKey } from "../keys.js";
 
 export interface KeyFileOptions {
-  /** By default ~/.aether/keys/NAME.pem, or keys/NAME.pem beside the file that AETHER_CONFIG names. */
+  /**
+   * The path of the key file. The default is ~/.aether/keys/NAME.pem, or keys/NAME.pem beside the file that
+   * AETHER_CONFIG names.
+   */
   file?: string;
 }
 
@@ -20,7 +23,7 @@ function defaultFile(name: string): string {
   return join(folder, "keys", `${name}.pem`);
 }
 
-/** Like the CLI, refuses a file that other users can access. */
+/** Reads a key file. Like the CLI, it refuses a file that other users can access. */
 export async function loadKey(name: string, options: KeyFileOptions & KeyOptions = {}): Promise<SigningKey> {
   const file = options.file ?? defaultFile(name);
   const status = fs.statSync(file, { throwIfNoEntry: false });
@@ -40,19 +43,19 @@ export async function loadKey(name: string, options: KeyFileOptions & KeyOptions
 export async function saveKey(key: SigningKey, { file = defaultFile(key.name) }: KeyFileOptions = {}): Promise<string> {
   const pem = await exportKey(key);
   fs.mkdirSync(dirname(file), { recursive: true, mode: 0o700 });
-  const draft = `${file}.${hexOf(randomBytes(8))}`;
-  const descriptor = fs.openSync(draft, "wx", 0o600);
+  const temporaryFile = `${file}.${hexOf(randomBytes(8))}`;
+  const descriptor = fs.openSync(temporaryFile, "wx", 0o600);
   try {
     fs.writeFileSync(descriptor, pem);
     fs.fsyncSync(descriptor);
     // Readers never see half a key, and unlike a rename, a link fails if the file exists.
-    fs.linkSync(draft, file);
+    fs.linkSync(temporaryFile, file);
   } catch (error) {
     if ((error as { code?: string }).code !== "EEXIST") throw error;
     throw new ApiError(409, "ALREADY_EXISTS", `${file} exists, and a key is never replaced`);
   } finally {
     fs.closeSync(descriptor);
-    fs.unlinkSync(draft);
+    fs.unlinkSync(temporaryFile);
   }
   return file;
 }
@@ -63,7 +66,7 @@ export async function ensureKey(name: string, options: KeyFileOptions & KeyOptio
     try {
       await saveKey(await generateKey(name, { extractable: true }), options);
     } catch (error) {
-      // Another program was first.
+      // Another program has created the key in the meantime.
       if (!(error instanceof ApiError && error.code === "ALREADY_EXISTS")) throw error;
     }
   }

@@ -40,12 +40,12 @@ __all__ = [
 
 PROMPT_BYTES_MAX = 1 << 20
 ATTEMPTS_MAX = 60
-# Close codes after which the turn goes on: the connection broke, or the agent or the daemon restarts.
+# After these close codes the turn continues: the connection broke, or the agent or the daemon is restarting.
 INTERRUPTIONS = (1006, 4012)
 
 
 class AsyncAgentHandle:
-    """An agent. Every request wakes it if it is hibernated."""
+    """A handle to an agent. Every request wakes the agent if it is hibernated."""
 
     def __init__(self, client: "AsyncClient", name: str) -> None:
         self.client = client
@@ -53,26 +53,29 @@ class AsyncAgentHandle:
         self._path = path("/v1/agents/{}", name)
 
     async def chat(self, prompt: str, *, workspace: str | None = None) -> AsyncGenerator[ChatEvent, None]:
-        """One turn, event by event; a turn that fails raises ApiError. Closing the generator cancels the turn.
+        """Runs one turn and yields its events. A turn that fails raises ApiError; closing the generator cancels it.
 
-        After a lost connection it goes on, and neither runs the prompt twice nor repeats an event.
+        After a lost connection it resumes the turn, without running the prompt twice or repeating an event.
         """
         key = str(uuid.uuid4())
         fields = {"type": "prompt", "request_id": key, "key": key, "prompt": prompt, "workspace": workspace}
         message = json.dumps(fields, ensure_ascii=False)
         if len(message.encode()) > PROMPT_BYTES_MAX:
             raise invalid("prompt", "is too long", "1 MiB as JSON")
-        seq = failures = 0
+        last_seq = 0
+        failures = 0
         while failures < ATTEMPTS_MAX:
-            if socket := await self._open(again=failures > 0):
+            if socket := await self._open_chat(is_retry=failures > 0):
                 has_ended = False
                 try:
                     await socket.send(message)
                     while not has_ended:
                         event = json.loads(await socket.recv())
-                        if 0 < event.get("seq", 0) <= seq:
+                        is_repeated = 0 < event.get("seq", 0) <= last_seq
+                        if is_repeated:
                             continue
-                        seq, failures = event.get("seq", seq), 0
+                        last_seq = event.get("seq", last_seq)
+                        failures = 0
                         has_ended = event["type"] in ("turn_complete", "cancelled", "error")
                         if event["type"] == "error":
                             raise ApiError(422, event.get("code", "TURN_ERROR"), event["error"])
@@ -88,20 +91,21 @@ class AsyncAgentHandle:
             await sleep(min(failures / 10, 2))
         raise unavailable("the connection to the agent keeps dropping")
 
-    async def _open(self, *, again: bool) -> WebSocket | None:
+    async def _open_chat(self, *, is_retry: bool) -> WebSocket | None:
+        """Opens the chat's WebSocket. On a retry it returns None if the daemon is still unavailable."""
         try:
-            agent = await self.client.get("agents", self.name) if again else None
-            # An image's own runtime knows no keys, and would run the prompt again.
+            agent = await self.client.get("agents", self.name) if is_retry else None
+            # An image's own runtime ignores idempotency keys, and would run the prompt again.
             if agent and agent["spec"].get("speaks") == "websocket":
                 raise ApiError(409, "CONFLICT", "the connection broke, and this agent's runtime cannot resume a turn")
             return await self.client.socket(self._path + "/chat")
         except ApiError as error:
-            if again and error.code == "UNAVAILABLE":
+            if is_retry and error.code == "UNAVAILABLE":
                 return None
             raise
 
     async def ask(self, prompt: str, *, workspace: str | None = None) -> str:
-        """One turn; the result is the text of its last step."""
+        """Runs one turn, and returns the text of its last step."""
         parts: list[str] = []
         async for event in self.chat(prompt, workspace=workspace):
             if event["type"] == "step_start":
@@ -115,10 +119,11 @@ class AsyncAgentHandle:
     async def run(
         self, command: Sequence[str], *, input: str | bytes | None = None, **options: Unpack[RunOptions]
     ) -> RunResult:
-        """Runs a command in the default workspace to its end."""
+        """Runs a command in the default workspace, and waits until it exits."""
         return await self.client.run("agents", self.name, command, input=input, **options)
 
     async def exec(self, command: Sequence[str], **options: Unpack[ExecOptions]) -> AsyncExec:
+        """Starts a command in the agent, and streams its input and output."""
         return await self.client.exec("agents", self.name, command, **options)
 
     async def list_files(self, folder: str | None = None, *, workspace: str | None = None) -> list[FileEntry]:
@@ -139,12 +144,12 @@ class AsyncAgentHandle:
         await self.client.request("DELETE", self._path + "/file", query={"path": file, "workspace": workspace})
 
     async def control(self, action: Literal["start", "stop", "restart", "hibernate", "wake"]) -> None:
-        """Returns when the action is in effect."""
+        """Requests an action, and returns when it has taken effect."""
         await self.client.call("POST /v1/agents/{name}/control", name=self.name, json={"action": action})
         await self.settle()
 
     async def settle(self) -> None:
-        """Waits until the agent is in the state that it should have, and raises ApiError if it fails to get there."""
+        """Waits until the agent is in its desired state, and raises ApiError if it fails to get there."""
         while True:
             # The daemon holds this request for up to a second.
             state = await self.client.call("GET /v1/agents/{name}/state", name=self.name)

@@ -46,7 +46,10 @@ class AsyncClient(AsyncTyped):
         return cast(contract.ApplyResults, await self.request("POST", "/v1/apply", query=query, **content))
 
     async def delete(self, plural: str, name: str, *, revision: int | None = None) -> Resource:
-        """Deletes a resource and what is inside it; with `revision` only if it is unchanged. It may still be stopping."""
+        """Deletes a resource and what is inside it. It may still be stopping when this returns.
+
+        revision: delete it only if it still has this revision.
+        """
         headers = {} if revision is None else {"if-match": f'"{revision}"'}
         return cast(Resource, await self.request("DELETE", path("/v1/resources/{}/{}", plural, name), headers=headers))
 
@@ -59,7 +62,7 @@ class AsyncClient(AsyncTyped):
         seconds: float | None = None,
         on_state: Callable[[bool], object] | None = None,
     ) -> AsyncGenerator[WatchEvent, None]:
-        """What there is, then every change, for `seconds` or without end. Connects again, and misses nothing.
+        """Yields the existing resources, then every change, for `seconds` or forever. It reconnects without a gap.
 
         since: begin after this revision instead of with a listing.
         on_state: called when the connection is made or lost. Without it, a failure of the first attempt is raised.
@@ -77,6 +80,10 @@ class AsyncClient(AsyncTyped):
         if not timeout > 0:
             raise invalid("timeout", f"is {timeout}", "more than 0 seconds")
         title = f"{plural}/{name}"
+
+        def is_reached(resource: Resource) -> object:
+            return until(resource) if callable(until) else has_reached(resource, until, title)
+
         last: Resource | None = None
         async with contextlib.aclosing(self.watch([plural], seconds=timeout)) as events:
             async for event in events:
@@ -87,7 +94,7 @@ class AsyncClient(AsyncTyped):
                     if event["resource"]["metadata"]["name"] != name:
                         continue
                     last = None if event["type"] == "deleted" else event["resource"]
-                    if last and (until(last) if callable(until) else has_reached(last, until, title)):
+                    if last and is_reached(last):
                         return last
                 if not last:
                     raise ApiError(404, "NOT_FOUND", f"{title} does not exist")
@@ -106,9 +113,9 @@ class AsyncClient(AsyncTyped):
         container: str | None = None,
         previous: bool = False,
     ) -> AsyncGenerator[LogEntry, None]:
-        """The output of a workload. `stream` is not for apps; `console` is for machines, `container` for pods.
+        """Yields the log of a workload. `console` applies to machines, `container` to pods, and `stream` not to apps.
 
-        previous: the log of the previous run, such as before a crash or a rollback.
+        previous: read the log of the previous run, such as before a crash or a rollback.
         """
         if isinstance(since, datetime):
             since = since.astimezone(timezone.utc).strftime("%Y-%m-%dT%H:%M:%S.%fZ")
@@ -143,7 +150,7 @@ class AsyncClient(AsyncTyped):
         input: str | bytes | None = None,
         **options: Unpack[RunOptions],
     ) -> RunResult:
-        """Runs a command to its end, and returns its output as text. An exit code other than 0 is no error."""
+        """Runs a command until it exits, and returns its output as text. A nonzero exit code raises no error."""
         async with await self.exec(plural, name, command, stdin=input is not None, **options) as running:
             return await running.communicate(input)
 
@@ -157,21 +164,15 @@ class AsyncClient(AsyncTyped):
         return cast(contract.App, installed["resource"])
 
     async def _upload(self, content: bytes, install: str | None, on_progress: Progress | None) -> Any:
-        """In parts; one that does not arrive is sent again, also after a restart of the daemon."""
+        """Uploads content in parts. A part that does not arrive is sent again, even after a restart of the daemon.
+
+        install: the name to install the app under. If it is empty, the manifest's name is used. None installs nothing.
+        """
         upload = await self.call("POST /v1/app-uploads", json={"size": len(content)})
         address = path("/v1/app-uploads/{}", upload["id"])
         try:
             for offset in range(0, len(content), PART_BYTES):
-                for attempt in range(1, PART_ATTEMPTS_MAX + 1):
-                    try:
-                        await self.request(
-                            "PUT", address, query={"offset": offset}, body=content[offset : offset + PART_BYTES]
-                        )
-                        break
-                    except ApiError as error:
-                        if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
-                            raise
-                        await sleep(attempt / 10)
+                await self._upload_part(address, offset, content[offset : offset + PART_BYTES])
                 if on_progress:
                     on_progress(min(offset + PART_BYTES, len(content)), len(content))
             return await self.request("POST", address + "/commit", query={"install": install})
@@ -181,27 +182,38 @@ class AsyncClient(AsyncTyped):
                 await self.request("DELETE", address)
             raise
 
+    async def _upload_part(self, address: str, offset: int, part: bytes) -> None:
+        """Sends one part, and retries while the daemon is unavailable."""
+        for attempt in range(1, PART_ATTEMPTS_MAX + 1):
+            try:
+                await self.request("PUT", address, query={"offset": offset}, body=part)
+                return
+            except ApiError as error:
+                if error.code != "UNAVAILABLE" or attempt == PART_ATTEMPTS_MAX:
+                    raise
+                await sleep(attempt / 10)
+
     async def load_image(self, archive: AsyncBody, *, name: str | None = None) -> contract.Image:
         """Uploads what `docker save` writes, or an archive of an OCI layout or of a root file system."""
         return await self.call("POST /v1/images", query={"name": name} if name else {}, body=archive)
 
     async def download_engine(self) -> bytes:
-        """The daemon's toolchain.wasm, for `aether.engine.Engine`. The daemon serves it as a part of its console."""
+        """Returns toolchain.wasm for `aether.engine.Engine`. The daemon serves it as a part of its console."""
         return await self._read("GET", "/console/toolchain.wasm")
 
     async def workloads(self, *, selector: str | None = None, all: bool = False) -> list[contract.WorkloadRow]:
-        """One row for each declared workload, as in `aether ps`. `all` adds the cells and processes inside them."""
+        """Returns a row for each declared workload, as `aether ps` does. `all` adds their cells and processes."""
         query: contract.ListWorkloadsQuery = {"all": all}
         if selector is not None:
             query["selector"] = selector
         return (await self.call("GET /v1/workloads", query=query))["items"]
 
     def workload(self, name: str) -> AsyncWorkloadHandle:
-        """A workload of any kind, by NAME, KIND/NAME or POD/CONTAINER."""
+        """Returns a handle to a workload of any kind, named as NAME, KIND/NAME or POD/CONTAINER."""
         return AsyncWorkloadHandle(self, name)
 
     def agent(self, name: str) -> AsyncAgentHandle:
-        """An agent that exists, by its name."""
+        """Returns a handle to an existing agent."""
         return AsyncAgentHandle(self, name)
 
     async def create_agent(self, name: str, spec: contract.AgentSpec | None = None) -> AsyncAgentHandle:
@@ -214,7 +226,7 @@ class AsyncClient(AsyncTyped):
         return agent
 
     def swarm(self, name: str) -> AsyncSwarmHandle:
-        """A swarm that exists, by its name."""
+        """Returns a handle to an existing swarm."""
         return AsyncSwarmHandle(self, name)
 
     async def create_swarm(self, name: str, spec: contract.SwarmSpec, *, timeout: float = 60) -> AsyncSwarmHandle:

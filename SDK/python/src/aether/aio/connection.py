@@ -10,23 +10,36 @@ from websockets.exceptions import InvalidStatus
 from ..endpoint import MESSAGE_BYTES_MAX, Endpoint, File, Headers, Query, path, segment, target
 from ..errors import ApiError, invalid, refusal
 from ..resource import Resource
-from .transport import AsyncBody, Exchange, Response, WebSocket, open_websocket, reaching, send_request, sleep
+from .transport import (
+    AsyncBody,
+    Exchange,
+    Response,
+    WebSocket,
+    open_websocket,
+    send_request,
+    sleep,
+    translating_network_errors,
+)
 
 __all__ = ["AsyncBody", "AsyncConnection", "AsyncUntyped", "File", "Headers", "Query", "lines_of", "path"]
 
 ATTEMPTS_MAX = 5
 RETRY_AFTER_MAX_SECONDS = 30
+PAGE_SIZE = 1000
 
 
 async def lines_of(exchange: Exchange) -> AsyncIterator[str]:
-    """Leaves closing to its caller: at its end an event loop closes all generators at once, also nested ones."""
+    """Yields the lines of a response as they arrive.
+
+    The caller must close the exchange, because an event loop that ends closes all generators at once, even nested ones.
+    """
     rest = b""
     while True:
-        with reaching():
-            piece = await exchange.read_piece()
-        if not piece:
+        with translating_network_errors():
+            chunk = await exchange.read_chunk()
+        if not chunk:
             break
-        *lines, rest = (rest + piece).split(b"\n")
+        *lines, rest = (rest + chunk).split(b"\n")
         if len(rest) > MESSAGE_BYTES_MAX:
             raise ApiError(413, "TOO_LARGE", "the answer has a line of more than 16 MiB")
         for line in lines:
@@ -35,18 +48,19 @@ async def lines_of(exchange: Exchange) -> AsyncIterator[str]:
         yield rest.decode(errors="replace")
 
 
-async def refusal_of(exchange: Exchange) -> ApiError:
+async def read_error(exchange: Exchange) -> ApiError:
+    """Reads the body of an error response, and returns it as an ApiError."""
     answer = b""
-    with reaching():
-        while len(answer) < MESSAGE_BYTES_MAX and (piece := await exchange.read_piece()):
-            answer += piece
+    with translating_network_errors():
+        while len(answer) < MESSAGE_BYTES_MAX and (chunk := await exchange.read_chunk()):
+            answer += chunk
     return refusal(exchange.response.status, answer)
 
 
 class AsyncConnection:
-    """Requests, streams and WebSockets with the caller's credentials.
+    """Sends requests and opens streams and WebSockets, with the caller's credentials.
 
-    Each has a connection of its own, so threads and tasks can share a client, and it does not have to be closed.
+    Each request has its own connection, so threads and tasks can share a client, and it does not have to be closed.
     """
 
     def __init__(
@@ -59,12 +73,12 @@ class AsyncConnection:
         cert: File | None = None,
         key: File | None = None,
     ) -> None:
-        """Connects with the first request.
+        """Stores the address and the credentials. No connection is made until the first request.
 
-        url: https://HOST:PORT or unix:///PATH; by default AETHER_SERVER, or else the daemon of this machine.
+        url: https://HOST:PORT or unix:///PATH; by default AETHER_SERVER, or else the daemon of this host.
         token: by default AETHER_TOKEN.
-        owner: act for this owner; for administrators.
-        ca: file of the daemon's authority; by default the one in the token, or else those of the system.
+        owner: the owner to act for. Only administrators may set it.
+        ca: the file with the daemon's CA; by default the CA in the token, or else the CAs of the system.
         cert, key: files of a client certificate, in place of a token.
         """
         self._endpoint = Endpoint(url, token=token, owner=owner, ca=ca, cert=cert, key=key)
@@ -95,7 +109,10 @@ class AsyncConnection:
         body: AsyncBody | None = None,
         headers: Headers | None = None,
     ) -> AsyncIterator[Response]:
-        """Raises ApiError for an error status. When the caller is rate limited it waits and tries again, four times."""
+        """Sends a request and yields its response. An error status raises ApiError.
+
+        If the caller is rate limited, it waits and retries up to four times.
+        """
         exchange = await self._send(method, path, query=query, json=json, body=body, headers=headers)
         async with contextlib.aclosing(exchange):
             yield exchange.response
@@ -103,16 +120,16 @@ class AsyncConnection:
     async def lines(
         self, path: str, *, query: Query | None = None, headers: Headers | None = None
     ) -> AsyncGenerator[str, None]:
-        """The lines of the answer to a GET as they arrive. Leaving the loop ends the request."""
+        """Sends a GET request, and yields the lines of the response as they arrive. Leaving the loop ends it."""
         exchange = await self._send("GET", path, query=query, headers=headers)
         async with contextlib.aclosing(exchange):
             async for line in lines_of(exchange):
                 yield line
 
     async def socket(self, path: str, *, query: Query | None = None, protocols: Sequence[str] = ()) -> WebSocket:
-        """An open WebSocket; use it as a context manager."""
+        """Opens a WebSocket. Use the result as a context manager."""
         address = self._endpoint.prefix + target(path, query)
-        with reaching():
+        with translating_network_errors():
             try:
                 return await open_websocket(self._endpoint, address, protocols)
             except InvalidStatus as error:
@@ -120,14 +137,14 @@ class AsyncConnection:
 
     async def _read(self, method: str, path: str, **options: Any) -> bytes:
         async with self.fetch(method, path, **options) as response:
-            with reaching():
+            with translating_network_errors():
                 return await response.read()
 
     async def _get_within(self, seconds: float, path: str, query: Query | None) -> Any:
-        """A daemon that is silent for `seconds` counts as unreachable."""
+        """Gets JSON from a path. A daemon that is silent for `seconds` counts as unreachable."""
         exchange = await self._send("GET", path, query=query, silence_seconds=seconds)
         async with contextlib.aclosing(exchange):
-            with reaching():
+            with translating_network_errors():
                 answer = await exchange.response.read()
         return jsonlib.loads(answer)
 
@@ -142,6 +159,7 @@ class AsyncConnection:
         headers: Headers | None = None,
         silence_seconds: float | None = None,
     ) -> Exchange:
+        """Sends a request, retries it if it is rate limited, and raises ApiError for an error status."""
         fields = self._endpoint.credentials | {"host": self._endpoint.authority}
         if json is not None:
             body = jsonlib.dumps(json)
@@ -155,27 +173,23 @@ class AsyncConnection:
         attempts = ATTEMPTS_MAX if content is None or isinstance(content, bytes) else 1
         attempt = 1
         while True:
-            with reaching():
+            with translating_network_errors():
                 exchange = await send_request(self._endpoint, method, address, content, fields, silence_seconds)
             if exchange.response.status < 400:
                 return exchange
             async with contextlib.aclosing(exchange):
-                error = await refusal_of(exchange)
-            seconds = exchange.response.headers.get("retry-after", "")
-            if (
-                error.status != 429
-                or attempt == attempts
-                or not seconds.isdecimal()
-                or int(seconds) > RETRY_AFTER_MAX_SECONDS
-            ):
+                error = await read_error(exchange)
+            retry_after = exchange.response.headers.get("retry-after", "")
+            can_retry_soon = retry_after.isdecimal() and int(retry_after) <= RETRY_AFTER_MAX_SECONDS
+            if error.status != 429 or attempt == attempts or not can_retry_soon:
                 raise error
-            # At random, so that requests that were refused together do not come back together.
-            await sleep(int(seconds) + random.uniform(0, attempt / 4))
+            # The jitter keeps requests that were refused together from coming back together.
+            await sleep(int(retry_after) + random.uniform(0, attempt / 4))
             attempt += 1
 
 
 class AsyncUntyped(AsyncConnection):
-    """What `call`, `get` and `list` do; `AsyncTyped` gives them their types."""
+    """Implements `call`, `get` and `list`. The generated subclass `AsyncTyped` adds their types."""
 
     async def _call(self, operation: str, /, **options: Any) -> Any:
         method, _, template = operation.partition(" ")
@@ -195,7 +209,7 @@ class AsyncUntyped(AsyncConnection):
         items: list[Resource] = []
         page: dict[str, Any] = {}
         while not page or page.get("continue"):
-            query = {"selector": selector, "limit": 1000, "continue": page.get("continue")}
+            query = {"selector": selector, "limit": PAGE_SIZE, "continue": page.get("continue")}
             page = await self.request("GET", path("/v1/resources/{}", plural), query=query)
             items += page["items"]
         return items

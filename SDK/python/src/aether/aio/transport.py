@@ -1,4 +1,4 @@
-"""The I/O of `AsyncClient`, on asyncio. ../transport.py has the same names for the blocking client."""
+"""Does the I/O of `AsyncClient` with asyncio. ../transport.py defines the same names for the blocking client."""
 
 import asyncio
 import contextlib
@@ -14,7 +14,7 @@ from websockets.exceptions import WebSocketException
 from websockets.protocol import State
 from yarl import URL
 
-from ..endpoint import CLOSE_SECONDS, CONNECT_SECONDS, PIECE_BYTES, Endpoint, Headers, set_tcp_options
+from ..endpoint import CHUNK_BYTES, CLOSE_SECONDS, CONNECT_SECONDS, Endpoint, Headers, set_tcp_options
 from ..errors import unavailable
 from ..transport import Body
 
@@ -24,25 +24,31 @@ WebSocket: TypeAlias = ClientConnection
 Result = TypeVar("Result")
 
 HANDSHAKES_MAX = 32
-CLOSING_TURNS_MAX = 20
+CLOSING_ITERATIONS_MAX = 20
 # An entry exists for as long as a task holds it or waits for it.
 handshake_limits: weakref.WeakValueDictionary[object, asyncio.Semaphore] = weakref.WeakValueDictionary()
 
 
 def handshake_limit(scheme: str, destination: str) -> asyncio.Semaphore:
-    """Hundreds of handshakes that share one thread would all be slow, and the daemon gives each only 10 seconds."""
+    """Returns the semaphore that limits concurrent handshakes with one destination.
+
+    Hundreds of handshakes that share one thread would all be slow, and the daemon gives each only 10 seconds.
+    """
     key = (asyncio.get_running_loop(), scheme, destination)
     return handshake_limits.setdefault(key, asyncio.Semaphore(HANDSHAKES_MAX))
 
 
 class TLSConnector(aiohttp.TCPConnector):
+    """A connector that limits the number of concurrent TLS handshakes."""
+
     async def connect(self, req: aiohttp.ClientRequest, *arguments: Any, **options: Any) -> Any:
         async with handshake_limit("https", req.url.raw_authority):
             return await super().connect(req, *arguments, **options)
 
 
 @contextlib.contextmanager
-def reaching() -> Iterator[None]:
+def translating_network_errors() -> Iterator[None]:
+    """Turns the errors of sockets and of the HTTP and WebSocket libraries into an UNAVAILABLE ApiError."""
     try:
         yield
     except (OSError, aiohttp.ClientError, WebSocketException) as error:
@@ -53,8 +59,11 @@ async def sleep(seconds: float) -> None:
     await asyncio.sleep(seconds)
 
 
-async def within(seconds: float | None, operation: Coroutine[Any, Any, Result]) -> Result:
-    """Like `asyncio.wait_for`, which before Python 3.12 loses a cancellation that coincides with the result."""
+async def with_timeout(seconds: float | None, operation: Coroutine[Any, Any, Result]) -> Result:
+    """Runs an operation, and raises TimeoutError after `seconds`.
+
+    This replaces `asyncio.wait_for`, which before Python 3.12 loses a cancellation that coincides with the result.
+    """
     task = asyncio.create_task(operation)
     try:
         await asyncio.wait([task], timeout=seconds)
@@ -67,6 +76,7 @@ async def within(seconds: float | None, operation: Coroutine[Any, Any, Result]) 
 
 @contextlib.contextmanager
 def in_background(function: Callable[[], Coroutine[Any, Any, None]]) -> Iterator[None]:
+    """Runs the function in a task, which is cancelled when the block ends."""
     task = asyncio.create_task(function())
     try:
         yield
@@ -81,9 +91,9 @@ class Exchange:
         self._session = session
         self.response = response
 
-    async def read_piece(self) -> bytes:
-        """Empty at the end of the response."""
-        return await self.response.content.read(PIECE_BYTES)
+    async def read_chunk(self) -> bytes:
+        """Returns the next bytes of the body, or no bytes at its end."""
+        return await self.response.content.read(CHUNK_BYTES)
 
     async def aclose(self) -> None:
         # The session goes first, since it drops the connection without waiting for the daemon.
@@ -99,16 +109,16 @@ async def send_request(
     headers: Headers,
     seconds: float | None = None,
 ) -> Exchange:
-    """seconds: how long the daemon may be silent."""
+    """Sends a request on a new connection. `seconds` is how long the daemon may be silent."""
     sockets: list[socket.socket] = []
 
-    def noted_socket(address: aiohttp.AddrInfoType) -> socket.socket:
+    def create_tracked_socket(address: aiohttp.AddrInfoType) -> socket.socket:
         sockets.append(tcp_socket(address))
         return sockets[-1]
 
     connector: aiohttp.BaseConnector
     if endpoint.tls:
-        connector = TLSConnector(ssl=endpoint.tls, socket_factory=noted_socket)
+        connector = TLSConnector(ssl=endpoint.tls, socket_factory=create_tracked_socket)
     else:
         connector = aiohttp.UnixConnector(endpoint.socket_path)
     session = aiohttp.ClientSession(
@@ -116,7 +126,7 @@ async def send_request(
         timeout=aiohttp.ClientTimeout(sock_connect=CONNECT_SECONDS, sock_read=seconds),
         skip_auto_headers=["accept-encoding", "content-type"],
         auto_decompress=False,
-        middlewares=[only_once],
+        middlewares=[send_without_retry],
     )
     try:
         url = URL(f"{'https' if endpoint.tls else 'http'}://{endpoint.authority}{address}", encoded=True)
@@ -124,25 +134,28 @@ async def send_request(
         return Exchange(session, response)
     except BaseException:
         await session.close()
-        await drop(sockets)
+        await abort_sockets(sockets)
         raise
 
 
-async def drop(sockets: list[socket.socket]) -> None:
-    """A cancelled request closes its connection with a TLS exchange, which could outlast the event loop."""
+async def abort_sockets(sockets: list[socket.socket]) -> None:
+    """Shuts down the sockets of a request that failed or was cancelled.
+
+    Otherwise they would be closed with a TLS exchange, which could outlast the event loop.
+    """
     for opened in sockets:
         with contextlib.suppress(OSError):
             opened.shutdown(socket.SHUT_RDWR)
-    # The loop closes them when it has seen their ends.
-    for _ in range(CLOSING_TURNS_MAX):
+    # The event loop closes each socket once it has noticed the shutdown.
+    for _ in range(CLOSING_ITERATIONS_MAX):
         if all(opened.fileno() < 0 for opened in sockets):
             return
         await asyncio.sleep(0)
 
 
-async def only_once(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> Response:
-    """After its own errors aiohttp would repeat a request that the daemon may have carried out."""
-    with reaching():
+async def send_without_retry(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> Response:
+    """Hides aiohttp's errors from it, since it would repeat a request that the daemon may have carried out."""
+    with translating_network_errors():
         return await send(request)
 
 
@@ -153,25 +166,26 @@ def tcp_socket(address: aiohttp.AddrInfoType) -> socket.socket:
 
 
 def payload(body: AsyncBody | None) -> object:
+    """Returns the body in a form that aiohttp can stream."""
     if isinstance(body, str):
         body = body.encode()
     if isinstance(body, bytes | bytearray | memoryview):
         # aiohttp warns about large bytes, which it writes in one go.
         return io.BytesIO(body)
-    return None if body is None else pieces_of(body)
+    return None if body is None else chunks_of(body)
 
 
-async def pieces_of(body: Any) -> AsyncIterator[bytes]:
+async def chunks_of(body: Any) -> AsyncIterator[bytes]:
     if isinstance(body, AsyncIterable):
-        async for piece in body:
-            yield piece
+        async for chunk in body:
+            yield chunk
     elif hasattr(body, "read"):
-        # A file can block, such as the pipe from `docker save`.
-        while piece := await asyncio.to_thread(body.read, PIECE_BYTES):
-            yield piece
+        # Reading can block, for example from the pipe of `docker save`.
+        while chunk := await asyncio.to_thread(body.read, CHUNK_BYTES):
+            yield chunk
     else:
-        for piece in body:
-            yield piece
+        for chunk in body:
+            yield chunk
 
 
 async def open_socket(endpoint: Endpoint) -> socket.socket:
@@ -193,17 +207,17 @@ async def open_socket(endpoint: Endpoint) -> socket.socket:
 async def open_websocket(endpoint: Endpoint, address: str, protocols: Sequence[str]) -> WebSocket:
     async with handshake_limit("websocket", endpoint.url):
         # Given a socket, websockets uses no proxy and follows no redirect.
-        opened = await within(CONNECT_SECONDS, open_socket(endpoint))
+        opened = await with_timeout(CONNECT_SECONDS, open_socket(endpoint))
         return await connect(sock=opened, **endpoint.websocket_options(address, protocols))
 
 
 async def receive_message(websocket: WebSocket, seconds: float | None) -> str | bytes:
-    """Raises TimeoutError after `seconds`."""
-    return await (websocket.recv() if seconds is None else within(seconds, websocket.recv()))
+    """Returns the next message, or raises TimeoutError after `seconds`."""
+    return await (websocket.recv() if seconds is None else with_timeout(seconds, websocket.recv()))
 
 
 async def send_message(websocket: WebSocket, message: bytes) -> None:
-    """Lets others receive while it waits for the daemon to read."""
+    """Sends a message. Other tasks can receive while it waits for the daemon to read."""
     await websocket.send(message)
 
 
@@ -216,7 +230,7 @@ async def close_websocket(websocket: WebSocket, last_message: str | None = None)
     try:
         # The library's own timeout does not apply while the daemon is not reading.
         with contextlib.suppress(TimeoutError, WebSocketException):
-            await within(CLOSE_SECONDS, close())
+            await with_timeout(CLOSE_SECONDS, close())
     finally:
         if websocket.state is not State.CLOSED:
             websocket.transport.abort()

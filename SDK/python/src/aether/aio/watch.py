@@ -23,30 +23,31 @@ async def watch(
     seconds: float | None,
     on_state: Callable[[bool], object] | None,
 ) -> AsyncGenerator[WatchEvent, None]:
+    """Yields the events of a watch, and reconnects with back-off. See `AsyncClient.watch`."""
     deadline = None if seconds is None else time.monotonic() + seconds
     pause = PAUSE_MIN_SECONDS
     connected: bool | None = None
 
-    def left() -> float | None:
+    def remaining_seconds() -> float | None:
         return None if deadline is None else max(0, deadline - time.monotonic())
 
-    def report(state: bool) -> None:
+    def report_connection(state: bool) -> None:
         nonlocal connected
         if on_state and state != connected:
             on_state(state)
         connected = state
 
-    while left() != 0:
-        began = time.monotonic()
+    while remaining_seconds() != 0:
+        attempt_start = time.monotonic()
         query = {"kinds": ",".join(kinds) or None, "selector": selector, "since": since}
         try:
             socket = await connection.socket("/v1/watch", query=query)
             try:
-                report(True)
+                report_connection(True)
                 if since is None:
                     yield {"type": "reset"}
-                while left() != 0:
-                    event = json.loads(await receive_message(socket, left()))
+                while remaining_seconds() != 0:
+                    event = json.loads(await receive_message(socket, remaining_seconds()))
                     if event["type"] == "error":
                         raise error_of(event["error"])
                     # A listing is not in the order of revisions, so there is none to resume from until it is complete.
@@ -64,11 +65,13 @@ async def watch(
             if since is not None and error.code == "COMPACTED":
                 since = None
                 continue
-            passes = is_transient(error) or error.status == 410
-            if not passes or (connected is None and not on_state):
+            is_retryable = is_transient(error) or error.status == 410
+            is_unreported_first_failure = connected is None and not on_state
+            if not is_retryable or is_unreported_first_failure:
                 raise
-        report(False)
-        if time.monotonic() - began > PAUSE_MAX_SECONDS:
+        report_connection(False)
+        if time.monotonic() - attempt_start > PAUSE_MAX_SECONDS:
             pause = PAUSE_MIN_SECONDS
-        await sleep(pause if (rest := left()) is None else min(pause, rest))
+        remaining = remaining_seconds()
+        await sleep(pause if remaining is None else min(pause, remaining))
         pause = min(pause * 2, PAUSE_MAX_SECONDS)

@@ -16,17 +16,18 @@ if TYPE_CHECKING:
 __all__ = ["AsyncWorkloadHandle"]
 
 Verb = Literal["logs", "exec", "copy", "start", "stop", "restart", "scale", "events"]
-TAR = "application/x-tar"
-# These restart after the response, and keep their generation.
+TAR_MEDIA_TYPE = "application/x-tar"
+# These kinds restart only after the response to the action, and keep their generation.
 RESTARTED_LATER = {"start": ("Process", "Deployment", "Pod"), "restart": ("Process", "Deployment", "Pod", "Machine")}
 
 
 def plural_of(part: contract.WorkloadPart) -> str:
+    """Returns the plural of the part's kind, from a route such as /v1/pods/shop/logs."""
     return part["route"].split("/")[2]
 
 
-def run_of(resource: Resource) -> list[object]:
-    """What tells one run from the next."""
+def run_identity(resource: Resource) -> list[object]:
+    """Returns the status fields that differ between one run of a workload and the next."""
     return [resource["status"].get(field) for field in ("phase", "pid", "startedAt", "finishedAt", "restartCount")]
 
 
@@ -38,71 +39,71 @@ class AsyncWorkloadHandle:
         self.name = name
 
     async def get(self) -> Resource:
-        return cast(Resource, await self.client.request("GET", (await self._itself())["path"]))
+        return cast(Resource, await self.client.request("GET", (await self._own_part())["path"]))
 
     async def events(self) -> list[contract.EventListItemsItem]:
-        """Its recent events, oldest first."""
-        answer: contract.EventList = await self.client.request("GET", (await self._itself())["route"])
+        """Returns the workload's recent events, oldest first."""
+        answer: contract.EventList = await self.client.request("GET", (await self._own_part())["route"])
         return answer["items"]
 
     async def wait(self, until: str | Callable[[Resource], object] = "ready", *, timeout: float = 60) -> Resource:
-        """Waits until it is ready or in a phase, or until a condition holds. See `wait` of the client."""
-        part = await self._itself()
+        """Waits until the workload is ready or in a phase, or until a condition holds. See the client's `wait`."""
+        part = await self._own_part()
         return await self.client.wait(plural_of(part), part["name"], until, timeout=timeout)
 
     async def logs(self, **options: Unpack[LogOptions]) -> AsyncGenerator[LogEntry, None]:
-        """Its output. If it has several processes, each entry names its `process`."""
+        """Yields the workload's output. If it has several processes, each entry names its `process`."""
         match = await self._find("logs")
-        part = await self._whole(match)
+        part = await self._enclosing_part(match)
         container = self.name.rpartition("/")[2]
-        if (
-            match["kind"] == "Pod"
-            and self.name != "pod/pod"
-            and f"/{self.name}".endswith(f"/{match['name']}/{container}")
-        ):
+        ends_with_container = f"/{self.name}".endswith(f"/{match['name']}/{container}")
+        # "pod/pod" is KIND/NAME for a pod called "pod", although it looks like POD/CONTAINER.
+        if match["kind"] == "Pod" and ends_with_container and self.name != "pod/pod":
             options["container"] = container
         async with contextlib.aclosing(self.client.logs(plural_of(part), part["name"], **options)) as entries:
             async for entry in entries:
                 yield entry
 
     async def exec(self, command: Sequence[str], **options: Unpack[ExecOptions]) -> AsyncExec:
-        """Starts a command; with several replicas, in one that runs."""
-        part = await self._place("exec", options.pop("container", None))
+        """Starts a command. If the workload has several replicas, a running one is chosen."""
+        part = await self._part_for("exec", options.pop("container", None))
         return await self.client.exec(cast(Sandboxes, plural_of(part)), part["name"], command, **options)
 
     async def run(
         self, command: Sequence[str], *, input: str | bytes | None = None, **options: Unpack[RunOptions]
     ) -> RunResult:
-        """Runs a command to its end, and returns its output as text. An exit code other than 0 is no error."""
-        part = await self._place("exec", options.pop("container", None))
+        """Runs a command until it exits, and returns its output as text. A nonzero exit code raises no error."""
+        part = await self._part_for("exec", options.pop("container", None))
         return await self.client.run(cast(Sandboxes, plural_of(part)), part["name"], command, input=input, **options)
 
     async def download(self, path: str, *, user: str | None = None) -> bytes:
-        """A file or directory as a tar archive, whose names begin with the last part of `path`."""
-        route = (await self._place("copy"))["route"]
-        return await self.client._read("GET", route, query={"path": path, "user": user}, headers={"accept": TAR})
+        """Returns a file or directory as a tar archive, whose names begin with the last part of `path`."""
+        route = (await self._part_for("copy"))["route"]
+        return await self.client._read(
+            "GET", route, query={"path": path, "user": user}, headers={"accept": TAR_MEDIA_TYPE}
+        )
 
     async def upload(self, path: str, archive: AsyncBody, *, user: str | None = None) -> None:
         """Unpacks a tar archive into the directory `path`, or else writes its single file or directory as `path`."""
-        route = (await self._place("copy"))["route"]
+        route = (await self._part_for("copy"))["route"]
         query = {"path": path, "user": user}
-        await self.client.request("PUT", route, query=query, body=archive, headers={"content-type": TAR})
+        await self.client.request("PUT", route, query=query, body=archive, headers={"content-type": TAR_MEDIA_TYPE})
 
     async def start(self, *, timeout: float = 60) -> None:
-        """Returns when it has begun to start; `wait` tells when it is ready."""
+        """Starts the workload, and returns once it has begun to start. Use `wait` to wait until it is ready."""
         await self._control("start", timeout)
 
     async def stop(self) -> None:
-        """It may still be stopping afterwards."""
+        """Stops the workload. It may still be stopping when this returns."""
         await self._control("stop", 0)
 
     async def restart(self, *, timeout: float = 60) -> None:
-        """Returns when it has begun to restart; `wait` tells when it is ready."""
+        """Restarts the workload, and returns once it has begun to restart. Use `wait` to wait until it is ready."""
         await self._control("restart", timeout)
 
     async def scale(self, replicas: int) -> Resource:
-        """Sets the number of replicas; `wait` tells when they are ready."""
-        route = (await self._place("scale"))["route"]
+        """Sets the number of replicas. Use `wait` to wait until they are ready."""
+        route = (await self._part_for("scale"))["route"]
         return cast(Resource, await self.client.request("POST", route, json={"replicas": replicas}))
 
     async def _control(self, action: Literal["start", "stop", "restart"], timeout: float) -> None:
@@ -114,22 +115,27 @@ class AsyncWorkloadHandle:
                 await self._wait_for_next_run(part, answer, timeout)
 
     async def _wait_for_next_run(self, part: contract.WorkloadPart, before: Resource, timeout: float) -> None:
-        """Otherwise a following `wait` would judge the previous run."""
+        """Waits until the previous run is over, so that a following `wait` does not judge that one."""
         await self.client.wait(
-            plural_of(part), part["name"], lambda now: run_of(now) != run_of(before), timeout=timeout
+            plural_of(part), part["name"], lambda now: run_identity(now) != run_identity(before), timeout=timeout
         )
 
     async def _find(self, verb: Verb, name: str | None = None) -> contract.WorkloadMatch:
+        """Asks the daemon which resources, or parts, the verb applies to for this name."""
         return await self.client.call("GET /v1/workloads/{name}", name=name or self.name, query={"verb": verb})
 
-    async def _place(self, verb: Verb, container: str | None = None) -> contract.WorkloadPart:
-        return (await self._find(verb, container and f"{self.name}/{container}"))["parts"][0]
+    async def _part_for(self, verb: Verb, container: str | None = None) -> contract.WorkloadPart:
+        """Returns the first part that the verb applies to."""
+        name = f"{self.name}/{container}" if container else self.name
+        match = await self._find(verb, name)
+        return match["parts"][0]
 
-    async def _itself(self) -> contract.WorkloadPart:
-        return await self._whole(await self._find("events"))
+    async def _own_part(self) -> contract.WorkloadPart:
+        """Returns the part that stands for the workload itself."""
+        return await self._enclosing_part(await self._find("events"))
 
-    async def _whole(self, match: contract.WorkloadMatch) -> contract.WorkloadPart:
-        """Its only part, or else the resource that its parts belong to."""
+    async def _enclosing_part(self, match: contract.WorkloadMatch) -> contract.WorkloadPart:
+        """Returns the only part of a match, or else the resource that its parts belong to."""
         if match["several"]:
             query: contract.FindWorkloadQuery = {"verb": "events", "kind": match["kind"]}
             match = await self.client.call("GET /v1/workloads/{name}", name=match["name"], query=query)
