@@ -16,7 +16,10 @@ fail() {
   exit 1
 }
 
-prefix=/usr/local destination='' starts=yes action=install
+prefix=/usr/local
+destination=''
+should_start=yes
+action=install
 while [ $# -gt 0 ]; do
   case $1 in
   --prefix=* | --destdir=*)
@@ -30,7 +33,7 @@ while [ $# -gt 0 ]; do
     if [ "$1" = --prefix ]; then prefix=$2; else destination=$2; fi
     shift
     ;;
-  --no-start) starts=no ;;
+  --no-start) should_start=no ;;
   --uninstall) action=uninstall ;;
   -h | --help) usage && exit 0 ;;
   *) usage >&2 && fail "unknown option $1" ;;
@@ -43,18 +46,18 @@ esac
 prefix=$(realpath --canonicalize-missing --no-symlinks "$prefix")
 prefix=${prefix%/}
 here=$(dirname "$(realpath "$0")")
-# After a plain `su` it lacks them.
+# After a plain `su`, PATH lacks these directories.
 PATH=$PATH:/usr/sbin:/sbin
 target=$destination$prefix
 list=$target/lib/aether/installed
-# Whether this concerns the services of the running system.
-manages() { [ -z "$destination" ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; }
-# Whether the service aetherd is the one of this prefix.
-is_ours() { systemctl cat aetherd 2>/dev/null | grep -q "^ExecStart=$prefix/bin/aetherd "; }
+# Succeeds if the installation is into the running system, as root, and systemd runs there.
+manages_services() { [ -z "$destination" ] && [ "$(id -u)" = 0 ] && [ -d /run/systemd/system ]; }
+# Succeeds if the service aetherd runs the daemon of this prefix.
+service_uses_prefix() { systemctl cat aetherd 2>/dev/null | grep -q "^ExecStart=$prefix/bin/aetherd "; }
 
 if [ "$action" = uninstall ]; then
   [ -e "$list" ] || fail "nothing was installed in $target"
-  if manages && is_ours; then
+  if manages_services && service_uses_prefix; then
     systemctl disable --now aetherd
     "$prefix/bin/aetherd" end-work
   fi
@@ -63,7 +66,7 @@ if [ "$action" = uninstall ]; then
   for folder in "$target/share/doc/aether" "$target/lib/aether"; do
     [ ! -d "$folder" ] || find "$folder" -depth -type d -empty -delete
   done
-  if manages; then systemctl daemon-reload; fi
+  if manages_services; then systemctl daemon-reload; fi
   echo "removed; state stays in /var/lib/aether, configuration in /etc/aether"
   exit 0
 fi
@@ -85,11 +88,11 @@ fi
 
 files=$(cd "$here/files" && find . -type f | sed 's|^\.||')
 umask 022
-# Listed first, so that --uninstall also removes an installation that has broken off.
+# The files are listed first, so that --uninstall also removes an interrupted installation.
 mkdir -p "${list%/*}"
 for file in $files; do echo "$prefix$file"; done >"$list.next"
 cat "$list.next" >>"$list"
-# All are copied before one is replaced, and then renamed, since the earlier version may be running.
+# All files are copied before any is replaced. They are replaced by renaming, since the earlier version may be running.
 trap 'for file in $files; do rm -f "$target$file.new"; done; rm -f "$list.next"' EXIT
 for file in $files; do
   mkdir -p "$target${file%/*}"
@@ -110,9 +113,9 @@ fi
 
 grep -q '^aether:' /etc/group || groupadd --system aether
 echo "Installed in $prefix. '$prefix/bin/aether doctor' checks this host."
-if ! manages; then
+if ! manages_services; then
   echo "systemd is not running here; start the daemon with: $prefix/bin/aetherd run"
-elif [ "$starts" = no ]; then
+elif [ "$should_start" = no ]; then
   echo "To start it now and at boot: systemctl enable $prefix/lib/systemd/system/aetherd.service && systemctl restart aetherd"
 else
   systemctl daemon-reload

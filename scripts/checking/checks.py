@@ -48,17 +48,17 @@ def paths(files: Files) -> list[str]:
 
 
 def on_files(*command: str) -> Commands:
-    """One command, with all files as its arguments."""
+    """Runs one command, with all files as its arguments."""
     return lambda files: [[*command, *paths(files)]]
 
 
 def once(*command: str) -> Commands:
-    """One command that reads the project by itself."""
+    """Runs one command, which finds its files by itself."""
     return lambda _: [list(command)]
 
 
 def grouped(files: Files, command_for: Callable[[ProjectFile], Command]) -> list[Command]:
-    """Each distinct command once, with its files as the last arguments."""
+    """Returns each distinct command once, with its files as the last arguments."""
     groups: dict[tuple[str, ...], list[str]] = {}
     for file in files:
         groups.setdefault(tuple(command_for(file)), []).append(file.path)
@@ -75,7 +75,7 @@ def toolchain() -> Path:
 
 
 def swift_format(*arguments: str) -> Commands:
-    # It opens all of its files at once, and a shell usually allows 1,024.
+    # swift-format opens all of its files at once, and a shell usually allows 1,024.
     batch_size = 500
 
     def commands(files: Files) -> list[Command]:
@@ -112,7 +112,7 @@ def analyze_c(files: Files) -> list[Command]:
 def shellcheck_for(file: ProjectFile) -> Command:
     command = ["shellcheck", "--severity=warning"]
     if not file.matches("Sources/*"):
-        # These report variables that are shared through `source`. Scripts that the programs embed source nothing.
+        # These two rules report variables that are shared through `source`. Embedded scripts source nothing.
         command.append("--exclude=SC2034,SC2154")
     if not re.search(r"\A#!|^# shellcheck .*shell=", file.text(), re.MULTILINE):
         command.append("--shell=bash")

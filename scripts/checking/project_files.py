@@ -36,18 +36,18 @@ FIRST_LINES = {
     Language.PYTHON: re.compile(r"#!.*\bpython[\d.]*\b"),
     Language.SHELL: re.compile(r"#!.*\b(ba|da)?sh\b|# Sourced\b|# shellcheck "),
 }
-# Its group is the name of the file, without folders.
+# Matches a shell's `source` command, and captures the name of the file without its folders.
 SOURCE_COMMAND = re.compile(r"""(?:^|&&|\|\||;)\s*(?:source|\.) +(?:.*/)?["']?([\w.-]+)["']?(?:\s|;|$)""", re.MULTILINE)
 
 
 @dataclass
 class ProjectFile:
-    # Relative to the project's root, which is the working directory.
+    # The path is relative to the project's root, which is the working directory.
     path: str
     language: Language | None
 
     def matches(self, *patterns: str) -> bool:
-        """In a pattern, `*` also matches slashes."""
+        """Whether the path matches one of the glob patterns, in which `*` also matches slashes."""
         return any(fnmatchcase(self.path, pattern) for pattern in patterns)
 
     def text(self) -> str:

@@ -1,4 +1,4 @@
-"""The modules that AuraeScript programs import, from proto/. They have the names that Aurae's modules export."""
+"""Generates the modules that AuraeScript programs import from proto/. They export the same names as Aurae's."""
 
 import subprocess
 import sys
@@ -25,7 +25,7 @@ MODULES = {
     "grpc/health/v1/health.proto": "grpc_health",
     "runtime/v1/api.proto": "cri",
 }
-# Those that messages.ts can encode.
+# These are the scalar types that messages.ts can encode.
 SCALARS = ["bool", "bytes", "int32", "int64", "string", "uint32", "uint64"]
 
 
@@ -34,14 +34,17 @@ def lower_first(name: str) -> str:
 
 
 class Module:
+    """Writes the TypeScript module for one .proto file."""
+
     def __init__(self, file: FileDescriptorProto) -> None:
         self.file = file
 
     def name(self, full_name: str) -> str:
-        """A nested type is `Outer_Inner`."""
+        """Returns the TypeScript name of a protobuf type. A nested type is called `Outer_Inner`."""
         return full_name.removeprefix(f".{self.file.package}.").replace(".", "_")
 
     def kind(self, field: FieldDescriptorProto) -> str:
+        """Returns a field's type as messages.ts expects it: the name of a message or enum, or a quoted scalar."""
         if field.type_name:
             return self.name(field.type_name)
         scalar = str(FieldDescriptorProto.Type.Name(field.type)).removeprefix("TYPE_").lower()
@@ -64,9 +67,11 @@ class Module:
         return f"  {field.json_name}: [{', '.join(parts)}],\n"
 
     def message(self, message: DescriptorProto, scope: str = "") -> Iterator[str]:
+        """Yields the declarations of a message and of the types that are nested in it."""
         name = scope + message.name
         fields = "".join(self.field(field, message) for field in message.field)
-        yield f"export const {name}: MessageType = new MessageType(() => ({{{fields and chr(10) + fields}}}));\n"
+        body = "\n" + fields if fields else ""
+        yield f"export const {name}: MessageType = new MessageType(() => ({{{body}}}));\n"
         for values in message.enum_type:
             yield self.enum(values, name + "_")
         for inner in message.nested_type:
@@ -88,7 +93,8 @@ class Module:
         for method in service.method:
             if method.client_streaming:
                 sys.exit(f"{self.file.name}: {method.name} takes a stream, which calls.ts cannot send")
-            call, result = ("stream", "AsyncIterable<Message>") if method.server_streaming else ("unary", "Message")
+            call = "stream" if method.server_streaming else "unary"
+            result = "AsyncIterable<Message>" if method.server_streaming else "Message"
             types = f"{self.name(method.input_type)}, {self.name(method.output_type)}"
             text += f"  {lower_first(method.name)}(request: Message = {{}}): Promise<{result}> {{\n"
             text += f'    return this.{call}("{method.name}", {types}, request);\n  }}\n'
@@ -100,17 +106,19 @@ class Module:
         parts += [part for message in self.file.message_type for part in self.message(message)]
         parts += map(self.client, self.file.service)
         body = "\n".join(parts)
-        for_enums = "enumFromJSON, enumToJSON, " if "export enum " in body else ""
+        enum_imports = "enumFromJSON, enumToJSON, " if "export enum " in body else ""
         return (
             f"// deno-fmt-ignore-file\n// Written by scripts/generate from proto/{self.file.name}; do not edit.\n\n"
             'import { ServiceClient } from "./calls.ts";\n'
-            f'import {{ {for_enums}type Message, MessageType }} from "./messages.ts";\n\n{body}'
+            f'import {{ {enum_imports}type Message, MessageType }} from "./messages.ts";\n\n{body}'
         )
 
 
 def files() -> dict[str, str]:
     with tempfile.TemporaryDirectory() as folder:
         output = Path(folder) / "descriptors"
-        subprocess.run(["protoc", f"--proto_path={ROOT / 'proto'}", f"--descriptor_set_out={output}", *MODULES], check=True)
+        subprocess.run(
+            ["protoc", f"--proto_path={ROOT / 'proto'}", f"--descriptor_set_out={output}", *MODULES], check=True
+        )
         schemas = FileDescriptorSet.FromString(output.read_bytes())
     return {f"{FOLDER}/{MODULES[file.name]}.ts": Module(file).text() for file in schemas.file}

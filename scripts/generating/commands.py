@@ -1,4 +1,4 @@
-"""The reference pages of commands, from the manual pages that the programs print (ManualPage.swift)."""
+"""Generates the reference pages of commands from the man pages that the programs print (ManualPage.swift)."""
 
 import re
 import subprocess
@@ -24,6 +24,7 @@ class Section:
 
     @property
     def words(self) -> list[str]:
+        """The words of the command, which are the heading without its arguments and options."""
         return re.findall(r"\S+", re.split(r" [A-Z\[]", self.heading)[0])
 
     def body(self) -> str:
@@ -36,47 +37,52 @@ class Section:
 
 
 def sections(program: Path) -> list[Section]:
+    """Parses the man page that a program prints."""
     source = subprocess.check_output([program, "__manual"], encoding="utf-8")
     found: list[Section] = []
     lines = iter(source.splitlines()[1:])
     for line in lines:
         if line.startswith((".SH ", ".SS ")):
-            found.append(Section(plain(line[5:-1])))
+            found.append(Section(unescape_roff(line[5:-1])))
         elif line == ".nf":
-            found[-1].discussion = list(map(plain, iter(lines.__next__, ".fi")))
+            found[-1].discussion = list(map(unescape_roff, iter(lines.__next__, ".fi")))
         elif line == ".TP":
-            found[-1].options.append([code(plain(next(lines))), cell(plain(next(lines)))])
+            found[-1].options.append([code(unescape_roff(next(lines))), cell(unescape_roff(next(lines)))])
         elif line != ".PP":
-            found[-1].summary += plain(line)
+            found[-1].summary += unescape_roff(line)
     return found
 
 
-def plain(roff: str) -> str:
+def unescape_roff(roff: str) -> str:
     return re.sub(r"\\(\(..|f.|.)", lambda found: ESCAPES[found[1]], roff)
 
 
 def files(programs: Path) -> dict[str, str]:
-    """A page for each command of `aether` with its subcommands, and one for `aetherd`."""
-    pages, rows = {}, []
+    """Returns a page for each command of `aether` with its subcommands, one for `aetherd`, and their index."""
+    pages = {}
+    rows = []
     client = sections(programs / "aether")
     commands = sorted((each for each in client if each.words[0] == "aether"), key=lambda each: each.words[1])
     for name, group in groupby(commands, lambda each: each.words[1]):
         members = list(group)
         text = "\n".join(member.text() for member in members)
         is_single = [member.words for member in members] == [["aether", name]]
-        pages[name] = text[1:] if is_single else f"# aether {name}\n\n{text}"
-        inner = ", ".join(code(" ".join(member.words[2:])) for member in members if member.words[2:])
-        rows.append([f"[{name}]({name}.md)", cell(members[0].summary) if is_single else inner])
+        # The heading of a command without subcommands becomes the page's title.
+        pages[name] = text.removeprefix("#") if is_single else f"# aether {name}\n\n{text}"
+        subcommands = ", ".join(code(" ".join(member.words[2:])) for member in members if member.words[2:])
+        rows.append([f"[{name}]({name}.md)", cell(members[0].summary) if is_single else subcommands])
     pages["README"] = (
         "# Commands\n\nThese pages have the text of `aether COMMAND --help` and `man aether`. Contexts, output formats and exit\n"
         "statuses are explained in [the aether command](../cli.md). The daemon has [its own commands](aetherd.md).\n\n"
-        f"{table(['command', 'description or subcommands'], rows)}\n## Options of every command\n{common(client)}"
+        f"{table(['command', 'description or subcommands'], rows)}\n## Options of every command\n{common_options(client)}"
     )
     daemon = sections(programs / "aetherd")
-    own = "\n".join(each.text() for each in daemon if each.words[0] == "aetherd")
-    pages["aetherd"] = f"# aetherd\n\nEvery command of the daemon takes these options:\n{common(daemon)}\n{own}"
+    daemon_commands = "\n".join(each.text() for each in daemon if each.words[0] == "aetherd")
+    pages["aetherd"] = (
+        f"# aetherd\n\nEvery command of the daemon takes these options:\n{common_options(daemon)}\n{daemon_commands}"
+    )
     return {f"{FOLDER}/{name}.md": NOTICE + text for name, text in pages.items()}
 
 
-def common(manual: list[Section]) -> str:
+def common_options(manual: list[Section]) -> str:
     return next(each for each in manual if each.heading == "OPTIONS").body()

@@ -12,42 +12,48 @@ Schema = dict[str, Any]
 ROOT = Path(__file__).resolve().parents[2]
 NOTICE = "Written by scripts/generate from schemas/; do not edit."
 PLURALS = {"Automaton": "automata", "Process": "processes"}
-# These have a schema, but are no resources.
+# These documents have a schema, but are not resources.
 DOCUMENTS = ["Initiative"]
-# What a schema says about itself is not passed on to those that extend it.
+# These keywords describe a schema itself, so a schema that extends it does not inherit them.
 IDENTITY = ["$schema", "$id", "title", "description"]
 
 
 @dataclass
 class Operation:
-    # Without its ending.
+    """An operation of the REST API. Its key is the method and the path, such as `GET /v1/workloads`."""
+
+    # The name of the file that defines the operation, without its extension.
     file: str
     key: str
     name: str
     summary: str
-    # Schemas by part of the request: params, query, json.
+    # The schema of each part of the request: params, query and json.
     parts: dict[str, Schema]
     required: set[str]
     takes_bytes: bool
     answers: list[Schema]
 
 
-def record(fields: list[Schema]) -> Schema:
+def parameters_schema(fields: list[Schema]) -> Schema:
+    """Returns the schema of an object that has a property for each OpenAPI parameter."""
     required = [field["name"] for field in fields if field.get("required")]
-    return {"type": "object", "required": required, "properties": {f["name"]: f.get("schema", {}) for f in fields}}
+    properties = {field["name"]: field.get("schema", {}) for field in fields}
+    return {"type": "object", "required": required, "properties": properties}
 
 
 def overlaid(base: Any, own: Any) -> Any:
-    """`base` with the keywords of `own`, at every level."""
+    """Returns `base` with the keywords of `own` merged in, recursively."""
     if not isinstance(base, dict) or not isinstance(own, dict):
         return own
     return base | {key: overlaid(base.get(key), value) for key, value in own.items()}
 
 
 class Contract:
+    """All schemas: the spec of each kind, and the components and operations of the OpenAPI files."""
+
     def __init__(self) -> None:
         self.specs: dict[str, Schema] = {}
-        # The name of the file, without its ending, that defines each specification and each component.
+        # The name of the file, without its extension, that defines each specification and each component.
         self.spec_files: dict[str, str] = {}
         self.component_files: dict[str, str] = {}
         for file in sorted(ROOT.glob("schemas/*.json")):
@@ -64,23 +70,22 @@ class Contract:
             self.component_files |= dict.fromkeys(components.get("schemas", []), stem)
             for group, members in self.components.items():
                 members.update(components.get(group, {}))
-        self.operations = [
-            operation
-            for stem, document in files.items()
-            for path, methods in document["paths"].items()
-            for method, source in methods.items()
-            if path.startswith("/v1/") and (operation := self.operation(stem, method, path, source))
-        ]
+        self.operations: list[Operation] = []
+        for stem, document in files.items():
+            for path, methods in document["paths"].items():
+                for method, source in methods.items():
+                    if path.startswith("/v1/") and (operation := self.operation(stem, method, path, source)):
+                        self.operations.append(operation)
 
     def status(self, kind: str) -> str:
-        """The component that describes the status of a kind."""
+        """Returns the name of the component that describes the status of a kind."""
         own = kind + "ResourceStatus"
         return own if own in self.components["schemas"] else "ResourceStatus"
 
     def expanded(self, node: Any) -> Any:
-        """A specification with the parts that it takes from others.
+        """Returns a schema with the parts that it takes from other schemas filled in.
 
-        `$ref` stands for another schema. `x-extends` adds the fields of another, but for those in `x-without`.
+        `$ref` stands for another schema. `x-extends` adds the fields of another, except those in `x-without`.
         """
         if isinstance(node, list):
             return [self.expanded(item) for item in node]
@@ -98,6 +103,7 @@ class Contract:
         return overlaid(inherited | {"properties": added | fields}, own)
 
     def resolve(self, node: Schema) -> Schema:
+        """Follows `$ref` and merges `allOf`, at the top level of a schema only."""
         if "allOf" in node:
             parts = [self.resolve(part) for part in node["allOf"]]
             return {key: value for key, value in node.items() if key != "allOf"} | {
@@ -114,14 +120,23 @@ class Contract:
         return self.resolve(target)
 
     def operation(self, file: str, method: str, path: str, source: Schema) -> Operation | None:
-        """Only those that answer with JSON or nothing; streams and WebSockets have functions of their own."""
-        contents = [self.resolve(v).get("content") for k, v in source["responses"].items() if str(k).startswith("2")]
+        """Parses an operation, or returns None unless it responds with JSON or with no body.
+
+        Streams and WebSockets have handwritten functions in the SDKs.
+        """
+        successes = [response for status, response in source["responses"].items() if str(status).startswith("2")]
+        contents = [self.resolve(response).get("content") for response in successes]
         if not contents or any(content and "application/json" not in content for content in contents):
             return None
-        answers = [c["application/json"].get("schema", {}) if c else {"type": "null"} for c in contents]
+        answers = [
+            content["application/json"].get("schema", {}) if content else {"type": "null"} for content in contents
+        ]
         parameters = [self.resolve(parameter) for parameter in source.get("parameters", [])]
-        places = {"params": "path", "query": "query"}
-        parts = {k: record(fields) for k, v in places.items() if (fields := [p for p in parameters if p["in"] == v])}
+        parts = {}
+        for part_name, location in {"params": "path", "query": "query"}.items():
+            fields = [parameter for parameter in parameters if parameter["in"] == location]
+            if fields:
+                parts[part_name] = parameters_schema(fields)
         required = {name for name, part in parts.items() if part["required"]}
         body = source.get("requestBody", {})
         types = body.get("content", {})
@@ -130,7 +145,8 @@ class Contract:
             if body.get("required") and len(types) == 1:
                 required.add("json")
         takes_bytes = bool(set(types) - {"application/json"})
-        key, name = f"{method.upper()} {path}", camel(source["operationId"])
+        key = f"{method.upper()} {path}"
+        name = camel(source["operationId"])
         return Operation(file, key, name, source.get("summary", ""), parts, required, takes_bytes, answers)
 
 

@@ -1,4 +1,4 @@
-"""The reference pages of fields and of the daemon's settings, from their JSON Schemas."""
+"""Generates the reference pages of fields and of the daemon's settings from their JSON Schemas."""
 
 import json
 import re
@@ -9,7 +9,7 @@ from markdown_text import cell, code, table
 
 FOLDER = "docs/reference/fields"
 SETTINGS = ROOT / "schemas/aetherd.schema.json"
-# Formats that the index page explains.
+# The names that the pages use for formats. The index page explains the less obvious ones.
 FORMATS = {
     "bytes": "size",
     "cpu": "CPUs",
@@ -46,43 +46,47 @@ In the names of fields, `[]` stands for an item of a list and `*` for any key of
 {status}"""
 
 
-def bounds(schema: Schema, low: str, high: str, unit: str = "") -> str:
-    """A minimum length of 1 is not worth a word."""
-    first, last = schema.get(low), schema.get(high)
-    if first is not None and first == last:
-        return f" ({first}{unit})"
-    if last is None:
-        return f" (at least {first}{unit})" if first is not None and (first != 1 or not unit) else ""
-    if first is None or (first == 1 and unit):
-        return f" (up to {last}{unit})"
-    return f" ({first} to {last}{unit})"
+def bounds(schema: Schema, minimum_key: str, maximum_key: str, unit: str = "") -> str:
+    """Describes a schema's limits, such as " (1 to 10)". A minimum length of 1 is not mentioned."""
+    minimum = schema.get(minimum_key)
+    maximum = schema.get(maximum_key)
+    if minimum is not None and minimum == maximum:
+        return f" ({minimum}{unit})"
+    # Only lengths have a unit.
+    omits_minimum = minimum is None or (minimum == 1 and unit != "")
+    if maximum is None:
+        return "" if omits_minimum else f" (at least {minimum}{unit})"
+    if omits_minimum:
+        return f" (up to {maximum}{unit})"
+    return f" ({minimum} to {maximum}{unit})"
 
 
 def literal(value: object) -> str:
     return code(value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False))
 
 
-def accepted(schema: Schema) -> str:
+def describe_type(schema: Schema) -> str:
+    """Returns the text for the column "type", which says what values a schema accepts."""
     if forms := schema.get("oneOf", schema.get("anyOf")):
-        return " or ".join(dict.fromkeys(map(accepted, forms)))
+        return " or ".join(dict.fromkeys(map(describe_type, forms)))
     if "enum" in schema:
         return ", ".join(map(literal, schema["enum"]))
     if schema.get("format") in FORMATS:
         return FORMATS[schema["format"]] + bounds(schema, "x-minimum", "x-maximum")
     kind = schema.get("type", "any")
     if isinstance(kind, list):
-        return " or ".join(accepted(schema | {"type": each}) for each in kind)
+        return " or ".join(describe_type(schema | {"type": each}) for each in kind)
     if kind == "array":
-        return f"list{bounds(schema, 'minItems', 'maxItems', ' items')} of {accepted(schema.get('items', {}))}"
+        return f"list{bounds(schema, 'minItems', 'maxItems', ' items')} of {describe_type(schema.get('items', {}))}"
     if kind == "object" and isinstance(values := schema.get("additionalProperties"), dict):
-        return f"map{bounds(schema, 'minProperties', 'maxProperties', ' keys')} of {accepted(values)}"
+        return f"map{bounds(schema, 'minProperties', 'maxProperties', ' keys')} of {describe_type(values)}"
     if kind == "string":
         return "string" + bounds(schema, "minLength", "maxLength", " bytes")
     return str(kind) + bounds(schema, "minimum", "maximum")
 
 
 def as_documented(setting: Schema) -> Schema:
-    """With examples in the descriptions, and without the settings that only repeat others by `$ref`."""
+    """Adds a setting's examples to its description, and drops the settings that only repeat others by `$ref`."""
     result = dict(setting)
     for example in setting.get("examples", []):
         result["description"] += f" Example: {literal(example)}."
@@ -96,31 +100,33 @@ def as_documented(setting: Schema) -> Schema:
 
 
 class Fields:
+    """Writes a page for each kind, their index, and the page of settings."""
+
     def __init__(self, contract: Contract) -> None:
         self.contract = contract
 
     def files(self) -> dict[str, str]:
         kinds = sorted(self.contract.specs)
-        pages = {f"{FOLDER}/{self.page(kind)}": self.kind(kind) for kind in kinds}
+        pages = {f"{FOLDER}/{self.page_name(kind)}": self.kind_page(kind) for kind in kinds}
         rows = [[self.link(kind), cell(self.contract.specs[kind]["description"])] for kind in kinds]
         pages[f"{FOLDER}/README.md"] = INDEX.format(
             kinds=table(["kind", "what it is"], rows), status=table(STATUS_HEAD, self.status_rows("ResourceStatus"))
         )
-        pages["docs/reference/settings.md"] = self.settings(json.loads(SETTINGS.read_text("utf-8")))
+        pages["docs/reference/settings.md"] = self.settings_page(json.loads(SETTINGS.read_text("utf-8")))
         return {name: f"<!-- {NOTICE} -->\n\n{text}" for name, text in pages.items()}
 
-    def page(self, kind: str) -> str:
+    def page_name(self, kind: str) -> str:
         return self.contract.spec_files[kind] + ".md"
 
     def link(self, kind: str) -> str:
-        return f"[{kind}]({self.page(kind)})"
+        return f"[{kind}]({self.page_name(kind)})"
 
-    def kind(self, kind: str) -> str:
-        # As it is written, so that what it takes from another kind becomes a link.
+    def kind_page(self, kind: str) -> str:
+        # The schema is read without expanding it, so that what it takes from another kind becomes a link.
         spec = json.loads((ROOT / f"schemas/{self.contract.spec_files[kind]}.json").read_text("utf-8"))
         text = f"# {kind}\n\n{cell(spec['description'])}\n\n## Spec\n\n"
         if "x-extends" in spec:
-            text += self.inherited(spec) + "\n\n"
+            text += self.describe_inheritance(spec) + "\n\n"
         text += table(["field", "type", "default", "description"], list(self.rows(spec, "")))
         if kind in DOCUMENTS:
             return text
@@ -137,7 +143,7 @@ class Fields:
         status = self.resolved({"$ref": "#/components/schemas/" + component}, [])
         return [[name, kind, description] for name, kind, _, description in self.rows(status, "")]
 
-    def settings(self, schema: Schema) -> str:
+    def settings_page(self, schema: Schema) -> str:
         head = ["setting", "type", "default", "description"]
         fields = as_documented(schema)["properties"]
         sections = {name: field for name, field in fields.items() if "properties" in field.get("items", field)}
@@ -148,41 +154,45 @@ class Fields:
             text += f"\n## {name}\n\n{section['description']}\n\n{table(head, list(self.rows(section, name)))}"
         return text
 
-    def resolved(self, node: Schema, within: list[str]) -> Schema:
-        """A status with its components in place. One that contains itself ends there."""
+    def resolved(self, node: Schema, ancestors: list[str]) -> Schema:
+        """Returns a status schema with its references replaced. A recursive reference becomes a plain object."""
         reference = node.get("$ref", "")
-        if reference in within:
+        if reference in ancestors:
             return {"type": "object"}
-        within = [*within, reference] if reference else within
+        ancestors = [*ancestors, reference] if reference else ancestors
         own = {key: value for key, value in node.items() if key == "description"}
         result = self.contract.resolve(node) | own
         result.pop("required", None)
         if "properties" in result:
-            result["properties"] = {name: self.resolved(field, within) for name, field in result["properties"].items()}
+            result["properties"] = {
+                name: self.resolved(field, ancestors) for name, field in result["properties"].items()
+            }
         for key in ["items", "additionalProperties"]:
             if isinstance(result.get(key), dict):
-                result[key] = self.resolved(result[key], within)
+                result[key] = self.resolved(result[key], ancestors)
         if "oneOf" in result:
-            result["oneOf"] = [self.resolved(each, within) for each in result["oneOf"]]
+            result["oneOf"] = [self.resolved(each, ancestors) for each in result["oneOf"]]
         return result
 
-    def origin(self, reference: str) -> str:
+    def describe_reference(self, reference: str) -> str:
         kind, pointer = reference.split("#")
         path = re.sub(r"/properties/", ".", pointer).replace("/items", "[]").lstrip(".")
         return f"{code(path)} of {self.link(kind)}" if path else self.link(kind)
 
-    def inherited(self, schema: Schema) -> str:
+    def describe_inheritance(self, schema: Schema) -> str:
         without = ", ".join(map(code, schema.get("x-without", [])))
-        return f"It has the fields of {self.origin(schema['x-extends'])}{f', except {without}' if without else ''}."
+        exceptions = f", except {without}" if without else ""
+        return f"It has the fields of {self.describe_reference(schema['x-extends'])}{exceptions}."
 
     def rows(self, schema: Schema, path: str) -> Iterator[Row]:
-        """One for each field below `path`."""
+        """Yields a row for each field below `path`."""
         forms = [form for form in schema.get("oneOf", []) if "properties" in form or "items" in form]
         for form in forms:
-            # Objects of several forms are told by their first field.
+            # If an object has several forms, the first field of each identifies it.
             key = next(iter(form.get("properties", [])), None) if len(forms) > 1 else None
             for name, *rest in self.rows(form, path):
-                yield [name if key is None or name == code(f"{path}.{key}") else f"{name} with {code(key)}", *rest]
+                needs_qualifier = key is not None and name != code(f"{path}.{key}")
+                yield [f"{name} with {code(str(key))}" if needs_qualifier else name, *rest]
         for key, step in [("items", "[]"), ("additionalProperties", ".*")]:
             if isinstance(schema.get(key), dict):
                 yield from self.rows(schema[key], path + step)
@@ -192,12 +202,16 @@ class Fields:
             yield from self.rows(field, inner)
 
     def row(self, field: Schema, path: str, is_required: bool) -> Row:
-        whole = self.contract.expanded(field)
-        notes = [cell(whole.get("description", ""))]
+        expanded = self.contract.expanded(field)
+        notes = [cell(expanded.get("description", ""))]
         if "$ref" in field:
-            notes.append(f"The same as {self.origin(field['$ref'])}.")
-        notes += [self.inherited(part) for part in [field, field.get("items", {})] if "x-extends" in part]
-        if "properties" in whole:
-            whole = {"type": "object"} | whole
-        default = "required" if is_required else literal(whole["default"]) if "default" in whole else ""
-        return [code(path), accepted(whole), default, " ".join(filter(None, notes))]
+            notes.append(f"The same as {self.describe_reference(field['$ref'])}.")
+        notes += [self.describe_inheritance(part) for part in [field, field.get("items", {})] if "x-extends" in part]
+        if "properties" in expanded:
+            expanded = {"type": "object"} | expanded
+        default = ""
+        if is_required:
+            default = "required"
+        elif "default" in expanded:
+            default = literal(expanded["default"])
+        return [code(path), describe_type(expanded), default, " ".join(filter(None, notes))]

@@ -1,26 +1,33 @@
-"""Plain text as Markdown that GitHub and MkDocs show alike."""
+"""Writes plain text as Markdown that GitHub and MkDocs render alike."""
 
 import re
 
 
 def code(text: str) -> str:
-    """For a table, in which the two disagree about a `|` between backticks."""
+    """Formats text as code. It uses HTML where needed, since GitHub and MkDocs disagree about `|` in a table's code."""
     if "|" not in text and "`" not in text:
         return f"`{text}`"
     return f"<code>{escaped(text)}</code>"
 
 
 def escaped(text: str) -> str:
+    """Replaces the characters that Markdown would interpret with HTML entities."""
     return re.sub(r"[&<|*\\`]|(?<!\w)_|\](?=[(\[])", lambda found: f"&#{ord(found[0])};", text)
 
 
 def cell(text: str) -> str:
-    """What stands between backticks stays code, and a link to another page stays a link."""
+    """Escapes text for a table cell. Code in backticks and links to other pages are kept."""
     parts = re.split(r"(`[^`]+`|\[[^\]]+\]\([\w./-]+\.md(?:#[\w-]+)?\))", " ".join(text.split()))
-    return "".join(
-        escaped(part) if index % 2 == 0 else code(part[1:-1]) if part[0] == "`" else part
-        for index, part in enumerate(parts)
-    )
+    result = ""
+    for index, part in enumerate(parts):
+        is_plain_text = index % 2 == 0
+        if is_plain_text:
+            result += escaped(part)
+        elif part.startswith("`"):
+            result += code(part[1:-1])
+        else:
+            result += part
+    return result
 
 
 def table(head: list[str], rows: list[list[str]]) -> str:

@@ -13,6 +13,8 @@ PROCESSORS = len(os.sched_getaffinity(0))
 
 @dataclass
 class Job:
+    """A command, which starts when the jobs named in `needs` have passed."""
+
     name: str
     command: list[str]
     needs: list[str] = field(default_factory=list)
@@ -21,35 +23,37 @@ class Job:
     lock: str | None = None
     # Whether its failure ends the run.
     is_gate: bool = True
-    # It keeps a processor busy for a long time. At most one such job for each processor runs at a time.
+    # Whether it keeps a processor busy for a long time. At most one such job for each processor runs at a time.
     is_heavy: bool = False
     seconds_max: int = 3600
 
 
 @dataclass
-class Ended:
+class JobResult:
     job: Job
     status: int
     seconds: float
-    # Of the processes that were waited for, so without the workloads of daemons.
+    # The CPU time of the processes that were waited for, which leaves out the workloads of daemons.
     cpu_seconds: float
     log: Path
 
 
 @dataclass
-class Running:
+class RunningJob:
     job: Job
     process: subprocess.Popen[bytes]
     begin: float
     log: Path
 
     def signal(self, number: int) -> None:
+        """Sends a signal to the job's process group."""
         try:
             os.killpg(self.process.pid, number)
         except ProcessLookupError:
             pass
 
-    def poll(self) -> Ended | None:
+    def poll(self) -> JobResult | None:
+        """Returns the result if the job has exited. Kills the job if it has exceeded its time limit."""
         seconds = time.monotonic() - self.begin
         pid, status, usage = os.wait4(self.process.pid, os.WNOHANG)
         if pid == 0:
@@ -57,10 +61,10 @@ class Running:
                 self.signal(signal.SIGKILL)
             return None
         self.process.returncode = os.waitstatus_to_exitcode(status)
-        return Ended(self.job, self.process.returncode, seconds, usage.ru_utime + usage.ru_stime, self.log)
+        return JobResult(self.job, self.process.returncode, seconds, usage.ru_utime + usage.ru_stime, self.log)
 
 
-class Load:
+class ConcurrencyLimit:
     """Finds the number of jobs that keeps the processors busy. Most scenarios wait much of their time."""
 
     def __init__(self) -> None:
@@ -70,6 +74,7 @@ class Load:
 
     @staticmethod
     def idle_seconds() -> float:
+        """Returns the time that all processors have spent idle or waiting for I/O since boot."""
         with open("/proc/stat") as file:
             return sum(map(int, file.readline().split()[4:6])) / os.sysconf("SC_CLK_TCK")
 
@@ -88,7 +93,7 @@ class Load:
             self.limit = max(self.limit - 1, PROCESSORS)
 
 
-def start(job: Job, logs: Path) -> Running:
+def start(job: Job, logs: Path) -> RunningJob:
     log = logs / f"{job.name}.log"
     with open(log, "wb") as output:
         process = subprocess.Popen(
@@ -99,11 +104,11 @@ def start(job: Job, logs: Path) -> Running:
             stderr=output,
             start_new_session=True,
         )
-    return Running(job, process, time.monotonic(), log)
+    return RunningJob(job, process, time.monotonic(), log)
 
 
-def stop(running: list[Running]) -> None:
-    """Gives scenarios the time to remove their daemons."""
+def stop(running: list[RunningJob]) -> None:
+    """Interrupts the jobs, gives scenarios time to remove their daemons, and then kills what is left."""
     for each in running:
         each.signal(signal.SIGINT)
     for each in running:
@@ -114,20 +119,24 @@ def stop(running: list[Running]) -> None:
         each.signal(signal.SIGKILL)
 
 
-def run(jobs: list[Job], logs: Path, passes: Callable[[Ended], bool]) -> list[Job]:
-    """Starts jobs in their order, each when those that it needs have passed. Returns those that did not run to their end."""
-    waiting, load = list(jobs), Load()
-    running: list[Running] = []
+def run(jobs: list[Job], logs: Path, passes: Callable[[JobResult], bool]) -> list[Job]:
+    """Starts jobs in their order, each when those that it needs have passed. Returns those that did not finish.
+
+    `passes` receives each result, and returns whether the job has passed.
+    """
+    waiting = list(jobs)
+    concurrency = ConcurrencyLimit()
+    running: list[RunningJob] = []
     passed: set[str] = set()
-    spoke = time.monotonic()
+    last_output_time = time.monotonic()
     try:
         while True:
             locks = {each.job.lock for each in running} - {None}
             allows_heavy = sum(each.job.is_heavy for each in running) < PROCESSORS
-            possible = (job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks)
-            ready = next((job for job in possible if allows_heavy or not job.is_heavy), None)
-            load.adjust_limit(len(running))
-            if ready and len(running) < load.limit:
+            startable = (job for job in waiting if passed.issuperset(job.needs) and job.lock not in locks)
+            ready = next((job for job in startable if allows_heavy or not job.is_heavy), None)
+            concurrency.adjust_limit(len(running))
+            if ready and len(running) < concurrency.limit:
                 waiting.remove(ready)
                 running.append(start(ready, logs))
                 continue
@@ -137,13 +146,15 @@ def run(jobs: list[Job], logs: Path, passes: Callable[[Ended], bool]) -> list[Jo
             for each in list(running):
                 if ended := each.poll():
                     running.remove(each)
-                    spoke = time.monotonic()
+                    last_output_time = time.monotonic()
                     if passes(ended):
                         passed.add(each.job.name)
                     elif each.job.is_gate:
                         return waiting + [other.job for other in running]
-            if time.monotonic() - spoke > 60:
-                spoke = time.monotonic()
-                print(f"...   running: {', '.join(each.job.name for each in running)}; {len(waiting)} to go", flush=True)
+            if time.monotonic() - last_output_time > 60:
+                last_output_time = time.monotonic()
+                print(
+                    f"...   running: {', '.join(each.job.name for each in running)}; {len(waiting)} to go", flush=True
+                )
     finally:
         stop(running)

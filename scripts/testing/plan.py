@@ -14,48 +14,80 @@ from progress import expected_cpu_seconds, expected_seconds
 PLAN = tomllib.loads(Path("Tests/plan.toml").read_text())
 SCENARIOS: dict[str, list[str]] = PLAN["scenarios"]
 LISTED = list(dict.fromkeys(entry for entries in SCENARIOS.values() for entry in entries))
-MODULES = sorted(folder.name.removesuffix("Tests") for folder in Path("Tests").rglob("*Tests") if any(folder.glob("*.swift")))
+MODULES = sorted(
+    folder.name.removesuffix("Tests") for folder in Path("Tests").rglob("*Tests") if any(folder.glob("*.swift"))
+)
 FILES = {file.name: file for file in Path("Tests").glob("**/Scenarios/*.py")}
-# Layers and systems, such as Platform, Containers and Jobs.
+# The folders of layers and systems by name, such as Platform, Containers and Jobs.
 GROUPS = {readme.parent.name: readme.parent for readme in Path("Sources").rglob("README.md")}
 UNITS = [module for module in MODULES if module not in LISTED and module != "EndToEnd"]
 # The build folder of scripts/testing/test-sanitize, or the usual one.
 SCRATCH = Path((re.findall(r"--scratch-path (\S+)", os.environ.get("AETHER_TEST_FLAGS", "")) or [".build"])[0])
-# Not the link .build/debug, which each build removes and creates again, also while scenarios run.
+# This avoids the link .build/debug, which each build removes and creates again, also while scenarios run.
 BUILD = SCRATCH / f"{platform.machine()}-unknown-linux-gnu/debug"
 SECOND_TIER: list[str] = PLAN["order"]["second-tier"]
 # A test that takes this much CPU time is a heavy job.
 HEAVY_CPU_SECONDS = 30
-FORMER_NAMES = {"Agent": "Agents", "Device": "Devices", "Machine": "Machines", "Base": "Platform", "Fleet": "ControlPlane", "Resources": "Node"}
+FORMER_NAMES = {
+    "Agent": "Agents",
+    "Device": "Devices",
+    "Machine": "Machines",
+    "Base": "Platform",
+    "Fleet": "ControlPlane",
+    "Resources": "Node",
+}
 PROGRAMS = "aetherd,aether,aether-agent"
-# A network of its own, without a route out, so that no test takes another's port or sees its firewall rules.
+# This prefix gives a test its own network without a route out, so that no test takes another's port or sees its firewall rules.
 ISOLATED = ["unshare", "--net", "sh", "-c", 'ip link set lo up && exec "$@"', "-"] if os.geteuid() == 0 else []
 
 
 def problems() -> list[str]:
-    """Scenarios that would never run."""
+    """Returns a message for each mistake in the plan that would keep scenarios from running."""
     found = [name for name, file in FILES.items() if re.search(r"^ *main\(\)$", file.read_text(), re.MULTILINE)]
     for file in Path("Tests/Programs/EndToEndTests").glob("*.swift"):
-        found += ["EndToEnd." + name for name in re.findall(r"^@Suite.* (?:struct|class) (\w+)", file.read_text(), re.MULTILINE)]
+        found += [
+            "EndToEnd." + name
+            for name in re.findall(r"^@Suite.* (?:struct|class) (\w+)", file.read_text(), re.MULTILINE)
+        ]
     files = [file.name for file in Path("Tests").glob("**/Scenarios/*.py")]
-    twice = [f"two files of scenarios are called {name}; they share one search path" for name in FILES if files.count(name) > 1]
-    unknown = [f"Tests/plan.toml has {name} in second-tier, but in no system" for name in SECOND_TIER if name not in LISTED]
-    return twice + unknown + [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
+    twice = [
+        f"two files of scenarios are called {name}; they share one search path"
+        for name in FILES
+        if files.count(name) > 1
+    ]
+    unknown = [
+        f"Tests/plan.toml has {name} in second-tier, but in no system" for name in SECOND_TIER if name not in LISTED
+    ]
+    return (
+        twice
+        + unknown
+        + [f"Tests/plan.toml does not list {name}" for name in found if name not in LISTED + PLAN["order"]["others"]]
+    )
 
 
 def select(name: str) -> list[str]:
-    """The unit tests and scenarios of a system, a module, a suite or a file."""
+    """Returns the unit tests and scenarios of a system, a module, a suite or a file."""
     if name == "--release":
         return list(PLAN["order"]["release"])
-    name = FORMER_NAMES.get(name := name.removesuffix("Scenario"), name)
+    name = name.removesuffix("Scenario")
+    name = FORMER_NAMES.get(name, name)
     groups = [group for group in GROUPS.values() if name in group.parts]
-    own = {name} | {folder.name for group in groups for folder in group.iterdir()}
-    entries = [module for module in UNITS if module in own]
-    entries += [entry for system in dict.fromkeys([name, *(group.name for group in groups)]) for entry in SCENARIOS.get(system, [])]
-    entries += [entry for entry in LISTED if own & {entry, entry.partition(".")[0]} and not entry.endswith(".py")]
-    entries += [name] if name in LISTED else []
+    selected_modules = {name} | {folder.name for group in groups for folder in group.iterdir()}
+    entries = [module for module in UNITS if module in selected_modules]
+    entries += [
+        entry
+        for system in dict.fromkeys([name, *(group.name for group in groups)])
+        for entry in SCENARIOS.get(system, [])
+    ]
+    entries += [
+        entry for entry in LISTED if selected_modules & {entry, entry.partition(".")[0]} and not entry.endswith(".py")
+    ]
+    if name in LISTED:
+        entries.append(name)
     if not entries:
-        sys.exit(f"test: nothing is called {name}; accepted: a module with tests, an entry of Tests/plan.toml, or {', '.join(sorted(GROUPS))}")
+        sys.exit(
+            f"test: nothing is called {name}; accepted: a module with tests, an entry of Tests/plan.toml, or {', '.join(sorted(GROUPS))}"
+        )
     return entries
 
 
@@ -64,6 +96,7 @@ def is_swift(entry: str) -> bool:
 
 
 def test_job(entry: str, logs: Path) -> Job:
+    """Returns the job that runs one entry of the plan: a file of scenarios, a module or a suite."""
     systems = [system for system, entries in SCENARIOS.items() if entry in entries]
     needs_of_systems = [step for system in systems for step in PLAN["needs"].get(system, [])]
     needs = [*PLAN["needs"].get(entry, needs_of_systems), "python"]
@@ -73,20 +106,35 @@ def test_job(entry: str, logs: Path) -> Job:
         environment = {"AETHER_SHARED_NETWORK": "yes"} if entry in PLAN["order"]["shared-network"] else {}
         return Job(entry, ["scripts/scenario", entry], [*needs, "programs"], environment)
     module, _, suite = entry.partition(".")
-    # Started directly: `swift test` would load the package each time, and takes a lock that prevents parallel runs.
+    # The test binary is started directly: `swift test` loads the package each time, and its lock prevents parallel runs.
     isolated = [] if entry in PLAN["order"]["shared-network"] else ISOLATED
-    command = [*isolated, str(BUILD / "aetherPackageTests.xctest"), "--testing-library", "swift-testing", "--no-parallel"]
-    command += ["--filter", rf"^{module}Tests\.{suite and suite + '/'}", "--xunit-output", str(logs / f"{entry}.xml")]
-    for other in LISTED if not suite else []:
-        if other.startswith(module + "."):
-            command += ["--skip", rf"^{module}Tests\.{other.partition('.')[2]}/"]
-    return Job(entry, command, needs + ["tests"] + (["programs"] if module == "EndToEnd" else []))
+    command = [
+        *isolated,
+        str(BUILD / "aetherPackageTests.xctest"),
+        "--testing-library",
+        "swift-testing",
+        "--no-parallel",
+    ]
+    suite_pattern = f"{suite}/" if suite else ""
+    command += ["--filter", rf"^{module}Tests\.{suite_pattern}", "--xunit-output", str(logs / f"{entry}.xml")]
+    if not suite:
+        # The suites that the plan lists run as jobs of their own.
+        for other in LISTED:
+            if other.startswith(module + "."):
+                command += ["--skip", rf"^{module}Tests\.{other.partition('.')[2]}/"]
+    needs.append("tests")
+    if module == "EndToEnd":
+        needs.append("programs")
+    return Job(entry, command, needs)
 
 
 def modules(entries: list[str]) -> str:
-    """What has to be built for them, as $AETHER_ONLY."""
+    """Returns the modules that must be built for the entries, in the format of $AETHER_ONLY."""
     needs_programs = any(entry.startswith("EndToEnd") or not is_swift(entry) for entry in entries)
-    return ",".join(test_modules(entries) + [PROGRAMS] * needs_programs)
+    names = test_modules(entries)
+    if needs_programs:
+        names.append(PROGRAMS)
+    return ",".join(names)
 
 
 def test_modules(entries: list[str]) -> list[str]:
@@ -94,7 +142,7 @@ def test_modules(entries: list[str]) -> list[str]:
 
 
 def tier_entries(tier: str) -> list[str]:
-    """The tests of `make test` (1), those that `make test-all` adds (2), or both (all)."""
+    """Returns the tests of `make test` (1), those that `make test-all` adds (2), or both (all)."""
     first = UNITS + [entry for entry in LISTED if entry not in SECOND_TIER + PLAN["order"]["release"]]
     return {"1": first, "2": SECOND_TIER, "all": first + SECOND_TIER}[tier]
 
@@ -103,18 +151,28 @@ def is_first_tier(entries: list[str]) -> bool:
     return set(entries) <= set(tier_entries("1"))
 
 
-def steps(entries: list[str], builds_apps: bool, is_whole: bool) -> list[Job]:
-    """What is built for tests; each does nothing if its result is up to date."""
+def build_steps(entries: list[str], builds_apps: bool, is_full_run: bool) -> list[Job]:
+    """Returns the jobs that build or install what tests need. Each does nothing if its result is up to date."""
     # The programs are not among these modules, so that they are not linked again while scenarios run them.
-    only = ",".join(test_modules(entries) + ["aether-build-apps"] * builds_apps)
-    tests = ["scripts/swift-build", "debug", *["--build-tests"] * bool(test_modules(entries))]
+    built_modules = test_modules(entries)
+    tests = ["scripts/swift-build", "debug"]
+    if built_modules:
+        tests.append("--build-tests")
     tests += shlex.split(os.environ.get("TEST_BUILD_FLAGS", ""))
-    programs = ["scripts/testing/only-setup"] * (is_whole and os.geteuid() == 0) + ["make", "--silent", "programs"]
-    python_lists = ["packages.pip"] + ["packages.test-all.pip"] * (not is_first_tier(entries))
+    if builds_apps:
+        built_modules.append("aether-build-apps")
+
+    programs = ["make", "--silent", "programs"]
+    if is_full_run and os.geteuid() == 0:
+        programs.insert(0, "scripts/testing/only-setup")
+
+    python_lists = ["packages.pip"]
+    if not is_first_tier(entries):
+        python_lists.append("packages.test-all.pip")
     return [
         Job("programs", programs, lock="swift"),
         Job("helper", ["scripts/building/build-init"], ["programs"]),
-        Job("tests", tests, ["helper"], {"AETHER_ONLY": only}, "swift"),
+        Job("tests", tests, ["helper"], {"AETHER_ONLY": ",".join(built_modules)}, "swift"),
         Job("python", ["scripts/dependencies/setup-python", *python_lists]),
         Job("apps", ["scripts/build-apps", "--keep-builder"], ["tests"], lock="swift"),
         Job("engine", ["scripts/building/build-toolchain"]),
@@ -143,7 +201,7 @@ def steps(entries: list[str], builds_apps: bool, is_whole: bool) -> list[Job]:
 
 
 def jobs(names: list[str], tier: str, builds: bool, logs: Path) -> tuple[list[Job], list[str]]:
-    """All jobs in their order, and the names of those that are tests. Without names, those of the tier."""
+    """Returns all jobs in their order, and the names of those that are tests. Without names, it selects the tier."""
     entries = list(dict.fromkeys(entry for name in names for entry in select(name))) or tier_entries(tier)
     # The longest start first, so that none of them runs alone at the end.
     entries = sorted(entries, key=expected_seconds, reverse=True)
@@ -152,12 +210,12 @@ def jobs(names: list[str], tier: str, builds: bool, logs: Path) -> tuple[list[Jo
         job.is_gate = False
         job.is_heavy = expected_cpu_seconds(job.name) >= HEAVY_CPU_SECONDS
 
-    is_whole = builds and not names
+    is_full_run = builds and not names
     wanted = {need for job in tests for need in job.needs}
-    if is_whole:
+    if is_full_run:
         wanted |= {"1": {"check"}, "2": {"embedded"}, "all": {"check", "embedded"}}[tier]
     needs_programs = "programs" in wanted
-    available = steps(entries, "apps" in wanted, is_whole)
+    available = build_steps(entries, "apps" in wanted, is_full_run)
     for step in reversed(available):
         if step.name in wanted:
             wanted.update(step.needs)

@@ -1,8 +1,8 @@
-"""Knows how long each step took when Tests/times.tsv was recorded, to order the steps and to say how far a run is."""
+"""Reads how long each step took when Tests/times.tsv was recorded, to order the steps and to say how far a run is."""
 
 from pathlib import Path
 
-from jobs import Ended, Job
+from jobs import Job, JobResult
 
 RECORDED = Path("Tests/times.tsv")
 # A step that has no recorded time is taken for an ordinary file of scenarios.
@@ -15,7 +15,7 @@ def read_times(file: Path) -> dict[str, tuple[int, int]]:
     return {name: (int(seconds), int(cpu_seconds)) for name, seconds, cpu_seconds in rows}
 
 
-def write_times(file: Path, ended: list[Ended]) -> None:
+def write_times(file: Path, ended: list[JobResult]) -> None:
     rows = sorted(f"{each.job.name}\t{each.seconds:.0f}\t{each.cpu_seconds:.0f}\n" for each in ended)
     file.write_text("".join(rows))
 

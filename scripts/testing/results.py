@@ -6,41 +6,50 @@ import shutil
 from dataclasses import dataclass, field
 from xml.etree import ElementTree
 
-from jobs import Ended, Job
+from jobs import Job, JobResult
 from plan import PLAN, is_swift
 from progress import Progress
 
 
 @dataclass
 class Outcome:
+    """The tests of one job that have passed, failed and been skipped."""
+
     passed: int = 0
     failed: list[str] = field(default_factory=list)
-    # Names with reasons.
+    # The name of each skipped test, with the reason.
     skipped: list[tuple[str, str]] = field(default_factory=list)
 
 
-def swift_outcome(ended: Ended, text: str) -> Outcome:
+def swift_outcome(ended: JobResult, text: str) -> Outcome:
+    """Reads the outcome of Swift tests from their xUnit file, and the reasons for skips from their output."""
     outcome = Outcome()
     try:
         cases = list(ElementTree.parse(ended.log.with_suffix(".xml")).iter("testcase"))
     except (OSError, ElementTree.ParseError):
-        # The process has ended early.
+        # The process has exited before it wrote the file.
         return outcome
     for case in cases:
         if case.find("failure") is not None:
             outcome.failed.append(f"{case.get('classname')}/{case.get('name')}")
         elif case.find("skipped") is None:
             outcome.passed += 1
-    skips = re.findall(r'^\S+ +(Test|Suite) (\w+)\S* (?:skipped|was cancelled after [\d.]+ seconds)(?:: "([^"\n]*)|\.)', text, re.MULTILINE)
+    skips = re.findall(
+        r'^\S+ +(Test|Suite) (\w+)\S* (?:skipped|was cancelled after [\d.]+ seconds)(?:: "([^"\n]*)|\.)',
+        text,
+        re.MULTILINE,
+    )
     suites = tuple("." + name for kind, name, _ in skips if kind == "Suite")
     # A suite that is skipped stands for its tests.
-    inside = {case.get("name", "").partition("(")[0] for case in cases if case.get("classname", "").endswith(suites)}
-    outcome.skipped = [(name, reason) for _, name, reason in skips if name not in inside]
+    in_skipped_suites = {
+        case.get("name", "").partition("(")[0] for case in cases if case.get("classname", "").endswith(suites)
+    }
+    outcome.skipped = [(name, reason) for _, name, reason in skips if name not in in_skipped_suites]
     return outcome
 
 
-def lines_outcome(text: str) -> Outcome:
-    """Of scenarios, and of the server's checks."""
+def scenario_outcome(text: str) -> Outcome:
+    """Reads the outcome from the lines that scenarios and the server's checks print."""
     return Outcome(
         len(re.findall(r"^ok    ", text, re.MULTILINE)),
         re.findall(r"^FAIL  (.*)", text, re.MULTILINE),
@@ -48,32 +57,46 @@ def lines_outcome(text: str) -> Outcome:
     )
 
 
+def failure_excerpt(ended: JobResult, text: str) -> str:
+    """Returns the end of a failed job's output without the lines of passed tests, and the last test that started."""
+    lines = [line[:2000] for line in text.splitlines() if not line.startswith(("✔ ", "◇ ", "ok    "))]
+    started = re.findall(r"^◇ Test (?!run ).* started", text, re.MULTILINE)[-1:]
+    return "\n".join([f"--- {ended.log}", *lines[-80:], *(f"last: {line}" for line in started)])
+
+
 class Report:
+    """Prints the result of each job as it ends, and collects them for the summary."""
+
     def __init__(self, tests: list[str], progress: Progress | None = None) -> None:
         self.tests = tests
         self.progress = progress
         self.passed = 0
         self.failed: list[str] = []
         self.skipped: list[str] = []
-        self.ended: list[Ended] = []
+        self.ended: list[JobResult] = []
         self.excerpts: list[str] = []
 
-    def passes(self, ended: Ended) -> bool:
-        name, text = ended.job.name, ended.log.read_text(errors="replace")
+    def passes(self, ended: JobResult) -> bool:
+        """Records and prints a job's result, and returns whether it has passed. An unexpected skip is a failure."""
+        name = ended.job.name
+        text = ended.log.read_text(errors="replace")
         outcome = Outcome()
         if name in self.tests:
-            outcome = swift_outcome(ended, text) if is_swift(name) else lines_outcome(text)
+            outcome = swift_outcome(ended, text) if is_swift(name) else scenario_outcome(text)
         for test, reason in outcome.skipped:
             expected = PLAN["skips"].get(f"{name}.{test}")
-            if expected and not ("unless" in expected and shutil.which(expected["unless"])):
+            has_required_program = expected and "unless" in expected and shutil.which(expected["unless"])
+            if expected and not has_required_program:
                 self.skipped.append(f"{name}.{test}: {expected['reason']}")
             elif reason.startswith("needs root") and os.geteuid() != 0:
                 self.skipped.append(f"{name}.{test}: {reason}")
             else:
                 outcome.failed.append(f"{test} was skipped unexpectedly: {reason or 'no reason given'}")
         if ended.status != 0 and not outcome.failed:
-            late = f", after its limit of {ended.job.seconds_max} s" if ended.seconds > ended.job.seconds_max else ""
-            outcome.failed.append(f"exited with status {ended.status}{late}")
+            timeout_note = (
+                f", after its limit of {ended.job.seconds_max} s" if ended.seconds > ended.job.seconds_max else ""
+            )
+            outcome.failed.append(f"exited with status {ended.status}{timeout_note}")
         if name in self.tests and outcome == Outcome():
             outcome.failed.append("no test has run")
 
@@ -84,9 +107,7 @@ class Report:
         position = f"{self.progress.count(ended.job)} " if self.progress else ""
         print(f"{position}{'FAIL' if outcome.failed else 'ok':6}{name}: {count}{ended.seconds:.0f} s", flush=True)
         if outcome.failed:
-            lines = [line[:2000] for line in text.splitlines() if not line.startswith(("✔ ", "◇ ", "ok    "))]
-            started = re.findall(r"^◇ Test (?!run ).* started", text, re.MULTILINE)[-1:]
-            self.excerpts.append("\n".join([f"--- {ended.log}", *lines[-80:], *(f"last: {line}" for line in started)]))
+            self.excerpts.append(failure_excerpt(ended, text))
             print(self.excerpts[-1], flush=True)
         return not outcome.failed
 
@@ -97,7 +118,7 @@ class Report:
         if self.skipped:
             lines += ["Skipped:", *(f"  {skip}" for skip in self.skipped)]
         if self.failed:
-            # Once more, since the end of a long log is what gets read.
+            # The first excerpts are repeated, since the end of a long log is what gets read.
             lines += [*self.excerpts[:3], "Failed:", *(f"  {failure}" for failure in self.failed)]
         if not_run:
             lines.append(f"Stopped early: {len(not_run)} steps did not run.")

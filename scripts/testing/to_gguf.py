@@ -11,24 +11,27 @@ import numpy
 from huggingface_hub import hf_hub_download
 
 
-def document(model: str, name: str) -> Any:
+def download_json(model: str, name: str) -> Any:
     return json.loads(Path(hf_hub_download(model, name + ".json")).read_text())
 
 
 def add_tokenizer(writer: Any, model: str) -> None:
-    tokenizer = document(model, "tokenizer")
-    words = sorted(tokenizer["model"]["vocab"], key=tokenizer["model"]["vocab"].get)
+    tokenizer = download_json(model, "tokenizer")
+    tokens = sorted(tokenizer["model"]["vocab"], key=tokenizer["model"]["vocab"].get)
     special = {token["content"] for token in tokenizer["added_tokens"]}
     writer.add_tokenizer_model("gpt2")
     writer.add_tokenizer_pre("smollm")
-    writer.add_token_list(words)
-    writer.add_token_types([gguf.TokenType.CONTROL if word in special else gguf.TokenType.NORMAL for word in words])
-    writer.add_token_merges([pair if isinstance(pair, str) else " ".join(pair) for pair in tokenizer["model"]["merges"]])
+    writer.add_token_list(tokens)
+    writer.add_token_types([gguf.TokenType.CONTROL if token in special else gguf.TokenType.NORMAL for token in tokens])
+    writer.add_token_merges(
+        [pair if isinstance(pair, str) else " ".join(pair) for pair in tokenizer["model"]["merges"]]
+    )
     writer.add_add_bos_token(False)
-    writer.add_chat_template(document(model, "tokenizer_config")["chat_template"])
+    writer.add_chat_template(download_json(model, "tokenizer_config")["chat_template"])
 
 
 def add_tensors(writer: Any, model: str, configuration: dict[str, Any]) -> None:
+    """Converts the weights. A safetensors file has the length of its JSON header, that header, and then the data."""
     file = Path(hf_hub_download(model, "model.safetensors")).read_bytes()
     start = 8 + struct.unpack("<Q", file[:8])[0]
     names = gguf.get_tensor_name_map(gguf.MODEL_ARCH.LLAMA, configuration["num_hidden_layers"])
@@ -36,7 +39,8 @@ def add_tensors(writer: Any, model: str, configuration: dict[str, Any]) -> None:
     for name, tensor in json.loads(file[8:start]).items():
         if name == "__metadata__":
             continue
-        first, end = (start + offset for offset in tensor["data_offsets"])
+        first = start + tensor["data_offsets"][0]
+        end = start + tensor["data_offsets"][1]
         # bfloat16 is the upper half of a float.
         values = (numpy.frombuffer(file[first:end], "<u2").astype("<u4") << 16).view("<f4").reshape(tensor["shape"])
         if heads := head_counts.get(name.split(".")[-2]):
@@ -47,7 +51,7 @@ def add_tensors(writer: Any, model: str, configuration: dict[str, Any]) -> None:
 
 
 def main(model: str, path: str) -> None:
-    configuration = document(model, "config")
+    configuration = download_json(model, "config")
     writer = gguf.GGUFWriter(path, "llama")
     writer.add_block_count(configuration["num_hidden_layers"])
     writer.add_context_length(configuration["max_position_embeddings"])
