@@ -2,24 +2,24 @@ import BenchReport
 import JSON
 
 extension AgentBench {
-  /// What a wake and a fork of an agent in a machine cost, each beside a message to an agent that is awake.
+  /// Measures waking and forking an agent in a machine, each compared with a message to an agent that is awake.
   mutating func wakesAndForks() async throws {
     let name = "sleeper"
     try await declare(name, ["isolation": "machine", "image": "python"])
     try await ask(name)
-    // The spare of its template is being prepared.
+    // Wait until the daemon has prepared the spare machine of the agent's template.
     try await Task.sleep(for: .seconds(5))
 
     var asleep = Samples()
     var awake = Samples()
     for _ in 0..<9 {
       try await user.send("POST", "/v1/agents/\(name)/hibernate")
-      // Its memory is written to the disk and evicted.
+      // Wait until the agent's memory has been written to disk and evicted.
       try await Task.sleep(for: .milliseconds(500))
-      asleep.append(try chatCommand(name))
-      // The node reconnects to the guest two seconds after a wake, which must not slow the peer.
+      asleep.append(try timeChatCommand(name))
+      // The node reconnects to the guest two seconds after a wake, which must not slow the next measurement.
       try await Task.sleep(for: .seconds(3))
-      awake.append(try chatCommand(name))
+      awake.append(try timeChatCommand(name))
     }
     report.add(
       "machine: aether agent chat -m to a sleeper, whole command", unit: "ms", ours: asleep, peer: awake,
@@ -42,8 +42,8 @@ extension AgentBench {
       peerName: "a message while awake", aim: "≤ 5 ×")
   }
 
-  /// - Returns: milliseconds until the command has exited.
-  private func chatCommand(_ name: String) throws -> Double {
+  /// Runs `aether agent chat`, and returns the milliseconds until it has exited.
+  private func timeChatCommand(_ name: String) throws -> Double {
     let watch = Stopwatch()
     let answer = try Command(daemon.aether + ["agent", "chat", name, "-m", "say hello"]).run()
     guard answer.hasPrefix("hello") else { throw Command.Failure(description: "the agent has answered: \(answer)") }

@@ -1,4 +1,4 @@
-"""Backup and restore of a node with one volume of random data, against restic alone on that volume's files."""
+"""Compares backup and restore of a node that has one volume of random data with restic alone on the same files."""
 
 import argparse
 import platform
@@ -7,7 +7,9 @@ import time
 from pathlib import Path
 
 sys.path += [
-    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
+    str(folder)
+    for name in ["Benchmarks", "Tests/**/Scenarios"]
+    for folder in Path(__file__).resolve().parents[2].glob(name)
 ]
 
 from holders import declare_backup
@@ -17,8 +19,8 @@ from single_run import report, save
 RESTIC = "restic --quiet --cache-dir cache -r peer"
 
 
-def seconds(node: Node, command: str) -> float:
-    """Until all that it has written is on the disk."""
+def time_command(node: Node, command: str) -> float:
+    """Returns the seconds until the command has exited and all that it wrote is on disk."""
     start = time.monotonic()
     same(node.spawn(f"sh -ec '{command}; sync -f .' >&2").wait(), 0)
     return time.monotonic() - start
@@ -38,16 +40,16 @@ def measure(node: Node, gibibytes: int) -> None:
     node.start()
     node.sh("aether volume create data")
     folder = node.sh("echo state/volumes/*/live/files/data")
-    seconds(node, f"head -c {gibibytes}G /dev/urandom | split -b 16M - {folder}/")
+    time_command(node, f"head -c {gibibytes}G /dev/urandom | split -b 16M - {folder}/")
     declare_backup(node)
     report("peak memory of the daemon before", "MiB", peak_mebibytes(node))
-    peer = seconds(node, f"{RESTIC} init; {RESTIC} backup {folder}")
-    compare(f"backup of {gibibytes} GiB", peer, seconds(node, "aether backup run all"))
+    peer = time_command(node, f"{RESTIC} init; {RESTIC} backup {folder}")
+    compare(f"backup of {gibibytes} GiB", peer, time_command(node, "aether backup run all"))
     report("peak memory of the daemon after", "MiB", peak_mebibytes(node))
-    peer = seconds(node, f"{RESTIC} restore latest --target copy")
-    seconds(node, "rm -r copy peer")
-    compare(f"restore of {gibibytes} GiB", peer, seconds(node, "aetherd restore --root copy repository"))
-    seconds(node, "diff -r state/volumes copy/volumes")
+    peer = time_command(node, f"{RESTIC} restore latest --target copy")
+    time_command(node, "rm -r copy peer")
+    compare(f"restore of {gibibytes} GiB", peer, time_command(node, "aetherd restore --root copy repository"))
+    time_command(node, "diff -r state/volumes copy/volumes")
 
 
 parser = argparse.ArgumentParser(description=__doc__)

@@ -1,4 +1,4 @@
-"""How much longer the debug programs of `make run` take than those of a release. Needs nginx and wrk."""
+"""Measures how much longer the debug programs of `make run` take than those of a release. Needs nginx and wrk."""
 
 import argparse
 import json

@@ -1,4 +1,4 @@
-"""The processor time of a daemon and its children, at a usual size of a system and at ten times that size."""
+"""Measures the CPU time of a daemon and its children, at a usual size of each system and at ten times that size."""
 
 import argparse
 import platform
@@ -7,7 +7,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 sys.path += [
-    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
+    str(folder)
+    for name in ["Benchmarks", "Tests/**/Scenarios"]
+    for folder in Path(__file__).resolve().parents[2].glob(name)
 ]
 
 from meter import Cost, Meter
@@ -32,11 +34,12 @@ parser.add_argument("--only", choices=PARTS, action="append", help="may be repea
 parser.add_argument("--output")
 options = parser.parse_args()
 for name in options.only or PARTS:
-    part, size, things = PARTS[name]
-    usual, large = measure(part, size), measure(part, size * FACTOR)
+    part, size, unit = PARTS[name]
+    usual = measure(part, size)
+    large = measure(part, size * FACTOR)
     for metric, cost in usual.items():
-        report(f"{size:,} {things}: {metric}", "ms", cost.milliseconds)
-        report(f"{size * FACTOR:,} {things}: {metric}", "ms", large[metric].milliseconds)
-        growth = f"{things}: {metric}, growth (the job's: {FACTOR if cost.scales else 1})"
+        report(f"{size:,} {unit}: {metric}", "ms", cost.milliseconds)
+        report(f"{size * FACTOR:,} {unit}: {metric}", "ms", large[metric].milliseconds)
+        growth = f"{unit}: {metric}, growth (the job's: {FACTOR if cost.scales else 1})"
         report(growth, "times", large[metric].milliseconds / cost.milliseconds)
 save(options.output, platform.platform())

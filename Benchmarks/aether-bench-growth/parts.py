@@ -1,4 +1,4 @@
-"""Each part fills a daemon to a size, and measures whole jobs and single operations."""
+"""Each part fills a daemon to a given size, and measures operations on all items and on a single one."""
 
 import json
 import os
@@ -25,30 +25,30 @@ def volume_folders(meter: Meter) -> list[str]:
 
 def volumes(meter: Meter, size: int) -> None:
     sh = meter.node.sh
-    meter.job("create all", lambda: meter.declare(*(document("Volume", f"v{n}") for n in range(size))))
+    meter.measure("create all", lambda: meter.apply(*(document("Volume", f"v{n}") for n in range(size))))
     # Meanwhile the measured usage expires, so that the list measures every volume.
-    meter.idle()
-    meter.job("list all", "aether get volumes")
-    meter.single("create one", lambda n: sh(f"aether volume create extra{n}"))
-    meter.single("run a cell with one", lambda n: sh(f"aether run --rm -v extra{n}:/srv -- true"))
-    meter.single("delete one", lambda n: sh(f"aether volume delete extra{n}"))
-    meter.job("delete all", "aether delete volumes --all --timeout 170s")
-    meter.job("list the trash", "aether trash list")
-    meter.single("restore one from the trash", lambda n: sh(f"aether trash restore volume/extra{n}"))
-    meter.job("empty the trash", "aether trash purge --all")
+    meter.measure_idle()
+    meter.measure("list all", "aether get volumes")
+    meter.measure_each("create one", lambda n: sh(f"aether volume create extra{n}"))
+    meter.measure_each("run a cell with one", lambda n: sh(f"aether run --rm -v extra{n}:/srv -- true"))
+    meter.measure_each("delete one", lambda n: sh(f"aether volume delete extra{n}"))
+    meter.measure("delete all", "aether delete volumes --all --timeout 170s")
+    meter.measure("list the trash", "aether trash list")
+    meter.measure_each("restore one from the trash", lambda n: sh(f"aether trash restore volume/extra{n}"))
+    meter.measure("empty the trash", "aether trash purge --all")
 
 
 def volume_files(meter: Meter, size: int) -> None:
     meter.node.sh("aether volume create data")
     write_files(volume_folders(meter)[0], size)
-    meter.single("run a cell with it", lambda _: meter.node.sh("aether run --rm -v data:/srv -- true"))
-    meter.job("write an archive", "aether volume backup data data.tar")
-    meter.job("restore the archive", "aether volume restore data data.tar")
-    meter.job("erase it", "aether delete volume data --purge")
+    meter.measure_each("run a cell with it", lambda _: meter.node.sh("aether run --rm -v data:/srv -- true"))
+    meter.measure("write an archive", "aether volume backup data data.tar")
+    meter.measure("restore the archive", "aether volume restore data data.tar")
+    meter.measure("erase it", "aether delete volume data --purge")
 
 
 def routes(meter: Meter, size: int) -> None:
-    """An owner may have 256."""
+    """Measures routes. Ten times the size must stay within the limit of 256 routes for each owner."""
 
     def route(name: str) -> object:
         return document("Route", name, host=f"{name}.test", paths=[{"pod": "web", "port": 8000}])
@@ -58,15 +58,15 @@ def routes(meter: Meter, size: int) -> None:
 
     sh = meter.node.sh
     requests = f"curl -fsS -H 'Host: r0.test' '127.0.0.1:{meter.route_port}/[1-1000]'"
-    meter.declare(pod("web"))
-    meter.job("create all", lambda: meter.declare(*(route(f"r{n}") for n in range(size))))
-    meter.job("list all", "aether get routes")
-    meter.idle()
-    meter.job("1,000 requests through one", requests, scales=False)
-    meter.single("create one", lambda n: meter.declare(route(f"extra{n}")))
-    meter.single("delete one", lambda n: sh(f"aether delete route extra{n}"))
-    meter.single("start a pod that has none", lambda n: meter.declare(pod(f"other{n}")), repeats=5)
-    meter.job("delete all", "aether delete routes --all --timeout 170s")
+    meter.apply(pod("web"))
+    meter.measure("create all", lambda: meter.apply(*(route(f"r{n}") for n in range(size))))
+    meter.measure("list all", "aether get routes")
+    meter.measure_idle()
+    meter.measure("1,000 requests through one", requests, scales=False)
+    meter.measure_each("create one", lambda n: meter.apply(route(f"extra{n}")))
+    meter.measure_each("delete one", lambda n: sh(f"aether delete route extra{n}"))
+    meter.measure_each("start a pod that has none", lambda n: meter.apply(pod(f"other{n}")), repeats=5)
+    meter.measure("delete all", "aether delete routes --all --timeout 170s")
 
 
 def images(meter: Meter, size: int) -> None:
@@ -76,27 +76,27 @@ def images(meter: Meter, size: int) -> None:
 
     import_box(meter.node, "1")
     meter.node.sh("mkdir small")
-    meter.job("import all", lambda: [load(f"i{n}") for n in range(size)])
-    meter.job("list all", "aether image list")
-    meter.idle()
-    meter.single("import one", lambda n: load(f"extra{n}"))
-    meter.single("run a cell from one", lambda _: meter.node.sh("aether run --rm box true"))
-    meter.single("delete one", lambda n: meter.call("DELETE", f"/v1/images/extra{n}"))
-    meter.job("delete all", lambda: [meter.call("DELETE", f"/v1/images/i{n}") for n in range(size)])
-    meter.job("list the trash", "aether trash list")
-    meter.job("empty the trash", "aether trash purge --all")
+    meter.measure("import all", lambda: [load(f"i{n}") for n in range(size)])
+    meter.measure("list all", "aether image list")
+    meter.measure_idle()
+    meter.measure_each("import one", lambda n: load(f"extra{n}"))
+    meter.measure_each("run a cell from one", lambda _: meter.node.sh("aether run --rm box true"))
+    meter.measure_each("delete one", lambda n: meter.call("DELETE", f"/v1/images/extra{n}"))
+    meter.measure("delete all", lambda: [meter.call("DELETE", f"/v1/images/i{n}") for n in range(size)])
+    meter.measure("list the trash", "aether trash list")
+    meter.measure("empty the trash", "aether trash purge --all")
 
 
 def image_files(meter: Meter, size: int) -> None:
     write_files(meter.node.folder + "/files/data", size)
-    meter.job("import it", lambda: import_box(meter.node, "1"))
-    meter.single("run a cell from it", lambda _: meter.node.sh("aether run --rm box true"))
-    meter.job("export it", "aether image export box -o box.tar")
-    meter.job("erase it", "aether image delete --purge box")
+    meter.measure("import it", lambda: import_box(meter.node, "1"))
+    meter.measure_each("run a cell from it", lambda _: meter.node.sh("aether run --rm box true"))
+    meter.measure("export it", "aether image export box -o box.tar")
+    meter.measure("erase it", "aether image delete --purge box")
 
 
 def wires(meter: Meter, size: int) -> None:
-    """Each takes an MQTT topic to an automaton of its own."""
+    """Measures wires, each of which connects an MQTT topic to an automaton of its own."""
 
     def wire(name: str, automaton: str) -> object:
         ends = {"from": {"mqtt": {"broker": f"mqtt://127.0.0.1:{port}", "topic": f"rooms/{name}"}}}
@@ -115,15 +115,15 @@ def wires(meter: Meter, size: int) -> None:
     meter.node.spawn(f"mosquitto -p {port} >>log 2>&1")
     until(broker_listens)
     source = read(f"{PROJECT}/Examples/automata/thermostat.yaml")
-    meter.declare(*(document("Automaton", f"a{n}", source=source, tick="1m") for n in range(size)))
-    meter.settle()
-    meter.job("create all", lambda: meter.declare(*(wire(f"w{n}", f"a{n}") for n in range(size))))
-    meter.job("list all, ten times", "for _ in {1..10}; do aether get wires; done")
-    meter.idle()
-    meter.job("500 values through one", publish, scales=False)
-    meter.single("create one", lambda n: meter.declare(wire(f"extra{n}", f"a{n}")))
-    meter.single("delete one", lambda n: sh(f"aether delete wire extra{n}"))
-    meter.job("delete all", "aether delete wires --all --timeout 170s")
+    meter.apply(*(document("Automaton", f"a{n}", source=source, tick="1m") for n in range(size)))
+    meter.wait_until_idle()
+    meter.measure("create all", lambda: meter.apply(*(wire(f"w{n}", f"a{n}") for n in range(size))))
+    meter.measure("list all, ten times", "for _ in {1..10}; do aether get wires; done")
+    meter.measure_idle()
+    meter.measure("500 values through one", publish, scales=False)
+    meter.measure_each("create one", lambda n: meter.apply(wire(f"extra{n}", f"a{n}")))
+    meter.measure_each("delete one", lambda n: sh(f"aether delete wire extra{n}"))
+    meter.measure("delete all", "aether delete wires --all --timeout 170s")
 
 
 def conversation(meter: Meter, size: int) -> None:
@@ -135,17 +135,24 @@ def conversation(meter: Meter, size: int) -> None:
     sentence = " ".join(["conversation"] * 20)
     user = User(meter.node, "ada")
     agent = user.create("scout")
-    meter.job("all turns", lambda: talk(size))
-    meter.single("one more turn", lambda _: talk(1))
-    meter.job("read the record", "aether --owner ada agent record scout")
-    meter.single("read the end of the log", lambda _: user.call("GET", f"/v1/agents/{agent}/logs?tail=10"))
-    meter.single("hibernate and wake", lambda _: sh("for verb in hibernate wake; do aether --owner ada agent $verb scout; done"), 3)
-    meter.job("fork", "aether --owner ada agent fork scout twin")
+    meter.measure("all turns", lambda: talk(size))
+    meter.measure_each("one more turn", lambda _: talk(1))
+    meter.measure("read the record", "aether --owner ada agent record scout")
+    meter.measure_each("read the end of the log", lambda _: user.call("GET", f"/v1/agents/{agent}/logs?tail=10"))
+    meter.measure_each(
+        "hibernate and wake",
+        lambda _: sh("for verb in hibernate wake; do aether --owner ada agent $verb scout; done"),
+        3,
+    )
+    meter.measure("fork", "aether --owner ada agent fork scout twin")
 
 
 def swarm_history(meter: Meter, size: int) -> None:
     def decide(number: int) -> None:
-        sh("aether swarm propose grants -f -", json.dumps({"title": f"Grant {number}", "category": "climate", "amount": 100}))
+        sh(
+            "aether swarm propose grants -f -",
+            json.dumps({"title": f"Grant {number}", "category": "climate", "amount": 100}),
+        )
         for voter in ["ada", "bob"]:
             sh(f"aether swarm vote grants {number} reject --as {voter}")
 
@@ -154,24 +161,28 @@ def swarm_history(meter: Meter, size: int) -> None:
             decide(number + 1)
 
     sh = meter.node.sh
-    swarm = {"kind": "Swarm", "metadata": {"name": "grants"}, "spec": {"voters": [{"name": name} for name in ["ada", "bob", "cy"]]}}
+    swarm = {
+        "kind": "Swarm",
+        "metadata": {"name": "grants"},
+        "spec": {"voters": [{"name": name} for name in ["ada", "bob", "cy"]]},
+    }
     sh("aether swarm create -f - --members 4", json.dumps(swarm))
-    meter.job("decide all", decide_all)
-    meter.idle()
-    meter.single("decide one more", lambda number: decide(size + number + 1))
-    meter.single("show one", lambda _: sh("aether swarm show grants 1"))
-    meter.job("audit", "aether swarm audit grants -o json")
+    meter.measure("decide all", decide_all)
+    meter.measure_idle()
+    meter.measure_each("decide one more", lambda number: decide(size + number + 1))
+    meter.measure_each("show one", lambda _: sh("aether swarm show grants 1"))
+    meter.measure("audit", "aether swarm audit grants -o json")
 
 
 def back_up(meter: Meter) -> None:
     declare_backup(meter.node)
-    meter.job("first backup", "aether backup run all")
-    meter.job("second backup", "aether backup run all")
-    meter.job("restore one volume", "aether backup restore all volume/v0 --as copy")
+    meter.measure("first backup", "aether backup run all")
+    meter.measure("second backup", "aether backup run all")
+    meter.measure("restore one volume", "aether backup restore all volume/v0 --as copy")
 
 
 def backup_volumes(meter: Meter, size: int) -> None:
-    meter.declare(*(document("Volume", f"v{n}") for n in range(size)))
+    meter.apply(*(document("Volume", f"v{n}") for n in range(size)))
     for folder in volume_folders(meter):
         write_files(folder, 1)
     back_up(meter)
@@ -179,12 +190,12 @@ def backup_volumes(meter: Meter, size: int) -> None:
 
 
 def backup_files(meter: Meter, size: int) -> None:
-    meter.declare(document("Volume", "v0"))
+    meter.apply(document("Volume", "v0"))
     write_files(volume_folders(meter)[0], size)
     back_up(meter)
 
 
-# With the usual size, and what it counts.
+# Each part has its function, its usual size, and the unit of that size.
 PARTS: dict[str, tuple[Callable[[Meter, int], None], int, str]] = {
     "volumes": (volumes, 50, "volumes"),
     "volume-files": (volume_files, 1000, "files in a volume"),

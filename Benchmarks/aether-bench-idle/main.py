@@ -1,4 +1,4 @@
-"""What a daemon and its children use while nothing happens: with no resources, and with one of every kind."""
+"""Measures what an idle daemon and its children use, with no resources and with one of every kind."""
 
 import argparse
 import base64
@@ -8,7 +8,9 @@ import time
 from pathlib import Path
 
 sys.path += [
-    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
+    str(folder)
+    for name in ["Benchmarks", "Tests/**/Scenarios"]
+    for folder in Path(__file__).resolve().parents[2].glob(name)
 ]
 
 import wasmtime
@@ -45,7 +47,9 @@ def add_everything(node: Node, fleet: Fleet) -> None:
     node.sh(f"aether swarm create -f {examples}/swarm/grants.yaml --members 4")
     node.sh(f"aether swarm propose grants -f {examples}/swarm/initiative.yaml")
     node.apply("Alert", "all", wait="Ready", webhook={"url": f"http://127.0.0.1:{free_port()}", "private": True})
-    node.apply("Backup", "nightly", wait=None, repository=node.folder + "/backups", secret="backups", schedule="@yearly")
+    node.apply(
+        "Backup", "nightly", wait=None, repository=node.folder + "/backups", secret="backups", schedule="@yearly"
+    )
     fleet.linux("sensor")
     node.sh("head -c 4096 /dev/zero >code.bin; aether firmware keygen release.pem")
     node.sh("aether firmware sign code.bin -k release.pem -r 1.0.0 -o release.akfw")
@@ -55,7 +59,7 @@ def add_everything(node: Node, fleet: Fleet) -> None:
 
 
 def own_processes(node: Node) -> list[int]:
-    """The daemon, its confined children and the supervisors of its cells, but no workloads."""
+    """Returns the PIDs of the daemon, its confined children and the supervisors of its cells, but not of workloads."""
     children = node.sh(f"pgrep -P {node.daemon.pid} ^aether- || true").split()
     members = [pid for group in node.groups() for pid in Path(group, "cgroup.procs").read_text().split()]
     supervisors = [pid for pid in members if Path(f"/proc/{pid}/comm").read_text() == "aether-init\n"]
@@ -63,12 +67,12 @@ def own_processes(node: Node) -> list[int]:
 
 
 def processor_seconds(pid: int) -> float:
-    # The clock of a whole process, as clock_getcpuclockid(3) computes it. It includes threads that have ended.
+    # This is the ID of a whole process's clock, as clock_getcpuclockid(3) computes it. It includes ended threads.
     return time.clock_gettime(~pid << 3 | 2)
 
 
 def mebibytes(pid: int) -> float:
-    """Proportional set size, which counts shared pages once."""
+    """Returns the proportional set size of a process, which counts shared pages only once in a sum."""
     return int(Path(f"/proc/{pid}/smaps_rollup").read_text().split("Pss:")[1].split()[0]) / 1024
 
 

@@ -1,4 +1,4 @@
-"""TCP between cells on two nodes against a bare WireGuard tunnel, and requests for another node against local ones."""
+"""Compares TCP between cells on two nodes with a bare WireGuard tunnel, and forwarded requests with local ones."""
 
 import argparse
 import functools
@@ -23,22 +23,24 @@ from hosts import Hosts, document, sh
 from node import until, write
 from single_run import report, save
 
-RUNS, SECONDS = 3, 3
-BARE = {"c1": "172.31.0.1", "w1": "172.31.0.2"}
+RUNS = 3
+SECONDS = 3
+# The address of each host in the bare tunnel.
+TUNNEL_ADDRESSES = {"c1": "172.31.0.1", "w1": "172.31.0.2"}
 
 
-def nginx(servers: str) -> str:
+def nginx_configuration(servers: str) -> str:
     folders = "".join(f"{name}_temp_path /dev/shm;" for name in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     return f"""user root; daemon off; master_process off; pid /dev/null; events {{}}
         http {{ access_log off; keepalive_requests 1000000; {folders} {servers} }}"""
 
 
-def target(port: int) -> str:
-    return nginx(f"server {{ listen {port}; return 200 {'x' * 100}; }}")
+def target_configuration(port: int) -> str:
+    return nginx_configuration(f"server {{ listen {port}; return 200 {'x' * 100}; }}")
 
 
-def proxy(port: int, address: str) -> str:
-    return nginx(
+def proxy_configuration(port: int, address: str) -> str:
+    return nginx_configuration(
         f"""upstream target {{ server {address}; keepalive 64; keepalive_requests 1000000; }}
         server {{ listen {port};
         location / {{ proxy_pass http://target; proxy_http_version 1.1; proxy_set_header Connection ""; }} }}"""
@@ -46,36 +48,40 @@ def proxy(port: int, address: str) -> str:
 
 
 def add_bare_tunnel(hosts: Hosts) -> None:
-    """Of the same kind as Aether's, between the same hosts."""
-    keys = {name: hosts[name].sh("umask 077; wg genkey | tee bare.key | wg pubkey") for name in BARE}
+    """Connects the two hosts with a second WireGuard tunnel, of the same implementation as Aether's."""
+    keys = {name: hosts[name].sh("umask 077; wg genkey | tee bare.key | wg pubkey") for name in TUNNEL_ADDRESSES}
     for name, other in [("c1", "w1"), ("w1", "c1")]:
-        link, enter = f"bare-{name}", hosts.enter(name)
+        link = f"bare-{name}"
+        enter = hosts.enter(name)
         if not hosts[name].succeeds(f"{enter} ip link add {link} type wireguard"):
             program = shutil.which("wireguard-go") or "wireguard"
             hosts[name].spawn(f"{enter} {program} --foreground {link} >/dev/null 2>&1")
             until(functools.partial(hosts[name].succeeds, f"{enter} wg show {link}"))
-        peer = f"peer {keys[other]} endpoint {hosts.addresses[other]}:7500 allowed-ips {BARE[other]}"
+        peer = f"peer {keys[other]} endpoint {hosts.addresses[other]}:7500 allowed-ips {TUNNEL_ADDRESSES[other]}"
         hosts[name].sh(f"{enter} wg set {link} listen-port 7500 private-key bare.key {peer}")
-        sh(f"{enter} ip address add {BARE[name]}/24 dev {link}; {enter} ip link set {link} mtu 1420 up")
+        sh(f"{enter} ip address add {TUNNEL_ADDRESSES[name]}/24 dev {link}; {enter} ip link set {link} mtu 1420 up")
 
 
 def compare(unit: str, measures: dict[str, Callable[[], float]], ratio: str) -> None:
-    """Takes turns between the two, and reports medians."""
+    """Alternates between two measurements, and reports their medians and the median of their ratio."""
     runs = [[measure() for measure in measures.values()] for _ in range(RUNS)]
     for index, name in enumerate(measures):
         report(name, unit, statistics.median(run[index] for run in runs))
     report(ratio, "%", statistics.median(100 * first / second for first, second in runs))
 
 
-def wrk(text: str) -> float:
+def requests_per_second(text: str) -> float:
+    """Returns the rate from the output of wrk, and fails if any request has failed."""
     assert not re.search("Socket errors|Non-2xx", text), text
     return float(text.split("Requests/sec:")[1].split()[0])
 
 
-def streams(hosts: Hosts) -> None:
+def measure_tcp(hosts: Hosts) -> None:
     def pod(name: str, node: str, *command: str) -> dict[str, object]:
         containers = [{"name": "main", "command": command, "stop": {"signal": "SIGKILL"}}]
-        manifest: dict[str, object] = document("Pod", name, {"node": node}, containers=containers, network={"name": "bench"})
+        manifest: dict[str, object] = document(
+            "Pod", name, {"node": node}, containers=containers, network={"name": "bench"}
+        )
         return manifest
 
     def rate(prefix: str, address: str) -> float:
@@ -86,15 +92,15 @@ def streams(hosts: Hosts) -> None:
     hosts["w1"].spawn(f"{hosts.enter('w1')} iperf3 -s >/dev/null")
     measures: dict[str, Callable[[], float]] = {
         "TCP between cells on two nodes": lambda: rate("aether exec source --", "sink"),
-        "TCP through a bare tunnel": lambda: rate(hosts.enter("c1"), BARE["w1"]),
+        "TCP through a bare tunnel": lambda: rate(hosts.enter("c1"), TUNNEL_ADDRESSES["w1"]),
     }
     compare("Mbit/s", measures, "cells : bare tunnel (aim: 90)")
 
 
-def requests(hosts: Hosts) -> None:
+def measure_routes(hosts: Hosts) -> None:
     def rate(name: str, port: int) -> float:
         options = f"-t1 -c32 -d{SECONDS} -H 'Host: web.localhost'"
-        return wrk(hosts.leader.sh(f"wrk {options} http://{hosts.addresses[name]}:{port}/"))
+        return requests_per_second(hosts.leader.sh(f"wrk {options} http://{hosts.addresses[name]}:{port}/"))
 
     def compare_at(title: str, port: int) -> None:
         measures: dict[str, Callable[[], float]] = {
@@ -104,27 +110,42 @@ def requests(hosts: Hosts) -> None:
         compare("requests/s", measures, "another : the same")
 
     script = 'echo "$0" >/dev/shm/conf; exec /usr/sbin/nginx -e stderr -c /dev/shm/conf'
-    container = {"name": "main", "command": ["/bin/sh", "-c", script, target(8000).replace("/dev/shm", "/tmp")]}
+    container = {
+        "name": "main",
+        "command": ["/bin/sh", "-c", script, target_configuration(8000).replace("/dev/shm", "/tmp")],
+    }
     hosts.apply(
         document("Pod", "web", {"node": "w1"}, containers=[container | {"probes": {"readiness": {"tcp": 8000}}}]),
         document("Route", "web", host="web.localhost", paths=[{"pod": "web", "port": 8000}]),
     )
-    until(lambda: all(hosts.visit(name)[0] == 200 for name in BARE))
+    until(lambda: all(hosts.visit(name)[0] == 200 for name in TUNNEL_ADDRESSES))
     compare_at("a route", 7080)
 
-    servers = [("w1", target(8000))] + [(name, proxy(7090, BARE["w1"] + ":8000")) for name in BARE]
+    servers = [("w1", target_configuration(8000))] + [
+        (name, proxy_configuration(7090, TUNNEL_ADDRESSES["w1"] + ":8000")) for name in TUNNEL_ADDRESSES
+    ]
     for number, (name, text) in enumerate(servers):
         text = text.replace("/dev/shm", hosts[name].folder)
-        hosts[name].spawn(f"{hosts.enter(name)} nginx -e stderr -c {write(f'{hosts[name].folder}/{number}.conf', text)}")
-    until(lambda: all(hosts.leader.succeeds(f"curl -sf --noproxy '*' {hosts.addresses[name]}:7090") for name in BARE))
+        hosts[name].spawn(
+            f"{hosts.enter(name)} nginx -e stderr -c {write(f'{hosts[name].folder}/{number}.conf', text)}"
+        )
+    until(
+        lambda: all(
+            hosts.leader.succeeds(f"curl -sf --noproxy '*' {hosts.addresses[name]}:7090") for name in TUNNEL_ADDRESSES
+        )
+    )
     compare_at("nginx and a bare tunnel", 7090)
 
 
-def inputs(hosts: Hosts) -> None:
-    """Through the gateway of c1, with the eight Python clients of the benchmark of clusters, and with wrk."""
+def measure_inputs(hosts: Hosts) -> None:
+    """Sends inputs to automata through the gateway of c1.
+
+    The clients are eight Python threads, as in the benchmark of clusters, and then wrk.
+    """
 
     def send(path: str) -> int:
-        connection, count = http.client.HTTPConnection("localhost"), 0
+        connection = http.client.HTTPConnection("localhost")
+        count = 0
         with socket.socket(socket.AF_UNIX) as connection.sock:
             connection.sock.connect(hosts.leader.root + "/run/aetherd.sock")
             end = time.monotonic() + SECONDS
@@ -141,15 +162,18 @@ def inputs(hosts: Hosts) -> None:
 
     def by_wrk(node: str) -> float:
         url = f"https://127.0.0.1:{hosts.leader.port}/v1/automata/on-{node}/inputs"
-        return wrk(hosts.leader.sh(f"{hosts.enter('c1')} wrk -t1 -c8 -d{SECONDS} -s input.lua {url}"))
+        return requests_per_second(hosts.leader.sh(f"{hosts.enter('c1')} wrk -t1 -c8 -d{SECONDS} -s input.lua {url}"))
 
     token = hosts.leader.sh("aether user add ada >&2; aether user token ada")
     headers = f'{{["content-type"] = "application/json", authorization = "Bearer {token}"}}'
-    write(hosts.leader.folder + "/input.lua", f'wrk.method = "POST"; wrk.body = [[{{"amount": 1}}]]; wrk.headers = {headers}')
+    write(
+        hosts.leader.folder + "/input.lua",
+        f'wrk.method = "POST"; wrk.body = [[{{"amount": 1}}]]; wrk.headers = {headers}',
+    )
     source = {"config": {"name": "sink"}, "automata": {"states": {"on": {}}}}
     source["variables"] = {"amount": {"type": "int", "direction": "input"}}
     for owner in ["root", "ada"]:
-        automata = [document("Automaton", f"on-{node}", {"node": node}, source=source) for node in BARE]
+        automata = [document("Automaton", f"on-{node}", {"node": node}, source=source) for node in TUNNEL_ADDRESSES]
         hosts.apply(*automata, wait=f"--wait --owner {owner}")
     for client, rate in [("Python", by_python), ("wrk", by_wrk)]:
         measures: dict[str, Callable[[], float]] = {
@@ -159,7 +183,7 @@ def inputs(hosts: Hosts) -> None:
         compare("requests/s", measures, "another : the same (aim: 60)")
 
 
-PARTS = {"tcp": streams, "inputs": inputs, "routes": requests}
+PARTS = {"tcp": measure_tcp, "inputs": measure_inputs, "routes": measure_routes}
 
 
 def main() -> None:

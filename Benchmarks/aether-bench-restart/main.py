@@ -1,4 +1,4 @@
-"""A restart of a daemon with many automata, beside the programs of another build (--peer) on the same state."""
+"""Times the restart of a daemon with many automata. --peer compares another build on the same state."""
 
 import argparse
 import json
@@ -9,7 +9,9 @@ from collections.abc import Callable
 from pathlib import Path
 
 sys.path += [
-    str(folder) for name in ["Benchmarks", "Tests/**/Scenarios"] for folder in Path(__file__).resolve().parents[2].glob(name)
+    str(folder)
+    for name in ["Benchmarks", "Tests/**/Scenarios"]
+    for folder in Path(__file__).resolve().parents[2].glob(name)
 ]
 
 from node import PROGRAMS, Node, same
@@ -38,25 +40,26 @@ def wait(condition: Callable[[], bool], pause: float) -> None:
         time.sleep(pause)
 
 
-def running(node: Node) -> int:
+def running_count(node: Node) -> int:
     lines = node.sh("curl -s --unix-socket state/run/aetherd.sock localhost/metrics").splitlines()
     return sum(int(float(line.split()[1])) for line in lines if line.startswith("aether_automata "))
 
 
 def fill(node: Node, count: int) -> None:
+    """Applies the automata, waits until all of them run, and stops the daemon."""
     node.start(agents={"spares": 0})
     for start in range(0, count, BATCH):
         names = [f"lamp-{number}" for number in range(start, min(start + BATCH, count))]
         documents = [{"kind": "Automaton", "metadata": {"name": name}, "spec": {"source": LAMP}} for name in names]
         node.sh("aether apply -f -", json.dumps(documents))
         print(f"{start + len(names)} of {count} applied", file=sys.stderr)
-    wait(lambda: running(node) == count, 2)
+    wait(lambda: running_count(node) == count, 2)
     node.daemon.terminate()
     same(node.daemon.wait(), 0)
 
 
 def restart(node: Node, programs: str) -> float:
-    """Seconds until the daemon answers a read."""
+    """Starts the daemon, and returns the seconds until it answers a read."""
     began = time.monotonic()
     options = f"--root {node.root} -c aetherd.yaml --listen 127.0.0.1:{node.port}"
     node.daemon = node.spawn(f"{programs}/aetherd run {options} >>log 2>&1")
@@ -75,11 +78,13 @@ def main() -> None:
     try:
         began = time.monotonic()
         fill(node, options.count)
-        report(f"apply {options.count:,} automata, wait until they run, and stop the daemon", "s", time.monotonic() - began)
+        report(
+            f"apply {options.count:,} automata, wait until they run, and stop the daemon", "s", time.monotonic() - began
+        )
         began = time.monotonic()
         ours = restart(node, PROGRAMS)
         report("restart until it answers", "s", ours)
-        wait(lambda: running(node) == options.count, 2)
+        wait(lambda: running_count(node) == options.count, 2)
         report("restart until all run again", "s", time.monotonic() - began)
         if options.peer:
             node.kill()

@@ -1,4 +1,4 @@
-"""Requests through a route against one nginx process as a reverse proxy, with and without TLS. Needs nginx and wrk."""
+"""Compares a route with one nginx process as a reverse proxy, with and without TLS. Needs nginx and wrk."""
 
 import argparse
 import os
@@ -32,28 +32,35 @@ class Run:
     microseconds_per_request: float
 
 
-def nginx(servers: str, scratch: str) -> str:
+def nginx_configuration(servers: str, scratch: str) -> str:
     folders = "".join(f"{name}_temp_path {scratch};" for name in ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"])
     return f"""user root; daemon off; master_process off; pid /dev/null; events {{}}
         http {{ access_log off; keepalive_requests 100000000; {folders} {servers} }}"""
 
 
-def target(port: int, scratch: str) -> str:
-    return nginx(f"server {{ listen 127.0.0.1:{port}; return 200 {'x' * 100}; }}", scratch)
+def target_configuration(port: int, scratch: str) -> str:
+    return nginx_configuration(f"server {{ listen 127.0.0.1:{port}; return 200 {'x' * 100}; }}", scratch)
 
 
 def start_route(node: Node) -> Proxy:
     ports = {"http": free_port(), "https": free_port()}
     node.start(routes={scheme: f"127.0.0.1:{port}" for scheme, port in ports.items()})
     script = 'echo "$0" >/dev/shm/conf; exec /usr/sbin/nginx -e stderr -c /dev/shm/conf'
-    node.apply("Pod", "web", containers=[{"name": "main", "command": ["/bin/sh", "-c", script, target(8000, "/tmp")]}])
+    node.apply(
+        "Pod",
+        "web",
+        containers=[{"name": "main", "command": ["/bin/sh", "-c", script, target_configuration(8000, "/tmp")]}],
+    )
     paths = [{"pod": "web", "port": 8000}]
     node.apply("Route", "web", wait="Ready", host=HOST, paths=paths, tls={"issuer": "node", "redirect": False})
     return Proxy(node.confined("routes")[0], ports)
 
 
 def start_nginx(node: Node) -> Proxy:
-    """Does what a route does: keeps connections to its target, sets the same fields, and stores nothing on disk."""
+    """Starts nginx as a proxy that does the same work as a route.
+
+    It keeps connections to its target open, sets the same headers, and buffers nothing on disk.
+    """
     ports = {"http": free_port(), "https": free_port()}
     upstream = free_port()
     key = "-newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -keyout key.pem"
@@ -66,18 +73,22 @@ def start_nginx(node: Node) -> Proxy:
         proxy_set_header Forwarded 'for=$remote_addr;host="$http_host";proto=$scheme';
         proxy_set_header X-Forwarded-For $remote_addr; proxy_set_header X-Forwarded-Host $http_host;
         proxy_set_header X-Forwarded-Proto $scheme; }} }}"""
-    node.spawn(f"nginx -e stderr -c {write(node.folder + '/target.conf', target(upstream, node.folder))}")
-    process = node.spawn(f"nginx -e stderr -c {write(node.folder + '/proxy.conf', nginx(servers, node.folder))}")
+    target_file = write(node.folder + "/target.conf", target_configuration(upstream, node.folder))
+    proxy_file = write(node.folder + "/proxy.conf", nginx_configuration(servers, node.folder))
+    node.spawn(f"nginx -e stderr -c {target_file}")
+    process = node.spawn(f"nginx -e stderr -c {proxy_file}")
     return Proxy(process.pid, ports)
 
 
 def cpu_seconds(pid: int) -> float:
-    """Of all threads, in the kernel too."""
+    """Returns the user and system time of all threads of a process."""
     fields = Path(f"/proc/{pid}/stat").read_text().rpartition(")")[2].split()
-    return (int(fields[11]) + int(fields[12])) / os.sysconf("SC_CLK_TCK")
+    user_ticks = int(fields[11])
+    system_ticks = int(fields[12])
+    return (user_ticks + system_ticks) / os.sysconf("SC_CLK_TCK")
 
 
-def load(node: Node, proxy: Proxy, scheme: str, seconds: int) -> Run:
+def run_wrk(node: Node, proxy: Proxy, scheme: str, seconds: int) -> Run:
     url = f"{scheme}://{HOST}:{proxy.ports[scheme]}/"
     until(lambda: node.succeeds(f"curl -fsk --noproxy '*' {url}"))
     before = cpu_seconds(proxy.pid)
@@ -105,7 +116,7 @@ def main() -> None:
     try:
         proxies = [start_route(node), start_nginx(node)]
         for scheme in ["http", "https"]:
-            runs = [[load(node, proxy, scheme, options.seconds) for proxy in proxies] for _ in range(options.runs)]
+            runs = [[run_wrk(node, proxy, scheme, options.seconds) for proxy in proxies] for _ in range(options.runs)]
             rates = [[run.requests_per_second for run in pair] for pair in runs]
             costs = [[run.microseconds_per_request for run in pair] for pair in runs]
             compare(f"{scheme.upper()}: requests", "1/s", rates, "130")
