@@ -15,15 +15,24 @@ extension Resource: ResourceParts {}
 public struct SpecSchema: Sendable {
   public let json: JSON
   public let rules: Schema
+  private let referenceFields: [ReferenceField]
 
   /// - Parameter text: part of the program. That it cannot be loaded is a build error, which a test catches.
   public init(_ text: StaticString) {
     do {
       json = try JSON.parse(text.withUTF8Buffer { Array($0) })
       rules = try Schema(json: json)
+      referenceFields = ReferenceField.all(in: json)
     } catch {
       preconditionFailure("an embedded schema cannot be loaded: \(error)")
     }
+  }
+
+  /// Returns the references that a resource has in the fields that this schema marks.
+  public func references(in resource: Resource) -> [ResourceReference] {
+    var references: [ResourceReference] = []
+    for field in referenceFields { field.collect(from: resource, into: &references) }
+    return references
   }
 
   /// - Throws: an error for the first field that does not match.

@@ -17,7 +17,7 @@ public struct KindDefinition: Sendable {
   /// The JSON text of `schema`, as published.
   public var schemaJSON: JSON
   private let aliases: [FieldAlias]
-  let referenceFields: [ReferenceField]
+  let specSchema: SpecSchema
   /// Corrects the references that the schema declares, for a kind in whose spec a name can stand for other resources.
   public var resolveReferences: (@Sendable (Resource, [ResourceReference]) -> [ResourceReference])?
   public var columns: [PrinterColumn]
@@ -99,7 +99,7 @@ public struct KindDefinition: Sendable {
     self.schema = schema.rules
     self.schemaJSON = schema.json
     self.aliases = FieldAlias.all(in: schema.json)
-    self.referenceFields = ReferenceField.all(in: schema.json)
+    self.specSchema = schema
     self.columns = columns
     self.parentKind = parentKind
     self.finalizers = finalizers

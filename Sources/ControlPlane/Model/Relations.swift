@@ -16,8 +16,7 @@ extension KindDefinition {
 
   /// Returns the references in the spec of a resource of this kind.
   public func references(inSpecOf resource: Resource) -> [ResourceReference] {
-    var references: [ResourceReference] = []
-    for field in referenceFields { field.collect(from: resource, into: &references) }
+    let references = specSchema.references(in: resource)
     return resolveReferences?(resource, references) ?? references
   }
 }

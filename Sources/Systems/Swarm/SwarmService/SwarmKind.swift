@@ -1,3 +1,4 @@
+import AgentsSchema
 import Control
 import Gateway
 import Governance
@@ -21,8 +22,20 @@ package enum SwarmKind {
       ],
       validate: validate, rights: rights)
     definition.approves = true
+    definition.resolveReferences = { swarm, own in own + referencesOfAgents(in: swarm) }
     return definition
   }()
+
+  /// Returns what the templates of a swarm's agents use. A pool may have no agent at present, and needs them later.
+  private static func referencesOfAgents(in swarm: Resource) -> [ResourceReference] {
+    AgentManifest.all(of: swarm).enumerated().flatMap { index, manifest in
+      V1.Agent.schema.references(in: manifest.resource).map { reference in
+        var moved = reference
+        moved.field = "spec.agents[\(index)].template" + reference.field.trimmingPrefix("spec")
+        return moved
+      }
+    }
+  }
 
   /// To have the daemon connect to an address is to use the node's network.
   static func connecting(_ field: String) -> NodeRight.Request { NodeRight.Request(field, .namespace("network")) }
