@@ -41,7 +41,7 @@ extension Subject {
 
   /// The swarm of an initiative, or `nil` for any other subject.
   var swarm: Subject? {
-    kind == Self.initiativeKind ? Subject(kind: V1.Swarm.kind, name: String(name.prefix { $0 != "/" })) : nil
+    kind == Self.initiativeKind ? ResourceName.parent(name).map { Subject(kind: V1.Swarm.kind, name: $0) } : nil
   }
 
   /// Returns the URL of an initiative's page in the console, or `nil` for any other subject.
