@@ -47,6 +47,26 @@ def volume_files(meter: Meter, size: int) -> None:
     meter.measure("erase it", "aether delete volume data --purge")
 
 
+def relations(meter: Meter, size: int) -> None:
+    """Measures questions about one secret and its user, beside other resources that each use a secret of their own."""
+
+    def user(name: str) -> list[object]:
+        mounts = [{"secret": name, "target": "/run/secret"}]
+        return [document("Secret", name, data={"a": "b"}), document("Cell", name, stopped=True, mounts=mounts)]
+
+    def apply(documents: list[object]) -> None:
+        meter.call("POST", "/v1/apply", documents)
+
+    for first in range(0, size // 2, 250):
+        apply([each for number in range(first, first + 250) for each in user(f"r{number}")])
+    until(lambda: meter.call("GET", f"/v1/cells/r{size // 2 - 1}")["status"].get("phase") == "Stopped")
+    meter.wait_until_idle()
+    meter.measure_each("what uses one", lambda _: meter.call("GET", "/v1/secrets/r1/relations"), 2000)
+    meter.measure_each("what one uses", lambda _: meter.call("GET", "/v1/cells/r1/relations"), 2000)
+    changed = [document("Secret", "r1", data={"a": "c"})]
+    meter.measure_each("plan a change of one", lambda _: meter.call("POST", "/v1/apply?dryRun=true", changed), 1000)
+
+
 def routes(meter: Meter, size: int) -> None:
     """Measures routes. Ten times the size must stay within the limit of 256 routes for each owner."""
 
@@ -199,6 +219,7 @@ def backup_files(meter: Meter, size: int) -> None:
 PARTS: dict[str, tuple[Callable[[Meter, int], None], int, str]] = {
     "volumes": (volumes, 50, "volumes"),
     "volume-files": (volume_files, 1000, "files in a volume"),
+    "relations": (relations, 2000, "resources with relations"),
     "routes": (routes, 24, "routes"),
     "images": (images, 30, "images"),
     "image-files": (image_files, 1000, "files in an image"),

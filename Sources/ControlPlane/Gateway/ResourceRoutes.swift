@@ -297,14 +297,15 @@ extension Gateway {
     -> WriteOutcome
   {
     var alike: [ResourceKey] = []
-    // What another resource has made only has a name below this one.
-    var spared: Set<String> = []
-    for inner in kind.parentKind == nil ? try await store.keys(of: kind.kind, inside: key) : [] {
-      if try await present(inner)?.metadata.annotations[Gateway.madeBy] == nil {
-        alike.append(inner)
-      } else {
-        spared.insert(inner.name)
-      }
+    // A longer name alone does not put a resource inside this one: each cell in between must exist, and be deleted too.
+    // The keys are in order, so a cell comes before those inside it.
+    var containers: Set<ResourceKey> = [key]
+    for inner in kind.nests ? try await store.keys(of: kind.kind, inside: key) : [] {
+      guard kinds.container(of: inner).map(containers.contains) == true else { continue }
+      // The parts of a replica are deleted by the pod or deployment that has made them.
+      guard try await present(inner).flatMap(kinds.maker) == nil else { continue }
+      alike.append(inner)
+      containers.insert(inner)
     }
     let insideMax = StoreLimits.batchWritesMax - (purges ? 2 : 1)
     while alike.count > insideMax {
@@ -315,7 +316,7 @@ extension Gateway {
     for inner in kinds.kinds where inner.parentKind == kind.kind {
       inside += try await store.keys(of: inner.kind, inside: key)
     }
-    inside.removeAll { ResourceName.parent($0.name).map(spared.contains) ?? false }
+    inside.removeAll { kinds.container(of: $0).map(containers.contains) != true }
     // The control loop deletes the resources that exceed the limit, since their parent is being deleted.
     var writes: [Write] = (alike.reversed() + inside).prefix(insideMax).map { .delete($0) }
     let expected = expected == 0 ? nil : expected

@@ -4,12 +4,12 @@ import json
 
 from guests import image
 from holders import document
-from kind_table import ROWS, SHARED_KINDS, check_rows
+from kind_table import ROWS, SHARED_KINDS, call, check_rows
 from node import free_port, main, same, scenario, until, write
 from voting import approve, found, held
 
 # Compose makes resources with these names for the project `shop`.
-USED = {"Config": "shop-site", "Network": "shop_default", "Secret": "shop-password", "Volume": "shop-data"}
+USED = {"Config": "shop-site", "Network": "shop-default", "Secret": "shop-password", "Volume": "shop-data"}
 COMPOSE = """\
 name: shop
 services:
@@ -40,7 +40,7 @@ def user_of(kind):
     Its name begins with that of the project's pod, although it is no part of that pod.
     """
     row = ROWS[kind]
-    name = {"Swarm": "board"}.get(kind, "shop-db/tools/user")
+    name = row.name("shop-db/tools/user")
     around = [document(row.inside, "shop-db/tools", stopped=True)] if row.inside else []
     return name, around + row.declare(name, {used: USED[used] for used in row.uses})
 
@@ -150,7 +150,7 @@ def a_secret_is_guarded_with_its_user(node):
         held(node, "aether apply -f -", json.loads(json.dumps(documents).replace(USED["Secret"], "guarded")))
         # The secret of a guarded user cannot be changed or deleted without approval.
         own = {"Secret": f"of-{kind.lower()}"}
-        name = f"{kind.lower()}s/guarded"
+        name = ROWS[kind].name(f"{kind.lower()}s/guarded")
         around = [document(ROWS[kind].inside, f"{kind.lower()}s", stopped=True)] if ROWS[kind].inside else []
         documents = around + ROWS[kind].declare(name, own)
         documents[0]["metadata"]["approval"] = "swarm/s"
@@ -159,6 +159,26 @@ def a_secret_is_guarded_with_its_user(node):
         until(lambda kind=kind, name=name: node.succeeds(f"aether get {kind.lower()} {name}"))
         held(node, "aether apply -f -", [document("Secret", own["Secret"], data={"value": "stolen"})])
         held(node, f"aether delete secret {own['Secret']}")
+
+
+@scenario
+def a_deletion_spares_what_only_has_a_longer_name(node):
+    start(node)
+    for kind in ["Config", "Secret", "Volume"]:
+        spec = {} if kind == "Volume" else {"data": {"a": "b"}}
+        apply(node, [document(kind, name, **spec) for name in ["shop", "shop/db"]])
+        node.sh(f"aether delete {kind.lower()} shop")
+        assert "deletedAt" not in node.get(f"{kind.lower()} shop/db")["metadata"], kind
+    for kind, row in ROWS.items():
+        if row.inside or not row.allows_slashes:
+            continue
+        # There is no cell shop/tools, so not even a cell of this name runs inside shop.
+        shorter, longer = (row.declare(name, {"Secret": name}) for name in ["shop", "shop/tools/db"])
+        apply(node, shorter + longer)
+        node.sh(f"aether delete {kind.lower()} shop")
+        for each in longer:
+            assert "deletedAt" not in node.get(f"{each['kind'].lower()} {each['metadata']['name']}")["metadata"], kind
+        delete(node, longer)
 
 
 @scenario
@@ -179,7 +199,7 @@ def parts_stand_for_their_workload(node):
     # A client cannot pass a cell off as part of a pod, which would then be stopped in its place.
     impostor = document("Cell", "impostor")
     impostor["metadata"]["annotations"] = {"aether/made-by": "pod/shop/db"}
-    apply(node, [impostor])
+    call(node, "/v1/apply", [impostor])
     same(described(node, "cell impostor", "Part of"), [])
 
     node.kill()

@@ -24,6 +24,10 @@ class Row:
     runs: bool = False
     # The kind of the resource that this one must be declared in.
     inside: str = ""
+    allows_slashes: bool = True
+
+    def name(self, wanted):
+        return wanted if self.allows_slashes else wanted.replace("/", "-")
 
 
 def mounts(used):
@@ -84,7 +88,15 @@ def job(name, used):
 
 def route(name, used):
     paths = [{"cell": "nothing", "port": 80}]
-    return [document("Route", name, host="shop.test", paths=paths, auth={"basic": {"secret": used["Secret"]}})]
+    return [
+        document(
+            "Route",
+            name,
+            host=name.replace("/", "-") + ".test",
+            paths=paths,
+            auth={"basic": {"secret": used["Secret"]}},
+        )
+    ]
 
 
 def alert(name, used):
@@ -104,11 +116,12 @@ def swarm(name, used):
     template = {"isolation": "cell", "mounts": mounts(used)} | network(used)
     pool = {"name": "pool", "roles": ["executor"], "scale": {"min": 0, "max": 1}, "template": template}
     voter = {"name": "ada", "key": "3d4017c3e843895a92b70aa74d1b7ebc9c982ccf2ec4968cc0cd55f12af4660c"}
-    return [document("Swarm", name, voters=[voter], agents=[pool], stopped=True)]
+    members = [{"name": f"m{number}"} for number in range(4)]
+    return [document("Swarm", name, members=members, voters=[voter], agents=[pool], stopped=True)]
 
 
 ROWS = {
-    "Agent": Row(agent, SHARED_KINDS, runs=True),
+    "Agent": Row(agent, SHARED_KINDS, runs=True, allows_slashes=False),
     "Alert": Row(alert, ["Secret"]),
     "Backup": Row(backup, ["Secret"]),
     "Cell": Row(cell, SHARED_KINDS, runs=True),
@@ -118,7 +131,7 @@ ROWS = {
     "Pod": Row(pod, SHARED_KINDS, runs=True),
     "Process": Row(process, ["Config", "Secret"], inside="Cell"),
     "Route": Row(route, ["Secret"]),
-    "Swarm": Row(swarm, SHARED_KINDS),
+    "Swarm": Row(swarm, SHARED_KINDS, allows_slashes=False),
     "Wire": Row(wire, ["Secret"]),
 }
 # Resources of these kinds cannot use any of SHARED_KINDS.
@@ -134,14 +147,24 @@ def referred_kinds(schema):
     return own | referred_kinds(list(schema.values()))
 
 
+def call(node, path, body=None):
+    """Sends a request past the checks of the command line."""
+    socket = node.environment["AETHER_SERVER"].removeprefix("unix://")
+    options = ["--json", json.dumps(body)] if body else []
+    command = ["curl", "-s", "--unix-socket", socket, *options, "http://localhost" + path]
+    return json.loads(subprocess.check_output(command))
+
+
 def check_rows(node):
     """Checks that the daemon has no kind without a row, and that each row names all that its kind can use."""
-    socket = node.environment["AETHER_SERVER"].removeprefix("unix://")
-    answer = subprocess.check_output(["curl", "-sf", "--unix-socket", socket, "http://localhost/v1/kinds"])
-    kinds = {item["kind"]: item for item in json.loads(answer)["items"]}
+    kinds = {item["kind"]: item for item in call(node, "/v1/kinds")["items"]}
     same(sorted(kinds), sorted([*ROWS, *WITHOUT_USES]))
     for name, kind in kinds.items():
         # The schema of a swarm leaves the templates of its agents open.
         schema = kinds["Agent"]["schema"] if name == "Swarm" else kind["schema"]
         expected = ROWS[name].uses if name in ROWS else []
         same((name, sorted(referred_kinds(schema) & set(SHARED_KINDS))), (name, expected))
+    for row in ROWS.values():
+        if not row.allows_slashes:
+            used = dict.fromkeys(row.uses, "used")
+            same(call(node, "/v1/apply?dryRun=true", row.declare("a/b", used))["error"]["field"], "metadata.name")

@@ -37,16 +37,18 @@ def one_workload_at_a_time_writes_to_a_volume(node):
     image(node)
     node.sh("aether volume create data")
     for first in WRITERS:
-        apply(node, ROWS[first].declare("shop/db", DATA, "sleep 999"))
-        runs(node, first, "shop/db")
+        writer = ROWS[first].name("shop/db")
+        apply(node, ROWS[first].declare(writer, DATA, "sleep 999"))
+        runs(node, first, writer)
         # The next daemon learns from the running cells who writes.
         node.kill()
         node.start()
         for second in WRITERS:
-            apply(node, ROWS[second].declare("shop/db-new", DATA, "sleep 999"))
-            until(lambda second=second: is_kept_from_writing(node, second, "shop/db-new"))
-            node.sh(f"aether delete --purge {second.lower()} shop/db-new")
-        node.sh(f"aether delete --purge {first.lower()} shop/db")
+            rival = ROWS[second].name("shop/db-new")
+            apply(node, ROWS[second].declare(rival, DATA, "sleep 999"))
+            until(lambda second=second, rival=rival: is_kept_from_writing(node, second, rival))
+            node.sh(f"aether delete --purge {second.lower()} {rival}")
+        node.sh(f"aether delete --purge {first.lower()} {writer}")
 
 
 @scenario
@@ -79,14 +81,15 @@ def a_quota_stops_the_writer_and_no_other(node):
         reader[0]["spec"]["containers"][0]["mounts"][0]["mode"] = "readOnly"
         apply(node, reader)
         runs(node, "Pod", "shop/reader")
-        apply(node, ROWS[kind].declare("shop/import", DATA, FILL))
+        name = ROWS[kind].name("shop/import")
+        apply(node, ROWS[kind].declare(name, DATA, FILL))
         if kind == "Agent":
-            runs(node, kind, "shop/import")
-            node.spawn(f"aether agent exec shop/import -- sh -c '{FILL}' >/dev/null 2>&1")
-        until(lambda kind=kind: phase(node, kind, "shop/import") == "Stopped")
-        assert "aether/disk-quota" in node.get(f"{kind.lower()} shop/import")["metadata"]["annotations"]
+            runs(node, kind, name)
+            node.spawn(f"aether agent exec {name} -- sh -c '{FILL}' >/dev/null 2>&1")
+        until(lambda kind=kind, name=name: phase(node, kind, name) == "Stopped")
+        assert "aether/disk-quota" in node.get(f"{kind.lower()} {name}")["metadata"]["annotations"]
         same((kind, phase(node, "Pod", "shop"), phase(node, "Pod", "shop/reader")), (kind, "Running", "Running"))
-        node.sh(f"aether delete --purge {kind.lower()}/shop/import pod/shop/reader; aether delete --purge volume data")
+        node.sh(f"aether delete --purge {kind.lower()}/{name} pod/shop/reader; aether delete --purge volume data")
 
 
 main()
