@@ -3,6 +3,7 @@ import CommonSchema
 import JSON
 import Model
 
+/// The commands that list and close the gateway's long-lived connections.
 enum ConnectionCommands {
   static let list = Command(
     "connections", "List open terminals, tunnels and streams",

@@ -9,7 +9,8 @@ import System
 /// The logins that `docker login` has stored: in Docker's `config.json`, or in the credential helpers that it names
 /// (https://docs.docker.com/reference/cli/docker/login/#credential-stores).
 ///
-/// What cannot be read causes a warning only, since the image may be public, or the daemon may have a secret for it.
+/// A login that cannot be read only causes a warning, since the image may be public or the daemon may have a secret for
+/// it.
 public struct DockerLogins: Sendable {
   private static let hub = "docker.io"
   /// The key under which Docker keeps the login for Docker Hub.
@@ -34,20 +35,20 @@ public struct DockerLogins: Sendable {
     } catch { warn(SystemError.message(errno: error.errno)) }
   }
 
-  /// Whether there may be a login for the registry of an image. Starts no helper.
+  /// Returns whether there may be a login for the registry of an image, without starting a credential helper.
   public func mayHaveLogin(for image: String) -> Bool {
     let registry = Self.registry(of: image)
     return helper(for: registry) != nil || entry(in: "auths", for: registry) != nil
   }
 
-  /// The field `credentials` of a request: the logins for the registries of these images, and no others.
+  /// Returns the `credentials` field of a request. It holds only the logins for the registries of these images.
   public func credentials(for images: [String]) async -> JSON? {
     let registries = Set(images.filter(mayHaveLogin).map(Self.registry))
     guard !registries.isEmpty else { return nil }
     return await Thread.run(name: "docker-logins") { () -> JSON? in
       var logins = Members<V1.RegistryLogin>(object: [:])
       for registry in registries.sorted() {
-        logins[registry] = helper(for: registry).flatMap { ask($0, for: registry) } ?? written(for: registry)
+        logins[registry] = helper(for: registry).flatMap { ask($0, for: registry) } ?? storedLogin(for: registry)
       }
       return logins.isEmpty ? .none : logins.json
     }
@@ -57,14 +58,15 @@ public struct DockerLogins: Sendable {
 
   // MARK: Registries
 
-  /// As the daemon reads the name of an image. It gives each login to the registry of that name only.
+  /// Returns the registry of an image by the same rules as the daemon, which sends each login only to the registry of
+  /// that name.
   private static func registry(of image: String) -> String {
     let first = image.prefix { $0 != "/" }
     let isHost = first == "localhost" || first.contains { $0 == "." || $0 == ":" || $0.isUppercase }
     return isHost && image.contains("/") && first != "index.docker.io" ? String(first) : hub
   }
 
-  /// Keys are hosts, or URLs such as that of Docker Hub.
+  /// Returns a registry's entry in a section of the file. The keys are hosts, or URLs such as that of Docker Hub.
   private func entry(in section: String, for registry: String) -> JSON? {
     if let exact = file[section]?[registry == Self.hub ? Self.hubKey : registry] { return exact }
     let hosts = registry == Self.hub ? [Self.hub, "index.docker.io", "registry-1.docker.io"] : [registry.lowercased()]
@@ -78,7 +80,8 @@ public struct DockerLogins: Sendable {
 
   // MARK: Logins
 
-  private func written(for registry: String) -> V1.RegistryLogin? {
+  /// Returns the login that is stored in the file itself.
+  private func storedLogin(for registry: String) -> V1.RegistryLogin? {
     guard let entry = entry(in: "auths", for: registry) else { return nil }
     var login = V1.RegistryLogin(
       username: entry["username"].text.nonEmpty, password: entry["password"].text.nonEmpty,
@@ -91,15 +94,16 @@ public struct DockerLogins: Sendable {
       login.username = String(decoding: bytes[..<colon], as: UTF8.self)
       login.password = String(decoding: bytes[(colon + 1)...], as: UTF8.self)
     }
-    return login.identityToken != nil || (login.username != nil && login.password != nil) ? login : nil
+    let hasPassword = login.username != nil && login.password != nil
+    return login.identityToken != nil || hasPassword ? login : nil
   }
 
-  /// An empty name in `credHelpers` exempts a registry from `credsStore`.
+  /// Returns the name of a registry's credential helper. An empty name in `credHelpers` exempts it from `credsStore`.
   private func helper(for registry: String) -> String? {
     (entry(in: "credHelpers", for: registry) ?? file["credsStore"]).text.nonEmpty
   }
 
-  /// The protocol: https://github.com/docker/docker-credential-helpers#development
+  /// Asks a credential helper for a login (https://github.com/docker/docker-credential-helpers#development).
   private func ask(_ helper: String, for registry: String) -> V1.RegistryLogin? {
     let program = "docker-credential-" + helper
     guard !helper.contains("/") else {
@@ -128,15 +132,15 @@ public struct DockerLogins: Sendable {
     return user == "<token>" ? .init(identityToken: secret) : .init(username: user, password: secret)
   }
 
-  /// Blocks without a time limit, since a helper may ask for a passphrase.
+  /// Runs a program and blocks without a time limit, since a helper may ask for a passphrase.
   ///
-  /// - Returns: a status of 0 after success.
-  private static func run(_ words: [String], input: String) throws(SystemError) -> (status: Int32, output: [UInt8]) {
-    let question = try FileDescriptor.sealed(Array(input.utf8), name: "registry")
+  /// - Returns: The wait status, which is 0 on success, and the standard output.
+  private static func run(_ command: [String], input: String) throws(SystemError) -> (status: Int32, output: [UInt8]) {
+    let inputFile = try FileDescriptor.sealed(Array(input.utf8), name: "registry")
     let ends = try FileDescriptor.Pipe().split()
     let reader = FileDescriptor(owning: ends.reader)
     let writer = FileDescriptor(owning: ends.writer)
-    let pid = try spawn(words, streams: [question.raw, writer.raw, STDERR_FILENO])
+    let pid = try spawn(command, streams: [inputFile.raw, writer.raw, STDERR_FILENO])
     close(writer.release())
     let output = try? reader.readAll()
     // A helper that writes more must not wait for a reader.

@@ -6,7 +6,7 @@ import Model
 import System
 import YAML
 
-/// `aether edit`
+/// Implements `aether edit`.
 enum EditCommand {
   static let command = Command(
     "edit", "Change a resource in your text editor",
@@ -25,8 +25,8 @@ enum EditCommand {
     if let maker = original.metadata.annotations[Metadata.madeBy] {
       throw APIError(.failedPrecondition, "\(target) is managed by \(maker); use aether edit \(maker)")
     }
-    var template = Array(
-      ((getenv("TMPDIR").map { String(cString: $0) }?.nonEmpty ?? "/tmp") + "/aether-XXXXXX").utf8CString)
+    let temporaryFolder = getenv("TMPDIR").map { String(cString: $0) }?.nonEmpty ?? "/tmp"
+    var template = Array((temporaryFolder + "/aether-XXXXXX").utf8CString)
     guard
       let folder = mkdtemp(&template).map({ _ in
         String(decoding: template.dropLast().map(UInt8.init(bitPattern:)), as: UTF8.self)
@@ -35,7 +35,7 @@ enum EditCommand {
       throw APIError(
         .internal, "cannot create a temporary directory: \(String(cString: strerror(errno))); check TMPDIR")
     }
-    let edit = Edit(
+    let edit = EditSession(
       target: target, original: original, file: "\(folder)/\(ResourceName.leaf(target.name)).yaml", client: client)
     let result: JSON?
     do { result = try await edit.run() } catch {
@@ -48,7 +48,8 @@ enum EditCommand {
   }
 }
 
-private struct Edit {
+/// One editing session, which reopens the editor until the daemon accepts the change or the user gives up.
+private struct EditSession {
   private static let errorPrefix = "# error: "
   private static let conflictsMax = 10
 
@@ -57,29 +58,29 @@ private struct Edit {
   let file: String
   let client: APIClient
 
-  /// - Returns: the changed resource; `nil`: the user changed nothing.
+  /// Returns the changed resource, or `nil` if the user changed nothing.
   func run() async throws -> JSON? {
     var text = YAML.text(Self.declared(original))
-    var refusal: APIError?
+    var lastError: APIError?
     while true {
-      let heading = refusal.map { Self.errorPrefix + Readable.whole($0.message) + "\n" } ?? ""
-      let edited = try open(heading + text)
-      if let refusal, edited == text { throw refusal }
+      let heading = lastError.map { Self.errorPrefix + Readable.whole($0.message) + "\n" } ?? ""
+      let edited = try runEditor(on: heading + text)
+      if let lastError, edited == text { throw lastError }
       text = edited
       do {
         guard let document = try YAML.parse(text).first(where: { !$0.value.isNull })?.value else { return nil }
         guard try YAML.parse(text).count == 1 else { throw APIError(.invalid, "the file has more than one document") }
         return document == Self.declared(original) ? nil : try await save(document)
       } catch let error as YAMLError {
-        refusal = APIError(.invalid, "\(error)")
+        lastError = APIError(.invalid, "\(error)")
       } catch let error as APIError where error.code == .invalid {
-        refusal = error
+        lastError = error
       }
     }
   }
 
-  /// - Returns: the text after editing, without the error.
-  private func open(_ text: String) throws -> String {
+  /// Opens the text in the editor, and returns the edited text without the error line at its top.
+  private func runEditor(on text: String) throws -> String {
     try Files.replace(file, with: Array(text.utf8), mode: 0o600)
     let editor =
       ["VISUAL", "EDITOR"].compactMap { (name: String) in getenv(name).map { String(cString: $0) }?.nonEmpty }.first
@@ -96,24 +97,24 @@ private struct Edit {
     return edited.hasPrefix(Self.errorPrefix) ? String(edited.drop { !$0.isNewline }.dropFirst()) : edited
   }
 
-  /// A new status is no conflict, though it changes the revision.
+  /// Stores the edited resource. A change of status alone is not a conflict, although it changes the revision.
   private func save(_ document: JSON) async throws -> JSON {
     var conflicts = 0
     while true {
-      let now = try await client.resource(target.path)
-      guard now.metadata.uid == original.metadata.uid, Self.declared(now) == Self.declared(original) else {
+      let current = try await client.resource(target.path)
+      guard current.metadata.uid == original.metadata.uid, Self.declared(current) == Self.declared(original) else {
         throw APIError(.conflict, "\(target) was changed while you edited it; edit it again")
       }
       do {
         return try await client.call(
-          "PUT", target.path, body: document, headers: ["if-match": "\"\(now.metadata.revision)\""])
+          "PUT", target.path, body: document, headers: ["if-match": "\"\(current.metadata.revision)\""])
       } catch let error as APIError where error.code == .conflict && conflicts < Self.conflictsMax {
         conflicts += 1
       }
     }
   }
 
-  /// Without what only the daemon sets.
+  /// Returns the resource without the fields that only the daemon sets.
   private static func declared(_ resource: V1.Resource) -> JSON {
     var resource = resource.without(.status)
     resource.metadata = resource.metadata.only(.name, .labels, .annotations, .approval, .placement)

@@ -6,15 +6,15 @@ import HTTPClient
 import JSON
 import Model
 
-/// The last lines of the log of a workload that has failed, which usually say why.
+/// Prints the last lines of a failed workload's log, which usually say why it failed.
 enum FailureLog {
   private static let lineCount = 10
   private static let lineLengthMax = 400
   private static let processesMax = 4
   private static let bytesMax = 4 << 20
-  private static let patience = Duration.seconds(10)
+  private static let timeout = Duration.seconds(10)
 
-  /// Prints nothing if there is no log, or it cannot be read.
+  /// Prints the lines to standard error. Nothing is printed if there is no log or it cannot be read.
   static func print(of resource: V1.Resource, _ kind: KindDescription, _ client: APIClient) async {
     let path = kind.path(resource.metadata.name) + "/logs?tail=\(lineCount)"
     var entries: [V1.LogEntry] = []
@@ -31,11 +31,11 @@ enum FailureLog {
   }
 
   private static func read(_ path: String, of resource: V1.Resource, _ client: APIClient) async -> [V1.LogEntry] {
-    let bytes = try? await atMost(patience) {
+    let bytes = try? await atMost(timeout) {
       try await client.open("GET", path, headers: ["accept": "application/x-ndjson"]).body.collect(sizeMax: bytesMax)
     }
     let entries = (bytes ?? []).split(separator: 0x0A).compactMap { try? V1.LogEntry(JSON.parse(Array($0))) }
-    // The replicas of earlier revisions are not what has failed.
+    // Only the latest revision has failed, so the logs of earlier ones are left out.
     guard [V1.Deployment.kind, V1.Pod.kind].contains(resource.kind),
       let revision = resource.deploymentStatus.history.last?.revision
     else { return entries }

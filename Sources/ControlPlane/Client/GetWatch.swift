@@ -3,13 +3,13 @@ import JSON
 import Model
 import YAML
 
-/// `aether get --watch`: prints resources, and then each of them again when it changes.
+/// Implements `aether get --watch`, which prints resources and then prints each again when it changes.
 final class GetWatch {
   private let form: GetCommand.Form
   private let hasTitles: Bool
-  /// Empty: all of their kinds.
+  /// The resources to watch. An empty list selects all resources of the listed kinds.
   private let targets: [ResourceTarget]
-  /// By kind, once its table has begun.
+  /// The column widths of each kind whose table has been started.
   private var widths: [String: [Int]] = [:]
   /// The revision that was printed last, by uid.
   private var revisions: [String: Int64] = [:]

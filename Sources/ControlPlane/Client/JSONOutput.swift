@@ -3,12 +3,12 @@ import JSON
 import YAML
 
 extension Option {
-  /// `-o json`, for every command that prints information.
+  /// The option `-o json`, which every command that prints information has.
   public static let json = Option.value(
     "output", "o", "FORMAT", "Output format; text and table are the same", default: "text",
     choices: ["text", "table", "json"])
 
-  /// `-o json` for commands that print nothing but JSON, so that scripts can pass it to any command.
+  /// The option `-o json` for commands that always print JSON, so that scripts can pass it to any command.
   public static let alwaysJSON = Option.value("output", "o", "FORMAT", "Output format", choices: ["json"])
 }
 
@@ -17,7 +17,7 @@ extension ParsedArguments {
 }
 
 extension Output {
-  /// Prints the value in the format of `--output`, or else the text.
+  /// Prints `json` if `--output` asks for JSON or YAML, and `text` otherwise.
   public static func write(
     _ json: JSON, _ arguments: ParsedArguments, or text: @autoclosure () throws -> String
   ) throws {

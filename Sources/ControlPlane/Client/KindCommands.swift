@@ -1,7 +1,8 @@
 import Arguments
 
-/// `aether KIND list` and `aether KIND delete`, which are `aether get` and `aether delete` for one kind.
+/// Builds `aether KIND list` and `aether KIND delete`, which run `aether get` and `aether delete` for one kind.
 public enum KindCommands {
+  /// The options of `aether delete` that apply only to manifest files.
   private static let fileOptions = ["file", "var", "env-file", "with-data"]
 
   public static func all(_ plural: String) -> [Command] { [list(plural), delete(plural)] }
@@ -30,6 +31,7 @@ public enum KindCommands {
     Operand("NAME", "names of \(plural)", .any, completion: .dynamic("kind:" + plural))
   }
 
+  /// Runs the general command with the kind inserted as its first operand.
   private static func run(_ general: Command, _ plural: String, _ arguments: ParsedArguments) async throws -> Int32 {
     try await general.run?(arguments.replacingOperands([plural] + arguments.allOperands("NAME"), for: general)) ?? 0
   }

@@ -3,7 +3,8 @@ import HTTP
 import HTTPClient
 import System
 
-/// One request to the daemon's Unix socket. It does without libcurl, which takes longer to load than most commands to run.
+/// A connection to the daemon's Unix socket for one request. It avoids libcurl, which takes longer to load than most
+/// commands take to run.
 final class LocalConnection: Sendable {
   /// A request of this size fits into the buffer of a new socket, so sending it does not block.
   private static let shortRequestBytesMax = 4096
@@ -22,7 +23,7 @@ final class LocalConnection: Sendable {
     let raw = Glibc.socket(AF_UNIX, Int32(SOCK_STREAM.rawValue) | Int32(SOCK_CLOEXEC.rawValue), 0)
     guard raw >= 0 else { throw SystemError("socket", errno: errno) }
     socket = FileDescriptor(owning: raw)
-    // Bounds the wait for room in the backlog of a daemon that accepts nothing.
+    // The timeout limits the wait for room in the backlog of a daemon that accepts no connections.
     setSendTimeout(seconds: 10)
     let status = withUnsafePointer(to: &address) {
       $0.withMemoryRebound(to: sockaddr.self, capacity: 1) {
@@ -38,7 +39,7 @@ final class LocalConnection: Sendable {
     setsockopt(socket.raw, SOL_SOCKET, SO_SNDTIMEO, &time, socklen_t(MemoryLayout<timeval>.size))
   }
 
-  /// - Returns: `nil` if the request has bytes that cannot be sent as they are.
+  /// Encodes an HTTP/1.1 request. Returns `nil` if its head has bytes that cannot be sent unescaped.
   static func message(_ method: String, _ target: String, _ headers: HTTPClient.Headers, _ body: [UInt8]?) -> [UInt8]? {
     var lines = ["\(method) \(target) HTTP/1.1", "host: localhost", "user-agent: aether"]
     lines += headers.map { "\($0.name): \($0.value)" }
@@ -54,19 +55,19 @@ final class LocalConnection: Sendable {
       throw HTTPClientError(.connectionFailed, "\(error)")
     }
     let isShort = message.count <= shortRequestBytesMax && !Task.isCancelled
-    let beginning: [UInt8] = try isShort ? connection.exchangeBriefly(message) : []
-    if let response = wholeResponse(in: beginning), response.body.count <= bodyMax { return response }
+    let initialBytes: [UInt8] = try isShort ? connection.exchangeBriefly(message) : []
+    if let response = completeResponse(in: initialBytes), response.body.count <= bodyMax { return response }
     return try await withTaskCancellationHandler {
       try await Thread.attempt(name: "request") {
         if !isShort { connection.send(message) }
-        return try connection.receive(after: beginning, bodyMax: bodyMax)
+        return try connection.receive(after: initialBytes, bodyMax: bodyMax)
       }
     } onCancel: {
       shutdown(connection.socket.raw, Int32(SHUT_RDWR))
     }
   }
 
-  /// - Returns: what has arrived of the response after a short wait.
+  /// Sends the request, and returns the part of the response that arrives within a short wait.
   private func exchangeBriefly(_ message: [UInt8]) throws -> [UInt8] {
     send(message)
     var polled = pollfd(fd: socket.raw, events: Int16(POLLIN), revents: 0)
@@ -74,14 +75,14 @@ final class LocalConnection: Sendable {
     return bytes
   }
 
-  /// `nil` if it is incomplete or invalid.
-  private static func wholeResponse(in bytes: [UInt8]) -> (status: Int, body: [UInt8])? {
+  /// Parses a response, or returns `nil` if it is incomplete or invalid.
+  private static func completeResponse(in bytes: [UInt8]) -> (status: Int, body: [UInt8])? {
     let message = HTTP1Message(.responses)
     guard !bytes.isEmpty, (try? message.feed(bytes)) != nil, message.isComplete else { return nil }
     return (Int(message.response?.status.code ?? 0), message.takeContent() ?? [])
   }
 
-  /// Ends early if the daemon stops reading; its response says why.
+  /// Sends the request. It returns early if the daemon stops reading, whose response then says why.
   private func send(_ message: [UInt8]) {
     var rest = message[...]
     while !rest.isEmpty {
@@ -91,10 +92,12 @@ final class LocalConnection: Sendable {
     }
   }
 
-  private func receive(after beginning: [UInt8], bodyMax: Int) throws(HTTPClientError) -> (status: Int, body: [UInt8]) {
+  private func receive(after initialBytes: [UInt8], bodyMax: Int) throws(HTTPClientError) -> (
+    status: Int, body: [UInt8]
+  ) {
     let message = HTTP1Message(.responses)
     var body: [UInt8] = []
-    var unparsed = beginning
+    var unparsed = initialBytes
     while !message.isComplete {
       var bytes: [UInt8]? = unparsed
       if unparsed.isEmpty { bytes = try read() }
@@ -111,7 +114,7 @@ final class LocalConnection: Sendable {
     return (Int(message.response?.status.code ?? 0), body)
   }
 
-  /// `nil` at the end.
+  /// Returns the next bytes from the socket, or `nil` at the end of the stream.
   private func read() throws(HTTPClientError) -> [UInt8]? {
     var failure: Int32 = 0
     let bytes = [UInt8](unsafeUninitializedCapacity: 64 << 10) { buffer, count in

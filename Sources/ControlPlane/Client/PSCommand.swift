@@ -3,7 +3,7 @@ import CommonSchema
 import JSON
 import Model
 
-/// `aether ps`
+/// Implements `aether ps`.
 enum PSCommand {
   static let allOption = Option.flag("all", "a", "Also list the cells and processes inside pods, deployments and jobs")
   static let filterOperand = Operand(
@@ -39,18 +39,20 @@ enum PSCommand {
     return 0
   }
 
-  /// - Parameter words: kinds and names; none: every row.
-  static func filter(_ words: [String], _ client: APIClient) async throws -> (V1.WorkloadRow) -> Bool {
-    guard !words.isEmpty else { return { _ in true } }
+  /// Returns a predicate that selects the rows that the operands name.
+  ///
+  /// - Parameter operands: Kinds and names of workloads. An empty list selects every row.
+  static func filter(_ operands: [String], _ client: APIClient) async throws -> (V1.WorkloadRow) -> Bool {
+    guard !operands.isEmpty else { return { _ in true } }
     let kinds = try await client.kinds()
     var wantedKinds: Set<String> = []
     var references: Set<String> = []
-    for word in words {
-      if let kind = try? KindDescription.find(word, among: kinds) {
+    for operand in operands {
+      if let kind = try? KindDescription.find(operand, among: kinds) {
         wantedKinds.insert(kind.kind)
         continue
       }
-      for target in try await ResourceTarget.all([word], client) {
+      for target in try await ResourceTarget.all([operand], client) {
         references.insert("\(target.kind.kind.lowercased())/\(target.name)")
       }
     }
@@ -68,7 +70,7 @@ enum PSCommand {
       let cells: [String?] = [
         row.name, row.kind.lowercased(), row.state, row.desired.map { "\(row.ready ?? 0)/\($0)" },
         row.restarts.map { String($0) }, row.cpuMillicores.map(Readable.cpu), row.memoryBytes.map(Readable.bytes),
-        Readable.age(now - row.createdAt), row.images.map { isWide ? $0 : short($0) }.joined(separator: ","),
+        Readable.age(now - row.createdAt), row.images.map { isWide ? $0 : abbreviated($0) }.joined(separator: ","),
         row.ports.joined(separator: ","),
       ]
       table.add((cells + (isWide ? [row.message] : [])).map { Readable.whole($0 ?? "") })
@@ -76,15 +78,14 @@ enum PSCommand {
     return table
   }
 
-  /// With the first 12 digits of a digest.
-  private static func short(_ image: String) -> String {
-    image.firstRange(of: "sha256:").map { image[..<$0.upperBound] + image[$0.upperBound...].prefix(12) }.map {
-      String($0)
-    } ?? image
+  /// Returns the name of an image with its digest cut to 12 digits.
+  private static func abbreviated(_ image: String) -> String {
+    guard let digestStart = image.firstRange(of: "sha256:")?.upperBound else { return image }
+    return String(image[..<digestStart]) + String(image[digestStart...].prefix(12))
   }
 }
 
 extension V1.WorkloadRow {
-  /// `pod/shop`
+  /// The kind and name of the workload, such as `pod/shop`.
   public var reference: String { "\(kind.lowercased())/\(name)" }
 }

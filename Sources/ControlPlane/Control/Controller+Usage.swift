@@ -3,35 +3,37 @@ import CommonSchema
 import JSON
 import Model
 
-/// What workloads use, and other parts of their status that change too often to be stored.
+/// The resource usage of workloads, and other parts of their status that change too often to be stored.
 extension Controller {
   public typealias Usage = (key: ResourceKey, usage: WorkloadUsage, cpuMillicores: Int64?)
 
-  /// Time between two readings of CPU and memory, unless the node is at rest.
+  /// The time between two readings of CPU and memory, unless the node is idle.
   public static let usageInterval = Duration.seconds(2)
-  /// The same while all workloads are at rest and nobody asks.
+  /// The time between two readings while all workloads are idle and nobody asks for their usage.
   public static let restingUsageInterval = Duration.seconds(10)
 
+  /// Reads the usage of all workloads periodically, until the task is cancelled.
   func sampleUsage() async {
     usage.rounds.wake()
     await usage.rounds.run(pause: Self.usageInterval) { _ in
       let round = await read(after: usage.latest.value)
       usage.latest.update { $0 = round }
-      announce(round)
-      let isAtRest = round.byOwner.values.joined().allSatisfy(\.value.isAtRest)
-      return isAtRest ? usage.restingInterval.withLock { $0 } : .zero
+      publish(round)
+      let isIdle = round.byOwner.values.joined().allSatisfy(\.value.isIdle)
+      return isIdle ? usage.restingInterval.withLock { $0 } : .zero
     }
   }
 
+  /// Reads the usage of every running workload. CPU rates are computed from the previous round.
   private func read(after previous: UsageSamples.Round) async -> UsageSamples.Round {
     var round = UsageSamples.Round()
     for (workload, host, key) in core.runningWorkloads {
-      guard let now = await byKind[key.kind]?.usage(of: workload, in: host) else { continue }
-      var sample = UsageSamples.Sample(key: key, usage: now, at: .now)
-      if let earlier = previous[key.owner, workload], now.cpuNanoseconds >= earlier.usage.cpuNanoseconds,
+      guard let current = await byKind[key.kind]?.usage(of: workload, in: host) else { continue }
+      var sample = UsageSamples.Sample(key: key, usage: current, at: .now)
+      if let earlier = previous[key.owner, workload], current.cpuNanoseconds >= earlier.usage.cpuNanoseconds,
         case let nanoseconds = (sample.at - earlier.at) / .nanoseconds(1), nanoseconds > 0
       {
-        sample.cpuMillicores = Int64(Double(now.cpuNanoseconds - earlier.usage.cpuNanoseconds) * 1000 / nanoseconds)
+        sample.cpuMillicores = Int64(Double(current.cpuNanoseconds - earlier.usage.cpuNanoseconds) * 1000 / nanoseconds)
       }
       round.byOwner[ExactString(key.owner), default: [:]][workload] = sample
     }
@@ -39,9 +41,10 @@ extension Controller {
     return round
   }
 
-  /// The usage of all workloads on this node, each time it has been read. A slow reader gets only the newest.
+  /// Returns a stream with the usage of all workloads on this node, each time it is read. A slow reader gets only the
+  /// newest round.
   ///
-  /// - Parameter interval: the longest time between two rounds that the reader accepts.
+  /// - Parameter interval: The longest time between two rounds that the reader accepts.
   public nonisolated func usageRounds(atLeastEvery interval: Duration? = nil) -> AsyncStream<UsageRound> {
     let (stream, follower) = AsyncStream.makeStream(of: UsageRound.self, bufferingPolicy: .bufferingNewest(1))
     usage.followers.withLock { $0.append(follower) }
@@ -50,7 +53,7 @@ extension Controller {
     return stream
   }
 
-  private func announce(_ samples: UsageSamples.Round) {
+  private func publish(_ samples: UsageSamples.Round) {
     var round = UsageRound(at: .now())
     for (uid, sample) in samples.byOwner.values.joined() {
       guard let entry = core.entries[uid], let resource = entry.resource else { continue }
@@ -61,33 +64,35 @@ extension Controller {
     for follower in usage.followers.withLock({ $0 }) { follower.yield(round) }
   }
 
-  /// Current use of every running workload of an owner, on all nodes.
+  /// Returns the current usage of every running workload of an owner, on all nodes.
   public func usage(owner: String) async -> [Usage] {
     await localUsage(owner: owner) + (membership.others?.usage(owner: owner) ?? [])
   }
 
+  /// Returns the current usage of every running workload of an owner on this node.
   public func localUsage(owner: String) async -> [Usage] {
     // An ended workload may still have pages in the kernel's cache; they do not count as usage.
-    (await usage.current().byOwner[ExactString(owner)] ?? [:]).compactMap { uid, sample in present(uid, sample) }
+    (await usage.current().byOwner[ExactString(owner)] ?? [:]).compactMap { uid, sample in currentUsage(uid, sample) }
       .filter { $0.usage.taskCount > 0 }
   }
 
-  /// All resources of these kinds as they are stored, with the use of those that run.
-  public func figures(of kinds: Set<String>) -> [(resource: Resource, usage: WorkloadUsage?)] {
+  /// Returns all resources of these kinds as they are stored, with the usage of those that are running.
+  public func resourcesWithUsage(of kinds: Set<String>) -> [(resource: Resource, usage: WorkloadUsage?)] {
     let round = usage.latest.value
     return core.uids.compactMap { key, uid in
       guard kinds.contains(key.kind), let resource = core.entries[uid]?.resource else { return nil }
-      return (resource, round[key.owner, uid].flatMap { present(uid, $0) }?.usage)
+      return (resource, round[key.owner, uid].flatMap { currentUsage(uid, $0) }?.usage)
     }
   }
 
-  /// Adds to resources what changes too often to be stored: `status.usage` and continuously changing fields.
+  /// Adds the fields that change too often to be stored, such as `status.usage`, to resources on any node.
   public nonisolated func withLiveStatus(_ resources: [Resource]) async -> [Resource] {
     let local = await withLocalStatus(resources)
     return await membership.others?.withLiveStatus(local) ?? local
   }
 
-  /// Does not wait for the control loop, which may be busy with many resources.
+  /// Adds those fields to the resources on this node. It does not wait for the control loop, which may be busy with
+  /// many resources.
   public nonisolated func withLocalStatus(_ resources: [Resource]) async -> [Resource] {
     var live: [WorkloadID: JSONObject] = [:]
     for (kind, group) in Dictionary(grouping: resources.filter(isResponsible), by: \.kind) {
@@ -112,16 +117,17 @@ extension Controller {
     return result
   }
 
-  private func present(_ uid: WorkloadID, _ sample: UsageSamples.Sample) -> Usage? {
+  /// Returns the usage in a sample with its memory limit, or `nil` if the resource has since been deleted or replaced.
+  private func currentUsage(_ uid: WorkloadID, _ sample: UsageSamples.Sample) -> Usage? {
     guard core.uids[sample.key] == uid else { return nil }
-    var present = sample.usage
-    present.memoryLimitBytes = core.entries[uid]?.summary?.memoryLimit.map { UInt64(clamping: $0) }
-    return (sample.key, present, sample.cpuMillicores)
+    var reported = sample.usage
+    reported.memoryLimitBytes = core.entries[uid]?.summary?.memoryLimit.map { UInt64(clamping: $0) }
+    return (sample.key, reported, sample.cpuMillicores)
   }
 }
 
 extension ControlCore {
-  /// Resources that run on the node, with the workload that contains them.
+  /// The resources that are running on the node, each with the workload that contains it.
   var runningWorkloads: [(workload: WorkloadID, host: WorkloadID?, key: ResourceKey)] {
     entries.compactMap { uid, entry in
       guard let key = entry.resource?.key, let observation = entry.observation, observation.isRunning else {

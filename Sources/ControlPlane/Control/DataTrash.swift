@@ -1,37 +1,37 @@
 import Model
 
-/// Gets the data of deleted resources before their drivers erase what is left.
+/// Receives the data of deleted resources before their drivers erase what is left.
 public protocol DataTrash: Sendable {
-  /// Can be repeated.
+  /// Moves the data of a deleted resource to the trash. The call is idempotent. If it throws, nothing may be erased.
   ///
-  /// - Returns: whether the trash has its data. If it throws, nothing may be erased.
+  /// - Returns: Whether the trash holds the data.
   func take(_ deleted: Resource) async throws -> Bool
-  /// Deals with the data of a deleted resource, unless its driver lists that data and so the control loop does.
+  /// Trashes or erases the data of a deleted resource. Data that its driver lists is left to the control loop.
   ///
-  /// - Returns: `false` if that has failed.
+  /// - Returns: Whether that succeeded.
   func finishDeletion(of deleted: Resource) async -> Bool
-  /// Moves the files away, unless the trash is turned off. If it throws, nothing may be erased.
-  func keep(_ remains: Remains) async throws
+  /// Moves an item's files to the trash, unless the trash is turned off. If it throws, nothing may be erased.
+  func keep(_ item: TrashItem) async throws
 }
 
-/// What a service gives to the trash by itself: an image, or what a cell has written over one.
-public struct Remains: Sendable {
-  /// What a restore declares. Its uid is a new one.
+/// Data that a service moves to the trash on its own: an image, or the writable layer of a cell.
+public struct TrashItem: Sendable {
+  /// The resource that a restore declares. It has a new uid.
   public var resource: Resource
-  /// Declared with it; their names are relative to its own.
+  /// The resources that are restored with it. Their names are relative to its name.
   public var parts: [Resource] = []
-  /// The name under which it comes back, if not its own.
+  /// The name under which the resource is restored, or `nil` for its own name.
   public var name: String?
-  /// Folders, by the names under which its service adopts them.
+  /// The paths of its folders, by the names under which its service adopts them.
   public var files: [String: String] = [:]
-  /// The digest of an image of its owner, which is kept with it.
+  /// The digest of one of the owner's images that is kept with it.
   public var image: String?
 
   public init(_ resource: Resource) { self.resource = resource }
 }
 
 extension Metadata {
-  /// Whether a deletion erases its data at once.
+  /// Whether deleting the resource erases its data at once.
   public var skipsTrash: Bool {
     get { annotations["aether/purge"] == "true" }
     set { annotations["aether/purge"] = newValue ? "true" : nil }
@@ -39,7 +39,7 @@ extension Metadata {
 }
 
 extension Hold {
-  /// Keeps a resource that is declared again from starting before its data is back from the trash.
+  /// The hold that keeps a restored resource from starting before its data is back from the trash.
   public static let trash = {
     var hold = Hold(removesWork: false, message: "its data is being restored")
     hold.delaysDeletion = false

@@ -3,13 +3,14 @@ import Model
 /// The recent events of resources.
 struct EventLog {
   static let eventsPerResourceMax = 50
-  /// When more resources have events, the half that has been quiet for longest is forgotten.
+  /// The number of resources with events at which the half with the oldest events is dropped.
   static let resourcesMax = 10_000
 
+  /// The events of each resource, with the sequence number of its latest event.
   private var entries: [ResourceKey: (records: [EventRecord], lastNumber: Int)] = [:]
-  private var count = 0
+  private var lastNumber = 0
 
-  /// Oldest first.
+  /// Returns the events of a resource, oldest first.
   subscript(key: ResourceKey) -> [EventRecord] { entries[key]?.records ?? [] }
 
   func all(of owner: String) -> [EventRecord] {
@@ -22,8 +23,8 @@ struct EventLog {
       let median = entries.values.map(\.lastNumber).sorted()[entries.count / 2]
       entries = entries.filter { $0.value.lastNumber >= median }
     }
-    count += 1
-    entries[key] = (self[key].suffix(Self.eventsPerResourceMax - 1) + [record], count)
+    lastNumber += 1
+    entries[key] = (self[key].suffix(Self.eventsPerResourceMax - 1) + [record], lastNumber)
   }
 
   mutating func forget(_ key: ResourceKey) { entries[key] = nil }

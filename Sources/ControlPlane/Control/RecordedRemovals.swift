@@ -2,7 +2,7 @@ import Model
 import Store
 
 extension ResourceStore {
-  /// Those of the resources whose last change in the log is their removal, by uid. Reads the whole log.
+  /// Returns the given resources whose last entry in the change log is their removal, by uid. It reads the whole log.
   public func lastRemovals(of uids: Set<String>, since start: Int64 = 0) async throws -> [String: Resource] {
     var removed: [String: Resource] = [:]
     let end = revision
@@ -22,6 +22,7 @@ extension ResourceStore {
 }
 
 extension Resource {
-  /// It is deleted, and its node has not confirmed that. The store removes it anyway once that node is lost.
+  /// Whether the resource is deleted and its node has not confirmed that. The store removes it anyway once that node is
+  /// lost.
   public var hasUnfinishedDeletion: Bool { isDeleting && metadata.finalizers.contains(KindDefinition.nodeFinalizer) }
 }

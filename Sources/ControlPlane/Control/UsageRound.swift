@@ -2,10 +2,11 @@ import Model
 
 /// One reading of the usage of every workload that runs on this node.
 public struct UsageRound: Sendable {
+  /// The usage of one workload.
   public struct Reading: Sendable {
     public var key: ResourceKey
     public var annotations: [String: String]
-    /// The workload that contains it, and whose usage includes it.
+    /// The workload that contains this one, and whose usage includes it.
     public var host: WorkloadID?
     public var usage: WorkloadUsage
     public var at: ContinuousClock.Instant
@@ -22,7 +23,7 @@ public struct UsageRound: Sendable {
     }
   }
 
-  /// When the round ended. All of its workloads existed then.
+  /// The time at which the round ended. All of its workloads existed then.
   public var at: Timestamp
   public var readings: [WorkloadID: Reading] = [:]
 

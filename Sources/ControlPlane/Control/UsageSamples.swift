@@ -10,34 +10,35 @@ final class UsageSamples: Sendable {
     var at: ContinuousClock.Instant
     var cpuMillicores: Int64?
 
-    var isAtRest: Bool { cpuMillicores.map { $0 <= UsageSamples.restingMillicoresMax } ?? false }
+    var isIdle: Bool { cpuMillicores.map { $0 <= UsageSamples.idleMillicoresMax } ?? false }
   }
 
   struct Round {
     var at = ContinuousClock.now
-    /// By owner, so that reading one owner's usage does not depend on the workloads of others.
+    /// The samples, grouped by owner so that the time to read one owner's usage does not depend on the workloads of
+    /// others.
     var byOwner: [ExactString: [WorkloadID: Sample]] = [:]
 
     subscript(owner: String, uid: WorkloadID) -> Sample? { byOwner[ExactString(owner)]?[uid] }
   }
 
-  private static let restingMillicoresMax: Int64 = 50
+  private static let idleMillicoresMax: Int64 = 50
   /// How long a reader waits for a new round.
-  private static let patience = Duration.milliseconds(100)
+  private static let roundTimeout = Duration.milliseconds(100)
 
   let latest = Monitor(Round())
-  /// Woken by every reader, and by every event of the control loop.
+  /// The queue that schedules the rounds. Every reader and every event of the control loop wakes it.
   let rounds = WorkQueue<Never>()
   let followers = Mutex<[AsyncStream<UsageRound>.Continuation]>([])
-  /// Followers may shorten it.
+  /// The time between rounds while the node is idle. Followers may shorten it.
   let restingInterval = Mutex(Controller.restingUsageInterval)
 
-  /// The latest round; a new one if that is from a time of rest.
+  /// Returns the latest round. If that is stale because the node was idle, it waits briefly for a new one.
   func current() async -> Round {
-    let known = latest.value
+    let previous = latest.value
     rounds.wake()
-    guard .now - known.at > Controller.usageInterval * 1.5 else { return known }
-    await latest.wait(atMost: Self.patience) { $0.at > known.at }
+    guard .now - previous.at > Controller.usageInterval * 1.5 else { return previous }
+    await latest.wait(atMost: Self.roundTimeout) { $0.at > previous.at }
     return latest.value
   }
 }

@@ -6,14 +6,16 @@ import Model
 import Store
 import System
 
-/// A copy of each resource that has data on this node, outside of the store. When the store is lost or an older backup,
-/// these say whose data the node has, and it can be declared again.
+/// Keeps a copy of each resource that has data on this node, outside the store. When the store is lost or restored from
+/// an older backup, these records say whose data the node has, so that it can be declared again.
 ///
-/// `declared/UID` follows the store; `orphaned/UID` is what the store lacked at the last ``review(_:)``.
+/// The files `declared/UID` mirror the store. The files `orphaned/UID` are the records that the store lacked at the
+/// last ``reconcile(_:trash:)``.
 public actor DataRecords {
+  /// Data on this node whose resource is not in the store.
   public struct Orphan: Sendable {
     public var uid: String
-    /// `nil`: its record cannot be read.
+    /// The recorded resource, or `nil` if the record cannot be read.
     public var resource: Resource?
   }
 
@@ -21,14 +23,14 @@ public actor DataRecords {
   private let orphaned: String
   private let kinds: [String: KindDefinition]
   private let node: String?
-  /// Hashes of what the files in `declared` have, by uid.
-  private var written: [String: Int] = [:]
+  /// The hashes of the files in `declared`, by uid.
+  private var writtenHashes: [String: Int] = [:]
   private let logger = Logger("data")
 
   private nonisolated let executor = QueueExecutor("aether.records")
   public nonisolated var unownedExecutor: UnownedSerialExecutor { executor.asUnownedSerialExecutor() }
 
-  /// - Parameter node: `nil` for a daemon that is in no cluster.
+  /// - Parameter node: The name of this node, or `nil` outside a cluster.
   public init(state: String, kinds: [KindDefinition], node: String?) {
     declared = state + "/records/declared"
     orphaned = state + "/records/orphaned"
@@ -40,10 +42,12 @@ public actor DataRecords {
     self.node = node
   }
 
-  /// How many resources with data the store had when a daemon last ran.
+  /// Returns the number of resources with data that the store had when a daemon last ran.
   public func declaredCount() throws -> Int { try uids(in: declared).count }
 
-  /// - Parameter withoutStore: the store is lost, so that all are orphans.
+  /// Returns the records of data whose resource is not in the store.
+  ///
+  /// - Parameter withoutStore: Whether the store is lost, which makes every record an orphan.
   public func orphans(withoutStore: Bool = false) throws -> [Orphan] {
     try ([orphaned] + (withoutStore ? [declared] : [])).flatMap { folder in
       try uids(in: folder).map { uid in
@@ -52,10 +56,11 @@ public actor DataRecords {
     }
   }
 
-  /// Compares all records with the store.
+  /// Compares all records with the store, and updates them.
   ///
-  /// - Parameter trash: finishes the deletions that this node has missed. Without it, their records stay.
-  public func review(_ store: ResourceStore, trash: (any DataTrash)? = nil) async throws {
+  /// - Parameter trash: The trash that finishes the deletions that this node has missed. Without it, their records
+  ///   stay.
+  public func reconcile(_ store: ResourceStore, trash: (any DataTrash)? = nil) async throws {
     for folder in [declared, orphaned] { try Files.makeDirectories(folder, mode: 0o700) }
     var unknown = Set(try uids(in: declared))
     let recorded = unknown.union(try uids(in: orphaned))
@@ -65,7 +70,7 @@ public actor DataRecords {
         if isElsewhere(resource), !recorded.contains(resource.metadata.uid) { continue }
         unknown.remove(resource.metadata.uid)
         try Files.removeTree("\(orphaned)/\(resource.metadata.uid)")
-        try take(resource, isDeleted: false)
+        try updateRecord(of: resource, isDeleted: false)
       }
     }
     guard !unknown.isEmpty else { return }
@@ -73,32 +78,36 @@ public actor DataRecords {
     let deleted = try await store.lastRemovals(of: unknown)
     for uid in unknown {
       guard let last = deleted[uid], last.hasUnfinishedDeletion, !isElsewhere(last) else {
-        // What has moved and was then deleted, both in this daemon's absence, has left its old copy here.
-        try forget(uid, asOrphan: deleted[uid].map { $0.isDeleting && isElsewhere($0) } ?? true)
+        // A resource that moved and was then deleted, both while this daemon was down, has left its old copy here.
+        let isOrphan = deleted[uid].map { $0.isDeleting && isElsewhere($0) } ?? true
+        try forget(uid, asOrphan: isOrphan)
         continue
       }
       guard let trash else { continue }
-      try forget(uid, asOrphan: await !trash.finishDeletion(of: last))
+      let isFinished = await trash.finishDeletion(of: last)
+      try forget(uid, asOrphan: !isFinished)
     }
   }
 
   /// Keeps the records up to date until the task is cancelled.
   public func follow(_ store: ResourceStore, trash: (any DataTrash)?) async {
     await store.follow(logger: logger) {
-      try await review(store, trash: trash)
+      try await reconcile(store, trash: trash)
       for orphan in try orphans() {
         logger.warning(
           "the store does not know this data; it is kept, see `aetherd data list`",
           ["resource": orphan.resource.map { .init($0.key) } ?? "unknown", "uid": .string(orphan.uid)])
       }
     } take: { changes in
-      for change in changes { try take(change.resource, isDeleted: change.type == .deleted) }
+      for change in changes { try updateRecord(of: change.resource, isDeleted: change.type == .deleted) }
     }
   }
 
+  /// Returns whether a resource is placed on another node.
   private func isElsewhere(_ resource: Resource) -> Bool { node != nil && resource.metadata.node ?? node != node }
 
-  private func take(_ resource: Resource, isDeleted: Bool) throws {
+  /// Writes the record of a resource, or removes it if the resource no longer has data on this node.
+  private func updateRecord(of resource: Resource, isDeleted: Bool) throws {
     guard let kind = kinds[resource.kind] else { return }
     let uid = resource.metadata.uid
     let path = "\(declared)/\(uid)"
@@ -108,7 +117,7 @@ public actor DataRecords {
     } else {
       var record = resource
       record.metadata.revision = 0
-      // Whether its data exists, so that an adoption does not create it empty.
+      // The record keeps whether the data exists, so that an adoption does not create it empty.
       record.status = resource.status.members(DataLocation.statusField)
       let bytes = record.json.bytes(.canonical)
       let hash = bytes.withUnsafeBytes { buffer in
@@ -116,26 +125,27 @@ public actor DataRecords {
         hasher.combine(bytes: buffer)
         return hasher.finalize()
       }
-      guard written[uid] != hash else { return }
-      // Not synced: after a power cut the next review writes it again.
+      guard writtenHashes[uid] != hash else { return }
+      // The file is not synced, because the next reconciliation writes it again after a power cut.
       if (try? Files.read(path, limit: .max)) != bytes {
         try Files.replace(path, with: bytes, mode: 0o600, durable: false)
       }
-      written[uid] = hash
+      writtenHashes[uid] = hash
       try Files.removeTree("\(orphaned)/\(uid)")
     }
   }
 
+  /// Removes a record from `declared`. With `asOrphan`, it is kept in `orphaned`.
   private func forget(_ uid: String, asOrphan: Bool) throws {
     let path = "\(declared)/\(uid)"
     if asOrphan, let bytes = try Files.readIfPresent(path, limit: .max) {
       try Files.replace("\(orphaned)/\(uid)", with: bytes, mode: 0o600, durable: true)
     }
     try Files.removeTree(path)
-    written[uid] = nil
+    writtenHashes[uid] = nil
   }
 
-  /// Without the files of writes that were interrupted.
+  /// Returns the uids of the records in a folder, without the temporary files of interrupted writes.
   private func uids(in folder: String) throws -> [String] {
     Files.exists(folder) ? try Files.names(in: folder).filter { !$0.hasSuffix(".new") }.sorted() : []
   }

@@ -17,7 +17,7 @@ public struct SpecSchema: Sendable {
   public let rules: Schema
   private let referenceFields: [ReferenceField]
 
-  /// - Parameter text: part of the program. That it cannot be loaded is a build error, which a test catches.
+  /// Loads a schema that is embedded in the program. An invalid schema is a programming error, which a test catches.
   public init(_ text: StaticString) {
     do {
       json = try JSON.parse(text.withUTF8Buffer { Array($0) })
@@ -35,13 +35,16 @@ public struct SpecSchema: Sendable {
     return references
   }
 
-  /// - Throws: an error for the first field that does not match.
+  /// Validates a spec and returns its typed view.
+  ///
+  /// - Throws: An error for the first field that does not match the schema.
   public func validated<Spec: Fields>(_ spec: JSON, as type: Spec.Type) throws(APIError) -> Spec {
     try rules.validate(spec, path: "spec")
     return Spec(spec)
   }
 
-  /// With every default written out, for fingerprints that must not depend on whether a user has done that.
+  /// Returns the spec with every default filled in, so that a fingerprint does not depend on which defaults a user
+  /// wrote out.
   public func completed<Spec: Fields>(_ spec: Spec) -> Spec { Spec(rules.fillingDefaults(spec.json)) }
 }
 
@@ -58,7 +61,7 @@ public protocol Document: JSONValue {
 extension Document {
   public static var empty: Self { Self(object: [:]) }
 
-  /// Empty for anything but an object.
+  /// Creates a view of an object. Any other JSON value gives an empty document.
   public init(_ json: JSON?) { self.init(object: json?.objectValue ?? [:]) }
 
   public init?(json: JSON) {
@@ -77,19 +80,19 @@ public protocol Fields: Document {
 }
 
 extension Fields {
-  /// From values as they are written, in this order; without those that are `nil`.
+  /// Creates a document from raw values in the given order, leaving out those that are `nil`.
   public init(fields: KeyValuePairs<Field, JSON?>) {
     self = Self.empty.with(fields)
   }
 
-  /// With these fields replaced or added; `nil` removes one.
+  /// Returns a copy with these fields replaced or added. A value of `nil` removes the field.
   public func with(_ fields: KeyValuePairs<Field, JSON?>) -> Self {
     var changed = self
     for (field, value) in fields { changed[field] = value }
     return changed
   }
 
-  /// The field as it is written; `nil` if it is absent.
+  /// Accesses the raw value of a field, which is `nil` if the field is absent.
   public subscript(field: Field) -> JSON? {
     get { object[field.rawValue] }
     set { object[field.rawValue] = newValue }
@@ -97,7 +100,7 @@ extension Fields {
 
   public func has(_ field: Field) -> Bool { self[field] != nil }
 
-  /// With only these fields, in this order.
+  /// Returns a copy that has only these fields, in this order.
   public func only(_ fields: Field...) -> Self { only(fields) }
 
   public func only(_ fields: [Field]) -> Self {
@@ -115,7 +118,7 @@ extension Fields {
   }
 }
 
-/// What generated properties call.
+/// The accessors that the generated properties call.
 extension JSONObject {
   public func value<Value: JSONValue>(_ name: String) -> Value? { self[name].flatMap(Value.init(json:)) }
 
@@ -133,7 +136,7 @@ extension JSONObject {
 
   public mutating func set(_ name: String, _ value: (some JSONValue)?) { self[name] = value?.json }
 
-  /// - Parameter name: one that the object does not have yet.
+  /// Appends a member unless its value is `nil`. The object must not have a member of that name yet.
   public mutating func add(_ name: String, _ value: (some JSONValue)?) {
     if let value { appendUnique(name, value.json) }
   }

@@ -2,17 +2,17 @@ import Glibc
 
 /// A file or directory that exists on the node.
 public struct HostPath: Sendable, Equatable {
-  /// A symbolic link on the way.
+  /// A symbolic link that was followed while the path was resolved.
   struct Link: Sendable, Equatable {
-    /// Where the link itself lies; no other link is in this path.
+    /// The path of the link itself. It contains no other link.
     var path: String
-    /// No account of the node but root and the daemon's can replace it.
+    /// Whether only root and the daemon's account can replace the link.
     var isProtected: Bool
   }
 
   /// The path with all symbolic links resolved.
   public var real: String
-  /// A regular file or directory that every account of the node can read, including all parent directories.
+  /// Whether this is a regular file or directory that every account of the node can reach and read.
   public var isPublic: Bool
   var links: [Link] = []
 
@@ -21,17 +21,17 @@ public struct HostPath: Sendable, Equatable {
     self.isPublic = isPublic
   }
 
-  /// Whether the way has a link that lies in `folder`, but ends outside of it.
+  /// Returns whether the path passes through a link inside `folder` but resolves to a place outside it.
   public func hasLink(leadingOutOf folder: String) -> Bool {
     !real.lies(in: folder) && links.contains { $0.path.lies(in: folder) }
   }
 }
 
 extension HostPath {
-  /// As in the kernel.
+  /// The number of links that one lookup may follow, as in the kernel.
   private static let linksMax = 40
 
-  /// Looks up an absolute path.
+  /// Resolves an absolute path. Returns `nil` if the path is invalid, does not exist or has too many links.
   public init?(at path: String) {
     guard path.utf8.first == UInt8(ascii: "/"), !path.utf8.contains(0) else { return nil }
     var parts: [String] = []
@@ -46,7 +46,9 @@ extension HostPath {
       guard lstat(next, &status) == 0 else { return nil }
       if status.st_uid != 0, status.st_uid != geteuid() { isProtected = false }
       guard status.st_mode & S_IFMT == S_IFLNK else {
-        if status.st_mode & (S_IWGRP | S_IWOTH) != 0, status.st_mode & S_ISVTX == 0 { isProtected = false }
+        let isWritableByOthers = status.st_mode & (S_IWGRP | S_IWOTH) != 0
+        let isSticky = status.st_mode & S_ISVTX != 0
+        if isWritableByOthers, !isSticky { isProtected = false }
         parts.append(part)
         continue
       }
@@ -62,20 +64,22 @@ extension HostPath {
     self.links = links
   }
 
-  /// All accounts must have access to every parent directory. Devices, sockets and pipes are never public, since a
-  /// read-only mount does not prevent writing to them.
+  /// Returns whether all accounts can enter every parent directory and read the file. Devices, sockets and pipes are
+  /// never public, since a read-only mount does not prevent writing to them.
   private static func isPublic(_ parts: [String]) -> Bool {
     (0...parts.count).allSatisfy { count in
       var status = stat()
       guard lstat("/" + parts[..<count].joined(separator: "/"), &status) == 0 else { return false }
       let isFolder = status.st_mode & S_IFMT == S_IFDIR
-      let needed = count == parts.count ? (isFolder ? S_IROTH | S_IXOTH : S_IROTH) : S_IXOTH
-      return status.st_mode & needed == needed && (isFolder || status.st_mode & S_IFMT == S_IFREG)
+      let readBits: mode_t = isFolder ? S_IROTH | S_IXOTH : S_IROTH
+      let neededBits: mode_t = count == parts.count ? readBits : S_IXOTH
+      return status.st_mode & neededBits == neededBits && (isFolder || status.st_mode & S_IFMT == S_IFREG)
     }
   }
 }
 
-/// By bytes, as the kernel reads paths: a slash and an accent after it are one `Character`.
+/// These helpers compare bytes, as the kernel does. In Swift, a slash followed by a combining accent is one
+/// `Character`.
 extension String {
   fileprivate var pathParts: [String] {
     utf8.split(separator: UInt8(ascii: "/")).map { String(decoding: $0, as: UTF8.self) }

@@ -2,9 +2,10 @@ import JSON
 
 /// The type of a field of a ``Document``.
 public protocol JSONValue: Sendable, Equatable {
-  /// `nil` for JSON of another type.
+  /// Converts a JSON value, or returns `nil` if it has another type.
   init?(json: JSON)
   var json: JSON { get }
+  /// The value of a required field that is absent.
   static var empty: Self { get }
 }
 
@@ -72,7 +73,7 @@ extension Duration: JSONValue {
 }
 
 extension Array: JSONValue where Element: JSONValue {
-  /// Items of another type are left out.
+  /// Converts a JSON array, leaving out items of another type.
   public init?(json: JSON) {
     guard let items = json.arrayValue else { return nil }
     self = items.compactMap(Element.init(json:))
@@ -82,7 +83,7 @@ extension Array: JSONValue where Element: JSONValue {
   public static var empty: Self { [] }
 }
 
-/// A string with a fixed set of values.
+/// A string field with a fixed set of values, which is an `enum` in the schema.
 public protocol Word: JSONValue, RawRepresentable<String>, CaseIterable, CustomStringConvertible {}
 
 extension Word {
@@ -108,7 +109,7 @@ public enum TextOr<Value: JSONValue>: JSONValue {
   public static var empty: Self { .text("") }
 }
 
-/// An object with names that users choose, in the order in which they were written.
+/// An object whose member names are chosen by users. The members keep the order in which they were written.
 public struct Members<Value: JSONValue>: Document, Sequence, ExpressibleByDictionaryLiteral {
   public var object: JSONObject
 
@@ -116,7 +117,7 @@ public struct Members<Value: JSONValue>: Document, Sequence, ExpressibleByDictio
 
   public init(dictionaryLiteral members: (String, Value)...) { object = JSONObject(members.map { ($0, $1.json) }) }
 
-  /// Ordered by name.
+  /// Creates an object with its members sorted by name.
   public init(sorting members: [String: Value]) {
     object = JSONObject(uniqueMembers: members.sorted { $0.key < $1.key }.map { .init($0, $1.json) })
   }
@@ -135,6 +136,6 @@ public struct Members<Value: JSONValue>: Document, Sequence, ExpressibleByDictio
 }
 
 extension Collection {
-  /// `nil` instead of an empty collection, for a field that is left out then.
+  /// The collection, or `nil` if it is empty. It is used for fields that are omitted when empty.
   public var nonEmpty: Self? { isEmpty ? nil : self }
 }

@@ -2,14 +2,16 @@ import Async
 
 /// Merges logs by time. A log waits while it is ahead of the others, so at most two batches of each are in memory.
 public enum LogMerge {
-  /// How many logs may be open at a time.
+  /// The maximum number of logs that may be open at a time.
   public static let logsMax = 256
-  private static let writeBytes = 64 << 10
+  private static let flushThresholdBytes = 64 << 10
 
+  /// A function that passes a batch of lines to the merge.
   public typealias Give = @Sendable ([TimedLine]) async throws -> Void
-  /// Gives its lines in order, and returns at their end.
+  /// A function that reads one log, passes on its lines in order, and returns at the end of the log.
   public typealias Log = @Sendable (_ give: @escaping Give) async throws -> Void
 
+  /// The batch of one log that is waiting to be merged, and how the log ended.
   private struct Slot {
     var lines: [TimedLine] = []
     var end: Result<Void, any Error>?
@@ -25,6 +27,7 @@ public enum LogMerge {
     }
   }
 
+  /// Reads all logs concurrently, and writes their lines ordered by time.
   public static func run(_ logs: [Log], write: ([UInt8]) async throws -> Void) async throws {
     let slots = logs.map { _ in Monitor(Slot()) }
     try await withThrowingTaskGroup(of: Void.self) { group in
@@ -57,14 +60,14 @@ public enum LogMerge {
     var output: [UInt8] = []
     while let log = heads.popFirst()?.log {
       output += batches[log].removeFirst().bytes
-      if output.count >= writeBytes { try await write(exchange(&output, with: [])) }
+      if output.count >= flushThresholdBytes { try await write(exchange(&output, with: [])) }
       if batches[log].isEmpty { batches[log] = try await nextBatch(slots[log])[...] }
       if let line = batches[log].first { heads.insert(Head(time: line.time, log: log)) }
     }
     if !output.isEmpty { try await write(output) }
   }
 
-  /// Empty at the end of the log.
+  /// Waits for the next batch of a log. The batch is empty at the end of the log.
   private static func nextBatch(_ slot: Monitor<Slot>) async throws -> [TimedLine] {
     try await slot.when { slot -> [TimedLine]? in
       if !slot.lines.isEmpty { return exchange(&slot.lines, with: []) }

@@ -1,22 +1,23 @@
 import JSON
 import Spelling
 
-/// What errors show to help with a field: a valid example, or the field that was probably meant.
+/// Hints for validation errors: a valid example, or the field that was probably meant.
 extension Schema {
-  /// What Docker, Compose and Kubernetes call our fields.
+  /// Maps the field names of Docker, Compose and Kubernetes to Aether's.
   private static let foreignNames = [
     "volumes": "mounts", "volumeMounts": "mounts", "resources": "limits", "workingDir": "directory",
     "working_dir": "directory", "workdir": "directory", "containerPort": "port", "cmd": "command",
     "entrypoint": "command", "mountPath": "target", "imagePullPolicy": "pull", "restartPolicy": "restart",
   ]
 
+  /// Returns the field that an unknown name probably stands for.
   static func field(like name: String, among names: [String]) -> String? {
     if let own = foreignNames[name], names.contains(own) { return own }
     return Spelling.nearest(to: name, among: names, ignoresCase: true)
       ?? names.first { name.count >= 3 && $0.hasPrefix(name) }
   }
 
-  /// ``accepted``, with an example where the name of the type does not say what to write.
+  /// Returns ``accepted``, with an example added if the name of the type does not say what to write.
   func accepted(showing given: JSON?) -> String {
     switch self {
     case .object, .array, .oneOf: "\(accepted), such as \((given ?? example).flowText)"
@@ -44,10 +45,10 @@ extension Schema {
 extension Schema.ObjectRule {
   fileprivate var example: JSON {
     var object: JSONObject = [:]
-    let shown =
+    let exampleProperties =
       required.isEmpty
       ? Array(properties.prefix(max(1, count.lowerBound))) : properties.filter { required.contains($0.name) }
-    for property in shown { object[property.name] = property.example ?? property.schema.example }
+    for property in exampleProperties { object[property.name] = property.example ?? property.schema.example }
     if case .schema(let values) = additional, object.isEmpty { object["NAME"] = values.example }
     return .object(object)
   }
@@ -55,7 +56,7 @@ extension Schema.ObjectRule {
 
 extension Schema.StringRule {
   fileprivate var example: String {
-    if let word = allowed.first { return word }
+    if let firstAllowed = allowed.first { return firstAllowed }
     switch format {
     case .resourceName: return "name"
     case .absolutePath: return "/data"
@@ -67,7 +68,7 @@ extension Schema.StringRule {
 }
 
 extension JSON {
-  /// On one line, as YAML that can be pasted into a manifest.
+  /// The value as one line of YAML that can be pasted into a manifest.
   fileprivate var flowText: String {
     switch self {
     case .object(let object):

@@ -1,6 +1,6 @@
 import Linux
 
-/// Signals as specifications and statuses write them.
+/// Converts between signal numbers and the names that specs and statuses use.
 public enum SignalName {
   public static func number(_ name: String) -> Int32? { PosixSignal(name: name)?.rawValue }
   public static func number(_ field: TextOr<Int64>) -> Int32? { number(field.text ?? field.json.text()) }

@@ -2,34 +2,35 @@ import JSON
 import Synchronization
 import System
 
-/// The directories of this node in which users can write, and with them the symbolic links that a host path may have.
+/// Tracks the directories of this node in which users can write, to decide which symbolic links a host path may have.
 ///
-/// A cell's links can belong to root, so only their place tells who may have made them. They outlast the cell and the
-/// policy's entry, so the node keeps a list of what it has ever mounted writable for a user.
+/// Links that a cell creates can belong to root, so only their location tells who may have made them. They outlast the
+/// cell and the policy's entry, so the node records every directory that it has ever mounted writable for a user.
 public final class UserFolders: Sendable {
+  /// The error for a host path that must not be used.
   public struct Refusal: Error {
-    /// Names the path as declared, not the target of its links, which the user may not be allowed to know.
+    /// The message names the declared path and not the target of its links, which the user may not be allowed to know.
     public let message: String
   }
 
   private struct Record: Equatable {
     /// The writable `hostPaths` that each owner's cells have had.
     var byOwner: [String: Set<String>] = [:]
-    /// What administrators have given to users besides.
+    /// The other directories that administrators have made writable for users.
     var given: Set<String> = []
 
     var groups: [[String]] { byOwner.values.map(Array.init) + given.map { [$0] } }
   }
 
   private let file: String?
-  /// Those of everyone, and of each user and role.
-  private let ofPolicy: [[String]]
+  /// The directories that the policy makes writable, in one group for everyone and one for each user and role.
+  private let policyGroups: [[String]]
   private let record: Mutex<Record>
 
-  /// For a node without users.
+  /// Creates an empty list, for a node without users.
   public init() {
     file = nil
-    ofPolicy = []
+    policyGroups = []
     record = Mutex(Record())
   }
 
@@ -45,15 +46,16 @@ public final class UserFolders: Sendable {
     let declared = policy.writablePaths
     let targets = declared.joined().compactMap { HostPath(at: $0)?.real }
     let all = declared + stored.groups + [targets]
-    ofPolicy = declared.map { paths in paths + paths.compactMap { Self.protectedTarget(of: $0, among: all)?.real } }
+    policyGroups = declared.map { paths in paths + paths.compactMap { Self.protectedTarget(of: $0, among: all)?.real } }
     record = Mutex(stored)
     self.file = file
   }
 
-  /// In each, the folders that one user can write.
-  private var groups: [[String]] { ofPolicy + record.withLock { $0.groups } }
+  /// All writable directories. Each group holds those that one user can write to.
+  private var groups: [[String]] { policyGroups + record.withLock { $0.groups } }
 
-  /// Looks up an entry of `hostPaths`; `nil` if it is missing, or if a user could have changed one of its links.
+  /// Resolves an entry of `hostPaths`. Returns `nil` if it is missing, or if a user could have changed one of its
+  /// links.
   public func protectedTarget(of path: String) -> HostPath? { Self.protectedTarget(of: path, among: groups) }
 
   private static func protectedTarget(of path: String, among groups: [[String]]) -> HostPath? {
@@ -64,8 +66,8 @@ public final class UserFolders: Sendable {
   /// Resolves the links of a declared path. The caller must open the result without following any link.
   ///
   /// - Parameters:
-  ///   - isModest: as in ``NodeRight/path(_:isModest:)``.
-  ///   - limit: `nil`: the path is an administrator's own.
+  ///   - isModest: The flag of the same name in ``NodeRight/path(_:isModest:)``.
+  ///   - limit: The limit of the resource, or `nil` if the path is an administrator's own.
   public func resolve(_ path: String, isModest: Bool, within limit: PathLimit?) throws(Refusal) -> String {
     guard let found = HostPath(at: path) else {
       if limit == nil { return path }
@@ -81,8 +83,13 @@ public final class UserFolders: Sendable {
     }
     for link in found.links {
       let writers = (groups + [rules?.writablePaths ?? []]).filter(link.lies)
-      let isHarmless =
-        writers.isEmpty ? isAllowed || link.isProtected : writers.allSatisfy { $0.contains(where: found.real.lies) }
+      let isHarmless: Bool
+      if writers.isEmpty {
+        isHarmless = isAllowed || link.isProtected
+      } else {
+        // Every user who can change the link can already write to its target.
+        isHarmless = writers.allSatisfy { $0.contains(where: found.real.lies) }
+      }
       guard isHarmless else {
         throw Refusal(
           message: "\(path) has a symbolic link that a user can change, and that leads out of this user's directories; "
@@ -92,7 +99,7 @@ public final class UserFolders: Sendable {
     return found.real
   }
 
-  /// What a limit allows on this node.
+  /// Returns the paths that a limit allows on this node.
   private func rules(of limit: PathLimit) -> NodePolicy.Rules {
     let targets = limit.followed.compactMap { rule in
       protectedTarget(of: rule.path).map { NodePolicy.Rules.Path(path: $0.real, isReadOnly: rule.isReadOnly) }
@@ -100,7 +107,7 @@ public final class UserFolders: Sendable {
     return NodePolicy.Rules(paths: limit.allowed + targets)
   }
 
-  /// Must have returned before a user's cell can write to a resolved path.
+  /// Records that a user can write to a resolved path. It must have returned before the user's cell gets that access.
   public func note(_ real: String, writableBy owner: String, within limit: PathLimit) throws(SystemError) {
     let writable = rules(of: limit).writablePaths
     guard let file, !writable.contains("/"), Files.isDirectory(real) else { return }
@@ -122,8 +129,8 @@ public final class UserFolders: Sendable {
 }
 
 extension HostPath.Link {
-  /// Whether whoever writes in these folders can replace it. No cell can change the links that udev makes, and who may
-  /// write in / needs no link.
+  /// Returns whether someone who can write in these folders can replace the link. No cell can change the links that
+  /// udev makes, and someone who may write in `/` gains nothing from a link.
   fileprivate func lies(in folders: [String]) -> Bool {
     if path.lies(in: "/dev"), !path.lies(in: "/dev/shm") { return false }
     return folders.contains { $0 != "/" && !path.isExactly($0) && path.lies(in: $0) }

@@ -1,8 +1,8 @@
-/// What can be done with a workload besides declaring it. A kind has those that make sense for it.
+/// An operation on a workload other than declaring it. Each kind supports the verbs that make sense for it.
 public enum Verb: String, CaseIterable, Sendable {
   case logs, exec, copy, ports, start, stop, restart, scale, usage, events
 
-  /// The last segment of its route.
+  /// The last path segment of the verb's route.
   public var segment: String {
     switch self {
     case .logs, .exec, .scale, .usage, .events: rawValue
@@ -12,7 +12,7 @@ public enum Verb: String, CaseIterable, Sendable {
     }
   }
 
-  /// The right that it needs.
+  /// The permission that the verb requires.
   public var action: AccessAction {
     switch self {
     case .logs: .logs
@@ -23,7 +23,7 @@ public enum Verb: String, CaseIterable, Sendable {
     }
   }
 
-  /// Its command of `aether`.
+  /// The `aether` subcommand for the verb.
   public var command: String {
     switch self {
     case .copy: "cp"

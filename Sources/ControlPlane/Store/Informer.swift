@@ -2,21 +2,22 @@ import Async
 import Logging
 
 extension ResourceStore {
-  /// Keeps a view of the store up to date, until the task is cancelled or the store is closed: `list` reads what there is, and
-  /// `take` gets every change from just before that. If the watch or either of them fails, it begins again with `list`.
+  /// Keeps a view of the store up to date until the task is cancelled or the store is closed. `list` reads the current
+  /// state, and `take` receives every change from just before that. If the watch or either function fails, it starts
+  /// again with `list`.
   ///
-  /// A change may be in the list and come again, so `take` must be able to repeat itself.
+  /// A change may be in the list and come again, so `take` must be idempotent.
   ///
   /// - Parameters:
-  ///   - start: the revision from just before a list that the caller has made already.
-  ///   - take: gets all changes that are waiting, in order; never none.
+  ///   - start: The revision from just before a list that the caller has already made.
+  ///   - take: Receives all pending changes in order. The batch is never empty.
   public func follow(
     _ filter: ChangeFilter = .all, listedAt start: Int64? = nil, logger: Logger,
     isolation: isolated (any Actor)? = #isolation, list: () async throws -> Void, take: ([Change]) async throws -> Void
   ) async {
     var start = start
     var backoff = Backoff(first: .milliseconds(200), last: .seconds(5))
-    var lastProblem: String?
+    var lastError: String?
     repeat {
       do {
         let listed = start.take()
@@ -25,19 +26,22 @@ extension ResourceStore {
         while case let batch = try await feed.nextBatch(), !batch.isEmpty {
           try await take(batch)
           backoff.reset()
-          lastProblem = nil
+          lastError = nil
         }
       } catch StoreError.closed {
         return
       } catch {
-        guard !Task.isCancelled, exchange(&lastProblem, with: "\(error)") != "\(error)" else { continue }
+        guard !Task.isCancelled else { continue }
+        let message = "\(error)"
+        guard message != lastError else { continue }
+        lastError = message
         logger.warning("following the store has failed; listing again", ["error": .init(error)])
       }
     } while (try? await Task.sleep(for: backoff.next())) != nil
   }
 }
 
-/// A place in the changes of a store.
+/// A position in the sequence of a store's changes.
 public struct StorePosition: Sendable {
   var revision: Int64
   /// See ``ChangeHub/load``.
@@ -45,12 +49,12 @@ public struct StorePosition: Sendable {
 }
 
 extension ResourceStore {
-  /// Take it just before a list.
+  /// The current position. Read it just before listing resources.
   public var position: StorePosition { hub.position }
 
-  /// For a view that must have every write that has been answered: the changes up to now, without waiting.
+  /// Returns the changes up to now without waiting, for a view that must include every acknowledged write.
   ///
-  /// - Returns: `nil` if they are no longer in memory. List again then.
+  /// - Returns: `nil` if the changes are no longer in memory. The caller must then list again.
   public func recentChanges(after position: inout StorePosition) -> [Change]? {
     switch hub.poll(after: position) {
     case .latest: return []

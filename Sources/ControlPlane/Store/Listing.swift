@@ -48,9 +48,9 @@ extension ResourceStore {
     }
   }
 
-  /// The few resources of a kind, of all owners, that pass a sieve.
-  public func all(kind: String, passing sieve: Sieve) async throws(StoreError) -> [Resource] {
-    let query = ListQuery(kind: kind, sieve: sieve)
+  /// The few resources of a kind, of all owners, that pass a prefilter.
+  public func all(kind: String, passing prefilter: ResourcePrefilter) async throws(StoreError) -> [Resource] {
+    let query = ListQuery(kind: kind, prefilter: prefilter)
     let engine = engine
     return try await pool.run(for: nil) { () throws(StoreError) in try query.page(engine, limit: nil, after: nil).items
     }
@@ -92,7 +92,7 @@ struct ListQuery: Sendable {
   var kind: String
   var owner: String?
   var selector: LabelSelector?
-  var sieve: Sieve?
+  var prefilter: ResourcePrefilter?
 
   /// Identifies the parameters, so that a token cannot be used with another list.
   var checksum: UInt32 {
@@ -159,8 +159,8 @@ struct ListQuery: Sendable {
       } else {
         bytes = cursor.value
       }
-      // What the sieve cannot read is decoded, which reports the damage.
-      if let sieve, (try? sieve.passes(bytes)) == false { continue }
+      // What the prefilter cannot read is decoded, which reports the damage.
+      if let prefilter, (try? prefilter.passes(bytes)) == false { continue }
       let resource = try Engine.decode(bytes, "a resource of kind \(kind)")
       readBytes += bytes.count
       if selector?.matches(resource.metadata.labels) ?? true {

@@ -2,7 +2,7 @@ import RocksDB
 
 /// Transactions that become durable with one synced write, and their replies.
 final class WriteGroup: @unchecked Sendable {
-  // Sendable: the writer's thread does not change it while a ``Committer`` writes its batch.
+  // The class is Sendable because the writer's thread does not change it while a ``Committer`` writes its batch.
   typealias Replies = [(Writer.Reply, Result<[WriteOutcome], StoreError>)]
 
   /// Whether the disk was nearly full when the group began.
@@ -10,7 +10,7 @@ final class WriteGroup: @unchecked Sendable {
   var batch: WriteBatch
   var replies: Replies = []
   private(set) var changes: [Change] = []
-  /// Of the encoded resources.
+  /// The total size of the encoded resources.
   private(set) var byteCount = 0
   /// The last revision that is no longer in the log after this write, if it compacts the log.
   var compacted: Int64?
@@ -20,8 +20,8 @@ final class WriteGroup: @unchecked Sendable {
     batch = WriteBatch(database)
   }
 
-  /// Whether it is worth writing on another thread, while the next group is planned. That one is planned for the free
-  /// space without this one, which therefore has to be small.
+  /// Whether the group is worth writing on another thread while the next group is planned. The next group is checked
+  /// against free space that does not account for this one, so this one must be small.
   var mayOverlap: Bool {
     replies.count >= StoreLimits.overlappingRequestsMin && byteCount <= StoreLimits.overlappingBytesMax
       && !changes.isEmpty && !isDiskFull
@@ -34,14 +34,15 @@ final class WriteGroup: @unchecked Sendable {
     }
   }
 
-  /// - Returns: `nil` when the batch is on disk.
+  /// Writes and syncs the batch. Returns the error, or `nil` once the batch is on disk.
   func write(to database: Database) -> StoreError? {
     guard !batch.isEmpty else { return nil }
     do { try database.write(batch, synced: true) } catch { return StoreError(error) }
     return nil
   }
 
-  /// A failure replaces rejections too: the state on which they are based has not become durable.
+  /// Sends all replies. A failure replaces rejections too, because the state that they are based on has not become
+  /// durable.
   func reply(failure: StoreError?) {
     for (reply, result) in replies { reply(failure.map { .failure($0) } ?? result) }
   }
@@ -52,12 +53,12 @@ final class Committer {
   private let groups = BlockingQueue<WriteGroup>(countMax: 1)
   private let failures = BlockingQueue<StoreError?>(countMax: 1)
 
-  /// - Parameter wake: called on the thread after each group.
+  /// - Parameter wake: Is called on the committer's thread after each group.
   init(_ database: Database, _ hub: ChangeHub, wake: @escaping @Sendable () -> Void) {
     startThread("store-commit") { [groups, failures] in
       while let group = groups.take(max: 1)?.first {
         let failure = group.write(to: database)
-        // At once: a list already shows its revision, from which the client may go on to watch.
+        // Publish at once, because a list already shows the new revision and a client may start watching from it.
         if failure == nil { hub.publish(group.changes) }
         _ = failures.append(failure)
         wake()
@@ -70,12 +71,13 @@ final class Committer {
   /// Whether ``wait()`` would return at once.
   var isDone: Bool { !failures.isEmpty }
 
+  /// Starts writing a group. The caller must have waited for the previous one.
   func begin(_ group: WriteGroup) {
     let outcome = groups.append(group)
     precondition(outcome == .appended, "the group before was not waited for")
   }
 
-  /// - Returns: `nil` when the group is on disk.
+  /// Blocks until the current group is written. Returns the error, or `nil` if the group is on disk.
   func wait() -> StoreError? {
     guard let outcomes = failures.take(max: 1) else { preconditionFailure("the queue is never closed") }
     return outcomes[0]

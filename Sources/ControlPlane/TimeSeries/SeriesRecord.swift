@@ -1,11 +1,11 @@
 import JSON
 import Model
 
-/// Names a series. Owner and name must not contain a zero byte.
+/// The key of a time series. The owner and the name must not contain a zero byte.
 public struct SeriesKey: Sendable, Hashable {
   let bytes: [UInt8]
 
-  /// - Parameter letter: tells apart the series of one name.
+  /// - Parameter letter: A byte that distinguishes several series with the same name.
   public init(owner: String, name: String, letter: UInt8) { bytes = Array("\(owner)\0\(name)\0".utf8) + [letter] }
 
   init(bytes: [UInt8]) { self.bytes = bytes }
@@ -15,8 +15,9 @@ public struct SeriesKey: Sendable, Hashable {
   public var letter: UInt8 { bytes.last ?? 0 }
 }
 
+/// One entry of a time series.
 public struct SeriesRecord: Sendable, Equatable {
-  /// Orders the records of a series; not negative.
+  /// The position of the record in its series. It is never negative.
   public var cursor: Int64
   public var at: Timestamp
   public var source: String

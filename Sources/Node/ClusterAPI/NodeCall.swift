@@ -9,8 +9,8 @@ import Synchronization
 /// A remote call from a service on the leader to the same service on any node. Clients cannot make it.
 public struct NodeCall: Sendable {
   /// A function that receives a line of progress.
-  public typealias Tell = @Sendable (String) -> Void
-  public typealias Work = @Sendable (_ request: JSON, _ tell: @escaping Tell) async throws -> JSON
+  public typealias ProgressHandler = @Sendable (String) -> Void
+  public typealias Work = @Sendable (_ request: JSON, _ onProgress: @escaping ProgressHandler) async throws -> JSON
 
   private let path: String
   private let work: Work
@@ -36,16 +36,16 @@ public struct NodeCall: Sendable {
   ///
   /// - Parameter node: The name of the node, or `nil` outside a cluster.
   @discardableResult
-  public func callAsFunction(_ request: JSON, on node: String?, _ gateway: Gateway, tell: @escaping Tell = { _ in })
-    async throws -> JSON
-  {
+  public func callAsFunction(
+    _ request: JSON, on node: String?, _ gateway: Gateway, onProgress: @escaping ProgressHandler = { _ in }
+  ) async throws -> JSON {
     guard let node, node != gateway.membership.node, let relay = gateway.relay else {
-      return try await work(request, tell)
+      return try await work(request, onProgress)
     }
     let head = HTTPRequestHead(method: .post, path: path, headers: ["content-type": "application/json"])
     let response = try await relay.ask(node, HTTPRequest(head: head, body: HTTPRequestBody(content: request.bytes())))
     let last = try await response.readLines {
-      if let text = $0["progress"]?.stringValue { tell(String(text.prefix(500))) }
+      if let text = $0["progress"]?.stringValue { onProgress(String(text.prefix(500))) }
     }
     guard let result = last["result"] else {
       throw APIError(.unavailable, "the response of node \(node) is incomplete")
@@ -68,7 +68,7 @@ extension Gateway {
 extension HTTPResponse {
   /// Returns a response that runs `work` and streams lines of JSON: any number with `progress`, then one with `result`
   /// or `error`. The work is cancelled when the client disconnects.
-  public static func progress(_ work: @escaping @Sendable (@escaping NodeCall.Tell) async throws -> JSON)
+  public static func progress(_ work: @escaping @Sendable (@escaping NodeCall.ProgressHandler) async throws -> JSON)
     -> HTTPResponse
   {
     let body = Body.stream(length: nil) { writer in

@@ -42,7 +42,9 @@ public struct BuildPlatform: Sendable, Hashable, CustomStringConvertible {
   public var description: String { "\(os)/\(architecture)" + (variant.isEmpty ? "" : "/\(variant)") }
 
   /// Returns whether the two platforms differ at most in their variants.
-  public func isSameKind(as other: BuildPlatform) -> Bool { os == other.os && architecture == other.architecture }
+  public func hasSameOSAndArchitecture(as other: BuildPlatform) -> Bool {
+    os == other.os && architecture == other.architecture
+  }
 
   /// Returns the platform of an image if it cannot run on this one, and `nil` otherwise. Parts that the image does not
   /// state are assumed to match.
@@ -52,7 +54,7 @@ public struct BuildPlatform: Sendable, Hashable, CustomStringConvertible {
     let imageVariant = configuration["variant"].text
     guard !imageArchitecture.isEmpty else { return nil }
     let text = [imageOS, imageArchitecture, imageVariant].filter { !$0.isEmpty }.joined(separator: "/")
-    guard let other = BuildPlatform(text, on: self), isSameKind(as: other) else { return text }
+    guard let other = BuildPlatform(text, on: self), hasSameOSAndArchitecture(as: other) else { return text }
     // Older 32-bit ARM processors lack instructions that newer variants use.
     return architecture == "arm" && !imageVariant.isEmpty && other.variant > variant ? text : nil
   }

@@ -47,7 +47,7 @@ public struct RemoteSource: Sendable, Equatable {
   }
 
   /// The URL for use in messages. The query is left out, because it may contain a token.
-  public var shown: String { String(url.divided(at: "?").name.scalars.prefix(200)) }
+  public var redactedURL: String { String(url.divided(at: "?").name.scalars.prefix(200)) }
 
   /// The name that the file gets when it is added to a folder. URLs without a name get the one that Docker gives them.
   public var name: [UInt8] {

@@ -47,7 +47,7 @@ extension CellDevice {
   ]
 
   /// Returns all devices that the node has now, for a privileged container.
-  public static func ofNode() throws(SystemError) -> [CellDevice] {
+  public static func allOnHost() throws(SystemError) -> [CellDevice] {
     try Files.names(in: "/dev").filter { !standardNames.contains($0) }.flatMap { devices(at: "/dev/\($0)") }
   }
 

@@ -13,7 +13,7 @@ extension Cell {
 
   /// The limits that the cell's processes and inner cells get copies of. A jail passes on none, since a hypervisor does
   /// not read them.
-  var passedLimits: CgroupLimits { configuration.role == .jail ? CgroupLimits() : visibleLimits }
+  var inheritableLimits: CgroupLimits { configuration.role == .jail ? CgroupLimits() : visibleLimits }
 
   /// The cgroup v1 controllers in which the cell gets a group of its own.
   ///
@@ -47,13 +47,13 @@ extension Cell {
   /// Removes the copied limits of a process. This is also needed when the process has ended, since nothing would update
   /// them, and its group stays as long as a descendant runs.
   func removeCopiedLimits(of process: Process) {
-    try? process.group?.update(process.configuration.limits.copies(of: passedLimits).removalUpdate)
+    try? process.group?.update(process.configuration.limits.copies(of: inheritableLimits).removalUpdate)
   }
 
   /// Removes the copied CPU limit of a process before its group is removed, because the kernel keeps a removed group
   /// for a moment.
   func removeCopiedCPULimit(of process: Process) {
-    var outer = passedLimits
+    var outer = inheritableLimits
     outer.memoryMax = nil
     try? process.group?.update(process.configuration.limits.copies(of: outer).removalUpdate)
   }
@@ -65,7 +65,7 @@ extension Cell {
     guard life == .running else { return }
     group = group?.updated(with: limits.copies(of: outerLimits))
     for (id, process) in processes {
-      processes[id]?.group = process.group?.updated(with: process.configuration.limits.copies(of: passedLimits))
+      processes[id]?.group = process.group?.updated(with: process.configuration.limits.copies(of: inheritableLimits))
     }
   }
 }

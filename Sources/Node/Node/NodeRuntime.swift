@@ -173,7 +173,7 @@ public actor NodeRuntime {
     }
     for cell in cells.values.sorted(by: { $0.configuration.ancestors.count < $1.configuration.ancestors.count }) {
       guard let outer = cell.configuration.ancestors.last.flatMap({ cells[$0] }) else { continue }
-      await cell.setOuterLimits(outer.passedLimits)
+      await cell.setOuterLimits(outer.inheritableLimits)
     }
     context.networks.adopted()
     // No configuration: the daemon died while it created or removed the cell.
@@ -240,7 +240,7 @@ public actor NodeRuntime {
     let cell = Cell(configuration, context: context, loop: group.loops[next % group.loops.count], portLoop: portLoop)
     next += 1
     cells[configuration.id] = cell
-    if let outer = outer(of: cell) { await cell.setOuterLimits(outer.passedLimits) }
+    if let outer = outer(of: cell) { await cell.setOuterLimits(outer.inheritableLimits) }
     do throws(NodeError) {
       try await cell.start(secrets: secrets, pod: pod, pids: pids)
     } catch {
@@ -296,7 +296,7 @@ public actor NodeRuntime {
     }
     for inner in affected {
       if inner !== cell, context.groups?.hierarchy.isHybrid == true { await inner.restoreLimits() }
-      await inner.copyLimits(of: outer(of: inner)?.passedLimits)
+      await inner.copyLimits(of: outer(of: inner)?.inheritableLimits)
     }
     if let refusal { throw refusal }
     return await cell.status()
@@ -394,7 +394,7 @@ public actor NodeRuntime {
     }
     var notices: [String: String] = [:]
     for id in ids {
-      let all = [await cells[id]?.exposure(), ofMounts[id]].compactMap { $0 }
+      let all = [await cells[id]?.exposureWarning(), ofMounts[id]].compactMap { $0 }
       if !all.isEmpty { notices[id] = all.joined(separator: "; ") }
     }
     return notices
@@ -420,8 +420,8 @@ public actor NodeRuntime {
   public nonisolated func hostAddress(pod id: String) -> IPNetwork? { context.networks.hostAddress(pod: id) }
 
   /// Whether an address is one of the node's own, or in the pools of its cells.
-  public nonisolated func isInside(_ address: IPNetwork) -> Bool {
-    context.networks.isInside(address)
+  public nonisolated func isInternalAddress(_ address: IPNetwork) -> Bool {
+    context.networks.isInternalAddress(address)
   }
 
   /// Freezes or thaws every process of a cell.

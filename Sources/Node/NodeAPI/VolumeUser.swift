@@ -4,7 +4,8 @@ import Node
 
 /// The cell, machine or agent that mounts a volume.
 public struct VolumeUser: Sendable, Equatable {
-  /// Of a cell of the node that runs something other than a declared cell: `KIND/NAME`.
+  /// The label that holds `KIND/NAME` on a node's cell that runs something other than a declared cell, such as a
+  /// machine.
   public static let label = "volumeUser"
 
   public let kind: String
@@ -23,7 +24,7 @@ public struct VolumeUser: Sendable, Equatable {
 
   public var isCell: Bool { kind == V1.Cell.kind }
 
-  /// Such as `machine dev`.
+  /// The kind and name for use in messages, such as `machine dev`.
   public var title: String { "\(kind.lowercased()) \(name)" }
 
   /// Returns the key of the resource that this user stands for.
@@ -31,10 +32,10 @@ public struct VolumeUser: Sendable, Equatable {
 
   /// Returns the name under which this user writes to volumes. All cells of one workload count as one writer.
   ///
-  /// - Parameter workload: the outermost resource that the user is part of. Cells, pods and deployments of an owner never
-  ///   share a name, so the name identifies it.
+  /// - Parameter workload: The outermost resource that the user is part of. Cells, pods and deployments of an owner
+  ///   never share a name, so the name identifies it.
   public func writerName(in workload: ResourceKey) -> String { isCell ? workload.name : title }
 
-  /// Stores it with the cell, from which the next daemon learns who has the volume.
+  /// Stores this user in the labels of a cell, from which a restarted daemon learns who is using the volume.
   public func mark(_ cell: inout CellConfiguration) { cell.labels[Self.label] = "\(kind)/\(name)" }
 }

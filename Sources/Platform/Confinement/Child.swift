@@ -118,12 +118,12 @@ public final class Child: Sendable {
   }
 
   public func kill() {
-    leave()
+    detach()
     if let process { clinux_pidfd_signal(process.raw, SIGKILL) }
   }
 
   /// Closes the channel without killing the child, which decides itself when to exit.
-  public func leave() {
+  public func detach() {
     isExitExpected.store(true, ordering: .relaxed)
     channel.close()
   }

@@ -52,7 +52,7 @@ public struct Dialer: Sendable {
   /// The networks in `outbound.deny`.
   public var denied: [IPNetwork] = []
   /// Returns whether an address belongs to a cell. Such an address counts as one of the node.
-  public var isInside: @Sendable (IPNetwork) -> Bool = { _ in false }
+  public var isInternalAddress: @Sendable (IPNetwork) -> Bool = { _ in false }
   /// The path of a file with all trusted CA certificates, or `nil` to use those of the system.
   public var authorities: String?
   /// The CA certificates that the daemon's configuration adds to those of the system, as PEM.
@@ -78,7 +78,7 @@ public struct Dialer: Sendable {
     var reason = "has a link-local, multicast or metadata address"
     let allowed = addresses.filter { address in
       guard let ip = IPNetwork(address.host) else { return false }
-      let reach: Reach = max(ip.reach, isInside(ip.target) ? .node : .internet)
+      let reach: Reach = max(ip.reach, isInternalAddress(ip.target) ? .node : .internet)
       guard reach != .forbidden else { return false }
       if denies(ip) {
         reason = "is in outbound.deny of the daemon's configuration"

@@ -37,17 +37,17 @@ extension IPNetwork {
 
   private var isLoopback: Bool { Self.loopback.contains { $0.contains(self) } }
   /// Whether this is a multicast or broadcast address.
-  public var isForMany: Bool { Self.multicast.contains { $0.contains(target) } }
+  public var isMulticastOrBroadcast: Bool { Self.multicast.contains { $0.contains(target) } }
 
   public var reach: Reach {
     let target = target
     if target.isGuarded { return target.isLoopback ? .node : .forbidden }
-    if target.isOwn || target != self && isOwn { return .node }
+    if target.isAssignedToHost || target != self && isAssignedToHost { return .node }
     return Self.private.contains { $0.contains(target) } ? .privateNetwork : .internet
   }
 
   /// Whether a network interface of this host has this address.
-  public var isOwn: Bool {
+  public var isAssignedToHost: Bool {
     var first: UnsafeMutablePointer<ifaddrs>?
     guard getifaddrs(&first) == 0 else { return false }
     defer { freeifaddrs(first) }

@@ -75,7 +75,7 @@ enum DataCommands {
     do {
       let store = try await configuration.store.open(name: nil)
       defer { store.close() }
-      try await records.review(store)
+      try await records.reconcile(store)
     } catch StoreError.locked {
       // The running daemon holds the lock, and has already compared the records with the store.
     }
@@ -154,7 +154,7 @@ enum DataCommands {
       printOut(
         "\(orphan.title) of \(resource.metadata.owner) \(outcome)" + (isRenamed ? " as \(resource.metadata.name)" : ""))
     }
-    try await configuration.dataRecords().review(store)
+    try await configuration.dataRecords().reconcile(store)
   }
 }
 

@@ -119,7 +119,7 @@ enum RepositoryRestore {
     guard let password else {
       throw UsageError("the password is missing; accepted: --password-file, RESTIC_PASSWORD", path: arguments.path)
     }
-    environment["RESTIC_PASSWORD"] = try Restic.line(password, of: "the password")
+    environment["RESTIC_PASSWORD"] = try Restic.trimmedSecret(password, of: "the password")
     let source = arguments.operand("DIR") ?? ""
     let restic = Restic(
       repository: Restic.isRemote(source) ? source : try Configuration.absolute(source), environment: environment,

@@ -58,7 +58,7 @@ enum FileCommands {
       // It also works without a daemon, and then says what is missing.
       if let application = try? await Application(project.name, arguments) {
         surroundings.images = try await application.images(of: project)
-        try await surroundings.learn(from: application)
+        try await surroundings.load(from: application)
       }
     }
     var translation = Translation(project, surroundings)

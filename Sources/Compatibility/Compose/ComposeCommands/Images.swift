@@ -41,7 +41,7 @@ struct Images {
   func provide(besides present: [String: V1.Image], builds: Bool, pull policy: String?) async throws {
     var findings = Findings()
     for need in project.neededImages(besides: present, builds: builds, pull: policy) {
-      var problem = need.refusal
+      var problem = need.unavailableMessage
       if need.pulls {
         guard let failure = await pull(need.name) else { continue }
         problem = failure

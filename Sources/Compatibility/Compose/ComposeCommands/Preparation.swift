@@ -46,7 +46,7 @@ struct Preparation {
         pull: arguments.value("pull").flatMap { $0 == "policy" ? nil : $0 })
     }
     surroundings.images = try await application.images(of: project)
-    try await surroundings.learn(from: application)
+    try await surroundings.load(from: application)
     translation = Translation(project, surroundings)
     declared = try await translation.check(with: application).declared
     try translation.findings.check()

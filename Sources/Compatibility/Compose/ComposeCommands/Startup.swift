@@ -74,7 +74,7 @@ struct Startup: Sendable {
       }
       waits[key] = (wait.stage, .now)
     }
-    try await wait.judge(after: ContinuousClock.now - (waits[key]?.since ?? .now), application)
+    try await wait.checkForFailure(after: ContinuousClock.now - (waits[key]?.since ?? .now), application)
     switch wait.verdict {
     case .waiting(let state, _, _):
       if let deadline, deadline < .now {

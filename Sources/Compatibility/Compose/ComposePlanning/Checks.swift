@@ -6,21 +6,22 @@ import Model
 import OperationsSchema
 import System
 
-/// What a dry run of a translation has shown.
+/// The results of applying a translated project as a dry run.
 package struct DryRun: Sendable {
-  /// The networks and volumes that are the project's own.
+  /// The networks and volumes that belong to the project.
   package var declared: [V1.Manifest] = []
-  /// For those.
+  /// The results for the resources in ``declared``.
   package var shared: [V1.ApplyResults.Result] = []
-  /// For the values of each pod and then the pod, by its name.
+  /// The results for each pod, by its name: first those of its secrets and configs, then that of the pod itself.
   package var workloads: [String: [V1.ApplyResults.Result]] = [:]
 }
 
 extension Translation {
-  /// Has the daemon validate each resource by itself, so that all faults are among the findings.
+  /// Asks the daemon to validate each resource separately, so that the findings list every error and not only the
+  /// first.
   package mutating func check(with api: some ProjectAPI) async throws -> DryRun {
     var run = DryRun()
-    let rename = "give the project another name" + project.nameOption
+    let renameAdvice = "give the project another name" + project.nameOption
     for shared in shared {
       let present = try await api.get(shared.resource.kind, shared.resource.metadata.name)
       if shared.isExternal {
@@ -33,7 +34,7 @@ extension Translation {
         if owner.isEmpty || !shared.resource.metadata.name.hasPrefix(Names.resource(project.name) + "-") {
           findings.warn(shared.place, "\(present.identity) already exists, and is used as it is; write external: true")
         } else {
-          findings.error(shared.place, "\(present.identity) belongs to the project \(owner); \(rename)")
+          findings.error(shared.place, "\(present.identity) belongs to the project \(owner); \(renameAdvice)")
         }
       } else {
         run.declared.append(shared.resource)
@@ -46,7 +47,7 @@ extension Translation {
           present.label(Names.projectLabel) != project.name
         else { continue }
         findings.error(
-          workload.services[0].value.place, "\(present.identity) does not belong to this project; \(rename)")
+          workload.services[0].value.place, "\(present.identity) does not belong to this project; \(renameAdvice)")
       }
       run.workloads[workload.name] = try await validate(workload.resources, api, place: workload.place)
     }
@@ -62,6 +63,7 @@ extension Translation {
     }
   }
 
+  /// Returns a hint on how to create an external resource that is missing.
   private static func advice(_ resource: V1.Manifest) -> String {
     switch resource.kind {
     case V1.Secret.kind: "create it: aether secret create \(resource.metadata.name) value=@FILE"
@@ -71,6 +73,9 @@ extension Translation {
     }
   }
 
+  /// Applies the resources as a dry run. A rejection is added to the findings, and the result is then empty.
+  ///
+  /// - Parameter place: Returns the position in the Compose file that a rejected field comes from.
   private mutating func validate(
     _ resources: [V1.Manifest], _ api: some ProjectAPI, place: (_ field: String) -> Place
   ) async throws -> [V1.ApplyResults.Result] {
@@ -87,21 +92,23 @@ extension Translation {
 extension Surroundings {
   package static var hostHasIPv6: Bool { (try? Files.text("/proc/net/if_inet6"))?.isEmpty == false }
 
-  package mutating func learn(from api: some ProjectAPI) async throws {
+  /// Asks the daemon whether the caller is an administrator, and which host ports the existing pods publish.
+  package mutating func load(from api: some ProjectAPI) async throws {
     isAdministrator = V1.Caller(try await api.call("GET", "/v1/caller", body: .none)).roles.contains("admin")
     for pod in try await api.listAll(V1.Pod.kind) { ports[pod.name] = Set(pod.podSpec.ports.map(\.hostPort)) }
   }
 }
 
 extension Translation.Workload {
-  /// In the order in which they are applied.
+  /// The secrets and configs, followed by the pod. They are applied in this order.
   package var resources: [V1.Manifest] { values + [pod] }
 
-  /// The line of the Compose file that a field of the pod comes from, or else that of the service.
+  /// Returns the line of the Compose file that a field of the pod comes from, or else the line of the service.
   fileprivate func place(of field: String) -> Place {
-    let index =
+    let containerIndex =
       field.firstRange(of: "containers[").flatMap { Int(field[$0.upperBound...].prefix(while: \.isNumber)) } ?? 0
-    let service = services[min(index, services.count - 1)].value
+    let service = services[min(containerIndex, services.count - 1)].value
+    // Each pair is a field of the pod and the Compose key that it is translated from.
     let sources = [
       ("mounts", "volumes"), ("ports", "ports"), ("sysctls", "sysctls"), ("devices", "devices"), ("ulimits", "ulimits"),
       ("capabilities", "cap_add"), ("seccomp", "security_opt"), ("probes", "healthcheck"),
@@ -110,9 +117,10 @@ extension Translation.Workload {
       ("hosts", "extra_hosts"),
       ("network", "networks"), ("image", "image"), ("memory", "mem_limit"), ("hostname", "hostname"),
     ]
-    let own = service["x-aether"].flatMap { own in
-      own.members.first { field.contains("spec." + $0.name) }?.value
+    let fromExtension = service["x-aether"].flatMap { section in
+      section.members.first { field.contains("spec." + $0.name) }?.value
     }
-    return (own ?? sources.first { field.contains("." + $0.0) }.flatMap { service[$0.1] } ?? service).place
+    let fromComposeKey = sources.first { field.contains("." + $0.0) }.flatMap { service[$0.1] }
+    return (fromExtension ?? fromComposeKey ?? service).place
   }
 }

@@ -3,22 +3,25 @@ import ComposeTranslation
 import ContainersSchema
 import Model
 
-/// What `up` does to a pod: applying it is not always enough.
+/// The change that `up` makes to a pod. Applying the manifest is not always enough to bring it about.
 package enum PodChange: Sendable {
   case created
   /// The daemon acts on the new specification by itself.
   case updated
-  /// The same, but its cells stay as far as they are wanted: only their number or the way to replace them is new.
+  /// Only the number of replicas, the rollout settings or `stopped` changed, so the cells that are still wanted stay.
   case scaled(Pod)
-  /// It must be restarted, which begins a revision whose cells get the images and values that there are now.
+  /// The pod must be restarted. That begins a revision whose cells get the current images, secrets and configs.
   case replaced(Pod)
-  /// It stays, but these processes must be started or restarted; there may be none.
+  /// The pod is unchanged, but the given processes must be started or restarted. The list may be empty.
   case kept(Pod, starting: [V1.Resource])
 
+  /// Determines the change by comparing the pod before and after it is applied.
+  ///
   /// - Parameters:
-  ///   - results: of applying its values and then the pod, or of a dry run of that.
-  ///   - recreates: even if nothing has changed.
-  ///   - restarts: something that it restarts with has changed.
+  ///   - before: The existing pod, or `nil` if there is none.
+  ///   - results: The results of applying its secrets and configs and then the pod, or of a dry run of that.
+  ///   - recreates: Whether to replace the cells even if nothing has changed.
+  ///   - restarts: Whether a dependency has changed with which the pod is declared to restart.
   package init(_ before: Pod?, results: [V1.ApplyResults.Result], recreates: Bool = false, restarts: Bool) {
     guard let before, let after = results.last?.resource else {
       self = .created
@@ -28,10 +31,11 @@ package enum PodChange: Sendable {
     let new = V1.Pod.schema.completed(after.podSpec)
     let hasNewValues = results.dropLast().contains { ($0.planned ?? $0.action) == "updated" }
     let hasNewImages = before.resource.annotation(Names.imagesAnnotation) != after.annotation(Names.imagesAnnotation)
-    let updates = Metadata.imageUpdatesAnnotation
-    let rollsImagesOut = before.resource.annotation(updates) != after.annotation(updates)
-    // These fields are no part of a revision.
-    if rollsImagesOut || old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped) {
+    let updatesAnnotation = Metadata.imageUpdatesAnnotation
+    let rollsImagesOut = before.resource.annotation(updatesAnnotation) != after.annotation(updatesAnnotation)
+    // These fields are not part of a revision.
+    let hasNewTemplate = old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped)
+    if rollsImagesOut || hasNewTemplate {
       self = .updated
     } else if recreates || hasNewValues || hasNewImages || before.resource.podStatus.reason == "RolledBack" {
       self = .replaced(before)
@@ -49,6 +53,7 @@ package enum PodChange: Sendable {
     }
   }
 
+  /// Whether `up` has anything to do for the pod.
   package var isChange: Bool {
     guard case .kept(_, let processes) = self else { return true }
     return !processes.isEmpty

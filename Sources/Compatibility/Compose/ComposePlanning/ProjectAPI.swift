@@ -5,13 +5,15 @@ import HTTP
 import JSON
 import Model
 
-/// What the daemon has of a project, through its API and with the permissions of the user.
+/// Access to a project's resources through the daemon's API, with the permissions of the user.
 package protocol ProjectAPI: Sendable {
-  /// Of the project.
+  /// The name of the project.
   var name: String { get }
-  /// - Parameter path: including the query, percent-encoded.
+  /// Sends a request and returns the JSON response.
+  ///
+  /// - Parameter path: The percent-encoded path, including the query.
   func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON
-  /// The answer of a route that sends plain text.
+  /// Returns the response of a route that sends plain text.
   func text(at path: String) async throws -> String
 }
 
@@ -24,10 +26,10 @@ extension ProjectAPI {
     "/v1/\(plural(kind))/\(PercentCoding.encode(name))"
   }
 
-  /// The set that its resources are applied in.
+  /// The name of the apply set that holds the project's resources.
   package var set: String { Names.resource(name) }
 
-  /// `nil` if there is none.
+  /// Returns a resource, or `nil` if it does not exist.
   package func get(_ kind: String, _ name: String) async throws -> V1.Resource? {
     do {
       return V1.Resource(try await call("GET", Self.path(kind, name), body: .none))
@@ -36,11 +38,12 @@ extension ProjectAPI {
     }
   }
 
+  /// Returns the project's resources of a kind.
   package func list(_ kind: String) async throws -> [V1.Resource] {
     try await list(kind, query: "&selector=" + PercentCoding.encode("\(Names.projectLabel)=\(name)"))
   }
 
-  /// Also those of no project, and of others.
+  /// Returns all resources of a kind, including those of other projects and of no project.
   package func listAll(_ kind: String) async throws -> [V1.Resource] { try await list(kind, query: "") }
 
   private func list(_ kind: String, query: String) async throws -> [V1.Resource] {
@@ -56,24 +59,26 @@ extension ProjectAPI {
     return items
   }
 
-  /// Its pods with their processes, each after those that it depends on.
+  /// Returns the project's pods with their processes. Each pod comes after the pods that it depends on.
   ///
-  /// - Parameter services: only the pods of these; empty: all.
+  /// - Parameter services: The services whose pods are returned. An empty list selects all of them.
   package func pods(of services: [String] = []) async throws -> [Pod] {
     // The pods are read first: once their status is new, that of their processes is no older.
     let resources = try await list(V1.Pod.kind)
     let processes = Dictionary(grouping: try await list(V1.Process.kind)) { $0.label("aether/pod") }
-    var open = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
+    var remaining = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
     var ordered: [Pod] = []
-    while !open.isEmpty {
-      let names = Set(open.map(\.name))
-      ordered.append(open.remove(at: open.firstIndex { !$0.dependencies.contains { names.contains($0.pod) } } ?? 0))
+    while !remaining.isEmpty {
+      let names = Set(remaining.map(\.name))
+      let firstReady = remaining.firstIndex { !$0.dependencies.contains { names.contains($0.pod) } }
+      ordered.append(remaining.remove(at: firstReady ?? 0))
     }
-    let known = ordered.flatMap(\.services)
-    if let unknown = services.first(where: { !known.contains($0) }) {
-      let others =
-        known.isEmpty ? "start it with aether compose up" : "it has " + known.sorted().joined(separator: ", ")
-      throw APIError(.notFound, "the project \(name) has no service \(unknown); \(others)")
+    let existingServices = ordered.flatMap(\.services)
+    if let unknown = services.first(where: { !existingServices.contains($0) }) {
+      let hint =
+        existingServices.isEmpty
+        ? "start it with aether compose up" : "it has " + existingServices.sorted().joined(separator: ", ")
+      throw APIError(.notFound, "the project \(name) has no service \(unknown); \(hint)")
     }
     return ordered.filter { services.isEmpty || $0.services.contains(where: services.contains) }
   }
@@ -83,7 +88,7 @@ extension ProjectAPI {
     return V1.ApplyResults(try await call("POST", path, body: resources.json)).results
   }
 
-  /// The end of the output of a process, indented; empty if it cannot be read.
+  /// Returns the last lines of a process's output, indented. The result is empty if the log cannot be read.
   package func lastLines(of process: String) async -> String {
     let text = try? await text(at: Self.path(V1.Process.kind, process) + "/logs?tail=10")
     return (text ?? "").split(whereSeparator: \.isNewline).map { "\n  | " + $0.prefix(400) }.joined()
@@ -97,17 +102,19 @@ extension V1.Resource {
   package var message: String { commonStatus.message ?? "" }
   package func label(_ name: String) -> String { metadata.labels[name] ?? "" }
   package func annotation(_ name: String) -> String { metadata.annotations[name] ?? "" }
-  /// Of a process: it does not run, and is not about to.
+  /// Whether the process is neither running nor about to run.
   package var isAtRest: Bool { ["Stopped", "Completed", "Failed"].contains(phase) }
-  /// Of a process, whether it is healthy or not.
+  /// Whether the process is running, healthy or not.
   package var isRunning: Bool { ["Running", "Unready"].contains(phase) }
-  /// Of a process.
+  /// The name of the process's cell.
   package var cell: String { ResourceName.parent(name) ?? "" }
 }
 
 extension V1.ProcessExit {
-  /// As a shell reports it.
+  /// The exit status as a shell reports it: the exit code, or 128 plus the number of the signal.
   package var status: Int32 {
-    exitCode.map { Int32(clamping: $0) } ?? signal.flatMap { SignalName.number($0) }.map { 128 + $0 } ?? 1
+    if let exitCode { return Int32(clamping: exitCode) }
+    guard let signalNumber = signal.flatMap({ SignalName.number($0) }) else { return 1 }
+    return 128 + signalNumber
   }
 }

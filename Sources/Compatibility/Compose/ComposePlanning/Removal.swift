@@ -6,15 +6,19 @@ import JSON
 import Model
 import OperationsSchema
 
-/// What `up` deletes before it starts anything, and what it leaves.
+/// The resources of services that were removed from the file or moved into another pod. `up` deletes them before it
+/// starts anything.
 package struct Orphans: Sendable {
-  /// Pods, and then the secrets and configs that were theirs alone.
+  /// The resources to delete, in batches: first the pods, then the secrets and configs that only they used.
   package var deleted: [[V1.Resource]]
   /// The services that run, but are no longer in the file.
   package var services: [String]
   /// One sentence for each secret or config of those services that is kept because something else uses it.
   package var notices: [String] = []
 
+  /// Finds the orphans of a project.
+  ///
+  /// - Parameter removes: Whether to delete services that are no longer in the file. Moved services are always deleted.
   package init(of translation: Translation, _ api: some ProjectAPI, removes: Bool) async throws {
     // A service that has moved into another's pod must not run twice.
     let moved = Set(translation.workloads.flatMap { $0.services.dropFirst().map(\.name) })
@@ -35,7 +39,7 @@ package struct Orphans: Sendable {
 }
 
 extension ProjectAPI {
-  /// What `down` deletes after the pods, unless something else uses it.
+  /// Returns the resources that `down` deletes after the pods, unless something else uses them.
   package func declared(withVolumes: Bool) async throws -> [V1.Resource] {
     var all: [V1.Resource] = []
     for kind in [V1.Secret.kind, V1.Config.kind, V1.Network.kind] + (withVolumes ? [V1.Volume.kind] : []) {
@@ -44,7 +48,7 @@ extension ProjectAPI {
     return all
   }
 
-  /// The names of the anonymous volumes that are the service's own, and not those of `volumes_from`.
+  /// Returns the names of the service's own anonymous volumes, without those that it gets through `volumes_from`.
   package func anonymousVolumes(of service: String, in spec: V1.Pod.Spec) -> [String] {
     let pod = Names.resource("\(name)-\(service)")
     return spec.containers.filter { $0.name == Names.resource(service) }.flatMap(\.mounts).compactMap { mount in
@@ -54,7 +58,7 @@ extension ProjectAPI {
 
   /// Returns a user for each of these resources that is in use. The keys are the identities of the resources.
   ///
-  /// - Parameter pods: the pods that are being deleted, which do not count as users.
+  /// - Parameter pods: The pods that are being deleted, which do not count as users.
   package func users(of resources: [V1.Resource], besides pods: [V1.Resource]) async throws -> [String: String] {
     let leaving = Set(pods.map(\.identity))
     var users: [String: String] = [:]

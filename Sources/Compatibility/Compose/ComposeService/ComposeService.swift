@@ -71,7 +71,7 @@ public final class ComposeService: Service {
     let service = context.parameter("service")
     let pod = try await api.pods().first { $0.services.contains(service) }
     var wait = Wait(for: service, in: pod, toBe: condition, mayEnd: false)
-    try await wait.judge(after: .milliseconds(request.query("stage").first == wait.stage ? waited : 0), api)
+    try await wait.checkForFailure(after: .milliseconds(request.query("stage").first == wait.stage ? waited : 0), api)
     var progress = V1.ComposeProgress(state: "reached", message: "", stage: wait.stage)
     switch wait.verdict {
     case .reached: break

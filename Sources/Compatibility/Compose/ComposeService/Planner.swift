@@ -78,7 +78,7 @@ struct Planner: Sendable {
     surroundings.hasIPv6 = hasIPv6
     if project.findings.errors.isEmpty {
       surroundings.images = try await api.images(of: project)
-      try await surroundings.learn(from: api)
+      try await surroundings.load(from: api)
     }
     var translation = try await Gateway.compute { [surroundings] in Translation(project, surroundings) }
     if project.findings.errors.isEmpty {
@@ -108,7 +108,7 @@ struct Planner: Sendable {
         findings.error(
           build, "only aether compose up builds images; run that in the project's directory, or write image: instead")
       } else {
-        findings.error(image.service.value["image"]?.place, image.refusal)
+        findings.error(image.service.value["image"]?.place, image.unavailableMessage)
       }
     }
   }

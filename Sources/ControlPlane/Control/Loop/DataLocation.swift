@@ -2,20 +2,20 @@ import CommonSchema
 import JSON
 import Model
 
-/// The node on which the data of a resource has been created. Its status remembers that, so that missing data is not
+/// The node on which the data of a resource was created. The status records it, so that missing data is not silently
 /// replaced by empty data.
 public struct DataLocation: Sendable, Equatable {
   public static let statusField = V1.ResourceStatus.Field.dataOn.rawValue
   public static let missingReason = "DataMissing"
-  /// Stands for a daemon that is in no cluster.
-  private static let single = "local"
+  /// The node name that stands for a daemon outside a cluster.
+  private static let standalone = "local"
 
   private let node: String
 
-  /// Where the resource is placed now.
-  public init(placing metadata: Metadata) { node = metadata.node ?? Self.single }
+  /// Creates the location at which the resource is placed now.
+  public init(placing metadata: Metadata) { node = metadata.node ?? Self.standalone }
 
-  /// `nil`: no data has been created yet.
+  /// Reads the location from the status of a resource. Returns `nil` if no data has been created yet.
   init?(reportedBy resource: Resource) {
     if let node = resource.commonStatus.dataOn {
       self.node = node
@@ -25,26 +25,27 @@ public struct DataLocation: Sendable, Equatable {
     guard resource.metadata.node == nil, resource.observedGeneration == resource.metadata.generation,
       ["Ready", "Running", "Stopped", "Paused", "Hibernated", "Completed"].contains(resource.phase)
     else { return nil }
-    node = Self.single
+    node = Self.standalone
   }
 
-  /// Whether its status says that it has data on the node where it is placed.
+  /// Returns whether the status of a resource says that it has data on the node where it is placed.
   public static func isHere(_ resource: Resource) -> Bool {
     DataLocation(reportedBy: resource)?.isSameHost(as: DataLocation(placing: resource.metadata)) == true
   }
 
   public var json: JSON { .string(node) }
 
-  /// A daemon may have become a control plane, or a single daemon again.
+  /// Returns whether two locations can be the same host. A standalone daemon may have become a control plane, or the
+  /// reverse.
   fileprivate func isSameHost(as other: DataLocation) -> Bool {
-    self == other || [node, other.node].contains(Self.single)
+    self == other || [node, other.node].contains(Self.standalone)
   }
 }
 
 extension Entry {
-  /// Notes data that the node has.
+  /// Updates ``dataLocation`` from what the node reports, and checks that the data is still there.
   ///
-  /// - Returns: a plan that does nothing if the data should be here and is not; otherwise `nil`.
+  /// - Returns: A plan that only reports the failure if the data should be here and is missing, and otherwise `nil`.
   mutating func planForMissingData(_ view: WorkloadView, _ kind: ControlledKind) -> Plan? {
     let resource = view.resource
     guard kind.listsData, kind.definition.keepsData(resource), !resource.isDeleting else {
@@ -56,7 +57,7 @@ extension Entry {
       dataLocation = here
       return nil
     }
-    // It has been placed here without its data, which its placement allows after the loss of a node.
+    // A location on another host is dropped: after the loss of a node, a placement may allow starting without data.
     dataLocation = dataLocation?.isSameHost(as: here) == true ? here : nil
     guard dataLocation != nil else { return nil }
     let reason = DataLocation.missingReason

@@ -13,7 +13,7 @@ public enum ImageUsers {
   /// - Parameters:
   ///   - layers: The folders that overlayfs stacks.
   ///   - user: `USER` or `USER:GROUP`, each a name or a number.
-  public static func of(layers: [String], user: String?) -> Set<UInt32> {
+  public static func ids(inLayers layers: [String], user: String?) -> Set<UInt32> {
     var candidates = user?.split(separator: ":") ?? []
     for layer in layers where layer.hasSuffix("/" + LayerWriter.filesName) {
       let path = String(layer.dropLast(LayerWriter.filesName.count)) + fileName

@@ -81,7 +81,7 @@ extension Cell {
   }
 
   /// Returns a warning for the cell's owner about ports that other hosts can reach, if there is one.
-  func exposure() -> String? {
+  func exposureWarning() -> String? {
     let publicPorts = ports.filter(\.isPublic)
     guard !publicPorts.isEmpty else { return nil }
     guard supervisorVersion >= Self.firstVersionWithEntry, canOpenEntry else {

@@ -201,13 +201,13 @@ extension CellNetworks {
       if case .network(let network) = allowed.target { network.contains(address) } else { false }
     }
     if isAllowed { return false }
-    return IPNetwork.guarded.contains { $0.contains(address) } || isInside(address)
+    return IPNetwork.guarded.contains { $0.contains(address) } || isInternalAddress(address)
   }
 
   /// Whether an address is one of the node's own, or one that its cells can have.
-  func isInside(_ address: IPNetwork) -> Bool {
+  func isInternalAddress(_ address: IPNetwork) -> Bool {
     let ranges = state.withLock { $0.declared.values.flatMap(\.ranges) + pools($0) }
-    return ranges.contains { $0.contains(address) } || address.isOwn
+    return ranges.contains { $0.contains(address) } || address.isAssignedToHost
   }
 
   /// Allows connections to the addresses of a name before the cell receives the answer.

@@ -67,11 +67,11 @@ extension DeclaredNetworks {
   /// Saves the addresses of ``members`` so that they survive a reboot, since other nodes may not learn new ones for a
   /// long time.
   ///
-  /// - Parameter isTold: Whether the leader is being told the current addresses, so that those of removed cells can be
-  ///   freed.
-  public func keepAddresses(isTold: Bool) throws(NodeError) {
+  /// - Parameter isReporting: Whether the current addresses are being reported to the leader, so that those of removed
+  ///   cells can be freed.
+  public func keepAddresses(isReporting: Bool) throws(NodeError) {
     let leases = networks.state.withLock { state -> [String: IPNetwork]? in
-      var leases = isTold ? [:] : state.leases
+      var leases = isReporting ? [:] : state.leases
       for member in state.members.values.map(\.rules) {
         for key in member.network.keys {
           let address = member.addresses(in: key).first { state.overlay?.range.contains($0) == true }

@@ -66,7 +66,7 @@ final class CellNetworks: Sendable {
     /// The rules about them must be compared with ``remoteRules``, those in effect.
     var hasRemoteChanges = false
     var remoteRules = ""
-    /// See ``DeclaredNetworks/keepAddresses(isTold:)``.
+    /// See ``DeclaredNetworks/keepAddresses(isReporting:)``.
     var leases: [String: IPNetwork] = [:]
     /// Networks that have got another range, by the numbers of their old bridges, while those have members.
     var retired: [UInt32: DeclaredNetwork] = [:]

@@ -19,7 +19,7 @@ public struct Overlay: Sendable, Equatable {
   /// The members on the other nodes, by node name.
   public var members: [String: [NetworkMember]] = [:]
   /// The nodes that the leader cannot reach.
-  public var away: Set<String> = []
+  public var unreachableNodes: Set<String> = []
 
   public init?(pool: IPNetwork?, range: IPNetwork?) {
     guard let pool, let range, !pool.isIPv6, Self.poolLengths.contains(pool.length), pool.contains(range),
@@ -65,14 +65,15 @@ public struct Overlay: Sendable, Equatable {
   /// The form stored on the node.
   var json: JSON {
     [
-      "pool": .string("\(pool)"), "range": .string("\(range)"), "away": .array(away.sorted().map(JSON.string)),
+      "pool": .string("\(pool)"), "range": .string("\(range)"),
+      "away": .array(unreachableNodes.sorted().map(JSON.string)),
       "members": .object(JSONObject(members.map { ($0.key, .array($0.value.map(\.json))) })),
     ]
   }
 
   init?(json: JSON) {
     self.init(pool: IPNetwork(json["pool"].text), range: IPNetwork(json["range"].text))
-    away = Set(json["away"].words)
+    unreachableNodes = Set(json["away"].words)
     for node in json["members"]?.objectValue?.members ?? [] {
       members[node.name] = Optional(node.value).items.compactMap(NetworkMember.init)
     }
@@ -163,7 +164,8 @@ struct RemoteMembers {
         let id = "\(node) \(members.count)"
         let rules = member.rules
         members[id] = CellNetworks.Named(
-          rules: rules, serves: member.serves, services: member.services, isAway: overlay?.away.contains(node) == true)
+          rules: rules, serves: member.serves, services: member.services,
+          isAway: overlay?.unreachableNodes.contains(node) == true)
         for address in rules.addresses { holders[address] = id }
         for (key, membership) in zip(rules.network.keys, rules.network.memberships) {
           groups[key, default: .init(number: 0)].add(id, rules, membership)

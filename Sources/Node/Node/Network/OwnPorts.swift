@@ -55,7 +55,7 @@ extension CellNetworks {
 
   /// Returns whether `address` is an address of the node at which the cell can reach a port of its owner.
   func hasOwnPort(at address: IPNetwork, for id: String) -> Bool {
-    guard !address.isGuarded, address.isOwn else { return false }
+    guard !address.isGuarded, address.isAssignedToHost else { return false }
     return state.withLock { state in
       guard let network = state.members[id]?.rules.network,
         network.keys.contains(where: { state.declared[$0]?.reachesOwnPorts == true })

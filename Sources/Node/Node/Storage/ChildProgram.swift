@@ -41,9 +41,9 @@ public final class ChildProgram: Sendable {
   ///
   /// - Parameters:
   ///   - onLine: Receives each line of output, and whether it is from standard error.
-  ///   - meanwhile: Is called at least five times a second.
+  ///   - onTick: Is called at least five times a second.
   @discardableResult
-  public func finish(onLine: ([UInt8], Bool) -> Void = { _, _ in }, meanwhile: () -> Void = {}) -> Pidfd.Exit? {
+  public func finish(onLine: ([UInt8], Bool) -> Void = { _, _ in }, onTick: () -> Void = {}) -> Pidfd.Exit? {
     shutdown(streams[0], Int32(SHUT_WR))
     var outputs = streams.dropFirst().map { pollfd(fd: $0, events: Int16(POLLIN), revents: 0) }
     var lines: [[UInt8]] = [[], []]
@@ -64,7 +64,7 @@ public final class ChildProgram: Sendable {
           }
         }
       }
-      meanwhile()
+      onTick()
     }
     for index in 0..<2 where !lines[index].isEmpty { onLine(lines[index], index == 1) }
     return process.waitForExit()

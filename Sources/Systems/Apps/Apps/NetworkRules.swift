@@ -43,7 +43,7 @@ struct NetworkRules: Sendable {
 
 extension SocketAddress {
   /// Loopback, link-local and cloud metadata addresses.
-  var isLocal: Bool { IPNetwork(host).map { $0.target.isGuarded && !$0.isForMany } ?? true }
+  var isLocal: Bool { IPNetwork(host).map { $0.target.isGuarded && !$0.isMulticastOrBroadcast } ?? true }
   /// Multicast and broadcast addresses.
-  var isForMany: Bool { IPNetwork(String(host.prefix { $0 != "%" }))?.isForMany ?? false }
+  var isForMany: Bool { IPNetwork(String(host.prefix { $0 != "%" }))?.isMulticastOrBroadcast ?? false }
 }

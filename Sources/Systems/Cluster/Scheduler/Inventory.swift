@@ -67,7 +67,7 @@ struct Inventory: Sendable {
   private var replacing: Set<ResourceKey> = []
   /// Those that exist, and are not being deleted.
   private var makers: Set<ResourceKey> = []
-  private var spans = Spans()
+  private var spans = NetworkTopology()
 
   init(_ kinds: KindRegistry) { self.kinds = kinds }
 
@@ -77,7 +77,7 @@ struct Inventory: Sendable {
     workloads[key] = workload
     if let workload { count(workload, 1) }
     if let workload, old?.uid == workload.uid, old?.networks != workload.networks { spans.noteJoin(of: workload) }
-    spans.forgetMended()
+    spans.forgetHealedPartitions()
   }
 
   mutating func set(_ offer: Candidate.Offer?, ofNode name: String) {

@@ -16,7 +16,7 @@ enum NodeFiles {
       try check(cell.exposure.binds[target]?.propagation ?? .none, of: source)
       cell.provided[index] = .bind(source: source, target: target, readOnly: readOnly, keepsOwners: keepsOwners)
     }
-    if cell.exposure.isPrivileged { cell.devices = try CellDevice.ofNode() + cell.devices }
+    if cell.exposure.isPrivileged { cell.devices = try CellDevice.allOnHost() + cell.devices }
     return cell
   }
 

@@ -9,14 +9,18 @@ import Node
 import NodeAPI
 import System
 
-/// One path in a volume, which is held as long as this exists. Sandboxes may change the volume meanwhile, so no symbolic
-/// link is ever followed. Its calls block.
+/// File operations on one path in a volume. The volume stays in use for as long as this object exists.
+///
+/// Sandboxes may change the volume at the same time, so symbolic links are never followed. The operations block; call
+/// them through ``run(_:)``.
 final class VolumeFiles: Sendable {
+  /// The owner and mode that a request asks for.
   struct Attributes: Sendable {
     var user: uid_t?
     var group: gid_t?
     var mode: mode_t?
 
+    /// - Parameter read: Returns the request's integer with the given name, after checking that it is in the range.
     init(_ read: (String, ClosedRange<Int64>) throws(APIError) -> Int64?) throws(APIError) {
       user = try read("uid", 0...65_535).map { uid_t($0) }
       group = try read("gid", 0...65_535).map { gid_t($0) }
@@ -24,6 +28,7 @@ final class VolumeFiles: Sendable {
     }
   }
 
+  /// A file descriptor that is closed with its last reference.
   final class OpenFile: Sendable {
     let descriptor: FileDescriptor
 
@@ -36,28 +41,34 @@ final class VolumeFiles: Sendable {
 
     func read(upTo count: Int) throws(SystemError) -> [UInt8] {
       var bytes = [UInt8](repeating: 0, count: count)
-      let done = Glibc.read(descriptor.raw, &bytes, count)
-      if done < 0 { throw SystemError("read", errno: errno) }
-      return Array(bytes[..<done])
+      let readCount = Glibc.read(descriptor.raw, &bytes, count)
+      if readCount < 0 { throw SystemError("read", errno: errno) }
+      return Array(bytes[..<readCount])
     }
   }
 
-  /// That of `user` in most images.
-  private static let usualID: UInt32 = 1000
+  /// The uid and gid of the account `user` in most images.
+  private static let defaultID: UInt32 = 1000
   private static let entriesMax = 100_000
-  /// Glibc's module lacks them.
-  private static let (pathOnly, unnamed) = (Int32(0o10000000), Int32(0o20000000) | O_DIRECTORY)
+  /// The value of `O_PATH`, which Swift's Glibc module lacks.
+  private static let pathOnlyFlag = Int32(0o10000000)
+  /// The value of `O_TMPFILE`, which Swift's Glibc module lacks.
+  private static let temporaryFileFlag = Int32(0o20000000) | O_DIRECTORY
+  /// The last second of the year 9999, which is the latest time that RFC 3339 can express.
+  private static let secondsMax: Int64 = 253_402_300_799
 
   let owner: String
   private let path: TreePath
   private let directory: String
+  /// The name under which the volume is borrowed.
   private let holder = "e2b-" + Hex.encode(SecureRandom.bytes(8))
   private let volumes: any VolumeProvider
 
   init(_ volume: Resource, path text: String, isWritable: Bool, from volumes: any VolumeProvider) async throws {
-    let parts = text.utf8.split(separator: 47).filter { !$0.elementsEqual([46]) }
-    guard (1..<4096).contains(text.utf8.count), !parts.contains(where: { $0.elementsEqual([46, 46]) }),
-      let path = parts.isEmpty ? .top : TreePath(Array(parts.joined(separator: [47])))
+    let slash = UInt8(ascii: "/")
+    let parts = text.utf8.split(separator: slash).filter { !$0.elementsEqual(".".utf8) }
+    guard (1..<4096).contains(text.utf8.count), !parts.contains(where: { $0.elementsEqual("..".utf8) }),
+      let path = parts.isEmpty ? .top : TreePath(Array(parts.joined(separator: [slash])))
     else {
       throw APIError.invalid(
         "path", "is \"\(text.prefix(200))\"", accepted: "a path in the volume of up to 4095 bytes, without ..")
@@ -78,7 +89,7 @@ final class VolumeFiles: Sendable {
 
   deinit { volumes.release(holder) }
 
-  /// On a thread of its own, with errors of the API.
+  /// Runs `work` on a separate thread, and converts system errors to API errors.
   func run<Value: Sendable>(_ work: @escaping @Sendable (VolumeFiles) throws -> Value) async throws -> Value {
     do { return try await Thread.attempt(name: "volume-files") { try work(self) } } catch let error as SystemError {
       let subject = Self.text(of: path)
@@ -101,11 +112,11 @@ final class VolumeFiles: Sendable {
     try OpenFile(FileTree(directory).open(path).release(), "open")
   }
 
-  /// Opens nothing but the name, which has no effect on a device or a pipe.
+  /// Opens an entry with `O_PATH`, which has no side effect on a device or a pipe, and returns it with its status.
   private func entry(_ path: TreePath, in parent: OpenFile? = nil) throws -> (file: OpenFile, status: stat) {
     let parent = try parent ?? folder(path.isTop ? path : path.parent)
     let raw = path.withName {
-      openat(parent.descriptor.raw, path.isTop ? "." : String(cString: $0), Self.pathOnly | O_NOFOLLOW | O_CLOEXEC)
+      openat(parent.descriptor.raw, path.isTop ? "." : String(cString: $0), Self.pathOnlyFlag | O_NOFOLLOW | O_CLOEXEC)
     }
     let file = try OpenFile(raw, "open")
     var status = stat()
@@ -114,10 +125,11 @@ final class VolumeFiles: Sendable {
     return (file, status)
   }
 
+  /// Returns the metadata of an entry in the format of E2B's API.
   private func describe(_ path: TreePath, in parent: OpenFile? = nil) throws -> JSON {
     let (file, status) = try entry(path, in: parent)
     func time(_ time: timespec) -> JSON {
-      let seconds = min(max(Int64(time.tv_sec), 0), 253_402_300_799)
+      let seconds = min(max(Int64(time.tv_sec), 0), Self.secondsMax)
       return .string(Timestamp(milliseconds: seconds * 1000 + Int64(time.tv_nsec / 1_000_000)).description)
     }
     let kind = [S_IFREG: "file", S_IFDIR: "directory", S_IFLNK: "symlink"][status.st_mode & S_IFMT] ?? "unknown"
@@ -135,10 +147,11 @@ final class VolumeFiles: Sendable {
 
   func status() throws -> JSON { try describe(path) }
 
-  /// Leaves out names that are not UTF-8, and what vanishes meanwhile.
+  /// Lists the entries down to `depth` levels. Names that are not UTF-8 and entries that vanish meanwhile are skipped.
   func list(depth: Int) throws -> [JSON] {
-    var (found, waiting) = ([JSON](), [path])
-    while let next = waiting.popLast() {
+    var found: [JSON] = []
+    var pendingFolders = [path]
+    while let next = pendingFolders.popLast() {
       let parent: OpenFile
       do { parent = try folder(next) } catch let error as SystemError {
         if error.errno == ENOENT, next != path { continue }
@@ -150,7 +163,7 @@ final class VolumeFiles: Sendable {
           if error.errno == ENOENT { continue }
           throw error
         }
-        if found.last?["type"] == "directory", child.depth - path.depth < depth { waiting.append(child) }
+        if found.last?["type"] == "directory", child.depth - path.depth < depth { pendingFolders.append(child) }
         guard found.count <= Self.entriesMax else {
           throw APIError(.tooLarge, "the listing has more than \(Self.entriesMax) entries")
         }
@@ -159,6 +172,7 @@ final class VolumeFiles: Sendable {
     return found
   }
 
+  /// Opens a regular file for reading.
   func open() throws -> (file: OpenFile, size: Int) {
     let (name, status) = try entry(path)
     guard status.st_mode & S_IFMT == S_IFREG else {
@@ -170,11 +184,19 @@ final class VolumeFiles: Sendable {
 
   // MARK: Writing
 
-  private func apply(_ attributes: Attributes, to file: OpenFile, usualMode: mode_t? = nil) throws {
-    let usual = usualMode == nil ? UInt32.max : Self.usualID
-    guard chown(file.path, attributes.user ?? usual, attributes.group ?? usual) == 0,
-      (attributes.mode ?? usualMode).map({ chmod(file.path, $0) }) ?? 0 == 0
-    else { throw SystemError("change", errno: errno) }
+  /// Sets the owner and mode of a file.
+  ///
+  /// - Parameter defaultMode: The mode of a new file, which also gets the default owner. With `nil`, attributes that
+  ///   were not given stay as they are.
+  private func apply(_ attributes: Attributes, to file: OpenFile, defaultMode: mode_t? = nil) throws {
+    // `chown` leaves an id of -1 unchanged.
+    let fallbackID = defaultMode == nil ? UInt32.max : Self.defaultID
+    if chown(file.path, attributes.user ?? fallbackID, attributes.group ?? fallbackID) != 0 {
+      throw SystemError("change", errno: errno)
+    }
+    if let mode = attributes.mode ?? defaultMode, chmod(file.path, mode) != 0 {
+      throw SystemError("change", errno: errno)
+    }
     withExtendedLifetime(file) {}
   }
 
@@ -197,7 +219,9 @@ final class VolumeFiles: Sendable {
     try sync(folder(path.parent))
   }
 
-  /// - Parameter isForced: its parents are made too, and it may exist.
+  /// Creates the folder and returns its metadata.
+  ///
+  /// - Parameter isForced: Whether missing parents are created and an existing folder is accepted.
   func makeFolder(_ attributes: Attributes, isForced: Bool) throws -> JSON {
     try makeFolder(path, attributes, isForced: isForced)
     return try status()
@@ -206,42 +230,48 @@ final class VolumeFiles: Sendable {
   private func makeFolder(_ path: TreePath, _ attributes: Attributes, isForced: Bool) throws {
     if isForced, (try? folder(path)) != nil { return }
     guard !path.isTop else { throw SystemError("mkdir", errno: EEXIST) }
-    var ofParents = attributes
-    ofParents.mode = nil
-    if isForced { try makeFolder(path.parent, ofParents, isForced: true) }
+    var parentAttributes = attributes
+    parentAttributes.mode = nil
+    if isForced { try makeFolder(path.parent, parentAttributes, isForced: true) }
     do throws(SystemError) { try FileTree(directory).makeFolder(path, mode: 0o700) } catch {
       // Another request may have made it meanwhile.
       if isForced, error.errno == EEXIST, (try? folder(path)) != nil { return }
       throw error
     }
-    try apply(attributes, to: folder(path), usualMode: 0o755)
+    try apply(attributes, to: folder(path), defaultMode: 0o755)
     try sync(folder(path.parent))
   }
 
-  /// It has no name until it is complete.
+  /// Creates a temporary file for an upload. It has no name until ``finish(_:isForced:)`` is called.
   func beginFile(_ attributes: Attributes, isForced: Bool) throws -> OpenFile {
     guard !path.isTop else { throw SystemError("create", errno: EISDIR) }
-    var ofParents = attributes
-    ofParents.mode = nil
-    if isForced { try makeFolder(path.parent, ofParents, isForced: true) }
+    var parentAttributes = attributes
+    parentAttributes.mode = nil
+    if isForced { try makeFolder(path.parent, parentAttributes, isForced: true) }
     let parent = try folder(path.parent)
     if !isForced, (try? entry(path, in: parent)) != nil { throw SystemError("create", errno: EEXIST) }
-    let file = try OpenFile(openat(parent.descriptor.raw, ".", Self.unnamed | O_WRONLY | O_CLOEXEC, 0o600), "create")
+    let file = try OpenFile(
+      openat(parent.descriptor.raw, ".", Self.temporaryFileFlag | O_WRONLY | O_CLOEXEC, 0o600), "create")
     withExtendedLifetime(parent) {}
-    try apply(attributes, to: file, usualMode: 0o644)
+    try apply(attributes, to: file, defaultMode: 0o644)
     return file
   }
 
+  /// Links an uploaded file to its path and returns its metadata. With `isForced`, it atomically replaces an existing
+  /// file.
   func finish(_ file: OpenFile, isForced: Bool) throws -> JSON {
     try sync(file)
     let parent = try folder(path.parent)
-    let (raw, name) = (parent.descriptor.raw, String(decoding: path.name, as: UTF8.self))
-    let first = isForced ? "." + holder : name
-    if linkat(AT_FDCWD, file.path, raw, first, AT_SYMLINK_FOLLOW) != 0 { throw SystemError("link", errno: errno) }
+    let parentDescriptor = parent.descriptor.raw
+    let name = String(decoding: path.name, as: UTF8.self)
+    let linkName = isForced ? "." + holder : name
+    if linkat(AT_FDCWD, file.path, parentDescriptor, linkName, AT_SYMLINK_FOLLOW) != 0 {
+      throw SystemError("link", errno: errno)
+    }
     withExtendedLifetime(file) {}
-    if isForced, renameat(raw, first, raw, name) != 0 {
+    if isForced, renameat(parentDescriptor, linkName, parentDescriptor, name) != 0 {
       let error = SystemError("rename", errno: errno)
-      unlinkat(raw, first, 0)
+      unlinkat(parentDescriptor, linkName, 0)
       throw error
     }
     try sync(parent)

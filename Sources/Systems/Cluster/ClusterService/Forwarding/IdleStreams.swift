@@ -1,21 +1,24 @@
 import Synchronization
 
-/// Streams that have carried a request and can carry the next. Opening one costs more than most requests do.
+/// A pool of streams that have carried a request and can carry the next. Opening a stream costs more than most
+/// requests.
 final class IdleStreams: Sendable {
   private struct State {
-    /// By the titles of peers. Those in `older` have been idle since the last sweep.
+    /// The idle streams, by the title of their peer. Those in `older` were already idle at the last sweep.
     var recent: [String: [HeldStream]] = [:]
     var older: [String: [HeldStream]] = [:]
     var isSweeping = false
   }
 
-  /// For each peer. They have no seat, so they count among the streams of the daemons.
+  /// The maximum number of idle streams for each peer. They hold no seat in ``StreamSeats``, so they count against the
+  /// daemons' share.
   private static let countMax = 32
-  /// Short, since NAT forgets idle connections without telling anybody.
+  /// The time between two sweeps. It is short, since NAT gateways drop idle connections silently.
   private static let sweepInterval = Duration.seconds(2)
 
   private let state = Mutex(State())
 
+  /// Removes and returns an idle stream to the peer that is still connected.
   func take(to peer: Peer) async -> HeldStream? {
     let name = peer.title
     while let stream = state.withLock({ $0.recent[name]?.popLast() ?? $0.older[name]?.popLast() }) {
@@ -24,6 +27,7 @@ final class IdleStreams: Sendable {
     return nil
   }
 
+  /// Adds a stream to the pool, unless the pool is full.
   func keep(_ stream: HeldStream, to peer: Peer) {
     let name = peer.title
     let wasSweeping = state.withLock { state in
@@ -34,6 +38,7 @@ final class IdleStreams: Sendable {
     if !wasSweeping { Task.detached { try await self.sweep() } }
   }
 
+  /// Drops the streams that have been idle for a whole interval, until the pool is empty.
   private func sweep() async throws {
     repeat {
       try await Task.sleep(for: Self.sweepInterval)

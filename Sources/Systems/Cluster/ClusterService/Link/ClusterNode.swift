@@ -147,11 +147,11 @@ final class ClusterNode: Sendable {
       guard let overlay else { return }
       async let _: Void = overlay.run()
       await relay.subscribe(OverlayDirectory.purpose, [:]) { [uplink] stream in
-        try await overlay.talk(over: stream, to: uplink.leaderHost)
+        try await overlay.synchronize(over: stream, to: uplink.leaderHost)
       }
       guard await context.membership.leadership() else { return }
       async let _: Void = directory.run()
-      try? await overlay.talk(to: directory, as: name)
+      try? await overlay.synchronize(with: directory, as: name)
     }
   }
 

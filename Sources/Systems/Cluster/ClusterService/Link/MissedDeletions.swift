@@ -4,16 +4,16 @@ import JSON
 import Model
 import Store
 
-/// Tells a returning worker which of the resources that it is no longer sent were deleted while it was away.
+/// Tells a reconnecting worker which of the resources that it no longer receives were deleted while it was
+/// disconnected.
 ///
-/// Their data belongs in its trash. That of a resource that has moved, or was purged or discarded, does not.
+/// The data of those belongs in the worker's trash. The data of a resource that has moved, or was purged or discarded,
+/// does not.
 enum MissedDeletions {
   private static let purpose = "missed-deletions"
   private static let resourcesMax = 1_000_000
 
-  /// On a worker.
-  ///
-  /// - Returns: the uids of those that were deleted.
+  /// Asks the leader which of these resources were deleted, and returns their uids. It runs on a worker.
   static func among(_ resources: [Resource], over links: any Links) async throws -> Set<String> {
     let question: [JSON] = resources.map {
       ["owner": .string($0.metadata.owner), "kind": .string($0.kind), "uid": .string($0.metadata.uid)]
@@ -25,28 +25,31 @@ enum MissedDeletions {
         return Set(try await frames.list(countMax: question.count).compactMap { $0["uid"]?.stringValue })
       }
     } catch let error as APIError where error.code == .unimplemented {
-      // An older leader cannot tell. In the trash, the old copy of what has moved could later replace the current one.
+      // An older leader cannot tell. Nothing is trashed then, since restoring the old copy of a moved resource could
+      // replace the current one.
       return []
     }
   }
 
-  /// On the leader.
+  /// Registers the leader's handler for that question.
   static func answer(over links: any Links, _ gateway: Gateway, _ roster: Roster) {
     links.handle(purpose) { peer, _, stream in
       guard case .worker(let node) = peer else { throw APIError(.forbidden, "only a worker can ask this") }
       let frames = Frames(stream)
       let asked = try await frames.list(countMax: resourcesMax)
       var gone = Set(asked.compactMap { $0["uid"]?.stringValue }).subtracting(roster.discarded.value)
-      // Not by name: a restore from the trash can give a resource another one.
+      // Resources are compared by uid, because a restore from the trash can change a name.
       for kind in gateway.kinds.placed {
         let ofKind = asked.filter { $0["kind"]?.stringValue == kind.kind }
         for owner in Set(ofKind.compactMap { $0["owner"]?.stringValue }.map(ExactString.init)) {
           gone.subtract(try await gateway.store.all(kind: kind.kind, owner: owner.text).map(\.metadata.uid))
         }
       }
-      for (uid, last) in gone.isEmpty ? [:] : try await gateway.store.lastRemovals(of: gone)
-      where last.metadata.skipsTrash || last.metadata.node != node {
-        gone.remove(uid)
+      if !gone.isEmpty {
+        let removals = try await gateway.store.lastRemovals(of: gone)
+        for (uid, last) in removals where last.metadata.skipsTrash || last.metadata.node != node {
+          gone.remove(uid)
+        }
       }
       try await frames.send(list: gone.map { ["uid": .string($0)] })
     }

@@ -8,24 +8,24 @@ import Model
 import Node
 import Store
 
-/// The leader's side of the networks that span nodes: gives each node a range, and tells it of the other nodes and of their
-/// members in its networks (docs/internals/overlay.md).
+/// The leader's side of the overlay network. It assigns each node an address range, and tells it about the other nodes
+/// and their members in its networks (docs/internals/overlay.md).
 actor OverlayDirectory {
   static let purpose = "overlay"
 
-  /// By node.
+  /// The overlay configuration to send to each node, by the node's name.
   nonisolated let documents = Monitor<[String: JSON]>([:])
   private let store: ResourceStore
   private let kinds: KindRegistry
   private let pool: IPNetwork
   private let steps = WorkQueue<Never>()
   private let logger = Logger("overlay")
-  /// Those of nodes that have disconnected stay.
+  /// The latest report of each node. The report of a disconnected node is kept.
   private var reports: [String: OverlayReport] = [:]
-  /// The resources that are in networks.
+  /// The node and the networks of each resource that is attached to a network.
   private var users: [ResourceKey: (node: String, networks: [NetworkKey])] = [:]
-  /// Other changes of a Node need no step.
-  private var nodeFacts: [String: V1.Node.Status] = [:]
+  /// The fields of each Node's status that affect the overlay. Changes of other fields trigger no step.
+  private var nodeStatuses: [String: V1.Node.Status] = [:]
   private var hasListed = false
 
   init(store: ResourceStore, kinds: KindRegistry, pool: IPNetwork) {
@@ -34,6 +34,7 @@ actor OverlayDirectory {
     self.pool = pool
   }
 
+  /// Stores a node's report. A report without members keeps the members of the previous one.
   func take(_ report: OverlayReport, of node: String) {
     let members = report.members ?? reports[node]?.members
     reports[node] = report
@@ -41,7 +42,7 @@ actor OverlayDirectory {
     steps.wake()
   }
 
-  /// Until the task is cancelled.
+  /// Keeps ``documents`` up to date until the task is cancelled.
   func run() async {
     async let following: Void = follow()
     await steps.run(pause: .milliseconds(20)) { _ in
@@ -58,22 +59,23 @@ actor OverlayDirectory {
     await store.follow(logger: logger) {
       hasListed = false
       users = [:]
-      for node in try await store.all(kind: NodeRecord.kind) { take(node, isGone: false) }
+      for node in try await store.all(kind: NodeRecord.kind) { observe(node, isGone: false) }
       for kind in kinds.placed {
-        for resource in try await store.all(kind: kind.kind) { take(resource, isGone: false) }
+        for resource in try await store.all(kind: kind.kind) { observe(resource, isGone: false) }
       }
       hasListed = true
       steps.wake()
     } take: { changes in
-      for change in changes { take(change.resource, isGone: change.type == .deleted) }
+      for change in changes { observe(change.resource, isGone: change.type == .deleted) }
     }
   }
 
-  private func take(_ resource: Resource, isGone: Bool) {
+  /// Records a resource from the store, and schedules a step if the change affects the overlay.
+  private func observe(_ resource: Resource, isGone: Bool) {
     if resource.kind == NodeRecord.kind {
-      let facts =
+      let status =
         isGone || resource.isDeleting ? nil : resource.nodeStatus.only(.connected, .address, .addresses, .overlay)
-      if exchange(&nodeFacts[resource.metadata.name], with: facts) != facts { steps.wake() }
+      if exchange(&nodeStatuses[resource.metadata.name], with: status) != status { steps.wake() }
       return
     }
     let ties = isGone ? [] : kinds[resource.kind]?.needs(of: resource).ties ?? []
@@ -86,6 +88,7 @@ actor OverlayDirectory {
     steps.wake()
   }
 
+  /// Stores the overlay status of every node, and then publishes a new document for each.
   private func step() async throws {
     let nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }.map(
       NodeRecord.init)
@@ -105,21 +108,23 @@ actor OverlayDirectory {
     documents.update { $0 = Dictionary(uniqueKeysWithValues: all) }
   }
 
+  /// Computes the overlay status of every node from the reports, and assigns a free range to nodes that need one.
   private func states(of nodes: [NodeRecord]) -> [String: V1.Node.Status.Overlay] {
     let ranges = (0..<1 << Overlay.nodeBits).map { Overlay.range($0, of: pool).description }
     var states = nodes.reduce(into: [String: V1.Node.Status.Overlay]()) { $0[$1.name] = $1.resource.nodeStatus.overlay }
-    let away = Set(nodes.filter { !$0.isConnected }.map(\.name))
+    let disconnected = Set(nodes.filter { !$0.isConnected }.map(\.name))
     let names = Set(nodes.map(\.name))
-    for (name, report) in reports.sorted(by: { $0.key < $1.key }) where !away.contains(name) {
+    for (name, report) in reports.sorted(by: { $0.key < $1.key }) where !disconnected.contains(name) {
       let others = states.filter { $0.key != name }.values
-      let free = ranges.filter { range in !others.contains { $0.range == range } }
-      let own = [states[name]?.range, report.range?.description].compactMap(\.self).first(where: free.contains)
+      let freeRanges = ranges.filter { range in !others.contains { $0.range == range } }
+      let currentRange = [states[name]?.range, report.range?.description].compactMap(\.self).first(
+        where: freeRanges.contains)
       var state = V1.Node.Status.Overlay(range: states[name]?.range, message: report.problem)
       if others.contains(where: { $0.publicKey != nil && $0.publicKey == report.publicKey }) {
         state.message = "another node has its key; delete cluster/wireguard.key in its state directory, and restart it"
-      } else if let key = report.publicKey, let range = own ?? free.first {
-        // That a node is down says nothing about the way to it.
-        let peers = Set(report.peers).union(away.intersection(states[name]?.peers ?? [])).intersection(names)
+      } else if let key = report.publicKey, let range = currentRange ?? freeRanges.first {
+        // A disconnected peer stays in the list, since its being down says nothing about the tunnel to it.
+        let peers = Set(report.peers).union(disconnected.intersection(states[name]?.peers ?? [])).intersection(names)
         state = .init(
           range: range, publicKey: key, port: Int64(report.port), peers: peers.sorted(), message: report.problem)
       } else if report.publicKey != nil {
@@ -130,7 +135,8 @@ actor OverlayDirectory {
     return states
   }
 
-  /// A node speaks only for the networks of what is placed on it, and learns only of those.
+  /// Returns the overlay configuration for one node. A node may report members only for the networks of the resources
+  /// placed on it, and learns only about those networks.
   private func document(
     for name: String, _ nodes: [NodeRecord], _ states: [String: V1.Node.Status.Overlay],
     _ networks: [String: Set<NetworkKey>]
@@ -146,10 +152,10 @@ actor OverlayDirectory {
       let shared = networks[node.name, default: []].intersection(networks[name] ?? [])
       // Without a report, the receiver keeps what an earlier leader has told it.
       let members = shared.isEmpty ? [] : reports[node.name]?.members
-      // With all its networks, since it may send from any of its addresses, and policies may ask for them.
-      let told = members?.filter { $0.networks.contains(where: shared.contains) }
+      // A member keeps all its networks, since it may send from any of its addresses and policies may refer to them.
+      let visibleMembers = members?.filter { $0.networks.contains(where: shared.contains) }
         .compactMap { $0.limited(to: range, isAllowed: networks[node.name, default: []].contains)?.json }
-      return peer.json.with(["away": .bool(!node.isConnected), "members": told.map(JSON.array)])
+      return peer.json.with(["away": .bool(!node.isConnected), "members": visibleMembers.map(JSON.array)])
     }
     return JSON.object(["pool": .string("\(pool)"), "nodes": .array(peers)])
       .with(["range": states[name]?.range.map(JSON.string)])

@@ -2,17 +2,17 @@ import Dialer
 import JSON
 import Node
 
-/// What a node tells the leader.
+/// The overlay state that a node reports to the leader.
 struct OverlayReport: Sendable, Equatable {
-  /// `nil`: it can have no tunnel.
+  /// The node's WireGuard key, or `nil` if it cannot have a tunnel.
   var publicKey: String?
   var port: UInt16 = 0
-  /// The one that it has, which it keeps if that is free.
+  /// The node's current address range, which it keeps unless another node has it.
   var range: IPNetwork?
   /// The nodes to which its tunnel works.
   var peers: [String] = []
   var problem: String?
-  /// `nil` until a daemon that has just started knows which of them serve.
+  /// The node's network members. It is `nil` until a daemon that has just started knows which of them are serving.
   var members: [NetworkMember]?
 
   init() {}
@@ -41,7 +41,7 @@ struct OverlayPeer: Sendable, Equatable {
   var publicKey: String
   var host: String
   var port: UInt16
-  /// Of a control plane: the port of its Node API.
+  /// The port of the Node API, if the peer is a control plane.
   var planePort: UInt16?
 
   var json: JSON {

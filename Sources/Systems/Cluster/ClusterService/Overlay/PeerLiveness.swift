@@ -1,4 +1,4 @@
-/// What the rounds of probes have shown of one peer.
+/// Tracks whether one peer is alive, from the results of its probes.
 ///
 /// A peer that has never answered may be down, or its firewall may drop the probes. In the second case its own probes
 /// still arrive through the tunnel, so traffic from it counts as an answer. Once a peer has answered, only answers
@@ -9,9 +9,9 @@ struct PeerLiveness {
   private(set) var misses = 0
   private var lastReceivedBytes: UInt64?
 
-  /// Takes the result of one round.
+  /// Records the result of one round.
   ///
-  /// - Parameter receivedBytes: the tunnel's counter of bytes from the peer, or `nil` if it has not been read.
+  /// - Parameter receivedBytes: The tunnel's counter of bytes from the peer, or `nil` if it has not been read.
   mutating func record(isAnswered: Bool, receivedBytes: UInt64?) {
     var hasSent = false
     if let receivedBytes, let lastReceivedBytes { hasSent = receivedBytes > lastReceivedBytes }

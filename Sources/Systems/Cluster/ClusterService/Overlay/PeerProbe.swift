@@ -3,9 +3,11 @@ import Dialer
 import Glibc
 import Node
 
-/// Asks through the tunnel whether a node is up. Its kernel answers, so its daemon and its proxy may be down.
+/// A TCP connection attempt through the tunnel that tests whether a node is up. The node's kernel answers, so its
+/// daemon and its proxy may be down.
 final class PeerProbe {
   private let socket: Int32
+  /// The result of starting the connection: 0, or a negated `errno`.
   private let status: Int32
 
   init(_ range: IPNetwork) {
@@ -15,13 +17,13 @@ final class PeerProbe {
 
   deinit { if socket >= 0 { close(socket) } }
 
-  /// Whether it has accepted or refused the connection by now.
+  /// Whether the peer has accepted or refused the connection by now.
   var isAnswered: Bool {
-    var wanted = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
+    var polled = pollfd(fd: socket, events: Int16(POLLOUT), revents: 0)
     var error = -status
     var size = socklen_t(MemoryLayout<Int32>.size)
     if status == 0 {
-      guard poll(&wanted, 1, 0) > 0, getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 else { return false }
+      guard poll(&polled, 1, 0) > 0, getsockopt(socket, SOL_SOCKET, SO_ERROR, &error, &size) == 0 else { return false }
     }
     return error == 0 || error == ECONNREFUSED
   }

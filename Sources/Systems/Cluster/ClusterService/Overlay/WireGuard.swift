@@ -6,19 +6,20 @@ import Net
 import Node
 import System
 
-/// A link of WireGuard, the kernel's or else that of wireguard-go, configured with wg(8). All calls block.
+/// A WireGuard interface, configured with wg(8). It is provided by the kernel or else by wireguard-go. All calls block.
 struct WireGuard {
   struct Peer {
     var endpoint: SocketAddress?
     var range: String
+    /// Whether the last handshake is recent enough for the session to be valid.
     var isReached: Bool
-    /// Counts every authenticated packet from the peer, including those that a firewall drops afterwards.
+    /// The bytes of all authenticated packets from the peer, including those that a firewall drops afterwards.
     var receivedBytes: UInt64
   }
 
-  /// WireGuard shakes hands every two minutes, and gives a session up after three.
+  /// The lifetime of a session. WireGuard repeats the handshake every two minutes, and drops a session after three.
   private static let sessionSeconds = 180
-  /// Keeps the way through a NAT or a firewall open, and tells peers of a new address.
+  /// The interval of keepalive packets, which keep NAT and firewall mappings open and tell peers of a new address.
   private static let keepAliveSeconds = 25
 
   let link: String
@@ -26,7 +27,7 @@ struct WireGuard {
   /// The key in Base64, as `wg` reads it.
   private let privateKey: Secret
 
-  /// Creates the private key unless it exists. It never leaves this node.
+  /// Loads the private key, and creates it first if there is none. The key never leaves this node.
   init(link: String, keyFile: String) throws {
     _ = try WireGuardTool.path()
     if !Files.exists(keyFile) {
@@ -39,18 +40,19 @@ struct WireGuard {
 
   static func isKey(_ text: String) -> Bool { (try? Base64.decode(text))?.count == 32 }
 
+  /// Creates the network interface.
   func create() throws {
     do throws(SystemError) { try NetworkLinks().makeWireGuard(link) } catch {
       guard error.errno == EOPNOTSUPP else { throw error }
       guard SystemProgram.path("wireguard-go") != nil else {
         throw SystemError("start", "wireguard-go, which a kernel without WireGuard needs", errno: ENOENT)
       }
-      // It goes on in the background, until its link is removed.
+      // The program keeps running in the background until its interface is removed.
       try SystemProgram.run(["wireguard-go", link], input: .open("/dev/null"))
     }
   }
 
-  /// Setting the same again would end the sessions.
+  /// Sets the private key and the port if they differ. Setting the same values again would end the sessions.
   func listen(on port: UInt16) throws {
     if try !WireGuardTool.run(["show", link, "public-key"]).hasPrefix(publicKey) {
       try WireGuardTool.run(["set", link, "private-key", "/dev/stdin"], input: privateKey)
@@ -60,25 +62,27 @@ struct WireGuard {
     }
   }
 
-  /// By their public keys.
+  /// Returns the configured peers, by their public keys.
   func peers() throws -> [String: Peer] {
     var peers: [String: Peer] = [:]
     // The first line is about this node.
     for line in try WireGuardTool.run(["show", link, "dump"]).split(separator: "\n").dropFirst() {
       let fields = line.split(separator: "\t").map(String.init)
-      guard fields.count > 5, let shaken = Int(fields[4]), let receivedBytes = UInt64(fields[5]) else { continue }
+      guard fields.count > 5, let lastHandshake = Int(fields[4]), let receivedBytes = UInt64(fields[5]) else {
+        continue
+      }
       peers[fields[0]] = Peer(
         endpoint: try? SocketAddress(parsing: fields[2]), range: fields[3],
-        isReached: time(nil) - shaken < Self.sessionSeconds, receivedBytes: receivedBytes)
+        isReached: time(nil) - lastHandshake < Self.sessionSeconds, receivedBytes: receivedBytes)
     }
     return peers
   }
 
-  /// The peer may send only from its range.
+  /// Adds or updates a peer, which may send only from addresses in its range.
   func add(_ key: String, range: String, at endpoint: SocketAddress?) throws {
-    let place = endpoint.map { ["endpoint", $0.description] } ?? []
-    let rest = ["allowed-ips", range, "persistent-keepalive", "\(Self.keepAliveSeconds)"]
-    try WireGuardTool.run(["set", link, "peer", key] + place + rest)
+    let endpointArguments = endpoint.map { ["endpoint", $0.description] } ?? []
+    let otherArguments = ["allowed-ips", range, "persistent-keepalive", "\(Self.keepAliveSeconds)"]
+    try WireGuardTool.run(["set", link, "peer", key] + endpointArguments + otherArguments)
   }
 
   func remove(_ key: String) throws { try WireGuardTool.run(["set", link, "peer", key, "remove"]) }

@@ -12,7 +12,7 @@ enum WireGuardTool {
   /// The input is written before the program starts, so it must fit into a pipe, which holds at least one page.
   static let inputBytesMax = 4096
 
-  /// - Throws: an error that names the package, if the program is not installed.
+  /// Returns the path of `wg`. If it is not installed, the error names its package.
   static func path() throws(SystemError) -> String {
     guard let path = HostProgram.wg.path else {
       throw SystemError("start", "wg (package wireguard-tools)", errno: ENOENT)
@@ -20,9 +20,9 @@ enum WireGuardTool {
     return path
   }
 
-  /// Blocks until the program has ended.
+  /// Runs `wg` and blocks until it has exited.
   ///
-  /// - Returns: its standard output. That may contain the private key, so an error quotes only standard error.
+  /// - Returns: Its standard output. That may contain the private key, so an error quotes only standard error.
   @discardableResult
   static func run(_ arguments: [String], input: Secret = Secret([])) throws(SystemError) -> String {
     let inputReader = try pipe(holding: input)
@@ -34,7 +34,7 @@ enum WireGuardTool {
     let errorsWriter = FileDescriptor(owning: errorsEnds.writer)
     let streams = [inputReader.raw, outputWriter.raw, errorsWriter.raw]
     let pid = try spawn(["wg"] + arguments, program: try path(), environment: ["LC_ALL=C"], streams: streams)
-    // Reading ends only when the program has the last writing ends.
+    // The reads below reach the end only if the program holds the last write ends.
     close(outputWriter.release())
     close(errorsWriter.release())
     // Its messages are much shorter than a pipe's capacity, so it cannot block on them while the output is read.
@@ -51,7 +51,7 @@ enum WireGuardTool {
     return String(decoding: try output.get(), as: UTF8.self)
   }
 
-  /// - Returns: the reading end of a pipe whose writing end is closed.
+  /// Returns the read end of a pipe that holds `input` and whose write end is closed.
   private static func pipe(holding input: Secret) throws(SystemError) -> FileDescriptor {
     precondition(input.count <= inputBytesMax)
     let ends = try FileDescriptor.Pipe().split()

@@ -11,11 +11,11 @@ import System
 
 /// Deletes the etcd user of a removed control plane. Each control plane records its user in etcd.
 struct EtcdAccess: Sendable {
-  /// On the Node of a removed control plane, until its user is deleted.
+  /// The finalizer that keeps the Node of a removed control plane until its etcd user is deleted.
   private static let finalizer = "aether/etcd-user"
-  /// For a running control plane to stop its workloads and erase its keys, for which it needs etcd.
+  /// How long a running control plane gets to stop its workloads and erase its keys, for which it needs etcd.
   private static let leaveTime = Removal.leaveTime + .seconds(15)
-  /// A renewed certificate may have another name.
+  /// How often the user's name is checked, since a renewed certificate may have another name.
   private static let recordInterval = Duration.seconds(10)
 
   let context: ServiceContext
@@ -30,18 +30,19 @@ struct EtcdAccess: Sendable {
   private func key(ofUser node: String) -> [UInt8] { Array("\(etcd.prefix)users/\(node)".utf8) }
   private func key(ofDeparture uid: String) -> [UInt8] { Array("\(etcd.prefix)left/\(uid)".utf8) }
 
-  /// Empty for a control plane without a certificate; `nil` for one of version 0.1.0.
+  /// Returns the etcd user that a control plane has recorded. It is empty for one without a certificate, and `nil` for
+  /// one of version 0.1.0.
   private func user(of node: String) async throws -> String? {
     try await etcd.client.get(key(ofUser: node)).map { String(decoding: $0.value, as: UTF8.self) }
   }
 
   // MARK: On each control plane
 
-  /// Until the task is cancelled.
+  /// Keeps this control plane's user recorded in etcd, until the task is cancelled.
   func keepRecorded() async {
     var recorded: String?
     repeat {
-      // The store reports an etcd that is down, and a certificate that cannot be read.
+      // Errors are ignored here, because the store already reports an unreachable etcd and an unreadable certificate.
       guard let user = try? ownUser(), user != recorded else { continue }
       // The open connection has the earlier certificate.
       if recorded != nil { etcd.client.reconnect() }
@@ -55,14 +56,15 @@ struct EtcdAccess: Sendable {
     return try Certificate.bundle(pem: Files.text(path)).first?.subject.commonName ?? ""
   }
 
-  /// The last call of a removed control plane. If it fails, the leader goes on after ``leaveTime``.
+  /// Records that a removed control plane no longer needs etcd. If this fails, the leader proceeds after ``leaveTime``.
   func noteDeparture(of uid: String) async {
     _ = try? await etcd.client.txn(then: [.put(key(ofDeparture: uid), [])])
   }
 
   // MARK: On the leader
 
-  /// Before a control plane's Node is deleted: it stays until its user is gone, or says why that cannot be.
+  /// Prepares the deletion of a control plane's Node. It adds the finalizer, and an annotation if the etcd user cannot
+  /// be deleted.
   func prepareRemoval(of node: Resource) async throws {
     let obstacle = try await obstacle(to: try await user(of: node.metadata.name), of: node.metadata.name)
     var marked = try await context.store.get(node.key)
@@ -71,7 +73,8 @@ struct EtcdAccess: Sendable {
     try await context.store.update(marked, expected: nil)
   }
 
-  /// - Returns: why its user cannot be deleted, or why that would not keep it out.
+  /// Returns why a control plane's user cannot be deleted or why that would not lock it out, or `nil` if nothing
+  /// prevents it.
   private func obstacle(to user: String?, of name: String) async throws -> String? {
     guard let user else { return "it has not recorded its etcd user" }
     guard !user.isEmpty else { return "it uses no client certificate" }
@@ -92,7 +95,8 @@ struct EtcdAccess: Sendable {
     return nil
   }
 
-  /// Until the task is cancelled. A new leader finishes what the last one has begun.
+  /// Deletes the users of removed control planes until the task is cancelled. A new leader finishes what the previous
+  /// one began.
   func finishRemovals() async {
     guard await context.membership.leadership() else { return }
     await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
@@ -102,7 +106,9 @@ struct EtcdAccess: Sendable {
     }
   }
 
-  /// - Parameter node: as it was when it was deleted, which says whether its daemon runs.
+  /// Waits for a removed control plane to leave, deletes its user, and removes the finalizer.
+  ///
+  /// - Parameter node: The Node as it was when it was deleted, which says whether its daemon is running.
   private func finish(_ node: Resource) async throws {
     let name = node.metadata.name
     let uid = node.metadata.uid
@@ -116,7 +122,7 @@ struct EtcdAccess: Sendable {
         try await Task.sleep(for: .milliseconds(200))
       }
     }
-    // Again, since its successor may have joined with the same certificate.
+    // Check again, since its successor may have joined with the same certificate meanwhile.
     if let obstacle = try await obstacle(to: user, of: name) {
       logger.warning("a removed control plane can still use etcd", ["node": .string(name), "cause": .string(obstacle)])
     } else if let user {
@@ -128,6 +134,6 @@ struct EtcdAccess: Sendable {
 }
 
 extension Resource {
-  /// Of a Node.
+  /// Whether this Node is a control plane.
   var isControlPlane: Bool { [.leader, .follower].contains(nodeStatus.role) }
 }

@@ -9,10 +9,10 @@ import Model
 import Store
 import System
 
-/// Keeps a removed control plane out. A missing Node proves nothing, since a restored store lacks those that joined later,
-/// so removals are recorded in etcd.
+/// Keeps a removed control plane out of the cluster. Removals are recorded in etcd, because a missing Node proves
+/// nothing: a restored store lacks the nodes that joined after the backup.
 struct Removal: Sendable {
-  /// For its workloads to move, and to stop.
+  /// How long a removed control plane waits for its workloads to move and stop.
   static let leaveTime = Duration.seconds(30)
 
   let context: ServiceContext
@@ -28,13 +28,14 @@ struct Removal: Sendable {
         + "before this host joins again")
   }
 
-  /// Does nothing for a worker.
+  /// Records the removal of a control plane in etcd. It does nothing for a worker.
   func record(_ node: Resource) async throws {
     guard node.isControlPlane else { return }
     try await etcd.client.txn(then: [.put(key(node.metadata.uid), [])])
   }
 
-  /// The record is written first, and the deletion may have failed.
+  /// Returns whether this control plane was removed. The record alone is no proof, since it is written before the Node
+  /// is deleted and that deletion may have failed.
   private func isRemoved() async throws -> Bool {
     guard let saved = try SavedNode.read(in: state), let uid = saved.uid else { return false }
     let node = try await context.store.find(NodeRecord.key(saved.name))
@@ -55,7 +56,8 @@ struct Removal: Sendable {
     throw Self.refusal(of: saved.name)
   }
 
-  /// Until the task is cancelled.
+  /// Records the removals of control planes, and restarts the daemon if this one is removed. It runs until the task is
+  /// cancelled.
   func follow() async {
     await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: Logger("cluster")) {
       try await leaveIfRemoved()
@@ -70,11 +72,13 @@ struct Removal: Sendable {
     guard try await isRemoved() else { return }
     let selector = try LabelSelector("\(Metadata.nodeLabel)=\(context.membership.node ?? "")")
     let deadline = ContinuousClock.now + Self.leaveTime
-    repeat { try await Task.sleep(for: .seconds(1)) } while try await hosts(selector) && .now < deadline
+    repeat {
+      try await Task.sleep(for: .seconds(1))
+    } while try await hasWorkloads(matching: selector) && .now < deadline
     context.restart("since this control plane was removed")
   }
 
-  private func hosts(_ selector: LabelSelector) async throws -> Bool {
+  private func hasWorkloads(matching selector: LabelSelector) async throws -> Bool {
     for kind in context.services.flatMap({ type(of: $0).kinds }) where kind.definition.site.isNode {
       if try await !context.store.list(kind: kind.definition.kind, selector: selector, limit: 1).items.isEmpty {
         return true

@@ -6,7 +6,7 @@ import Linux
 import Node
 import System
 
-/// What cells need of the host.
+/// The checks of `aether doctor` for what cells need from the host.
 struct CellDiagnoses {
   let network: NetworkOptions
   let pools: [IPNetwork]
@@ -19,10 +19,10 @@ struct CellDiagnoses {
 
   var all: [Diagnosis] { [kernel, userNamespaces, cgroups] + firewall + rules + addresses + [appArmor] + supervisor }
 
-  private func setting(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
+  private func sysctl(_ name: String) -> String? { try? Files.text("/proc/sys/\(name)") }
 
   private var kernel: Diagnosis {
-    let release = setting("kernel/osrelease") ?? ""
+    let release = sysctl("kernel/osrelease") ?? ""
     let numbers = release.split { !$0.isNumber }.prefix(2).compactMap { Int($0) }
     let fix = distribution.kernelUpgrade
     if numbers.lexicographicallyPrecedes([5, 19]) {
@@ -44,13 +44,13 @@ struct CellDiagnoses {
 
   private var userNamespaces: Diagnosis {
     func fix(_ setting: String) -> String { "echo \(setting) >>/etc/sysctl.d/60-aether.conf && sysctl --system" }
-    guard let count = setting("user/max_user_namespaces") else {
+    guard let count = sysctl("user/max_user_namespaces") else {
       return Diagnosis("namespaces", "the kernel has no user namespaces", .failed(fix: distribution.kernelUpgrade))
     }
     if count == "0" {
       return Diagnosis("namespaces", "user namespaces are off", .failed(fix: fix("user.max_user_namespaces=65536")))
     }
-    if setting("kernel/unprivileged_userns_clone") == "0" {
+    if sysctl("kernel/unprivileged_userns_clone") == "0" {
       return Diagnosis(
         "namespaces", "only root may create user namespaces, so a daemon without root cannot run cells",
         .warning(fix: fix("kernel.unprivileged_userns_clone=1")))
@@ -59,9 +59,9 @@ struct CellDiagnoses {
   }
 
   private var cgroups: Diagnosis {
-    let unified = distribution.boot(with: "systemd.unified_cgroup_hierarchy=1")
+    let enableUnifiedHierarchy = distribution.boot(with: "systemd.unified_cgroup_hierarchy=1")
     guard let hierarchy = try? CgroupHierarchy.detect() else {
-      return Diagnosis("cgroups", "cgroup v2 is not mounted", .failed(fix: unified))
+      return Diagnosis("cgroups", "cgroup v2 is not mounted", .failed(fix: enableUnifiedHierarchy))
     }
     if geteuid() == 0, access(hierarchy.unified, W_OK) != 0 {
       return Diagnosis(
@@ -75,7 +75,8 @@ struct CellDiagnoses {
         "cgroups", "controllers that limits need are off: \(missing.joined(separator: ", "))", .failed(fix: fix))
     }
     guard hierarchy.isHybrid else { return Diagnosis("cgroups", "v2") }
-    return Diagnosis("cgroups", "v1 beside v2: limits such as memoryHigh are not available", .warning(fix: unified))
+    return Diagnosis(
+      "cgroups", "v1 beside v2: limits such as memoryHigh are not available", .warning(fix: enableUnifiedHierarchy))
   }
 
   private var addresses: [Diagnosis] {
@@ -113,7 +114,8 @@ struct CellDiagnoses {
     return found + ForeignFilter.blocks(rules, hook: "input", pools: pools).prefix(1).map(incoming)
   }
 
-  /// Whether nft and the kernel accept the daemon's own rules. ``firewall`` reports a missing nft or permission.
+  /// Checks that nft and the kernel accept the daemon's own rules. A missing nft or permission is reported by
+  /// ``firewall``.
   private var rules: [Diagnosis] {
     guard let path = PacketFilter.program, geteuid() == 0 else { return [] }
     let upgradeOfProgram = HostProgram.nft.upgradeCommand(on: distribution)
@@ -128,7 +130,8 @@ struct CellDiagnoses {
     return [Diagnosis("rules", "\(message): \(refusal.reason)", .failed(fix: fix))]
   }
 
-  /// No fault: that is what a firewall is for.
+  /// Explains how to open a published port. Filtering incoming connections is a firewall's job, so this is not a
+  /// warning.
   private func incoming(_ block: ForeignFilter.Block) -> Diagnosis {
     let command =
       switch block.firewall {

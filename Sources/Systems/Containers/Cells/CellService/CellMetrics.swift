@@ -69,7 +69,9 @@ final class CellMetrics: Sendable {
   /// Until the task is cancelled.
   func follow(_ controller: Controller) async {
     for await _ in controller.usageRounds() {
-      let present = await controller.figures(of: [V1.Cell.kind, V1.Process.kind, V1.Deployment.kind, V1.Pod.kind])
+      let present = await controller.resourcesWithUsage(of: [
+        V1.Cell.kind, V1.Process.kind, V1.Deployment.kind, V1.Pod.kind,
+      ])
       figures.withLock { $0 = present }
     }
   }

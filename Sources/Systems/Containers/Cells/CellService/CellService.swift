@@ -52,7 +52,7 @@ public struct CellService: Service, NodeProvider {
     options.allUsersFor = context.service((any ImageProvider).self)?.allUsersFor
     options.userFolders = context.userFolders
     node = try await NodeRuntime.start(options)
-    Dialer.shared.isInside = node.isInside
+    Dialer.shared.isInternalAddress = node.isInternalAddress
     var supplies = CellSupplies(
       images: context.service((any ImageProvider).self), secrets: context.service((any SecretSource).self))
     supplies.tenants = context.certificates.map {

@@ -71,7 +71,7 @@ public struct CellSupplies: Sendable {
         cell.root.isDurable = !spec.removesItself
       }
       cell.defaults = ProcessDefaults(image.configuration)
-      cell.neededUsers = ImageUsers.of(layers: image.layers, user: cell.defaults.user)
+      cell.neededUsers = ImageUsers.ids(inLayers: image.layers, user: cell.defaults.user)
       if let name = cell.hostname { cell.defaults.environment["HOSTNAME"] = name }
       volumes = image.configuration.volumes
     } catch {

@@ -4,8 +4,8 @@ import Gateway
 import Model
 import Store
 
-/// The verbs of deployments, pods, processes and cells. Logs are those of processes; commands, files and ports those of
-/// a cell.
+/// Defines the verbs of deployments, pods, processes and cells. Logs come from processes, while commands, files and
+/// ports go to a cell.
 extension CellRoutes {
   var workloads: [Workload] {
     func control(_ kind: String) -> Workload.Answer { .fromStore { try await self.control(kind, $0, $1) } }
@@ -33,7 +33,7 @@ extension CellRoutes {
       usage: .parts)
     cell.parts = { cell, verb, _ in try await parts(ofCell: cell, for: verb) }
     cell.describe = WorkloadRows.cell
-    // What `aether run` declares.
+    // A cell with a single process named `main`, as `aether run` declares it, is shown as one workload.
     cell.includes = { $0.count == 1 && $0[0].kind == V1.Process.kind && ResourceName.leaf($0[0].key.name) == "main" }
     cell.alternatives[.scale] = "declare a deployment or pod to run replicas of a cell"
     return [replicated(V1.Deployment.kind), replicated(V1.Pod.kind), process, cell].map { workload in
@@ -43,6 +43,7 @@ extension CellRoutes {
     }
   }
 
+  /// Returns the resources that a verb on a cell acts on.
   private func parts(ofCell cell: Resource, for verb: Verb) async throws -> Workload.Parts {
     let name = cell.metadata.name
     switch verb.action {
@@ -55,7 +56,7 @@ extension CellRoutes {
       }
       func isOwn(_ process: Resource) -> Bool { ResourceName.parent(process.metadata.name) == name }
       var processes = try await processes(in: cell)
-      // The runs of jobs are not for starting again.
+      // The runs of jobs must not be started again.
       if verb != .logs { processes.removeAll { !isOwn($0) || $0.metadata.labels["aether/job"] != nil } }
       guard let first = processes.first else { throw APIError(.notFound, "cell \(name) has no processes") }
       return processes.count == 1 && isOwn(first) ? .one(first) : .all(processes)
@@ -63,42 +64,45 @@ extension CellRoutes {
     }
   }
 
-  @Sendable private func parts(ofReplicated whole: Resource, for verb: Verb, container: String?) async throws
+  /// Returns the resources that a verb on a deployment or pod acts on, or `nil` if `container` names one of its
+  /// replicas.
+  @Sendable private func parts(ofReplicated workload: Resource, for verb: Verb, container: String?) async throws
     -> Workload.Parts?
   {
-    let name = whole.metadata.name
-    let replicas = whole.deploymentStatus.replicas?.cells ?? []
+    let name = workload.metadata.name
+    let replicas = workload.deploymentStatus.replicas?.cells ?? []
     let containers =
-      whole.kind == V1.Pod.kind ? whole.podSpec.containers.map(\.name) + whole.podSpec.initContainers.map(\.name) : []
+      workload.kind == V1.Pod.kind
+      ? workload.podSpec.containers.map(\.name) + workload.podSpec.initContainers.map(\.name) : []
     if let container, !containers.contains(container) {
       if replicas.contains("\(name)/\(container)") { return nil }
       throw APIError(
         .notFound, "pod \(name) has no container \(container); it has \(containers.joined(separator: ", "))")
     }
     func cells(_ container: String?) async throws -> [Resource] {
-      // Those of the current revision stay longest.
-      let current = "\(name)/v\(whole.deploymentStatus.revision ?? 0)-"
+      // The replicas of the current revision come first, because they stay longest.
+      let current = "\(name)/v\(workload.deploymentStatus.revision ?? 0)-"
       var cells: [Resource] = []
       for replica in replicas.filter({ $0.hasPrefix(current) }) + replicas.filter({ !$0.hasPrefix(current) }) {
         let key = ResourceKey(
-          owner: whole.key.owner, kind: V1.Cell.kind, name: replica + (container.map { "/" + $0 } ?? ""))
+          owner: workload.key.owner, kind: V1.Cell.kind, name: replica + (container.map { "/" + $0 } ?? ""))
         if let cell = try await gateway.present(key) { cells.append(cell) }
       }
       return cells
     }
-    let none = APIError(
-      .failedPrecondition, "\(whole.kind.lowercased()) \(name) has no replica; it is \(whole.phase ?? "Pending")")
+    let noReplicaError = APIError(
+      .failedPrecondition, "\(workload.kind.lowercased()) \(name) has no replica; it is \(workload.phase ?? "Pending")")
     switch verb.action {
     case .exec:
-      guard let cell = try await liveliest(of: cells(container ?? containers.first)) else { throw none }
+      guard let cell = try await preferredCell(of: cells(container ?? containers.first)) else { throw noReplicaError }
       return .one(cell)
-    case .control where container == nil, .apply where container == nil: return .one(whole)
+    case .control where container == nil, .apply where container == nil: return .one(workload)
     case .apply: throw APIError(.failedPrecondition, "containers have no replicas of their own; scale pod \(name)")
     case .logs, .control:
-      let processes = try await processes(in: whole).filter {
+      let processes = try await processes(in: workload).filter {
         container == nil || $0.metadata.labels["aether/container"] == container
       }
-      guard verb == .logs || !processes.isEmpty else { throw none }
+      guard verb == .logs || !processes.isEmpty else { throw noReplicaError }
       return .all(processes)
     default: return .all(try await cells(container))
     }
@@ -108,8 +112,8 @@ extension CellRoutes {
     try await gateway.store.all(kind: V1.Process.kind, inside: outer.key)
   }
 
-  /// The first cell whose process runs, or else the first that is not being deleted.
-  private func liveliest(of cells: [Resource]) async throws -> Resource? {
+  /// Returns the first cell whose main process is running, or else the first whose process is not being deleted.
+  private func preferredCell(of cells: [Resource]) async throws -> Resource? {
     var idle: Resource?
     for cell in cells {
       let main = ResourceKey(owner: cell.key.owner, kind: V1.Process.kind, name: cell.key.name + "/main")

@@ -3,8 +3,9 @@ import Linux
 import Model
 import Node
 
-/// `container` of a cell, and the fields that need it.
+/// The settings of a cell that has `container: true`.
 struct ContainerSettings: Sendable, Equatable {
+  /// The fields that are only valid together with `container`.
   static let fields: [V1.Cell.Spec.Field] = [.hasInit, .noNewPrivileges, .privileged, .strictReadOnly]
 
   let hasInit: Bool
@@ -12,6 +13,7 @@ struct ContainerSettings: Sendable, Equatable {
   let allowsNewPrivileges: Bool
   let hasScratch: Bool
 
+  /// Returns `nil` if the cell is not a container.
   init?(_ spec: V1.Cell.Spec) {
     guard spec.container == true else { return nil }
     hasInit = spec.hasInit == true
@@ -30,7 +32,7 @@ struct ContainerSettings: Sendable, Equatable {
         throw .invalid("spec.\(field.rawValue)", "needs {}", otherFields: ["spec.container"])
       }
     }
-    // The directories of a pod with a user namespace take no files of the node's root.
+    // The node's root cannot create files in the directories of a pod that has a user namespace.
     if spec.privileged == true, spec.namespaces.user, let index = spec.mounts.firstIndex(where: { $0.emptyDir != nil })
     {
       throw .invalid(
@@ -48,6 +50,8 @@ struct ContainerSettings: Sendable, Equatable {
     guard isPrivileged else { return }
     cell.exposure.isPrivileged = true
     cell.capabilities.formIntersection(.effective)
-    do { cell.devices = try CellDevice.ofNode() + cell.devices } catch { throw NodeError(error, step: "list devices") }
+    do { cell.devices = try CellDevice.allOnHost() + cell.devices } catch {
+      throw NodeError(error, step: "list devices")
+    }
   }
 }

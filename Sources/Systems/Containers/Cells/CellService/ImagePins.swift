@@ -4,16 +4,16 @@ import Model
 import Store
 import Synchronization
 
-/// Remembers which image a tag stood for when a resource first used it, and keeps that image in the store, also when the
-/// tag has moved on. Each pin is a holder of the image store, so it outlasts the daemon.
+/// Remembers which image a tag named when a resource first used it, and keeps that image in the store even after the
+/// tag has moved. Each pin is a holder in the image store, so it survives a restart of the daemon.
 final class ImagePins: Sendable {
   static let holderPrefix = "pin/"
-  /// Of a replica's cell: `NAME@DIGEST` of the image that its revision has.
+  /// The annotation on a replica's cell that holds `NAME@DIGEST` of its revision's image.
   static let annotation = "aether/image"
 
   let images: ImageStore
   private let kind: String
-  /// By the uids of resources.
+  /// The keys of each resource's pins, by its uid.
   private let keys: Mutex<[String: Set<String>]>
   private let logger = Logger("cells")
 
@@ -36,9 +36,9 @@ final class ImagePins: Sendable {
     has(key, of: uid) ? images.heldImage(of: holder(key, of: uid)) : nil
   }
 
-  /// Does nothing if the key has an image already, or this node lacks that one.
+  /// Pins an image under a key. It does nothing if the key already has an image, or if this node lacks the image.
   ///
-  /// - Parameter name: a tag or a digest.
+  /// - Parameter name: A tag or a digest.
   func pin(_ name: String, owner: String, as key: String, of uid: String) {
     guard let image = try? images.image(name, owner: owner) else { return }
     keys.withLock { keys in
@@ -60,7 +60,8 @@ final class ImagePins: Sendable {
     }
   }
 
-  /// Releases the pins of resources that are gone, and those that the others no longer need. Until the task is cancelled.
+  /// Releases the pins of deleted resources, and the pins that other resources no longer need, until the task is
+  /// cancelled.
   func follow(_ store: ResourceStore, needs: (Resource, _ key: String) -> Bool = { _, _ in true }) async {
     await store.follow(ChangeFilter(kind: kind), logger: logger) {
       var gone = keys.withLock { Set($0.keys) }
@@ -79,14 +80,14 @@ final class ImagePins: Sendable {
 }
 
 extension Resource {
-  /// The name of a cell's image, unless that is a digest.
+  /// The name of the cell's image, or `nil` if it has none or names it by digest.
   var imageTag: String? {
     cellSpec.root.image.flatMap {
       $0.contains("@") || $0.hasPrefix("sha256:") || $0.allSatisfy(\.isHexDigit) ? nil : $0
     }
   }
 
-  /// The digest that its revision has given the cell of a replica.
+  /// The digest of the image that a replica's cell was given by its revision.
   var pinnedImage: String? {
     guard let pin = metadata.annotations[ImagePins.annotation], replicated != nil, let tag = imageTag,
       pin.hasPrefix(tag + "@sha256:")

@@ -3,7 +3,7 @@ import ContainersSchema
 import Gateway
 import Model
 
-/// The rows of `aether ps` for cells, processes, deployments and pods.
+/// Fills in the rows of `aether ps` for cells, processes, deployments and pods.
 enum WorkloadRows {
   private typealias Health = V1.WorkloadRow.Health
 
@@ -11,46 +11,46 @@ enum WorkloadRows {
     row.restarts = process.processStatus.restarts
   }
 
-  /// A cell keeps running when its processes have ended, so they decide what it shows.
+  /// Fills in the row of a cell. A cell keeps running when its processes have ended, so they determine its state.
   @Sendable static func cell(_ row: inout V1.WorkloadRow, _ cell: Resource, inside: [Resource]) {
     row.images = [cell.cellSpec.root.image].compactMap(\.self)
     row.ports = cell.cellSpec.ports.map(text)
     row.restarts = cell.cellStatus.restarts
-    let initial = cell.cellSpec.initContainers.map { "\(cell.key.name)/\($0)/\(Replica.processName)" }
+    let initProcessNames = cell.cellSpec.initContainers.map { "\(cell.key.name)/\($0)/\(Replica.processName)" }
     let processes = inside.filter {
-      $0.kind == V1.Process.kind && !(initial.contains($0.key.name) && $0.phase == "Completed")
+      $0.kind == V1.Process.kind && !(initProcessNames.contains($0.key.name) && $0.phase == "Completed")
     }
     guard !processes.isEmpty else { return }
     let running = processes.count { health(of: $0) == .healthy }
     row.ready = Int64(running)
     row.desired = Int64(processes.count)
     guard ["Running", "Degraded"].contains(cell.phase) else { return }
-    let troubled = [Health.failed, .degraded, .pending].compactMap { wanted in
+    let worstProcess = [Health.failed, .degraded, .pending].compactMap { wanted in
       processes.first { health(of: $0) == wanted }
     }.first
     if running == 0 {
-      row.takeState(of: troubled ?? processes[0])
-    } else if let troubled, health(of: troubled) != .pending {
-      row.setState("Degraded", message: "process \(troubled.key.name) is \(troubled.phase ?? "Pending")")
+      row.takeState(of: worstProcess ?? processes[0])
+    } else if let worstProcess, health(of: worstProcess) != .pending {
+      row.setState("Degraded", message: "process \(worstProcess.key.name) is \(worstProcess.phase ?? "Pending")")
     }
   }
 
-  @Sendable static func replicated(_ row: inout V1.WorkloadRow, _ whole: Resource, inside: [Resource]) {
-    if whole.kind == V1.Pod.kind {
-      let images = whole.podSpec.containers.compactMap(\.image)
+  @Sendable static func replicated(_ row: inout V1.WorkloadRow, _ workload: Resource, inside: [Resource]) {
+    if workload.kind == V1.Pod.kind {
+      let images = workload.podSpec.containers.compactMap(\.image)
       row.images = images.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-      row.ports = whole.podSpec.ports.map(text)
+      row.ports = workload.podSpec.ports.map(text)
     } else {
-      let cell = V1.Cell.Spec(whole.deploymentSpec.cell?.json)
+      let cell = V1.Cell.Spec(workload.deploymentSpec.cell?.json)
       row.images = [cell.root.image].compactMap(\.self)
       row.ports = cell.ports.map(text)
     }
     let processes = inside.filter { $0.kind == V1.Process.kind && !$0.isDeleting }
-    row.ready = whole.deploymentStatus.replicas?.ready
-    row.desired = whole.deploymentStatus.replicas?.wanted
+    row.ready = workload.deploymentStatus.replicas?.ready
+    row.desired = workload.deploymentStatus.replicas?.wanted
     row.restarts = processes.reduce(0) { $0 + $1.processStatus.restarts }
     // A crash loop is not progress.
-    if row.ready == 0, ["Progressing", "Degraded"].contains(whole.phase),
+    if row.ready == 0, ["Progressing", "Degraded"].contains(workload.phase),
       let failed = processes.first(where: { health(of: $0) == .failed })
     {
       row.takeState(of: failed)

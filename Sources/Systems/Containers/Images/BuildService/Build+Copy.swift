@@ -53,7 +53,7 @@ extension Build {
       return fetched
     } catch {
       var failure = APIError(building: error)
-      failure.message = "\(String(showing: source.shown.utf8)): \(failure.message)"
+      failure.message = "\(String(showing: source.redactedURL.utf8)): \(failure.message)"
       throw failure
     }
   }
@@ -65,7 +65,7 @@ extension Build {
     let cell = try await service.cells.admit(request.network, egress: request.egress, by: caller, gateway)
     let authorization = try authorization(for: source, at: address)
     let folder = try workspace.makeFolder()
-    try await say("fetching \(String(showing: source.shown.utf8))")
+    try await say("fetching \(String(showing: source.redactedURL.utf8))")
     if let repository = source.repository {
       let checkout = GitCheckout(
         address: address, repository: repository, authorization: authorization,

@@ -42,7 +42,7 @@ extension Build {
       localPlatform = platform?.mismatch(ofImage: configuration)
       if localPlatform == nil { return (configuration, layers) }
     }
-    let foreign = platform.flatMap { $0.isSameKind(as: request.arguments.node) ? nil : $0 }
+    let foreign = platform.flatMap { $0.hasSameOSAndArchitecture(as: request.arguments.node) ? nil : $0 }
     try await say("pulling \(name)" + (foreign.map { " for \($0)" } ?? ""))
     do {
       let chosen = foreign.map { Platform(os: $0.os, architecture: $0.architecture, variant: $0.variant) }

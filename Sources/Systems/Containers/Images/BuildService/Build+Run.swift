@@ -11,7 +11,7 @@ import System
 /// `RUN` and its mounts.
 extension Build {
   func run(_ step: RunStep, on stage: Stage) async throws -> BuiltLayer {
-    guard stage.platform.isSameKind(as: request.arguments.node) else {
+    guard stage.platform.hasSameOSAndArchitecture(as: request.arguments.node) else {
       throw APIError(
         .failedPrecondition,
         "RUN cannot execute programs for \(stage.platform) on this \(request.arguments.node) node; run it in a stage "
@@ -60,7 +60,7 @@ extension Build {
       cell.root.isImage = true
       cell.isContainer = true
       cell.allowsNewPrivileges = true
-      cell.neededUsers = ImageUsers.of(layers: layers, user: step.user)
+      cell.neededUsers = ImageUsers.ids(inLayers: layers, user: step.user)
         .union(step.mounts.flatMap { [$0.user, $0.group] })
       cell.defaults.directories = [step.directory]
       let (upper, lower) = (LayerFile(layers: ["\(folder)/upper"]), root(of: stage))

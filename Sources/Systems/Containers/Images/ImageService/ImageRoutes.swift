@@ -98,7 +98,7 @@ struct ImageRoutes: Sendable {
     let keepsName = image.names.count > 1 && image.names.contains((try? ImageReference(name))?.description ?? "")
     if try !request.queryFlag("purge"), !keepsName, !service.store.isDeleted(image) {
       let metadata = Metadata(name: name, owner: owner, uid: StoreOptions.randomUID())
-      var remains = Remains(
+      var remains = TrashItem(
         Resource(kind: "Image", metadata: metadata, spec: ["names": .array(image.names.map(JSON.string))]))
       remains.image = image.digest
       try await gateway.service((any DataTrash).self)?.keep(remains)

@@ -17,14 +17,14 @@ enum HeldPorts {
 
   /// Copies the listening sockets of the process `daemon` into a new proxy, unless a proxy is already running.
   static func hold(_ settings: RouteSettings, of daemon: Int32, in folder: String) async throws {
-    if let proxy = Child(listeningAt: ProxyKeeper.socketName, in: folder) { return proxy.leave() }
+    if let proxy = Child(listeningAt: ProxyKeeper.socketName, in: folder) { return proxy.detach() }
     let ports = settings.ports(https: true).filter { Listener.problem(binding: $0.address) != nil }
     guard !ports.isEmpty else { return }
     let sockets = try listeningSockets(of: daemon).filter { socket in ports.contains { $0.address == socket.key } }
     guard !sockets.isEmpty else { return }
     let controlSocket = try Descriptor.bound(to: ProxyKeeper.socketName, in: folder)
     let proxy = try Child(.routes)
-    defer { proxy.leave() }
+    defer { proxy.detach() }
     try proxy.listen { (_: ProxyRequest, call) in call.fail("no route has this target") }
     let messages =
       [ProxyMessage.begin(stamp: stamp, daemons: controlSocket, connections: settings.connections, trustedProxies: [])]

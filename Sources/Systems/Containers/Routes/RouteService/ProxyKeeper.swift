@@ -65,7 +65,7 @@ actor ProxyKeeper {
     let before = stamp
     self.settings = settings
     guard stamp != before, let earlier = proxy.take() else { return }
-    predecessor?.leave()
+    predecessor?.detach()
     predecessor = earlier
     guardedByPredecessor = Set(sent.routes.filter { $0.value.spec.login != nil }.keys)
   }
@@ -137,7 +137,7 @@ actor ProxyKeeper {
     let child = try Child(.dialer)
     child.channel.post(DialerSetup(socket: Descriptor(owning: dialerDescriptor), pool: "\(pool)"))
     child.channel.flush()
-    child.leave()
+    child.detach()
     proxy.post(ProxyMessage.dialer(proxyEnd))
     dialer = (pool, proxyEnd)
   }
@@ -176,7 +176,7 @@ actor ProxyKeeper {
       messages += sockets.filter { !sent.ports.contains($0.key) }.map { ProxyMessage.listen($0, $1) }
       sent = (Set(sockets.keys), routes)
       for message in messages { _ = try await channel.ask(message, for: Bool.self, within: ProxyLink.replyTimeout) }
-      predecessor.take()?.leave()
+      predecessor.take()?.detach()
       return problems
     } catch {
       proxy.take()?.kill()
@@ -262,7 +262,7 @@ actor ProxyKeeper {
   /// Disconnects from the proxy, which keeps serving its current routes.
   func leave() {
     link.use(nil)
-    for child in [proxy.take(), predecessor.take()] { child?.leave() }
+    for child in [proxy.take(), predecessor.take()] { child?.detach() }
     sockets = [:]
     dialer = nil
   }

@@ -4,9 +4,10 @@ import Control
 import Gateway
 import Model
 
-/// Makes a sample for each declared workload from two rounds of readings in a row. A value without I/O.
+/// Computes a sample for each declared workload from two consecutive rounds of readings. It does no I/O.
 struct WorkloadMeter {
-  /// Far longer than a round takes with 10,000 workloads.
+  /// The longest gap between two rounds that still gives samples. It is far longer than a round with 10,000 workloads
+  /// takes.
   static let pauseMillisecondsMax: Int64 = 60_000
 
   private let kinds: KindRegistry
@@ -14,6 +15,7 @@ struct WorkloadMeter {
 
   init(kinds: KindRegistry) { self.kinds = kinds }
 
+  /// Consumes a round, and returns the samples for the time since the previous round.
   mutating func take(_ round: UsageRound) -> [ResourceKey: Sample] {
     guard let previous = exchange(&previous, with: round),
       let span = Sample.span(
@@ -32,14 +34,15 @@ struct WorkloadMeter {
     return totals.filter { continued.contains($0.key) }.mapValues { Sample(span, $0) }
   }
 
-  /// The workload whose history includes a reading; `nil` if that of its cell includes it already.
+  /// Returns the workload whose history includes a reading, or `nil` if the reading of its cell already includes it.
   private func subject(of reading: UsageRound.Reading, in round: UsageRound) -> ResourceKey? {
     guard let madeBy = reading.annotations[Gateway.madeBy] else { return reading.key }
     if let host = reading.host, round.readings[host]?.annotations[Gateway.madeBy] == madeBy { return nil }
     return kinds.maker(of: reading.key, annotations: reading.annotations) ?? reading.key
   }
 
-  /// Each cell has a supervisor, which stays when nothing runs in it.
+  /// Returns the number of supervisors in each cell and its inner cells. A supervisor stays when nothing else runs in
+  /// its cell.
   private static func supervisorCounts(_ round: UsageRound) -> [WorkloadID: Int] {
     var counts: [WorkloadID: Int] = [:]
     for (uid, reading) in round.readings where reading.key.kind == V1.Cell.kind {
@@ -48,6 +51,7 @@ struct WorkloadMeter {
     return counts
   }
 
+  /// Returns the memory of a reading, and its rates since the earlier reading.
   private static func values(_ reading: UsageRound.Reading, since earlier: UsageRound.Reading?) -> [Measure: Double] {
     var values: [Measure: Double] = [.memory: Double(reading.usage.memoryBytes)]
     guard let earlier, case let seconds = (reading.at - earlier.at) / .seconds(1), seconds > 0 else { return values }

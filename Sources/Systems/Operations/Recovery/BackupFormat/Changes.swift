@@ -17,7 +17,7 @@ public struct Changes: Sendable {
   /// The paths that are left out, as if they were not in the folder.
   public var skipped: Set<TreePath> = []
   /// The paths that the base snapshot does not have, including everything below them.
-  public var lacking: Set<TreePath> = []
+  public var missingFromBase: Set<TreePath> = []
   /// Folders up to this depth are never renamed.
   public var fixedDepth = 0
 
@@ -46,7 +46,7 @@ public struct Changes: Sendable {
   ///
   /// - Returns: Whether there are any changes, and a hash that changes with every write.
   public func survey(check: @escaping () throws -> Void) throws -> (exist: Bool, hash: Int) {
-    var exist = !lacking.isEmpty || hasChanged(source)
+    var exist = !missingFromBase.isEmpty || hasChanged(source)
     var hasher = Hasher()
     try FolderArchive.walk(source) { path, status, _ in
       try check()
@@ -73,7 +73,7 @@ public struct Changes: Sendable {
     var hasher = Hasher()
     var shared: Set<String> = []
     // This stack has one element for each folder above the current entry.
-    var ancestors = [(hasChanged: hasChanged(source), isNew: lacking.contains(.top))]
+    var ancestors = [(hasChanged: hasChanged(source), isNew: missingFromBase.contains(.top))]
     let select: FolderArchive.Selection = { path, status, folder in
       try check()
       if skipped.contains(path) || status.st_mode & S_IFMT == S_IFSOCK { return false }
@@ -81,7 +81,7 @@ public struct Changes: Sendable {
       ancestors.removeLast(ancestors.count - path.depth)
       let parent = ancestors[path.depth - 1]
       let hasChanged = status.st_ctim.tv_sec >= since
-      let isNew = parent.isNew || lacking.contains(path)
+      let isNew = parent.isNew || missingFromBase.contains(path)
       if status.st_mode & S_IFMT == S_IFDIR {
         // Renaming a folder changes it and its parent, but none of its files.
         let mayBeRenamed = hasChanged && parent.hasChanged && path.depth > fixedDepth

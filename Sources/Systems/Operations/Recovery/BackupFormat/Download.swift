@@ -62,7 +62,7 @@ public struct Download: Sendable {
   /// Downloads folders and reports the progress.
   ///
   /// - Parameter folders: The folders to download, or `nil` for everything.
-  public func fetch(_ folders: [Manifest.Folder]?, _ report: @escaping Restic.Tell) async throws {
+  public func fetch(_ folders: [Manifest.Folder]?, _ report: @escaping Restic.ProgressHandler) async throws {
     let paths = (folders ?? []).flatMap { ownPaths(of: $0) + $0.shared.map { "\(snapshot.path)/\($0)" } }
     let selection =
       Set(paths).map { "--include=" + Self.pattern($0) } + excluded.map { "--exclude=" + Self.pattern($0) }

@@ -12,7 +12,7 @@ import System
 /// Runs restic 0.14 or later on one repository.
 public struct Restic: Sendable {
   /// Receives a line of progress for the user.
-  public typealias Tell = @Sendable (String) -> Void
+  public typealias ProgressHandler = @Sendable (String) -> Void
 
   public var repository: String
   /// The environment variables for restic, with `RESTIC_PASSWORD` and the credentials of the storage.
@@ -43,7 +43,7 @@ public struct Restic: Sendable {
   ]
 
   /// Returns a password as restic reads it from a file: without a byte order mark, and without white space around it.
-  public static func line(_ bytes: [UInt8], of name: String) throws(APIError) -> String {
+  public static func trimmedSecret(_ bytes: [UInt8], of name: String) throws(APIError) -> String {
     var text = (String(validating: bytes, as: UTF8.self) ?? "").drop { $0.isWhitespace || $0 == "\u{FEFF}" }
     while text.last?.isWhitespace == true { text.removeLast() }
     guard !text.isEmpty, !text.utf8.contains(0) else {
@@ -66,7 +66,7 @@ public struct Restic: Sendable {
   /// Runs `restic backup` with these arguments, and reports its progress under the name `activity`.
   ///
   /// - Returns: restic's summary, and the paths that it could not read.
-  public func store(_ arguments: [String], as activity: String, _ report: @escaping Tell) async throws -> (
+  public func store(_ arguments: [String], as activity: String, _ report: @escaping ProgressHandler) async throws -> (
     summary: JSON, unread: [String]
   ) {
     // restic exits with status 3 if some files could not be read.
@@ -125,7 +125,7 @@ public struct Restic: Sendable {
         } else if isError, !line.isEmpty {
           errors = errors.suffix(5) + [String(decoding: line.prefix(400), as: UTF8.self)]
         }
-      } meanwhile: {
+      } onTick: {
         guard cancellation.isRequested else { return }
         if interruptedAt == nil { child.send(signal: SIGINT) }
         interruptedAt = interruptedAt ?? .now

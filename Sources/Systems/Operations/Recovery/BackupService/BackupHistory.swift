@@ -6,18 +6,19 @@ import Model
 import OperationsSchema
 import Schedules
 
-/// The runs of a backup as its status records them, and what follows from them. No I/O or clock.
+/// The runs of a backup as its status records them, and the schedule and status that follow from them. It has no I/O or
+/// clock.
 struct BackupHistory: Sendable {
   struct Run: Sendable {
     var startedAt: Timestamp
     var finishedAt: Timestamp
     var addedBytes: Int64 = 0
     var pauseMilliseconds: Int64 = 0
-    /// Empty if it has succeeded.
+    /// The errors of the run. The list is empty if the run succeeded.
     var problems: [String] = []
     var warnings: [String] = []
 
-    /// As in `20270131-020000`.
+    /// The start time as an identifier, such as `20270131-020000`.
     var id: String {
       String(startedAt.description.prefix(19).filter { $0 != "-" && $0 != ":" }.replacing("T", with: "-"))
     }
@@ -38,7 +39,7 @@ struct BackupHistory: Sendable {
   private(set) var lastRun: Run?
   /// When the last successful run started.
   private var lastSuccessAt: Timestamp?
-  /// Those that have been written to, in a cluster with their nodes.
+  /// The repositories that have been written to. In a cluster, each is prefixed with its node.
   var repositories: Set<String>
   private var conditions: [V1.Condition]
 
@@ -59,7 +60,7 @@ struct BackupHistory: Sendable {
     if run.problems.isEmpty { lastSuccessAt = run.startedAt }
   }
 
-  /// A time that was missed while the daemon was down is in the past.
+  /// Returns when the next run is due. The time is in the past if a run was missed while the daemon was down.
   func nextRun(_ spec: BackupSpec, of backup: Resource, at now: Timestamp) -> Timestamp? {
     // The clock may have been set back.
     let last = lastRun?.finishedAt ?? backup.metadata.createdAt
@@ -68,7 +69,9 @@ struct BackupHistory: Sendable {
     return lastRun?.problems.isEmpty == false ? min(next, last + Self.retryDelay) : next
   }
 
-  /// - Parameter activity: what the current run does; `nil`: there is none.
+  /// Updates the conditions, and returns the status of the backup.
+  ///
+  /// - Parameter activity: What the current run is doing, or `nil` if no run is in progress.
   mutating func status(_ spec: BackupSpec, of backup: Resource, activity: String?, at now: Timestamp) -> JSON {
     var failure = lastRun?.problems.first.map { (reason: "Failed", message: String($0.prefix(2000))) }
     let lastEnd = lastRun?.finishedAt ?? backup.metadata.createdAt
@@ -82,8 +85,9 @@ struct BackupHistory: Sendable {
     } else {
       conditions.remove(type: "Succeeded")
     }
+    let idlePhase = failure == nil ? "Ready" : "Degraded"
     return V1.Backup.Status(
-      phase: activity != nil ? "Running" : failure != nil ? "Degraded" : "Ready",
+      phase: activity == nil ? idlePhase : "Running",
       observedGeneration: backup.metadata.generation, reason: failure?.reason ?? "Ready", message: activity ?? message,
       conditions: conditions, lastRun: lastRun?.status, lastSuccessAt: lastSuccessAt,
       nextRunAt: activity == nil ? nextRun(spec, of: backup, at: now) : nil, repositories: repositories.sorted()

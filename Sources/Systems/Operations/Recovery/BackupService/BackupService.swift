@@ -14,7 +14,7 @@ import Node
 import OperationsSchema
 import Synchronization
 
-/// Backups of all nodes.
+/// The service that backs up all nodes, and serves the routes that run, list, verify and restore backups.
 public final class BackupService: Service {
   public struct Settings: ServiceSettings {
     public static let section = "backups"
@@ -35,13 +35,13 @@ public final class BackupService: Service {
     V1.Volume.kind, V1.Machine.kind, V1.MachineSnapshot.kind, V1.Agent.kind, V1.Cell.kind,
   ]
 
-  private let nodes: Nodes
-  private let runner = Mutex<Runner?>(nil)
+  private let calls: BackupCalls
+  private let runner = Mutex<BackupRunner?>(nil)
 
-  public init(_ settings: Settings, _ context: ServiceContext) async throws { nodes = Nodes(context) }
+  public init(_ settings: Settings, _ context: ServiceContext) async throws { calls = BackupCalls(context) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
-    let runner = Runner(nodes, gateway, loop: group.next())
+    let runner = BackupRunner(calls, gateway, loop: group.next())
     self.runner.withLock { $0 = runner }
     let task = Task { if await gateway.membership.leadership() { await runner.run() } }
     return {
@@ -58,7 +58,7 @@ public final class BackupService: Service {
       try request.checkQuery([])
       return try await gateway.find(gateway.key(kind: BackupSpec.kind, context))
     }
-    return nodes.routes + [
+    return calls.routes + [
       Route(.get, "/v1/backups/{name}/runs") { [self] request, context in
         try request.requireAccept("application/json")
         return .json(try await list(backup(request, context), gateway))
@@ -68,12 +68,12 @@ public final class BackupService: Service {
         guard let runner = runner.withLock({ $0 }) else { throw APIError(.unavailable, "the daemon is starting") }
         return .progress { try await runner.start(backup, $0).value.json }
       },
-      Route(.post, "/v1/backups/{name}/verifications") { [nodes] request, context in
-        let requests = try await nodes.requests(for: backup(request, context), gateway)
-        return .progress { tell in
+      Route(.post, "/v1/backups/{name}/verifications") { [calls] request, context in
+        let requests = try await calls.requests(for: backup(request, context), gateway)
+        return .progress { report in
           for (node, request) in requests {
-            try await nodes.verify(request, on: node, gateway) { text in
-              tell((node.map { "node \($0): " } ?? "") + text)
+            try await calls.verify(request, on: node, gateway) { text in
+              report((node.map { "node \($0): " } ?? "") + text)
             }
           }
           return [:]
@@ -85,19 +85,21 @@ public final class BackupService: Service {
     ]
   }
 
+  /// Lists the runs in the repositories of all nodes. A node that fails is named among the problems.
   private func list(_ backup: Resource, _ gateway: Gateway) async throws -> JSON {
     var items: [JSON] = []
     var problems: [String] = []
-    for (node, request) in try await nodes.requests(for: backup, gateway) {
+    for (node, request) in try await calls.requests(for: backup, gateway) {
       do {
         items +=
-          try await nodes.list(request, on: node, gateway).arrayValue?.map { $0.with(["node": node.map(JSON.string)]) }
+          try await calls.list(request, on: node, gateway).arrayValue?.map { $0.with(["node": node.map(JSON.string)]) }
           ?? []
       } catch { problems.append((node.map { "node \($0): " } ?? "") + error.message) }
     }
     return V1.BackupRuns(items: items.map { .init($0) }.sorted { $0.id < $1.id }, problems: problems).json
   }
 
+  /// Restores one resource. Its node downloads the data into the trash, and the resource is then declared from there.
   private func restore(from backup: Resource, _ document: JSON, by caller: Caller, _ gateway: Gateway) async throws
     -> HTTPResponse
   {
@@ -122,7 +124,7 @@ public final class BackupService: Service {
     }
     let presentNode = try await gateway.present(key)?.metadata.node
     let node = wantedNode ?? presentNode ?? gateway.membership.node
-    let requests = try await nodes.requests(for: backup, gateway)
+    let requests = try await calls.requests(for: backup, gateway)
     guard let request = requests.first(where: { $0.node == node })?.request else {
       throw APIError.invalid("node", "is \"\((node ?? "").prefix(80))\"", accepted: "a node of the cluster")
     }
@@ -130,8 +132,8 @@ public final class BackupService: Service {
       "kind": .string(key.kind), "name": .string(key.name), "owner": .string(key.owner), "as": .string(name),
       "from": run.map(JSON.string),
     ])
-    return .progress { [nodes] tell in
-      var resource = try Resource(json: await nodes.fetch(wanted, on: node, gateway, tell: tell))
+    return .progress { [calls] report in
+      var resource = try Resource(json: await calls.fetch(wanted, on: node, gateway, onProgress: report))
       guard resource.key == key else { throw APIError(.unavailable, "the node restored a different resource") }
       // A copy is not part of the original's set or Compose project, which would prune it.
       if name != key.name {

@@ -26,7 +26,7 @@ struct BackupSpec: Sendable {
   let secret: String
   let options: [String]
   let schedule: Schedule?
-  /// Options of `restic forget`.
+  /// The options for `restic forget`.
   let retention: [String]
   let verifiedPercent: Int64
   let pauseLimit: Duration
@@ -64,6 +64,7 @@ struct BackupSpec: Sendable {
 }
 
 extension Duration {
+  /// Returns the duration, or throws an error for the field at `path` if it is not positive.
   func positive(at path: String) throws(APIError) -> Duration {
     guard self > .zero else { throw .invalid(path, "is out of range", accepted: "1ms to 365d") }
     return self
@@ -71,5 +72,6 @@ extension Duration {
 }
 
 extension Error {
+  /// The text of the error for a backup's status.
   var message: String { self is CancellationError ? "it was interrupted" : (self as? APIError)?.message ?? "\(self)" }
 }

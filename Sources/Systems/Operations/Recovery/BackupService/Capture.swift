@@ -12,7 +12,7 @@ import System
 
 /// One backup of this node's state folder while its workloads run (docs/internals/backups.md).
 struct Capture: Sendable {
-  /// Staged files are uploaded when they exceed this.
+  /// The size above which the staged files are uploaded.
   private static let stagedBytesMax = 1 << 30
   private static let attemptsMax = 5
 
@@ -20,41 +20,45 @@ struct Capture: Sendable {
   private let restic: Restic
   private let pauseLimit: Duration
   private let arguments: @Sendable (Snapshot.Role) -> [String]
-  private let tell: Restic.Tell
-  /// Times of files lag behind the clock.
+  private let report: Restic.ProgressHandler
+  /// The time in seconds from which files count as changed. It has a margin, since file times lag behind the clock.
   private let since = Int(SystemClock.wall / 1_000_000_000) - 2
+  /// The offset between the two clocks at the start, which reveals whether the wall clock is set back.
   private let clockOffset = SystemClock.wall - SystemClock.monotonic
-  /// The absolute paths that the base snapshot lacks, and the folders that it has.
-  private var lacking: Set<String> = []
-  private var based: Set<String> = []
+  /// The absolute paths that the base snapshot lacks.
+  private var missingFromBase: Set<String> = []
+  /// The absolute paths of the folders in the base snapshot.
+  private var baseFolders: Set<String> = []
   private var archived: Set<String> = []
   private var stagedCount = 0
   private(set) var manifest = Manifest()
   private(set) var addedBytes: Int64 = 0
   private(set) var longestPause = Duration.zero
 
-  private var staging: String { layout.own + "/staging" }
+  private var staging: String { layout.workFolder + "/staging" }
 
-  /// - Parameter arguments: restic's options for a snapshot.
+  /// - Parameter arguments: Returns restic's options for a snapshot with the given role.
   init(
     _ layout: StateLayout, _ restic: Restic, pauseLimit: Duration,
-    arguments: @escaping @Sendable (Snapshot.Role) -> [String], tell: @escaping Restic.Tell
+    arguments: @escaping @Sendable (Snapshot.Role) -> [String], onProgress: @escaping Restic.ProgressHandler
   ) {
     self.layout = layout
     self.restic = restic
     self.pauseLimit = pauseLimit
     self.arguments = arguments
-    self.tell = tell
+    self.report = onProgress
   }
 
+  /// Stores a base snapshot while the workloads run, and then copies what has changed since while they are frozen.
+  ///
   /// - Parameters:
-  ///   - parent: the base snapshot of the last complete backup.
-  ///   - problems: what has already failed.
+  ///   - parent: The base snapshot of the last complete backup.
+  ///   - problems: The errors that have already occurred in this run.
   mutating func run(parent: String?, problems: [String]) async throws {
     try emptyStaging()
     defer { try? Files.removeTree(staging) }
     try await storeBase(parent: parent)
-    // Before the data, so that the backup declares nothing whose data it lacks.
+    // The store is copied before the data, so that the backup declares nothing whose data it lacks.
     try await layout.context.store.backup(to: staging + "/store")
     let (resources, missing) = try await layout.resources()
     manifest.resources = resources
@@ -63,7 +67,7 @@ struct Capture: Sendable {
     for group in groups { try await copy(group) }
     let inner = groups.flatMap(\.folders)
     for name in try layout.folders() {
-      try await copy(StateLayout.Group(title: "folder " + name, folders: [name], isRest: true), without: inner)
+      try await copy(StateLayout.Group(title: "folder " + name, folders: [name], belongsToDaemon: true), without: inner)
     }
     try await layout.copyFiles(to: staging)
     guard SystemClock.wall - SystemClock.monotonic > clockOffset - 1_000_000_000 else {
@@ -75,33 +79,35 @@ struct Capture: Sendable {
 
   // MARK: While workloads run
 
+  /// Stores the base snapshot of all folders, and records which paths it lacks.
   private mutating func storeBase(parent: String?) async throws {
     for name in try layout.folders() {
-      tell("scanning " + name)
+      report("scanning " + name)
       let source = layout.source(name)
       let skipped = try await layout.skipped(in: name)
-      based.insert(source)
-      lacking.formUnion(skipped.map { Self.nameable(Array($0.bytes), in: source) })
-      lacking.formUnion(try await Cancellation.onThread { try Self.scan(source, without: skipped, $0) })
+      baseFolders.insert(source)
+      missingFromBase.formUnion(skipped.map { Self.excludablePath(Array($0.bytes), in: source) })
+      missingFromBase.formUnion(try await Cancellation.onThread { try Self.scan(source, without: skipped, $0) })
     }
-    let excluded = layout.own + "/excluded"
+    let excluded = layout.workFolder + "/excluded"
     try Files.replace(
-      excluded, with: Array(lacking.map { Download.pattern($0).replacing("$", with: "$$") + "\n" }.joined().utf8),
+      excluded,
+      with: Array(missingFromBase.map { Download.pattern($0).replacing("$", with: "$$") + "\n" }.joined().utf8),
       durable: false)
     let options = ["--exclude-file=" + excluded, parent.map { "--parent=" + $0 } ?? "--force"]
-    let (summary, unread) = try await restic.store(arguments(.base) + options + based.sorted(), as: "reading", tell)
+    let (summary, unread) = try await restic.store(
+      arguments(.base) + options + baseFolders.sorted(), as: "reading", report)
     for path in unread {
-      let sources = based.filter { path.hasPrefix($0 + "/") }
-      lacking.formUnion(
+      let sources = baseFolders.filter { path.hasPrefix($0 + "/") }
+      missingFromBase.formUnion(
         sources.isEmpty
-          ? based : Set(sources.map { Self.nameable(Array(path.utf8.dropFirst($0.utf8.count + 1)), in: $0) }))
+          ? baseFolders
+          : Set(sources.map { Self.excludablePath(Array(path.utf8.dropFirst($0.utf8.count + 1)), in: $0) }))
     }
-    note(summary)
+    recordSnapshot(summary)
   }
 
-  /// Syncs the file systems of a folder.
-  ///
-  /// - Returns: what restic must not read.
+  /// Syncs the file systems of a folder, and returns the paths in it that restic must not read.
   private static func scan(_ source: String, without skipped: Set<TreePath>, _ cancellation: Cancellation) throws
     -> Set<String>
   {
@@ -116,28 +122,28 @@ struct Capture: Sendable {
       // One workload's files must not fail the whole backup: what is wrong with them shows when they are copied.
       let isUnreadable =
         status.st_mode & S_IFMT == S_IFDIR && path.withName { faccessat(folder, $0, R_OK | X_OK, 0) } != 0
-      guard
-        isUnreadable || path.depth >= 256 || path.bytes.count >= 3000 || Changes.needsArchive(path, status, in: folder)
-      else { return true }
-      found.insert(nameable(Array(path.bytes), in: source))
+      let isTooLong = path.depth >= 256 || path.bytes.count >= 3000
+      guard isUnreadable || isTooLong || Changes.needsArchive(path, status, in: folder) else { return true }
+      found.insert(excludablePath(Array(path.bytes), in: source))
       return false
     }
     return found
   }
 
-  /// The path itself, or the nearest folder above it that a line of restic's exclude file names exactly.
-  private static func nameable(_ path: [UInt8], in source: String) -> String {
+  /// Returns the path itself, or the nearest folder above it that a line of restic's exclude file can name exactly.
+  private static func excludablePath(_ path: [UInt8], in source: String) -> String {
     let parts = path.split(separator: UInt8(ascii: "/")).prefix { part in
       part.allSatisfy { (0x20...0x7E).contains($0) && $0 != UInt8(ascii: "\\") } && part.last != 0x20
     }
     return ([source] + parts.map { String(decoding: $0, as: UTF8.self) }).joined(separator: "/")
   }
 
-  // MARK: While they are frozen
+  // MARK: While workloads are frozen
 
-  /// Notes a failure in the manifest, and goes on.
+  /// Stages the changes of a group, retrying if its files keep changing. A failure is recorded in the manifest and does
+  /// not stop the backup.
   private mutating func copy(_ group: StateLayout.Group, without inner: [String] = []) async throws {
-    tell("copying the changes of " + group.title)
+    report("copying the changes of " + group.title)
     let names = group.folders.indices.map { "changes-\(stagedCount + $0)" }
     stagedCount += names.count
     for attempt in 1...Self.attemptsMax {
@@ -149,13 +155,14 @@ struct Capture: Sendable {
         break
       } catch {
         try Task.checkCancellation()
-        // Unless it is over a limit, a file may have been removed or replaced while it was read.
+        // An `APIError` means that a limit was exceeded. Other errors are retried, since a file may have been removed
+        // or replaced while it was read.
         guard error is APIError || attempt == Self.attemptsMax else { continue }
         manifest.problems.append("\(group.title): \(error.message)")
         // Data that may be inconsistent must not be used unnoticed. The daemon's own files are only older.
-        if group.isRest {
+        if group.belongsToDaemon {
           manifest.folders += group.folders.map { Manifest.Folder(path: $0, source: layout.source($0)) }.filter {
-            based.contains($0.source)
+            baseFolders.contains($0.source)
           }
         } else {
           manifest.omitted += group.folders
@@ -170,23 +177,22 @@ struct Capture: Sendable {
     if staged > Self.stagedBytesMax { try await upload(.changes) }
   }
 
-  /// - Returns: also whether all files are from one moment.
+  /// Freezes the writers of a group and stages its changes.
+  ///
+  /// - Returns: The folders for the manifest, and whether all their files are from one moment.
   private mutating func copyOnce(_ group: StateLayout.Group, as names: [String], without inner: [String]) async throws
     -> (folders: [Manifest.Folder], isStable: Bool)
   {
-    // One may have been deleted meanwhile.
+    // A folder may have been deleted meanwhile.
     var folders = group.folders.map { Manifest.Folder(path: $0, source: layout.source($0)) }.filter {
       Files.exists($0.source)
     }
-    let all = try await changes(of: folders, without: inner)
-    guard
-      try await Cancellation.onThread({ cancellation in
-        try all.contains { try $0.survey(check: cancellation.check).exist }
-      })
-    else {
-      return (folders, true)
+    let folderChanges = try await changes(of: folders, without: inner)
+    let hasChanges = try await Cancellation.onThread { cancellation in
+      try folderChanges.contains { try $0.survey(check: cancellation.check).exist }
     }
-    let writers = group.isRest ? [] : await layout.controlGroups(writingTo: folders.map(\.source))
+    guard hasChanges else { return (folders, true) }
+    let writers = group.belongsToDaemon ? [] : await layout.controlGroups(writingTo: folders.map(\.source))
     let start = ContinuousClock.now
     defer { if !writers.isEmpty { longestPause = max(longestPause, .now - start) } }
     let (shared, isStable) = try await Cancellation.onThread { [staging, archived, pauseLimit] cancellation in
@@ -199,10 +205,13 @@ struct Capture: Sendable {
       let freeze = try Freeze(writers)
       defer { freeze.thaw() }
       do {
-        let written = try zip(all, names).map { try $0.write(as: $1, in: staging, archived: archived, check: check) }
-        // The daemon's own files are replaced at once or appended to, and need not be from one moment.
+        let written = try zip(folderChanges, names).map {
+          try $0.write(as: $1, in: staging, archived: archived, check: check)
+        }
+        // The daemon's own files are replaced atomically or appended to, and need not be from one moment.
         return (
-          written.map(\.shared), try group.isRest || all.map { try $0.survey(check: check).hash } == written.map(\.hash)
+          written.map(\.shared),
+          try group.belongsToDaemon || folderChanges.map { try $0.survey(check: check).hash } == written.map(\.hash)
         )
       } catch {
         try check()
@@ -214,40 +223,45 @@ struct Capture: Sendable {
       folders[index].shared = shared[index].sorted()
       archived.formUnion(shared[index])
     }
-    guard !group.isRest else { return (folders, true) }
+    guard !group.belongsToDaemon else { return (folders, true) }
     // A machine may have hibernated, and then needs its memory.
     let skipped = try await changes(of: folders, without: inner).map(\.skipped)
-    return (folders, isStable && skipped == all.map(\.skipped))
+    return (folders, isStable && skipped == folderChanges.map(\.skipped))
   }
 
+  /// Returns a description of how to find each folder's changes since the base snapshot.
   private func changes(of folders: [Manifest.Folder], without inner: [String]) async throws -> [Changes] {
-    var all: [Changes] = []
+    var folderChanges: [Changes] = []
     for folder in folders {
       var changes = Changes(source: folder.source, since: since)
       changes.skipped = try await layout.skipped(in: folder.path).union(inner.below(folder.path))
-      changes.lacking = lacking.below(folder.source).filter { !$0.lineage.contains(where: changes.skipped.contains) }
+      changes.missingFromBase = missingFromBase.below(folder.source).filter {
+        !$0.lineage.contains(where: changes.skipped.contains)
+      }
       changes.fixedDepth = folder.path.contains("/") ? 0 : 1
       let lineage = sequence(first: folder.path, next: ResourceName.parent).map(layout.source)
       let mayBeRenamed = zip(lineage, lineage.dropFirst()).contains { changes.hasChanged($0) && changes.hasChanged($1) }
       let isInBase =
-        based.contains { (folder.source + "/").hasPrefix($0 + "/") } && !lineage.contains(where: lacking.contains)
-      if mayBeRenamed || !isInBase { changes.lacking.insert(.top) }
-      all.append(changes)
+        baseFolders.contains { (folder.source + "/").hasPrefix($0 + "/") }
+        && !lineage.contains(where: missingFromBase.contains)
+      if mayBeRenamed || !isInBase { changes.missingFromBase.insert(.top) }
+      folderChanges.append(changes)
     }
-    return all
+    return folderChanges
   }
 
   // MARK: Staged files
 
+  /// Stores the staged files as a snapshot, and empties the staging folder.
   private mutating func upload(_ role: Snapshot.Role) async throws {
     let (summary, unread) = try await restic.store(
-      arguments(role) + ["--force", Files.resolved(staging)], as: "uploading changes", tell)
+      arguments(role) + ["--force", Files.resolved(staging)], as: "uploading changes", report)
     if let path = unread.first { throw APIError(.unavailable, "restic could not read \(path)") }
-    note(summary)
+    recordSnapshot(summary)
     try emptyStaging()
   }
 
-  private mutating func note(_ summary: JSON) {
+  private mutating func recordSnapshot(_ summary: JSON) {
     manifest.snapshots.append(summary["snapshot_id"].text)
     addedBytes += summary["data_added"].whole
   }

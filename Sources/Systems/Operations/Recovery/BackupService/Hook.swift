@@ -14,7 +14,7 @@ import Synchronization
 
 /// Commands that run in a workload before and after a backup, as with `aether exec`.
 struct Hook: Sendable {
-  /// A cell, a deployment, a pod, or `POD/CONTAINER`.
+  /// The name of a cell, deployment or pod, or `POD/CONTAINER`.
   let target: String
   let owner: String?
   let before: [String]
@@ -33,6 +33,7 @@ struct Hook: Sendable {
     guard before + after != [] else { throw .invalid(path, "has no command", accepted: "before, after, or both") }
   }
 
+  /// Runs one of the hook's commands. It throws if the command fails or exceeds the timeout.
   func run(_ command: [String], of backup: Resource, _ gateway: Gateway, on loop: EventLoop) async throws {
     guard !command.isEmpty else { return }
     do {
@@ -43,6 +44,8 @@ struct Hook: Sendable {
     } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }
   }
 
+  /// Runs a command through the gateway's exec route. The error for a failed command quotes the end of its standard
+  /// error.
   private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
     func encoded(_ text: String) -> String { text.utf8.map { "%" + Hex.encode([$0]) }.joined() }
     let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner), gateway.kinds)

@@ -13,11 +13,12 @@ import Store
 import System
 import TrashService
 
-/// What a node does with its repository when the leader asks. Requests have `restic`, `spec` and `plan`.
+/// Carries out the leader's requests on this node's repository. Every request has the fields `restic`, `spec` and
+/// `plan`, which is the uid of the Backup.
 actor NodeBackups {
   private let layout: StateLayout
   private let trash: Trash?
-  /// restic's name for this node.
+  /// The host name under which restic stores this node's snapshots.
   private let host: String
   private let isBusy = Monitor(false)
 
@@ -27,15 +28,16 @@ actor NodeBackups {
     host = context.membership.node ?? (try? Files.text("/proc/sys/kernel/hostname")) ?? "localhost"
   }
 
+  /// Returns the restic client for a request, after checking that the repository is not inside the state folder.
   private func restic(_ request: JSON) throws -> Restic {
     var restic = Restic(request["restic"] ?? .null)
-    try Files.makeDirectories(layout.own, mode: 0o700)
-    restic.cache = layout.own + "/cache"
+    try Files.makeDirectories(layout.workFolder, mode: 0o700)
+    restic.cache = layout.workFolder + "/cache"
     guard !Restic.isRemote(restic.repository) else { return restic }
-    let inside = Set(try (layout.folders() + ["."]).map(layout.source))
+    let stateFolders = Set(try (layout.folders() + ["."]).map(layout.source))
     guard
       !sequence(first: restic.repository, next: ResourceName.parent).contains(where: {
-        inside.contains(Files.resolved($0))
+        stateFolders.contains(Files.resolved($0))
       })
     else {
       throw APIError.invalid("spec.repository", "is in the daemon's state folder", accepted: "a folder on another disk")
@@ -43,15 +45,15 @@ actor NodeBackups {
     return restic
   }
 
-  /// One at a time: they share folders, and a repository that is being pruned cannot be read.
-  private func exclusively(_ tell: NodeCall.Tell, _ work: () async throws -> JSON) async throws -> JSON {
-    if isBusy.value { tell("waiting for another backup or restore") }
+  /// Runs one operation at a time. Operations share folders, and a repository cannot be read while it is pruned.
+  private func exclusively(_ report: NodeCall.ProgressHandler, _ work: () async throws -> JSON) async throws -> JSON {
+    if isBusy.value { report("waiting for another backup or restore") }
     try await isBusy.when { exchange(&$0, with: true) ? nil : true }
     defer { isBusy.update { $0 = false } }
     return try await work()
   }
 
-  /// A single machine also has those from before it got another host name.
+  /// Returns this node's snapshots. Outside a cluster, they include those from before the host was renamed.
   private func ownSnapshots(_ restic: Restic, _ request: JSON) async throws -> [Snapshot] {
     let all = try await restic.snapshots()
     guard layout.context.membership.node == nil else { return all.filter { $0.host == host } }
@@ -59,7 +61,7 @@ actor NodeBackups {
     return own.isEmpty && Set(all.map(\.host)).count == 1 ? all : own
   }
 
-  /// Whether the repository would be lost with the state, as when its own disk is not mounted.
+  /// Returns whether the repository would be lost with the state, as when its own disk is not mounted.
   private func sharesDisk(_ restic: Restic) -> Bool {
     var repository = stat()
     var state = stat()
@@ -69,9 +71,10 @@ actor NodeBackups {
 
   // MARK: Backing up
 
-  /// The request also has `run`, `problems`, and `creates`: whether a missing repository is created.
-  func backUp(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
-    try await exclusively(tell) {
+  /// Makes a backup, verifies the repository and prunes old backups. The request also has `run`, `problems` and
+  /// `creates`, which says whether a missing repository is created.
+  func backUp(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
+    try await exclusively(report) {
       let restic = try restic(request)
       let spec = try BackupSpec(request["spec"] ?? .null)
       let plan = request["plan"].text
@@ -79,32 +82,32 @@ actor NodeBackups {
         throw APIError(
           .failedPrecondition, "the disk of the state directory is full, and a backup needs room for its copies")
       }
-      tell("opening the repository")
-      let used = try mark("used-by-" + plan, restic)
-      let earlier = try await open(restic, creates: request["creates"] == true && !Files.exists(used)).filter {
+      report("opening the repository")
+      let usedMarker = try markerPath("used-by-" + plan, restic)
+      let earlier = try await open(restic, creates: request["creates"] == true && !Files.exists(usedMarker)).filter {
         $0.plan == plan && $0.host == host
       }
-      if !Files.exists(used) { try Files.replace(used, with: [], durable: false) }
+      if !Files.exists(usedMarker) { try Files.replace(usedMarker, with: [], durable: false) }
       let lastRun = earlier.last { $0.role == .complete }?.run
       var capture = Capture(
         layout, restic, pauseLimit: spec.pauseLimit,
         arguments: { [host] in ["--host=" + host, "--tag=" + Snapshot.tags(plan: plan, run: request["run"].text, $0)] },
-        tell: tell)
+        onProgress: report)
       do {
         try await capture.run(
           parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
       } catch {
-        // So that a smaller `keep` makes room for the next attempt. The error to report is the first one.
-        if (error as? APIError)?.cause == .diskFull, try !Files.exists(mark("unverified", restic)) {
-          try? await prune(earlier.filter { $0.run <= lastRun ?? "" }, plan: plan, spec, restic, tell)
+        // Prune anyway, so that a smaller `keep` makes room for the next attempt. The first error is the one to report.
+        if (error as? APIError)?.cause == .diskFull, try !Files.exists(markerPath("unverified", restic)) {
+          try? await prune(earlier.filter { $0.run <= lastRun ?? "" }, plan: plan, spec, restic, report)
         }
         throw error
       }
       var problems = capture.manifest.problems
       do {
-        try await verify(restic, percent: spec.verifiedPercent, tell)
+        try await verify(restic, percent: spec.verifiedPercent, report)
         // Old backups may have what this one lacks.
-        if problems.isEmpty, !earlier.isEmpty { try await prune(earlier, plan: plan, spec, restic, tell) }
+        if problems.isEmpty, !earlier.isEmpty { try await prune(earlier, plan: plan, spec, restic, report) }
       } catch { problems.append(error.message) }
       return [
         "problems": JSON(texts: problems),
@@ -117,10 +120,11 @@ actor NodeBackups {
     }
   }
 
+  /// Returns the repository's snapshots and removes stale locks. With `creates`, a missing repository is initialised.
   private func open(_ restic: Restic, creates: Bool) async throws -> [Snapshot] {
     do {
       let snapshots = try await restic.snapshots()
-      // Only the locks of processes that have ended.
+      // This removes only the locks of processes that have ended.
       try await restic.run(["unlock"])
       return snapshots
     } catch let error as APIError where error.cause == .neverCreated {
@@ -134,10 +138,11 @@ actor NodeBackups {
     }
   }
 
-  private func prune(_ earlier: [Snapshot], plan: String, _ spec: BackupSpec, _ restic: Restic, _ tell: NodeCall.Tell)
-    async throws
-  {
-    tell("removing old backups")
+  /// Removes the snapshots of the earlier runs that `spec.keep` does not retain.
+  private func prune(
+    _ earlier: [Snapshot], plan: String, _ spec: BackupSpec, _ restic: Restic, _ report: NodeCall.ProgressHandler
+  ) async throws {
+    report("removing old backups")
     let selection = ["--host=" + host, "--tag=plan=\(plan),role=complete", "--group-by=host"]
     let groups = try await restic.run(["forget", "--dry-run", "--json"] + selection + spec.retention).last.items
     let kept = Set(groups.flatMap { $0["keep"].items }.compactMap(Snapshot.init).map(\.run))
@@ -150,23 +155,24 @@ actor NodeBackups {
     }
   }
 
-  /// After a failure everything is read, until that passes: another sample would most likely miss the damage.
-  private func verify(_ restic: Restic, percent: Int64, _ tell: NodeCall.Tell) async throws {
-    tell("verifying the repository")
-    let unverified = try mark("unverified", restic)
-    let percent = Files.exists(unverified) ? 100 : percent
+  /// Checks the repository and a sample of its data. After a failure all data is read until a check passes, since
+  /// another sample would most likely miss the damage.
+  private func verify(_ restic: Restic, percent: Int64, _ report: NodeCall.ProgressHandler) async throws {
+    report("verifying the repository")
+    let unverifiedMarker = try markerPath("unverified", restic)
+    let percent = Files.exists(unverifiedMarker) ? 100 : percent
     do {
       try await restic.run(
         ["check"] + (percent == 0 ? [] : [percent == 100 ? "--read-data" : "--read-data-subset=\(percent)%"]))
     } catch {
-      if !Task.isCancelled { try Files.replace(unverified, with: [], durable: true) }
+      if !Task.isCancelled { try Files.replace(unverifiedMarker, with: [], durable: true) }
       throw error
     }
-    try Files.removeTree(unverified)
+    try Files.removeTree(unverifiedMarker)
   }
 
-  /// The path of an empty file that records a fact about a repository. Backups have these files too.
-  private func mark(_ fact: String, _ restic: Restic) throws -> String {
+  /// Returns the path of an empty file that records a fact about a repository. These files are backed up too.
+  private func markerPath(_ fact: String, _ restic: Restic) throws -> String {
     let folder = layout.state + "/repositories"
     try Files.makeDirectories(folder, mode: 0o700)
     return "\(folder)/\(Hex.encode(Digest.sha256(restic.repository.utf8).prefix(8)))-\(fact)"
@@ -174,10 +180,10 @@ actor NodeBackups {
 
   // MARK: Reading
 
-  func verify(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
-    try await exclusively(tell) {
+  func verify(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
+    try await exclusively(report) {
       _ = try await open(restic(request), creates: false)
-      try await verify(restic(request), percent: 100, tell)
+      try await verify(restic(request), percent: 100, report)
       return true
     }
   }
@@ -189,15 +195,16 @@ actor NodeBackups {
       })
   }
 
-  /// Puts a copy of one resource into the trash, under a new uid. The request also has `kind`, `name`, `owner`, `as`, `from`.
+  /// Downloads a copy of one resource into the trash, under a new uid. The request also has `kind`, `name`, `owner`,
+  /// `as` and `from`.
   ///
-  /// - Returns: the copy's resource, with the original's name.
-  func fetch(_ request: JSON, _ tell: @escaping NodeCall.Tell) async throws -> JSON {
+  /// - Returns: The resource of the copy, with the original's name.
+  func fetch(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
     let key = ResourceKey(owner: request["owner"].text, kind: request["kind"].text, name: request["name"].text)
     guard let owner = layout.owners[key.kind], let trash else { throw APIError(.invalid, "a \(key.kind) has no data") }
-    return try await exclusively(tell) {
+    return try await exclusively(report) {
       let restic = try restic(request)
-      // The next daemon erases a folder of that name.
+      // After a crash, the next daemon erases a folder of that name.
       let work = "\(owner.trash)/\(Trash.downloadName)"
       try await Thread.attempt(name: "backup") { try Files.removeTree(work) }
       defer { try? Files.removeTree(work) }
@@ -213,8 +220,8 @@ actor NodeBackups {
         )
       }
       try await Self.leavingRoom(on: owner.trash) {
-        try await download.fetch(Array(parts.values), tell)
-        tell("unpacking")
+        try await download.fetch(Array(parts.values), report)
+        report("unpacking")
         try await Thread.attempt(name: "backup") {
           for (name, part) in parts { try download.assemble(part, at: "\(work)/data/\(name)") }
         }
@@ -232,7 +239,7 @@ actor NodeBackups {
     }
   }
 
-  /// Ends the work before it fills a disk that workloads write to.
+  /// Runs `work`, and cancels it before it fills a disk that workloads write to.
   private static func leavingRoom(on folder: String, _ work: @escaping @Sendable () async throws -> Void) async throws {
     @Sendable func check() throws {
       guard let pressure = DiskSpace.pressure(at: folder) else { return }

@@ -9,16 +9,18 @@ import Node
 import Store
 import System
 
-/// What is where in the state folder, and who writes to it. Paths are relative to that folder, sources absolute.
+/// Describes the contents of the state folder and who writes to them. A "path" is relative to that folder, and a
+/// "source" is absolute.
 struct StateLayout: Sendable {
-  typealias Held = (resource: Resource, files: [String: String])
+  /// A resource with the paths of its folders, by their names.
+  typealias ResourceFolders = (resource: Resource, files: [String: String])
 
-  /// Folders that are copied as of one moment.
+  /// A set of folders that must be copied at the same moment.
   struct Group: Sendable {
     var title: String
     var folders: [String]
-    /// What belongs to no resource.
-    var isRest = false
+    /// Whether the folders hold the daemon's own files, which belong to no resource.
+    var belongsToDaemon = false
   }
 
   let context: ServiceContext
@@ -34,19 +36,21 @@ struct StateLayout: Sendable {
   }
 
   var state: String { context.folders.state }
-  /// For restic's cache, and files on their way.
-  var own: String { state + "/backup-work" }
+  /// The folder for restic's cache and for staged files.
+  var workFolder: String { state + "/backup-work" }
 
   func source(_ path: String) -> String { Files.resolved("\(state)/\(path)") }
 
+  /// Returns the entries of the state folder that are backed up as plain files or folders.
   private func names() throws -> [String] {
-    let others = ["store", "store-cache", "trash", "backup-work"] + participants.compactMap(\.database)
-    return try Files.names(in: state).filter { !StateRestore.isTransient($0) && !others.contains($0) }.sorted()
+    let excluded = ["store", "store-cache", "trash", "backup-work"] + participants.compactMap(\.database)
+    return try Files.names(in: state).filter { !StateRestore.isTransient($0) && !excluded.contains($0) }.sorted()
   }
 
-  /// Those directly in the state folder; they may be links to other disks.
+  /// Returns the folders directly in the state folder. They may be links to other disks.
   func folders() throws -> [String] { try names().filter { Files.isDirectory(source($0)) } }
 
+  /// Returns the paths in a folder that are not backed up: the trash and scratch files.
   func skipped(in path: String) async throws -> Set<TreePath> {
     let folder = "\(state)/\(path)"
     var paths = owners.values.map(\.trash).filter(Files.exists)
@@ -77,12 +81,12 @@ struct StateLayout: Sendable {
     }
   }
 
-  /// - Returns: the resources that have folders on this node, and those whose data should be here and is not.
-  func resources() async throws -> (held: [Held], missing: [String]) {
-    var held: [Held] = []
+  /// Returns the resources that have folders on this node, and the titles of those whose data is missing.
+  func resources() async throws -> (held: [ResourceFolders], missing: [String]) {
+    var held: [ResourceFolders] = []
     var missing: [String] = []
     for (kind, owner) in owners.sorted(by: { $0.key < $1.key }) {
-      // Also those that are being deleted: a volume stays in use until its cells have ended.
+      // Resources that are being deleted are included, since a volume stays in use until its cells have ended.
       for var resource in try await context.store.all(kind: kind)
       where context.membership.hosts(resource) && !context.membership.wouldRepresent(resource) {
         let files = try? await owner.files(of: resource).filter { Files.exists($0.value) }
@@ -100,9 +104,9 @@ struct StateLayout: Sendable {
     return (held, missing)
   }
 
-  /// One for each resource, joined where a cell writes to several: a database may have its log on
-  /// another volume than its tables.
-  func groups(of resources: [Held]) async -> [Group] {
+  /// Returns one group for each resource. Groups are merged where one cell writes to several, since a database may have
+  /// its log on another volume than its tables.
+  func groups(of resources: [ResourceFolders]) async -> [Group] {
     var groups = resources.map { Group(title: $0.resource.title, folders: $0.files.values.sorted()) }
     var indices: [String: Int] = [:]
     for (index, group) in groups.enumerated() { for folder in group.folders { indices[source(folder)] = index } }
@@ -117,7 +121,7 @@ struct StateLayout: Sendable {
     return groups.filter { !$0.folders.isEmpty }
   }
 
-  /// Those of containers, sandboxes and hypervisors alike.
+  /// Returns the cgroups of all cells that can write to these folders, including sandboxes and hypervisors.
   func controlGroups(writingTo sources: [String]) async -> [String] {
     var groups: [String] = []
     for cell in await node?.list().map(\.configuration) ?? []
@@ -133,7 +137,7 @@ extension CellConfiguration {
     if case .overlay(let upper?) = root.mode { Files.resolved(upper) } else { nil }
   }
 
-  /// The folders of the node that it can write to, and all above them.
+  /// The folders of the node that the cell can write to, and all their ancestors.
   fileprivate var writtenFolders: [String] {
     let bound = (mounts + provided).map { mount -> String? in
       if case .bind(let source, _, false, _, _) = mount { Files.resolved(source) } else { nil }
@@ -147,7 +151,7 @@ extension Resource {
 }
 
 extension Sequence<String> {
-  /// Those inside `folder`, relative to it.
+  /// Returns the paths that are inside `folder`, relative to it.
   func below(_ folder: String) -> Set<TreePath> {
     let prefix = (folder + "/").utf8
     return Set(filter { $0.utf8.starts(with: prefix) }.compactMap { TreePath(Array($0.utf8.dropFirst(prefix.count))) })

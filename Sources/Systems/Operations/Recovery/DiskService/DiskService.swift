@@ -13,7 +13,8 @@ import Synchronization
 import System
 import TrashService
 
-/// Holds owners to their disk quota on this node. Images are counted as they are unpacked; all else is measured.
+/// Enforces the disk quotas of owners on this node. Images are counted as they are unpacked, and everything else is
+/// measured.
 public final class DiskService: Service, DiskMeter, ImageQuota {
   public struct Settings: ServiceSettings {
     public static let section = "diskUse"
@@ -35,7 +36,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   public static var contract: [UInt8] { [] }
 
-  /// Above the quota a workload may still write this much, so that it can be started to delete files.
+  /// The number of bytes that a workload may still write above the quota, so that it can be started to delete files.
   private static let allowanceBytes: Int64 = 8 << 20
 
   private let interval: Duration
@@ -73,21 +74,25 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   private func limit(of owner: String) -> Int64 { gateway.withLock { $0 }?.limits(of: owner)[.disk] ?? .max }
 
-  /// A pull may begin just before the quotas are known.
+  /// Returns whether an owner may have a quota. It is true until the quotas are known, since a pull may begin just
+  /// before that.
   public func isLimited(_ owner: String) -> Bool { gateway.withLock { $0 == nil } || limit(of: owner) != .max }
 
-  /// - Parameter isExact: false takes a recent measurement.
+  /// Measures the files of an owner, or returns a recent measurement.
+  ///
+  /// - Parameter isExact: Whether to measure again even if there is a recent measurement, unless that took over a
+  ///   second.
   private func use(of owner: String, isExact: Bool) async throws -> DiskUse {
-    if let known = measured.withLock({ $0[ExactString(owner)] }), known.isFresh,
-      !isExact || known.duration > .seconds(1)
+    if let cached = measured.withLock({ $0[ExactString(owner)] }), cached.isFresh,
+      !isExact || cached.duration > .seconds(1)
     {
-      return known
+      return cached
     }
     var paths: [ResourceKey: [String]] = [:]
     var supervisors: [ResourceKey: Int32] = [:]
     for (kind, service) in owners {
       for resource in try await store.all(kind: kind, owner: owner) {
-        // One with an unreadable record does not run, and must not keep the others from being measured.
+        // A resource with an unreadable record does not run, and must not keep the others from being measured.
         let files = (try? await service.files(of: resource)) ?? [:]
         paths[resource.key] = files.values + service.temporaryFiles(of: resource)
         if kind == V1.Cell.kind {
@@ -97,7 +102,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     }
     let others = (await trash?.folders(of: owner) ?? []) + (images?.buildFolders(of: owner) ?? [])
     let use = await Thread.run(name: "disk-use") { [paths, supervisors, owners] in
-      DiskUse(paths, supervisors: supervisors, others: others, free: owners.values.flatMap(\.nodeFiles))
+      DiskUse(paths, supervisors: supervisors, others: others, exempt: owners.values.flatMap(\.nodeFiles))
     }
     measured.withLock { $0[ExactString(owner)] = use }
     return use
@@ -107,21 +112,24 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   public func bytes(of owner: String) async throws -> Int64 { total(try await use(of: owner, isExact: true), owner) }
 
-  private func excess(_ bytes: Int64, _ owner: String) -> APIError? {
+  /// Returns the error for an owner who uses `bytes`, or `nil` if that is within the quota.
+  private func quotaError(_ bytes: Int64, _ owner: String) -> APIError? {
     guard case let limit = limit(of: owner), bytes > limit else { return nil }
     var error = APIError.quotaExceeded(.disk, owner: owner, amount: (bytes >> 20 + 1) << 20, limit: limit)
     error.message += "; delete images or data, and purge them from `aether trash`"
     return error
   }
 
+  /// Throws if the owner is over the quota even after the build cache has been dropped.
   public func requireRoom(for owner: String) async throws {
-    guard limit(of: owner) != .max, excess(total(try await use(of: owner, isExact: false), owner), owner) != nil else {
+    guard limit(of: owner) != .max, quotaError(total(try await use(of: owner, isExact: false), owner), owner) != nil
+    else {
       return
     }
     // Something may have been deleted a moment ago.
-    guard excess(try await bytes(of: owner), owner) != nil else { return }
+    guard quotaError(try await bytes(of: owner), owner) != nil else { return }
     if try await images?.dropBuildCache(of: owner) == true { measured.withLock { $0[ExactString(owner)] = nil } }
-    if let error = excess(try await bytes(of: owner), owner) { throw error }
+    if let error = quotaError(try await bytes(of: owner), owner) { throw error }
   }
 
   public func check(_ owner: String) async throws(ImageError) {
@@ -130,9 +138,10 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
 
   // MARK: Workloads that keep writing
 
+  /// Checks all owners with a quota periodically, until the task is cancelled.
   private func watch(_ gateway: Gateway) async {
-    /// What each resource had when its owner was last within the quota, or when it was last stopped.
-    var floors: [ExactString: [ResourceKey: Int64]] = [:]
+    // The size of each resource when its owner was last within the quota, or when it was last stopped.
+    var baselines: [ExactString: [ResourceKey: Int64]] = [:]
     var pause = interval
     while (try? await Task.sleep(for: pause)) != nil {
       guard gateway.limitsAnybody(.disk) else { continue }
@@ -144,7 +153,7 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
         }
         pause = max(interval, (.now - began) * 20)
         for owner in names where isLimited(owner.text) {
-          floors[owner] = try await review(owner.text, since: floors[owner], gateway)
+          baselines[owner] = try await review(owner.text, since: baselines[owner], gateway)
         }
       } catch {
         if !Task.isCancelled { logger.warning("cannot check the disk quotas", ["error": .init(error)]) }
@@ -152,28 +161,31 @@ public final class DiskService: Service, DiskMeter, ImageQuota {
     }
   }
 
-  private func review(_ owner: String, since floors: [ResourceKey: Int64]?, _ gateway: Gateway) async throws
+  /// Stops the workloads whose files have grown beyond the allowance while their owner is over the quota.
+  ///
+  /// - Returns: The baselines for the next round.
+  private func review(_ owner: String, since baselines: [ResourceKey: Int64]?, _ gateway: Gateway) async throws
     -> [ResourceKey: Int64]
   {
     let use = try await use(of: owner, isExact: false)
-    var next = use.byResource
-    guard let floors, let excess = excess(total(use, owner), owner) else { return next }
+    var nextBaselines = use.byResource
+    guard let baselines, let quotaError = quotaError(total(use, owner), owner) else { return nextBaselines }
     for (key, bytes) in use.byResource {
-      next[key] = min(bytes, floors[key] ?? 0)
-      guard bytes > (floors[key] ?? 0) + Self.allowanceBytes else { continue }
+      nextBaselines[key] = min(bytes, baselines[key] ?? 0)
+      guard bytes > (baselines[key] ?? 0) + Self.allowanceBytes else { continue }
       if try await images?.dropBuildCache(of: owner) == true {
         // That may have made room; the next round decides.
         measured.withLock { $0[ExactString(owner)] = nil }
-        return floors
+        return baselines
       }
       do {
-        for writer in try await store.writers(of: key) { try await stop(writer, because: excess.message, gateway) }
-        next[key] = bytes
+        for writer in try await store.writers(of: key) { try await stop(writer, because: quotaError.message, gateway) }
+        nextBaselines[key] = bytes
       } catch {
         logger.warning("cannot stop a workload above its disk quota", ["resource": .init(key), "error": .init(error)])
       }
     }
-    return next
+    return nextBaselines
   }
 
   private func stop(_ key: ResourceKey, because reason: String, _ gateway: Gateway) async throws {

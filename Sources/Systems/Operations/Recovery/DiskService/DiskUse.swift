@@ -4,26 +4,28 @@ import Glibc
 import Model
 import System
 
-/// What one owner has in folders that workloads write to.
+/// A measurement of the disk space that one owner uses in folders that workloads write to.
 struct DiskUse: Sendable {
   private(set) var byResource: [ResourceKey: Int64] = [:]
   private(set) var bytes: Int64 = 0
   let measuredAt = ContinuousClock.now
+  /// How long the measurement took.
   private(set) var duration = Duration.zero
 
-  /// Blocks.
+  /// Measures the given paths. It blocks while it walks them.
   ///
   /// - Parameters:
-  ///   - supervisors: the pids of those of running cells.
-  ///   - others: paths that belong to no resource.
-  ///   - free: files whose links do not count.
-  init(_ paths: [ResourceKey: [String]], supervisors: [ResourceKey: Int32], others: [String], free: [String]) {
-    var linked: Set<[UInt]> = []
-    for path in free { FileTree.visit(path) { linked.insert([$0.st_dev, $0.st_ino]) } }
+  ///   - paths: The folders of each resource.
+  ///   - supervisors: The pids of the supervisors of running cells.
+  ///   - others: The paths that belong to no resource.
+  ///   - exempt: The files whose hard links do not count.
+  init(_ paths: [ResourceKey: [String]], supervisors: [ResourceKey: Int32], others: [String], exempt: [String]) {
+    var countedInodes: Set<[UInt]> = []
+    for path in exempt { FileTree.visit(path) { countedInodes.insert([$0.st_dev, $0.st_ino]) } }
     func size(_ status: stat) -> Int64 {
       // Snapshots and their clones share files.
       let isShared = status.st_nlink != 1 && status.st_mode & S_IFMT != S_IFDIR
-      guard !isShared || linked.insert([status.st_dev, status.st_ino]).inserted else { return 0 }
+      guard !isShared || countedInodes.insert([status.st_dev, status.st_ino]).inserted else { return 0 }
       return max(256, Int64(status.st_blocks) * 512)
     }
     for key in paths.keys.sorted() { byResource[key] = Self.measure(paths[key] ?? [], size) }
@@ -34,10 +36,10 @@ struct DiskUse: Sendable {
     duration = .now - measuredAt
   }
 
-  /// Measuring takes at most a tenth of the time.
+  /// Whether the measurement is recent enough to reuse. The limit keeps measuring to at most a tenth of the time.
   var isFresh: Bool { .now - measuredAt < max(.seconds(1), duration * 10) }
 
-  /// Those that a process and its descendants still have open. Any of them may end meanwhile.
+  /// Returns the deleted files that a process and its descendants still have open. Any of them may exit meanwhile.
   private static func deletedFiles(below root: Int32) -> [stat] {
     var pending = ["\(root)"]
     var files: [stat] = []

@@ -108,27 +108,27 @@ public actor Trash {
     try await owner.retire(resource)
     let files = try await owner.files(of: resource).filter { Files.exists($0.value) }
     guard !files.isEmpty else { return entries[uid] != nil }
-    var remains = Remains(resource)
-    remains.files = files
-    try add(remains)
+    var item = TrashItem(resource)
+    item.files = files
+    try add(item)
     return true
   }
 
   /// Moves files that a service has collected to the trash, unless the trash is turned off.
-  func keep(_ remains: Remains) async throws {
+  func keep(_ item: TrashItem) async throws {
     guard settings.keep > .zero else { return }
-    try add(remains)
-    await controller?.hold([remains.resource.metadata.uid: .trash])
+    try add(item)
+    await controller?.hold([item.resource.metadata.uid: .trash])
   }
 
-  private func add(_ remains: Remains) throws {
+  private func add(_ item: TrashItem) throws {
     // Even the folders need space, so on a full disk some is borrowed from the reserve.
     let giveBack = DiskSpace(at: store.path)?.isFull == true ? DiskReserve.borrow(256 << 10) : nil
     defer { giveBack?() }
-    let folder = try folder(of: remains.resource)
-    try record(remains)
+    let folder = try folder(of: item.resource)
+    try record(item)
     try Files.makeDirectories(folder, mode: 0o700)
-    for (name, source) in remains.files where !Files.exists("\(folder)/\(name)") {
+    for (name, source) in item.files where !Files.exists("\(folder)/\(name)") {
       try Self.move(source, to: "\(folder)/\(name)")
     }
     sweeps.wake()
@@ -181,16 +181,16 @@ public actor Trash {
   /// - Parameter source: A folder on the same file system as the data of the resource's service.
   public func put(_ source: String, for resource: Resource) async throws {
     claims[resource.metadata.uid] = .now + Self.claimDuration
-    try record(Remains(resource))
+    try record(TrashItem(resource))
     try Self.move(source, to: folder(of: resource))
     await controller?.hold([resource.metadata.uid: .trash])
   }
 
   /// Writes an entry durably, and holds the image that it needs.
-  private func record(_ remains: Remains) throws {
+  private func record(_ item: TrashItem) throws {
     var entry = TrashEntry(
-      resource: remains.resource, deletedAt: .now(), parts: remains.parts.map(\.json), name: remains.name)
-    if let digest = remains.image { try images?.hold(digest, for: entry) }
+      resource: item.resource, deletedAt: .now(), parts: item.parts.map(\.json), name: item.name)
+    if let digest = item.image { try images?.hold(digest, for: entry) }
     entry.resource.status = [:]
     try Files.makeDirectories(directory, mode: 0o700)
     try Files.replace("\(directory)/\(entry.uid)", with: entry.json.bytes(), mode: 0o600, durable: true)

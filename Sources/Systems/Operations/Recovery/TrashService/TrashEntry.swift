@@ -9,7 +9,7 @@ struct TrashEntry: Sendable {
   var deletedAt: Timestamp
   /// The size of the data, or `nil` until it has been measured.
   var bytes: Int64?
-  /// The resources that are restored with this one. See ``Remains/parts``.
+  /// The resources that are restored with this one. See ``TrashItem/parts``.
   var parts: [JSON] = []
   /// The name under which the resource is restored, if that is not its own.
   var name: String?

@@ -42,7 +42,7 @@ public final class TrashService: Service, DataTrash {
     for owner in context.dataOwners.values { owner.use(self) }
   }
 
-  public func keep(_ remains: Remains) async throws { try await trash.keep(remains) }
+  public func keep(_ item: TrashItem) async throws { try await trash.keep(item) }
   public func take(_ deleted: Resource) async throws -> Bool { try await trash.take(deleted) }
   public func finishDeletion(of deleted: Resource) async -> Bool { await trash.finishDeletion(of: deleted) }
 

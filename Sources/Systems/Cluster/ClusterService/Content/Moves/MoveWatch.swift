@@ -1,9 +1,10 @@
 import Async
 import Store
 
-/// Wakes one side of the moves: when its moves change, and, while it has any, when the store does.
+/// Schedules the reviews of data moves for one side of them. A review runs when the set of moves changes and, while
+/// there are any moves, when the store changes.
 final class MoveWatch: Sendable {
-  /// Bounds how often they are reviewed while the store keeps changing.
+  /// The minimum time between two reviews while the store keeps changing.
   private static let pause = Duration.milliseconds(200)
 
   private let state = Monitor((changeCount: 0, hasMoves: false))
@@ -12,19 +13,20 @@ final class MoveWatch: Sendable {
 
   func untilThereAreMoves() async throws { try await state.wait { $0.hasMoves } }
 
-  /// Until the task is cancelled.
+  /// Runs the reviews until the task is cancelled.
   ///
-  /// - Parameter review: returns whether it has done all that is due; if not, it is repeated without a change.
+  /// - Parameter review: Returns whether it has done all that is due. If not, it is repeated without waiting for a
+  ///   change.
   func run(following store: ResourceStore, _ review: () async -> Bool) async {
     while (try? await untilThereAreMoves()) != nil {
-      let seen = state.value.changeCount
+      let seenChangeCount = state.value.changeCount
       let revision = store.revision
       let isDone = await review()
       guard (try? await Task.sleep(for: Self.pause)) != nil else { return }
       guard isDone else { continue }
-      // After a failure they are reviewed as well.
+      // If the wait fails, the moves are reviewed as well.
       try? await race([
-        { [state] in try await state.wait { $0.changeCount != seen } },
+        { [state] in try await state.wait { $0.changeCount != seenChangeCount } },
         { try await store.nextChange(after: revision, .all) },
       ])
     }

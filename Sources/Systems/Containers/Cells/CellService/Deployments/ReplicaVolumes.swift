@@ -3,20 +3,23 @@ import JSON
 import Model
 import Node
 
-/// The volumes of which each replica has its own, by its number. So it also has a name that no rollout changes.
+/// Per-replica volumes. Each replica gets its own by its number, and with them a host name that no rollout changes.
 extension ReplicaTemplate {
   var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { V1.Deployment.Spec(json).replicaVolumes }
 
-  /// Such as `db-data-2`.
-  static func volumeName(_ volume: String, of whole: String, _ number: Int) -> String { "\(whole)-\(volume)-\(number)" }
+  /// Returns the name of one replica's volume, such as `db-data-2`.
+  static func volumeName(_ volume: String, of workloadName: String, _ number: Int) -> String {
+    "\(workloadName)-\(volume)-\(number)"
+  }
 
-  /// The volumes of a replica, whether they exist or not.
+  /// Returns the volumes of a replica, whether they exist or not.
   func volumes(of replica: Metadata) -> [Resource] {
-    guard let number = ReplicaSlot(cell: replica.name)?.number, let whole = ResourceName.parent(replica.name) else {
+    guard let number = ReplicaSlot(cell: replica.name)?.number, let workloadName = ResourceName.parent(replica.name)
+    else {
       return []
     }
     return replicaVolumes.map { volume in
-      let name = Self.volumeName(volume.name, of: whole, number)
+      let name = Self.volumeName(volume.name, of: workloadName, number)
       var metadata = Metadata(name: name, owner: replica.owner, finalizers: [KindDefinition.nodeFinalizer])
       metadata.approval = replica.approval
       let spec = JSON.object(["shared": false]).with(["size": volume[.size]])
@@ -24,7 +27,7 @@ extension ReplicaTemplate {
     }
   }
 
-  /// Those that are smaller than they are to be, with their new sizes.
+  /// Returns the replica's volumes that are smaller than declared, with their new sizes.
   func outgrownVolumes(of replica: Replica) -> [Resource] {
     volumes(of: Metadata(name: replica.key.name, owner: replica.key.owner)).filter { volume in
       guard let present = replica.volumeSizes[volume.metadata.name], let wanted = volume.volumeSpec.size else {
@@ -34,13 +37,15 @@ extension ReplicaTemplate {
     }
   }
 
-  /// Whether one of them has been deleted, as after the loss of its node. Only a new replica gets a new one.
+  /// Returns whether one of the replica's volumes has been deleted, as after the loss of its node. Only a new replica
+  /// gets a new volume.
   func lacksVolume(_ replica: Replica) -> Bool {
     volumes(of: Metadata(name: replica.key.name, owner: replica.key.owner))
       .contains { replica.missingVolumes.contains($0.metadata.name) }
   }
 
-  /// ``parts(_:)`` with those volumes in their mounts, the replica's name as its host name, and its number in a variable.
+  /// Returns ``parts(_:)`` adapted to one replica: its own volumes are mounted, its host name has its number, and
+  /// `AETHER_REPLICA` is set.
   func ownParts(_ replica: Metadata) -> [ReplicaPart] {
     var parts = parts(replica)
     let names = Dictionary(zip(replicaVolumes.map(\.name), volumes(of: replica).map(\.metadata.name))) { $1 }
@@ -51,8 +56,8 @@ extension ReplicaTemplate {
         continue
       }
       var cell = parts[index].resource.cellSpec
-      for (place, mount) in cell.mounts.enumerated() {
-        if let name = mount.volume.flatMap({ names[$0] }) { cell.mounts[place].volume = name }
+      for (mountIndex, mount) in cell.mounts.enumerated() {
+        if let name = mount.volume.flatMap({ names[$0] }) { cell.mounts[mountIndex].volume = name }
       }
       if index == 0, cell.namespaces.uts,
         cell.hostname == nil || cell.hostname == ReplicaSlot(cell: replica.name)?.hostname
@@ -64,7 +69,7 @@ extension ReplicaTemplate {
     return parts
   }
 
-  /// Replaces each reference to one of `spec.replicaVolumes` by references to the volumes that the replicas have for it.
+  /// Replaces each reference to one of `spec.replicaVolumes` with references to the replicas' actual volumes.
   @Sendable static func resolveReferences(of resource: Resource, _ references: [ResourceReference])
     -> [ResourceReference]
   {
@@ -84,8 +89,8 @@ extension ReplicaTemplate {
 
   static func checkVolumes(_ resource: Resource) throws(APIError) {
     let spec = resource.deploymentSpec
-    let mounted = Self(resource.spec).parts(resource.metadata).flatMap { $0.resource.cellSpec.mounts }.compactMap(
-      \.volume)
+    let mounts = Self(resource.spec).parts(resource.metadata).flatMap { $0.resource.cellSpec.mounts }
+    let mountedVolumes = mounts.compactMap(\.volume)
     for (index, volume) in spec.replicaVolumes.enumerated() {
       let field = "spec.replicaVolumes[\(index)]"
       guard ResourceName.isValid(volumeName(volume.name, of: resource.metadata.name, 100)), !volume.name.contains("/"),
@@ -93,7 +98,7 @@ extension ReplicaTemplate {
       else {
         throw .invalid(field + ".name", "is \"\(volume.name)\"", accepted: "a name of its own, of a-z, 0-9 and -")
       }
-      guard mounted.contains(volume.name) else {
+      guard mountedVolumes.contains(volume.name) else {
         throw .invalid(field + ".name", "is \"\(volume.name)\", which no mount has as its volume")
       }
       if let size = volume.size, !(SizedDirectory.bytesMin...SizedDirectory.bytesMax).contains(size) {

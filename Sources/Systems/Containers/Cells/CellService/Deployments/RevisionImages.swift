@@ -3,51 +3,54 @@ import Images
 import Model
 import Store
 
-/// All replicas of a revision run the images that its first one got, whatever the tags stand for later.
+/// Pins the images of a revision. All its replicas run the images that the first one got, even if the tags move later.
 ///
-/// The digests come from this node's store, never from a worker's report, which could choose another image for the rest.
+/// The digests come from this node's image store and never from a worker's report, since a worker could otherwise
+/// choose the image of the other replicas.
 extension ImagePins {
   private static func key(_ tag: String, resolvedAt: Timestamp) -> String { "\(resolvedAt.milliseconds) \(tag)" }
 
-  /// The latest revision, and that to which it would be rolled back.
-  private static func revisions(of whole: Resource) -> [V1.Revision] {
-    let history = whole.deploymentStatus.history
+  /// Returns the latest revision, and the revision to which it would be rolled back.
+  private static func revisions(of workload: Resource) -> [V1.Revision] {
+    let history = workload.deploymentStatus.history
     return [history.last, history.last { $0.outcome == .complete }].compactMap { $0 }
   }
 
-  /// Tells a new cell of a replica which image it gets. Without one on this node, the cell pulls it.
-  func assign(to cell: inout Resource, of whole: String, resolvedAt: Timestamp) {
+  /// Annotates a replica's new cell with the digest of its image. If this node does not have the image, the cell pulls
+  /// it.
+  func assign(to cell: inout Resource, of uid: String, resolvedAt: Timestamp) {
     guard cell.kind == V1.Cell.kind, let tag = cell.imageTag else { return }
     let key = Self.key(tag, resolvedAt: resolvedAt)
-    if cell.cellSpec.root.pull != .always { pin(tag, owner: cell.metadata.owner, as: key, of: whole) }
-    cell.metadata.annotations[Self.annotation] = digest(key, of: whole).map { "\(tag)@\($0)" }
+    if cell.cellSpec.root.pull != .always { pin(tag, owner: cell.metadata.owner, as: key, of: uid) }
+    cell.metadata.annotations[Self.annotation] = digest(key, of: uid).map { "\(tag)@\($0)" }
   }
 
-  /// Pins what replicas have pulled, or got from an earlier leader or version.
-  func adopt(from cells: [Resource], of whole: Resource) {
-    guard !whole.isDeleting else { return }
-    let revisions = Self.revisions(of: whole)
+  /// Pins the images that replicas have pulled, or were given by an earlier leader or version.
+  func adopt(from cells: [Resource], of workload: Resource) {
+    guard !workload.isDeleting else { return }
+    let revisions = Self.revisions(of: workload)
     for cell in cells where !cell.isDeleting {
       guard let tag = cell.imageTag,
         let revision = revisions.first(where: { $0.version == cell.metadata.labels[Replica.versionLabel] }),
-        case let key = Self.key(tag, resolvedAt: revision.imageTime), !has(key, of: whole.metadata.uid),
+        case let key = Self.key(tag, resolvedAt: revision.imageTime), !has(key, of: workload.metadata.uid),
         let digest = cell.pinnedImage ?? images.heldImage(of: cell.metadata.uid)
       else { continue }
-      pin(digest, owner: cell.metadata.owner, as: key, of: whole.metadata.uid)
+      pin(digest, owner: cell.metadata.owner, as: key, of: workload.metadata.uid)
     }
   }
 
-  /// Whether a declaration would keep a revision, or return to one, whose images are no longer those of their tags.
-  /// Any other declaration begins a revision that resolves them anyway.
-  func areOutdated(for whole: Resource, previous: Resource, in store: ResourceStore) async throws(StoreError) -> Bool {
-    guard let kind = DeploymentDriver.templates.first(where: { $0.definition.kind == whole.kind }),
-      case let template = kind.init(whole.spec).fingerprint,
+  /// Returns whether a declaration would keep or return to a revision whose pinned images differ from what their tags
+  /// name now. Any other declaration begins a revision that resolves the tags anyway.
+  func areOutdated(for workload: Resource, previous: Resource, in store: ResourceStore) async throws(StoreError) -> Bool
+  {
+    guard let kind = DeploymentDriver.templates.first(where: { $0.definition.kind == workload.kind }),
+      case let template = kind.init(workload.spec).fingerprint,
       let revision = previous.deploymentStatus.history.last(where: { $0.template == template }),
       // Otherwise its replicas are replaced in any case.
       RevisionVersion.imageUpdates(of: revision.version) == previous.metadata.imageUpdates
     else { return false }
-    for tag in Set(kind.parts(of: whole).compactMap(\.resource.imageTag)) {
-      guard let present = try? images.image(tag, owner: whole.metadata.owner).digest else { continue }
+    for tag in Set(kind.parts(of: workload).compactMap(\.resource.imageTag)) {
+      guard let present = try? images.image(tag, owner: workload.metadata.owner).digest else { continue }
       var used = digest(Self.key(tag, resolvedAt: revision.imageTime), of: previous.metadata.uid)
       // A revision that was superseded has no pins, but may still have replicas.
       if used == nil {
@@ -60,8 +63,9 @@ extension ImagePins {
     return false
   }
 
-  static func revisionsNeed(_ whole: Resource, _ key: String) -> Bool {
-    let revisions = revisions(of: whole)
+  /// Returns whether the latest revision, or its rollback target, still needs the pin with this key.
+  static func revisionsNeed(_ workload: Resource, _ key: String) -> Bool {
+    let revisions = revisions(of: workload)
     guard let latest = revisions.first, let time = Int64(key.prefix { $0 != " " }) else { return true }
     // Replicas can be created before the status has their revision.
     return time > latest.createdAt.milliseconds || revisions.contains { $0.imageTime.milliseconds == time }
@@ -69,5 +73,6 @@ extension ImagePins {
 }
 
 extension V1.Revision {
+  /// The time at which the revision's tags were resolved.
   var imageTime: Timestamp { imagesResolvedAt ?? createdAt }
 }

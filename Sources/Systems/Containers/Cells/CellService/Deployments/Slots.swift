@@ -1,37 +1,43 @@
-/// Which numbers and nodes the replicas of a deployment or a pod are to have.
+/// Assigns numbers and nodes to the replicas of a deployment or pod.
 struct Slots {
+  /// The desired number of replicas.
   var wanted: Int
-  /// See ``EveryNode/present``.
+  /// The nodes that each get one replica (``EveryNode/present``), or `nil` without `everyNode`.
   var nodes: [String?]?
-  /// Each number stands for volumes, so exactly one replica has each.
+  /// Whether each number stands for a set of volumes, so that exactly one replica must have it.
   var areFixed: Bool
-  /// Numbers that are used before the lowest ones, since they stand for host directories that are in use.
+  /// The numbers that are used before the lowest ones, since they stand for host directories that are in use.
   var preferred: Set<Int>
 
-  /// Whether it leaves without a replacement.
+  /// Returns whether a replica is removed without a replacement.
   func excludes(_ replica: Replica) -> Bool { areFixed && replica.number > wanted }
 
-  /// False for one from before `everyNode` has changed.
+  /// Returns whether a replica is tied to a node as `everyNode` requires. One from before `everyNode` changed is not.
   func fits(_ replica: Replica) -> Bool { nodes?.contains(replica.onlyNode) ?? (replica.onlyNode == nil) }
 
-  /// The replicas that can be created, the most urgent first.
+  /// Returns the replicas that can be created, the most urgent first.
   ///
-  /// - Parameter prefix: of their names, such as `web/v3-`.
+  /// - Parameters:
+  ///   - new: The replicas that are up to date.
+  ///   - all: All existing replicas.
+  ///   - prefix: The start of the new names, such as `web/v3-`.
   func next(beside new: [Replica], among all: [Replica], prefix: String) -> [(name: String, node: String?)] {
     let taken = Set(all.map(\.key.name))
     // A replica that takes the number of one that has left gets its addresses.
     let free = (1...wanted + all.count + 1).filter { number in !all.contains { $0.number == number } }
-    /// Beside one of the same revision that it replaces, it needs another name.
+    /// Returns an unused name. A replica that replaces one of the same revision needs the alternative name with `b-`.
     func name(_ number: Int) -> String? {
       let isReplacing = all.contains { $0.number == number && !$0.isDeleting }
       return ["\(prefix)\(number)", "\(prefix)b-\(number)"].prefix(isReplacing ? 2 : 1).first { !taken.contains($0) }
     }
     if let nodes {
-      let lacking = nodes.filter { node in !new.contains { $0.onlyNode == node } }
-      let empty = lacking.filter { node in !all.contains { $0.onlyNode == node } }
-      let renewed = all.filter { !$0.isDeleting && lacking.contains($0.onlyNode) }.map { ($0.number, $0.onlyNode) }
+      let nodesWithoutNewReplica = nodes.filter { node in !new.contains { $0.onlyNode == node } }
+      let nodesWithoutReplica = nodesWithoutNewReplica.filter { node in !all.contains { $0.onlyNode == node } }
+      let replacements = all.filter { !$0.isDeleting && nodesWithoutNewReplica.contains($0.onlyNode) }.map {
+        ($0.number, $0.onlyNode)
+      }
       var seen: Set<String?> = []
-      return (zip(free, empty) + renewed).compactMap { number, node in
+      return (zip(free, nodesWithoutReplica) + replacements).compactMap { number, node in
         seen.insert(node).inserted ? name(number).map { ($0, node) } : nil
       }
     }
@@ -42,12 +48,13 @@ struct Slots {
   }
 }
 
-/// The nodes that suit a deployment or a pod with `everyNode`. A single host has no name.
+/// The nodes that are eligible for a deployment or pod with `everyNode`. A host outside a cluster has the name `nil`.
 struct EveryNode: Equatable {
+  /// The eligible nodes that accept workloads.
   var present: [String?]
-  /// They take no work now, and keep the replica that they have, so that a rollout does not wait for them.
+  /// The eligible nodes that accept no workloads now. They keep their replica, and a rollout does not wait for them.
   var absent: [String?] = []
-  /// For each of those, such as `w1 (low on memory)`.
+  /// The name of each absent node with the reason, such as `w1 (low on memory)`.
   var obstacles: [String] = []
 
   var notice: String? {

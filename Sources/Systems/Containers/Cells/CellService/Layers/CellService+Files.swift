@@ -2,6 +2,7 @@ import ClusterAPI
 import Control
 import Model
 
+/// Makes the writable layers of cells available to the trash, backups and quotas.
 extension CellService: DataOwner, BackupParticipant {
   private var layers: WritableLayers? { cells.supplies.layers }
 
@@ -21,14 +22,14 @@ extension CellService: DataOwner, BackupParticipant {
   }
 
   public func copy(of resource: Resource) -> Resource { resource.bareCell }
-  /// Adopting it does that.
+  /// Does nothing, because ``adopt(_:from:)`` rewrites the layer's record.
   public func reassign(_ folder: String, to resource: Resource) {}
 
   public func adopt(_ resource: Resource, from folder: String) async throws {
     try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: resource)
   }
 
-  /// A cell looks for its files when it is created.
+  /// Does nothing, because a cell looks for its layer when it is created.
   public func release(_ uid: String, hasLeft: Bool) {}
 
   public func scratchFiles(in folder: String) async -> [String] {

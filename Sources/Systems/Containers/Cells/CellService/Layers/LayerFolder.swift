@@ -7,24 +7,25 @@ import JSON
 import Model
 import System
 
-/// What a cell has written over its image, with a record of the cell and its processes. All functions block.
+/// The folder with a cell's writable layer, and a record of the cell and its processes. All functions block.
 public struct LayerFolder: Sendable {
   struct Record: Sendable, Equatable {
     var cell: Resource
-    /// The digest of the only image that the files fit.
+    /// The digest of the image below the layer. The files fit no other image.
     var image: String
-    /// Of the specification that the cell was created from.
+    /// The fingerprint of the spec that the cell was created from.
     var fingerprint: String
   }
 
   let path: String
 
   private var recordFile: String { "\(path)/\(ImageStore.snapshotRecord)" }
-  private var processes: String { path + "/processes" }
-  /// Whether it is to outlast its cell on the node. One that cannot be read may be.
+  private var processesFolder: String { path + "/processes" }
+  /// Whether the layer has a record, and so outlasts its cell on the node. It is also true if that cannot be
+  /// determined.
   var isKept: Bool { access(recordFile, F_OK) == 0 || errno != ENOENT }
 
-  /// `nil` unless it is kept.
+  /// Returns the record, or `nil` if the layer is not kept.
   func read() throws -> Record? {
     guard isKept else { return nil }
     guard let json = try? JSON.parse(Files.read(recordFile, limit: .max)), json["format"] == 1 else {
@@ -41,33 +42,34 @@ public struct LayerFolder: Sendable {
     try Files.replace(recordFile, with: json.bytes(), mode: 0o600, durable: true)
   }
 
-  /// - Parameter process: `nil`: it is deleted.
+  /// Records a process of the cell, or removes its record if `process` is `nil`.
   func note(_ process: Resource?, uid: String) throws {
-    guard let process else { return try Files.removeTree("\(processes)/\(uid)") }
-    try Files.makeDirectory(processes, mode: 0o700)
-    try Files.replace("\(processes)/\(uid)", with: process.json.bytes(), mode: 0o600, durable: false)
+    guard let process else { return try Files.removeTree("\(processesFolder)/\(uid)") }
+    try Files.makeDirectory(processesFolder, mode: 0o700)
+    try Files.replace("\(processesFolder)/\(uid)", with: process.json.bytes(), mode: 0o600, durable: false)
   }
 
-  /// With names relative to the cell's. Those that were meant to run once are stopped.
+  /// Returns the recorded processes, with names relative to the cell's. Those that do not always restart are marked as
+  /// stopped.
   public func parts() -> [Resource] {
-    let uids = ((try? Files.names(in: processes)) ?? []).filter { !$0.hasSuffix(".new") }
+    let uids = ((try? Files.names(in: processesFolder)) ?? []).filter { !$0.hasSuffix(".new") }
     // These files are not synced, so a power cut may have damaged one.
-    let found = uids.compactMap { try? Resource(json: JSON.parse(Files.read("\(processes)/\($0)", limit: .max))) }
+    let found = uids.compactMap { try? Resource(json: JSON.parse(Files.read("\(processesFolder)/\($0)", limit: .max))) }
     let latest = Dictionary(found.map { (ResourceName.leaf($0.metadata.name), $0) }) {
       $0.metadata.createdAt > $1.metadata.createdAt ? $0 : $1
     }
     return latest.map { name, process in
-      let isServer = process.processSpec.restart.policy == .always
+      let alwaysRestarts = process.processSpec.restart.policy == .always
       let metadata = Metadata(
         name: name, owner: process.metadata.owner, labels: process.metadata.labels,
         finalizers: process.metadata.finalizers)
       var spec = process.processSpec
-      if !isServer { spec.stopped = true }
+      if !alwaysRestarts { spec.stopped = true }
       return Resource(kind: process.kind, metadata: metadata, spec: spec.json)
     }
   }
 
-  /// Whether it has only folders, and what the creation of a cell leaves: mount points, and some files of /etc.
+  /// Whether the layer has only folders and what creating a cell leaves behind: mount points and some files in `/etc`.
   var isBlank: Bool {
     var record = stat()
     guard Files.exists(path + "/upper"), stat(recordFile, &record) == 0 else { return false }
@@ -83,7 +85,8 @@ public struct LayerFolder: Sendable {
     return walked != nil
   }
 
-  /// Version 0.1.0 mounted it as volatile, and overlayfs refuses to mount that again while this mark exists.
+  /// Prepares the layer for mounting. Version 0.1.0 mounted it as volatile, which leaves a marker that makes overlayfs
+  /// refuse it.
   func prepare() throws { try Files.removeTree(path + "/work/work/incompat") }
 }
 
@@ -95,17 +98,17 @@ extension Resource {
   /// Whether this cell is a part of a pod or deployment.
   public var isPartOfReplica: Bool { replicated != nil || cellSpec.mounts.contains { $0.emptyDir != nil } }
 
-  /// A cell that has only the root of this one, so that it can exist beside its successor.
+  /// A cell that has only the root, isolation and limits of this one, so that it can exist beside its successor.
   public var bareCell: Resource {
-    var own = Metadata(
+    var bareMetadata = Metadata(
       name: metadata.name, owner: metadata.owner, uid: metadata.uid, generation: 1, createdAt: metadata.createdAt,
       finalizers: CellKind.definition.finalizers)
-    own.approval = metadata.approval
-    var root = cellSpec.only(.root, .isolation, .limits)
-    if cellSpec.has(.namespaces) { root.namespaces = cellSpec.namespaces.only(.user) }
-    return Resource(kind: kind, metadata: own, spec: root.json)
+    bareMetadata.approval = metadata.approval
+    var bareSpec = cellSpec.only(.root, .isolation, .limits)
+    if cellSpec.has(.namespaces) { bareSpec.namespaces = cellSpec.namespaces.only(.user) }
+    return Resource(kind: kind, metadata: bareMetadata, spec: bareSpec.json)
   }
 
-  /// For ``bareCell``: `db/v1-1/main` becomes `db-v1-1-main-files`.
+  /// The name for ``bareCell``. For example, `db/v1-1/main` becomes `db-v1-1-main-files`.
   public var bareName: String { metadata.name.replacing("/", with: "-").prefix(57) + "-files" }
 }

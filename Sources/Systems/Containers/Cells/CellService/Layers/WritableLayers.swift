@@ -12,11 +12,11 @@ import Store
 import Synchronization
 import System
 
-/// Decides what becomes of the files that cells write over their images. Removing a cell from the node leaves them; they go to
-/// the trash when the store says that the cell is deleted, changed or on another node.
+/// Manages the writable layers of cells. Removing a cell from the node leaves its layer in place. The layer goes to the
+/// trash when the store says that the cell is deleted, changed or on another node.
 final class WritableLayers: Sendable {
   let state: String
-  /// Set before the control loop starts.
+  /// The trash, which is set before the control loop starts.
   let trash = Mutex<(any DataTrash)?>(nil)
 
   private let images: ImageStore
@@ -24,8 +24,9 @@ final class WritableLayers: Sendable {
   private let store: ResourceStore
   private let membership: Membership
   private let logger = Logger("cells")
-  /// Recorded removals of cells that still have a layer.
+  /// The last state of removed cells that still have a layer.
   private let removed = Mutex<[WorkloadID: Resource]>([:])
+  /// The cells whose layers are being worked on.
   private let busy = Monitor<Set<WorkloadID>>([])
 
   init(_ images: ImageStore, _ node: NodeRuntime, _ context: ServiceContext) {
@@ -40,9 +41,9 @@ final class WritableLayers: Sendable {
 
   // MARK: Keeping
 
-  /// Before a cell is created. Files from another specification move to the trash.
+  /// Prepares the existing layer of a cell that is about to be created. A layer from another spec moves to the trash.
   ///
-  /// - Returns: the image below the files that it has from before; `nil`: it has none.
+  /// - Returns: The image below the layer, or `nil` if the cell starts without one.
   func reopen(_ cell: CellConfiguration, _ spec: CellSpec) async throws -> StoredImage? {
     try await exclusively(cell.id) {
       if !folder(cell.id).isKept, Files.exists(folder(cell.id).path),
@@ -53,8 +54,8 @@ final class WritableLayers: Sendable {
       guard let record = try folder(cell.id).read() else { return nil }
       let isAdopted = record.cell.metadata.name != cell.name
       guard isAdopted || [spec.fingerprint.text, spec.earlierFingerprint?.text].contains(record.fingerprint) else {
-        let now = try await store.find(record.cell.key)
-        try await discard(cell.id, record, deleted: nil, purges: now?.metadata.skipsTrash == true)
+        let current = try await store.find(record.cell.key)
+        try await discard(cell.id, record, deleted: nil, purges: current?.metadata.skipsTrash == true)
         return nil
       }
       try folder(cell.id).prepare()
@@ -62,6 +63,7 @@ final class WritableLayers: Sendable {
     }
   }
 
+  /// Makes the cell a holder of the image below its layer, and returns that image.
   private func hold(_ record: LayerFolder.Record, by cell: WorkloadID) throws -> StoredImage {
     guard let image = try? images.image(record.image, owner: record.cell.metadata.owner) else {
       throw APIError(.failedPrecondition, "its files need the image \(record.image); pull or load that again")
@@ -70,7 +72,7 @@ final class WritableLayers: Sendable {
     return image
   }
 
-  /// Makes the files of a cell that exists on the node outlast it.
+  /// Writes the record that makes a cell's layer outlast the cell. The cell must exist on the node.
   func keep(_ cell: CellConfiguration) async throws {
     guard cell.root.isImage, case .overlay(upper: .some) = cell.root.mode,
       let fingerprint = cell.labels[CellDriver.Label.fingerprint], let image = images.heldImage(of: cell.id)
@@ -84,7 +86,7 @@ final class WritableLayers: Sendable {
     try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
   }
 
-  /// At the start, for layers without a record: those of earlier versions, and those that have lost it.
+  /// Writes missing records when the daemon starts, for layers of earlier versions and layers that have lost theirs.
   func record(running: [CellConfiguration], declared: [Resource]) async {
     for cell in running {
       await attempt("the files of cell \(cell.name) will not survive a reboot") { try await keep(cell) }
@@ -94,6 +96,7 @@ final class WritableLayers: Sendable {
     }
   }
 
+  /// Recreates the record of a layer from the stored cell.
   private func recover(_ cell: Resource) async throws {
     let folder = folder(cell.metadata.uid)
     guard !folder.isKept, Files.exists(folder.path), try !Files.names(in: folder.path).isEmpty,
@@ -102,7 +105,7 @@ final class WritableLayers: Sendable {
     let spec = try CellSpec(cell.spec)
     var record = LayerFolder.Record(cell: cell, image: image, fingerprint: "")
     record.cell.status = [:]
-    // Otherwise they may be from another specification, and go to the trash.
+    // Without a fingerprint the layer goes to the trash, since it may be from another spec.
     if case .image(let name, _) = spec.root, (try? images.image(name, owner: cell.metadata.owner))?.digest == image {
       record.fingerprint = spec.fingerprint.text
     }
@@ -116,9 +119,9 @@ final class WritableLayers: Sendable {
     }
   }
 
-  /// Records a process that comes back with its cell.
+  /// Records a process, so that it is restored with its cell.
   ///
-  /// - Parameter key: `nil`: the process is removed.
+  /// - Parameter key: The key of the process, or `nil` if it is being removed.
   func note(process uid: WorkloadID, _ key: ResourceKey?, in cell: WorkloadID) async {
     await attempt("cannot record a process beside the files of its cell") {
       guard let record = try folder(cell).read(), !record.cell.isPartOfReplica else { return }
@@ -133,7 +136,7 @@ final class WritableLayers: Sendable {
     }
   }
 
-  /// Takes a layer from the trash or a backup. Does nothing once that is gone.
+  /// Moves a layer from the trash or a backup into place. It does nothing if the layer has already been moved.
   func adopt(_ source: LayerFolder, for cell: Resource) async throws {
     guard var record = try source.read() else { return }
     record.cell = cell
@@ -143,9 +146,9 @@ final class WritableLayers: Sendable {
     try Files.move(source.path, over: folder(cell.metadata.uid).path)
   }
 
-  // MARK: Giving up
+  // MARK: Discarding
 
-  /// Gives up the layer of a cell that is not on the node, if the store has recorded that it will not be there again.
+  /// Discards the layer of a cell that is not on the node, if the store has recorded that the cell will not return.
   func review(_ id: WorkloadID) async {
     guard folder(id).isKept, (try? await node.host(of: id).status(cell: id)) == nil else { return }
     await attempt("the files of a cell that is gone are kept") {
@@ -154,7 +157,7 @@ final class WritableLayers: Sendable {
         let stored = try await store.find(record.cell.key).flatMap { $0.metadata.uid == id ? $0 : nil }
         let removal = removed.withLock { $0.removeValue(forKey: id) }
         guard let last = stored ?? removal, stored == nil || last.isDeleting || isElsewhere(last) else { return }
-        // They were missing when it was deleted, and their disk has come back.
+        // A layer that was missing when its cell was deleted is kept, since its disk has only now come back.
         guard last.commonStatus.reason ?? "" != DataLocation.missingReason || last.metadata.skipsTrash else { return }
         try await discard(id, record, deleted: last.isDeleting ? last : nil, purges: isPurged(last))
       }
@@ -163,6 +166,7 @@ final class WritableLayers: Sendable {
 
   private func isElsewhere(_ cell: Resource) -> Bool { cell.metadata.node != nil && !membership.hosts(cell) }
 
+  /// Returns whether the layer is erased instead of trashed, because the cell or one around it asks for that.
   private func isPurged(_ cell: Resource) async throws -> Bool {
     if cell.metadata.skipsTrash || cell.cellSpec.autoRemove == true { return true }
     guard let name = ResourceName.parent(cell.metadata.name),
@@ -171,27 +175,29 @@ final class WritableLayers: Sendable {
     return try await isPurged(outer)
   }
 
-  /// - Parameter deleted: `nil`: the cell goes on without these files.
+  /// Moves a layer to the trash unless it is blank or purged, and releases its image.
+  ///
+  /// - Parameter deleted: The deleted cell, or `nil` if the cell continues without this layer.
   private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Resource?, purges: Bool) async throws {
     let folder = folder(id)
     if !purges, await !Thread.run(name: "layer", { folder.isBlank }) {
-      var remains = Remains(record.cell.bareCell)
+      var item = TrashItem(record.cell.bareCell)
       if let deleted, !deleted.isPartOfReplica, deleted.bareCell.spec == record.cell.bareCell.spec {
-        remains.resource = deleted
-        remains.parts = folder.parts()
+        item.resource = deleted
+        item.parts = folder.parts()
       } else {
-        remains.name = record.cell.bareName
+        item.name = record.cell.bareName
       }
-      remains.resource.metadata.uid = StoreOptions.randomUID()
-      remains.files = ["layer": folder.path]
-      remains.image = record.image
-      try await trash.withLock { $0 }?.keep(remains)
+      item.resource.metadata.uid = StoreOptions.randomUID()
+      item.files = ["layer": folder.path]
+      item.image = record.image
+      try await trash.withLock { $0 }?.keep(item)
     }
     images.release(id)
   }
 
-  /// For cells that are stopped or wait, and so have nothing on the node that the control loop would remove. Until the task
-  /// is cancelled.
+  /// Discards the layers of deleted or moved cells until the task is cancelled. This covers stopped and waiting cells,
+  /// which have nothing on the node that the control loop would remove.
   func follow() async {
     await store.follow(ChangeFilter(kind: V1.Cell.kind), logger: logger) {
       let kept = images.holders.filter { folder($0).isKept }
@@ -215,6 +221,7 @@ final class WritableLayers: Sendable {
     return try await work()
   }
 
+  /// Runs `work`, and logs `consequence` as a warning if it fails.
   private func attempt(_ consequence: String, _ work: () async throws -> Void) async {
     do { try await work() } catch {
       if !Task.isCancelled { logger.warning(consequence, ["error": .init(error)]) }

@@ -7,49 +7,52 @@ import JSON
 import Model
 import Node
 
-/// The kept logs of any node. A node of `nil` is this one.
+/// The remote calls that reach the kept logs on any node. A `node` of `nil` means this node.
 struct KeptLogCalls: Sendable {
-  /// For the answer of one node.
-  private static let patience = Duration.seconds(5)
+  /// How long to wait for the answer of one node.
+  private static let timeout = Duration.seconds(5)
 
-  private let listing: NodeCall
-  private let reading: NodeCall
-  private let holding: NodeCall
-  private let removing: NodeCall
+  private let listCall: NodeCall
+  private let readCall: NodeCall
+  private let holdersCall: NodeCall
+  private let removeCall: NodeCall
 
   init(_ files: KeptLogFiles) {
-    listing = NodeCall("kept-logs") { request, _ in .array(files.logs(of: LogHolder(request)).map(\.json)) }
-    reading = NodeCall("kept-log") { request, _ in
+    listCall = NodeCall("kept-logs") { request, _ in .array(files.logs(of: LogHolder(request)).map(\.json)) }
+    readCall = NodeCall("kept-log") { request, _ in
       .string(Base64.encode(try await files.read(request["process"].text, LogHolder(request))))
     }
-    holding = NodeCall("kept-log-holders") { _, _ in .array(files.holders.map(\.json)) }
-    removing = NodeCall("kept-log-removal") { request, _ in
+    holdersCall = NodeCall("kept-log-holders") { _, _ in .array(files.holders.map(\.json)) }
+    removeCall = NodeCall("kept-log-removal") { request, _ in
       try await files.remove(LogHolder(request))
       return true
     }
   }
 
-  var routes: [Route] { [listing, reading, holding, removing].map(\.route) }
+  var routes: [Route] { [listCall, readCall, holdersCall, removeCall].map(\.route) }
 
-  struct Found: Sendable {
+  /// The logs that the nodes have reported.
+  struct SearchResult: Sendable {
     var logs: [(log: KeptLog, node: String?)] = []
-    /// Why a node that may have more has not answered.
+    /// The error of a node that did not answer and may have more logs.
     var failure: APIError?
   }
 
-  /// Replicas may have run on any node; the logs of other processes are asked for on their own node.
-  func find(_ holder: LogHolder, _ gateway: Gateway) async throws -> Found {
+  /// Returns the kept logs of a holder. The leader asks every node about replicas, which may have run anywhere.
+  /// Otherwise only this node is asked.
+  func find(_ holder: LogHolder, _ gateway: Gateway) async throws -> SearchResult {
     let asksAll = gateway.membership.isLeader && holder.isReplicated
     let nodes = asksAll ? try await gateway.daemons().map(\.name) : [nil]
-    return await withTaskGroup(of: Found.self) { group in
+    return await withTaskGroup(of: SearchResult.self) { group in
       for node in nodes {
         group.addTask {
           do {
-            return Found(logs: try await ask(listing, holder.json, on: node, gateway).items.map { (KeptLog($0), node) })
-          } catch { return Found(failure: APIError(wrapping: error)) }
+            return SearchResult(
+              logs: try await ask(listCall, holder.json, on: node, gateway).items.map { (KeptLog($0), node) })
+          } catch { return SearchResult(failure: APIError(wrapping: error)) }
         }
       }
-      var all = Found()
+      var all = SearchResult()
       for await found in group {
         all.logs += found.logs
         all.failure = all.failure ?? found.failure
@@ -59,20 +62,20 @@ struct KeptLogCalls: Sendable {
   }
 
   func lines(of process: String, _ holder: LogHolder, on node: String?, _ gateway: Gateway) async throws -> [LogEntry] {
-    let answer = try await ask(reading, holder.json.with(["process": .string(process)]), on: node, gateway)
+    let answer = try await ask(readCall, holder.json.with(["process": .string(process)]), on: node, gateway)
     return try Base64.decode(answer.text).split(separator: 0x0A).compactMap(LogEntry.init(line:))
   }
 
   func holders(on node: String?, _ gateway: Gateway) async throws -> [LogHolder] {
-    try await ask(holding, [:], on: node, gateway).items.map { LogHolder($0) }
+    try await ask(holdersCall, [:], on: node, gateway).items.map { LogHolder($0) }
   }
 
   func remove(_ holder: LogHolder, on node: String?, _ gateway: Gateway) async throws {
-    _ = try await ask(removing, holder.json, on: node, gateway)
+    _ = try await ask(removeCall, holder.json, on: node, gateway)
   }
 
   private func ask(_ call: NodeCall, _ request: JSON, on node: String?, _ gateway: Gateway) async throws -> JSON? {
-    guard let answer = try await atMost(Self.patience, { try await call(request, on: node, gateway) }) else {
+    guard let answer = try await atMost(Self.timeout, { try await call(request, on: node, gateway) }) else {
       throw APIError(.unavailable, "\(node.map { "node \($0)" } ?? "the node") does not answer")
     }
     return answer

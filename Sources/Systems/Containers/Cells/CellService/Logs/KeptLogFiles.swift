@@ -6,7 +6,8 @@ import Model
 import Synchronization
 import System
 
-/// The workload with which kept logs are deleted: a deployment or pod for its replicas, otherwise the process itself.
+/// The workload whose deletion also deletes kept logs. It is the deployment or pod of a replica, and otherwise the
+/// process itself.
 struct LogHolder: Sendable, Hashable {
   let key: ResourceKey
   let uid: String
@@ -29,7 +30,7 @@ extension LogHolder {
 /// The end of the log that a process had when it was removed from the node.
 struct KeptLog: Sendable {
   let process: String
-  /// Identifies the last run in it.
+  /// The identifier of the last run in the log.
   let run: String
   let keptAt: Timestamp
 
@@ -43,17 +44,17 @@ extension KeptLog {
   }
 }
 
-/// The kept logs of this node: a folder for each holder, with `index.json` and a file for each name of a process.
+/// Stores the kept logs of this node. Each holder has a folder with `index.json` and one file for each process name.
 final class KeptLogFiles: Sendable {
-  /// For each holder; the oldest goes first.
+  /// The maximum number of logs for each holder. The oldest is removed first.
   static let countMax = 32
-  /// For each log.
+  /// The maximum size of each log.
   static let bytesMax = 512 << 10
 
   private let directory: String
-  /// Oldest first.
+  /// The logs of each holder, oldest first.
   private let index: Mutex<[LogHolder: [KeptLog]]>
-  private let changing = Turns(1)
+  private let writeLock = Turns(1)
 
   init(directory: String) {
     self.directory = directory
@@ -75,20 +76,21 @@ final class KeptLogFiles: Sendable {
 
   func logs(of holder: LogHolder) -> [KeptLog] { index.withLock { $0[holder] ?? [] } }
 
-  /// Named after all of the holder: a uid alone comes from an annotation, which any owner can write.
+  /// Returns a holder's folder. Its name depends on the holder's key too, since the uid comes from an annotation that
+  /// any owner can write.
   private func folder(_ holder: LogHolder) -> String { directory + "/" + Self.digest(holder.json.text()) }
   private func path(_ process: String, _ holder: LogHolder) -> String {
     "\(folder(holder))/\(Self.digest(process)).log"
   }
   private static func digest(_ text: String) -> String { Hex.encode(Digest.sha256(text.utf8).prefix(16)) }
 
-  /// Replaces the log that was kept under that name.
+  /// Stores a log, replacing the one that was kept for the same process name.
   func write(_ bytes: [UInt8], _ log: KeptLog, _ holder: LogHolder) async throws {
-    await changing.enter()
-    defer { changing.leave() }
+    await writeLock.enter()
+    defer { writeLock.leave() }
     let all = logs(of: holder).filter { $0.process != log.process } + [log]
     let kept = Array(all.suffix(Self.countMax))
-    // Known before it is written, so that what a full disk leaves is removed with its holder.
+    // The holder is indexed before the write, so that files left by a full disk are removed with it.
     index.withLock { $0[holder] = $0[holder] ?? [] }
     try await Thread.attempt(name: "kept-log") { [self] in
       try Files.makeDirectories(folder(holder))
@@ -106,8 +108,8 @@ final class KeptLogFiles: Sendable {
 
   func remove(_ holder: LogHolder) async throws {
     guard index.withLock({ $0[holder] != nil }) else { return }
-    await changing.enter()
-    defer { changing.leave() }
+    await writeLock.enter()
+    defer { writeLock.leave() }
     try await Thread.attempt(name: "kept-log") { [self] in try Files.removeTree(folder(holder)) }
     index.withLock { $0[holder] = nil }
   }

@@ -9,13 +9,13 @@ import Node
 import NodeAPI
 import Store
 
-/// Keeps the end of a log when its process is removed from the node while its workload goes on, and removes it with that
-/// workload.
+/// Keeps the end of a process's log when the process is removed from the node while its workload continues. The log is
+/// deleted with that workload.
 final class KeptLogs: Sendable {
   private static let linesMax = 5000
   private static let lineBytesMax = 16 << 10
-  /// A machine that does not answer must not hold up its own removal for ever.
-  private static let patience = Duration.seconds(30)
+  /// The timeout for reading a log, so that an unresponsive machine cannot block its own removal.
+  private static let readTimeout = Duration.seconds(30)
 
   let calls: KeptLogCalls
   private let files: KeptLogFiles
@@ -30,24 +30,26 @@ final class KeptLogs: Sendable {
     store = context.store
   }
 
-  /// `nil` for a replica that an earlier version has made, if this node does not know its deployment or pod.
+  /// Returns the holder of a process's logs. It is `nil` for a replica of an earlier version whose deployment or pod
+  /// this node does not know.
   func holder(of process: Resource) async throws -> LogHolder? {
-    guard let whole = process.replicated, process.metadata.name.hasPrefix(whole.name + "/") else {
+    guard let workload = process.replicated, process.metadata.name.hasPrefix(workload.name + "/") else {
       return LogHolder(process)
     }
-    if let uid = process.metadata.annotations[Replica.wholeAnnotation] { return LogHolder(key: whole, uid: uid) }
-    return try await store.find(whole).map { LogHolder($0) }
+    if let uid = process.metadata.annotations[Replica.wholeAnnotation] { return LogHolder(key: workload, uid: uid) }
+    return try await store.find(workload).map { LogHolder($0) }
   }
 
   // MARK: Keeping
 
-  /// Before a cell is removed with its processes.
+  /// Keeps the logs of all processes of a cell that is about to be removed.
   func keepAll(in id: WorkloadID, of host: any CellHost) async {
     guard let cell = try? await host.status(cell: id) else { return }
     for process in cell.processes { await keep(process, in: cell.configuration, host) }
   }
 
-  /// Before a process is removed. Only the workload of a replica goes on without it.
+  /// Keeps the log of a process that is about to be removed, if it is a replica's. Other processes have no workload
+  /// that outlasts them.
   func keep(process id: WorkloadID, in cell: WorkloadID, of host: any CellHost) async {
     guard let process = try? await host.status(cell: cell, process: id),
       ResourceName.leaf(process.configuration.name) == Replica.processName,
@@ -68,20 +70,20 @@ final class KeptLogs: Sendable {
         let holder = try await holder(of: resource), try await store.find(holder.key)?.isDeleting != true,
         !files.logs(of: holder).contains(where: { $0.run == status.run })
       else { return }
-      let bytes = try await atMost(Self.patience) {
-        try await Self.end(of: host.readLog(cell: cell.id, process: process.id, LogQuery(tail: Self.linesMax)))
+      let bytes = try await atMost(Self.readTimeout) {
+        try await Self.lastLines(of: host.readLog(cell: cell.id, process: process.id, LogQuery(tail: Self.linesMax)))
       }
       guard let bytes else { throw APIError(.unavailable, "reading it takes too long") }
       try await files.write(bytes, KeptLog(process: process.name, run: status.run, keptAt: .now()), holder)
-      // It may have been deleted meanwhile.
+      // The holder may have been deleted meanwhile.
       if !holder.isReplicated, try await isGone(holder) { try await files.remove(holder) }
     } catch {
       logger.warning("the log of a process is not kept", ["process": .string(process.name), "error": .init(error)])
     }
   }
 
-  /// The last lines that fit, in the format of log files.
-  private static func end(of log: any LogSource) async throws -> [UInt8] {
+  /// Returns the last lines that fit the size limit, in the format of log files.
+  private static func lastLines(of log: any LogSource) async throws -> [UInt8] {
     var bytes: [UInt8] = []
     func trim() {
       guard bytes.count > KeptLogFiles.bytesMax else { return }
@@ -108,7 +110,7 @@ final class KeptLogs: Sendable {
     try await store.find(holder.key)?.metadata.uid != holder.uid
   }
 
-  /// Until the task is cancelled.
+  /// Removes the logs of deleted holders until the task is cancelled.
   func follow(_ gateway: Gateway) async {
     async let processes: Void = followProcesses()
     // Workers know nothing of deployments and pods, so the leader tells all nodes.
@@ -142,7 +144,8 @@ final class KeptLogs: Sendable {
     }
   }
 
-  /// Owners can give any process the marks of a replica, and so name holders that never existed.
+  /// Calls `found` when a process names a holder that does not exist. Owners can mark any process as a replica, and so
+  /// name holders that never existed.
   private func followStrays(_ found: () -> Void) async {
     await store.follow(ChangeFilter(kind: V1.Process.kind), logger: logger, list: found) { changes in
       for change in changes where change.resource.replicated != nil {
@@ -151,7 +154,7 @@ final class KeptLogs: Sendable {
     }
   }
 
-  /// A node that was down has missed deletions.
+  /// Calls `connected` when a node connects, since it may have missed deletions while it was down.
   private func followConnections(_ connected: () -> Void) async {
     var since: [String: Timestamp] = [:]
     await store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger, list: connected) { changes in
@@ -161,7 +164,7 @@ final class KeptLogs: Sendable {
     }
   }
 
-  /// - Returns: false if a node has not done its part.
+  /// Removes the logs of deleted deployments and pods on all nodes. Returns whether that succeeded everywhere.
   private func sweep(_ gateway: Gateway) async -> Bool {
     guard let nodes = try? await gateway.daemons() else { return false }
     var isDone = true
@@ -177,7 +180,7 @@ final class KeptLogs: Sendable {
 }
 
 extension ProcessStatus {
-  /// Identifies its last run.
+  /// An identifier of the process's last run.
   fileprivate var run: String {
     switch state {
     case .starting: configuration.id

@@ -12,7 +12,8 @@ import NodeAPI
 import Store
 
 extension CellRoutes {
-  /// Turns to the node itself, since a previous log may be on another one than its process.
+  /// Serves the log of a process. It relays the request itself, since a previous log may be on another node than the
+  /// process.
   @Sendable func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: V1.Process.kind, context)
     let log = try LogRequest(request, hasPrevious: true)
@@ -29,7 +30,7 @@ extension CellRoutes {
     }
   }
 
-  /// - Returns: `nil` if the process is on this node.
+  /// Forwards the request to the node of the process. Returns `nil` if the process is on this node.
   func relayLog(of process: Resource, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse? {
     try await gateway.relay?.respond(to: request, context, route: "/v1/processes/{name}/logs", about: process)
   }

@@ -8,23 +8,23 @@ import Node
 import NodeAPI
 import Store
 
-/// `previous=true`: the output of the last run that has ended. That is a span of the log that the process still has, or
-/// a ``KeptLog``.
+/// Serves `previous=true`, which asks for the output of the last run that has ended. That is either a span of the
+/// process's current log or a ``KeptLog``.
 extension CellRoutes {
-  /// Replicas that were rolled back are usually gone within this time, and their logs kept.
-  private static let removalTime = Duration.seconds(2)
+  /// How long to wait for rolled-back replicas to be removed and their logs to be kept.
+  private static let removalTimeout = Duration.seconds(2)
 
-  // MARK: Of a process
+  // MARK: One process
 
   func previousLog(of key: ResourceKey, _ log: LogRequest, _ request: HTTPRequest, _ context: HTTPContext)
     async throws -> HTTPResponse
   {
-    let whole = try await replicated(around: key)
+    let workload = try await replicated(around: key)
     guard let named = try await gateway.present(key) else {
-      if let whole, let kept = try await keptLog(of: key.name, LogHolder(whole), since: nil, log) { return kept }
+      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload), since: nil, log) { return kept }
       throw StoreError.notFound(key).apiError
     }
-    if whole?.hasRolledBack(key.name) == true {
+    if workload?.hasRolledBack(key.name) == true {
       let request = request.forCurrentLog
       return try await currentLog(of: named, LogRequest(request), request, context)
     }
@@ -48,7 +48,9 @@ extension CellRoutes {
     return log.response(lines) {}
   }
 
-  /// - Parameter start: of the last run that has ended; a log that was kept before that is outdated.
+  /// Returns a response with the latest kept log of a process, if there is one.
+  ///
+  /// - Parameter start: The start of the last run that has ended. A log that was kept before that is outdated.
   private func keptLog(of process: String, _ holder: LogHolder, since start: Timestamp?, _ log: LogRequest)
     async throws -> HTTPResponse?
   {
@@ -60,19 +62,19 @@ extension CellRoutes {
     return log.response(try await SelectedLog.open(log.query) { _ in KeptLines(entries) }) {}
   }
 
-  /// The deployment or pod whose replicas have a process of that name.
+  /// Returns the deployment or pod whose replicas have a process of that name.
   private func replicated(around process: ResourceKey) async throws -> Resource? {
     for (kind, depth) in [(V1.Deployment.kind, 2), (V1.Pod.kind, 3)] {
       let name = process.name.split(separator: "/").dropLast(depth).joined(separator: "/")
       guard !name.isEmpty else { continue }
-      if let whole = try await gateway.present(ResourceKey(owner: process.owner, kind: kind, name: name)) {
-        return whole
+      if let workload = try await gateway.present(ResourceKey(owner: process.owner, kind: kind, name: name)) {
+        return workload
       }
     }
     return nil
   }
 
-  /// Each run of a job is a process of its own.
+  /// Returns the previous run of a job. Each run is a process of its own.
   private func run(before run: Resource, _ context: HTTPContext) async throws -> Resource {
     let cell = ResourceKey(owner: run.key.owner, kind: V1.Cell.kind, name: ResourceName.parent(run.key.name) ?? "")
     func number(_ run: Resource) -> Int { run.key.name.split(separator: "-").last.flatMap { Int($0) } ?? 0 }
@@ -87,9 +89,9 @@ extension CellRoutes {
     return previous
   }
 
-  // MARK: Of several
+  // MARK: Several processes
 
-  /// Has the parts of a cell, deployment or pod heed ``PreviousLog/isWanted``.
+  /// Returns a copy of a cell's, deployment's or pod's verbs whose parts take ``PreviousLog/isWanted`` into account.
   func withPreviousLogs(_ workload: Workload) -> Workload {
     var extended = workload
     extended.parts = { resource, verb, container in
@@ -101,13 +103,14 @@ extension CellRoutes {
     return extended
   }
 
-  /// Those with a previous log in the revision in which one has ended last. They may be gone.
-  private func previousProcesses(of whole: Resource, present: [Resource], _ container: String?) async throws
+  /// Returns the processes that have a previous log, from the revision in which a run ended last. They may no longer
+  /// exist.
+  private func previousProcesses(of workload: Resource, present: [Resource], _ container: String?) async throws
     -> [Resource]
   {
-    let leaving = present.filter { whole.hasRolledBack($0.metadata.name) }
-    try await atMost(Self.removalTime) { for process in leaving { try await gateway.store.wait(for: process) } }
-    let found = try await driver.supplies.logs?.calls.find(LogHolder(whole), gateway)
+    let leaving = present.filter { workload.hasRolledBack($0.metadata.name) }
+    try await atMost(Self.removalTimeout) { for process in leaving { try await gateway.store.wait(for: process) } }
+    let found = try await driver.supplies.logs?.calls.find(LogHolder(workload), gateway)
     var ends = (found?.logs ?? []).map { (name: $0.log.process, at: $0.log.keptAt) }
     if let container { ends.removeAll { !$0.name.hasSuffix("/\(container)/\(Replica.processName)") } }
     ends += leaving.map { (name: $0.metadata.name, at: .now()) }
@@ -117,13 +120,13 @@ extension CellRoutes {
       ends.append((process.metadata.name, exit.finishedAt))
     }
     // Nodes are not trusted to name only processes of this workload.
-    ends.removeAll { whole.revision(of: $0.name) == nil }
+    ends.removeAll { workload.revision(of: $0.name) == nil }
     guard let last = ends.max(by: { $0.at < $1.at }) else {
       if let failure = found?.failure { throw failure }
       return []
     }
-    return Set(ends.map(\.name)).filter { whole.revision(of: $0) == whole.revision(of: last.name) }.sorted().map {
-      Resource(kind: V1.Process.kind, metadata: Metadata(name: $0, owner: whole.metadata.owner))
+    return Set(ends.map(\.name)).filter { workload.revision(of: $0) == workload.revision(of: last.name) }.sorted().map {
+      Resource(kind: V1.Process.kind, metadata: Metadata(name: $0, owner: workload.metadata.owner))
     }
   }
 }
@@ -132,18 +135,20 @@ extension Resource {
   /// The uid of the job whose run this process is.
   fileprivate var job: String? { metadata.annotations["aether/job-uid"] }
 
-  /// Of a deployment or pod: the revision in the name of a process, such as `web/v2-1/main`.
+  /// Returns the revision of this deployment or pod in the name of a process, such as 2 for `web/v2-1/main`.
   fileprivate func revision(of process: String) -> Int64? {
     let prefix = metadata.name + "/v"
     return process.hasPrefix(prefix) ? Int64(process.dropFirst(prefix.count).prefix { $0 != "-" }) : nil
   }
 
+  /// Returns whether the process belongs to the latest revision, and that revision was rolled back.
   fileprivate func hasRolledBack(_ process: String) -> Bool {
     guard let latest = deploymentStatus.history.last else { return false }
     return latest.outcome == .rolledBack && latest.revision == revision(of: process)
   }
 }
 
+/// A log source that returns lines from memory in one batch.
 private actor KeptLines: LogSource {
   private var lines: [LogEntry]?
 

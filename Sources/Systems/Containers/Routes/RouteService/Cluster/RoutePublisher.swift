@@ -121,7 +121,8 @@ actor RoutePublisher {
           allowed.filter { $0.metadata.name != node.name }.compactMap { endpoints[$0.metadata.name]?.address })
       }
       // A worker on the leader's own host would take the leader's ports.
-      let inherits = inherited != nil && IPNetwork(address: node.resource.nodeStatus.address ?? "")?.isOwn == false
+      let inherits =
+        inherited != nil && IPNetwork(address: node.resource.nodeStatus.address ?? "")?.isAssignedToHost == false
       let isAllowed = allowed.contains { $0.metadata.name == node.name }
       let hasAddresses = subscribers[node.name] != false || inherits
       if isAllowed, hasAddresses {

@@ -6,8 +6,8 @@ import JSON
 import Model
 import Secrets
 
-/// The calls of ``NodeBackups`` on any node.
-struct Nodes: Sendable {
+/// The remote calls that reach ``NodeBackups`` on any node.
+struct BackupCalls: Sendable {
   let backUp: NodeCall
   let list: NodeCall
   let verify: NodeCall
@@ -25,26 +25,27 @@ struct Nodes: Sendable {
 
   var routes: [Route] { [backUp, list, verify, fetch].map(\.route) }
 
-  /// What each node needs to open its repository; this node is the last.
+  /// Returns the request with which each node opens its repository. This node comes last.
   func requests(for backup: Resource, _ gateway: Gateway) async throws -> [(node: String?, request: JSON)] {
     let spec = try BackupSpec(backup.spec)
     var environment: [String: String] = [:]
     for (name, value) in try await secrets?.secret(spec.secret, owner: backup.metadata.owner) ?? [:] {
-      // Others, such as RESTIC_PASSWORD_COMMAND, would let whoever can change the secret run programs as root.
+      // Other variables, such as RESTIC_PASSWORD_COMMAND, would let whoever can change the secret run programs as root.
       guard Restic.variables.contains(name) else {
         throw APIError.invalid(
           "secret " + spec.secret, "has the value \(name)", accepted: Restic.variables.joined(separator: ", "))
       }
-      environment[name] = try Restic.line(value.exposed(), of: name)
+      environment[name] = try Restic.trimmedSecret(value.exposed(), of: name)
     }
     guard environment["RESTIC_PASSWORD"] != nil else {
       throw APIError(.failedPrecondition, "secret \(spec.secret) has no value RESTIC_PASSWORD")
     }
     let restic = Restic(repository: spec.repository, environment: environment, options: spec.options)
     return try await gateway.daemons().map { node, isWorker in
-      let own = isWorker ? restic.forWorker(node ?? "") : restic
+      let nodeRestic = isWorker ? restic.forWorker(node ?? "") : restic
       return (
-        node, ["restic": own.json, "spec": spec.json.with(["hooks": .none]), "plan": .string(backup.metadata.uid)]
+        node,
+        ["restic": nodeRestic.json, "spec": spec.json.with(["hooks": .none]), "plan": .string(backup.metadata.uid)]
       )
     }
   }

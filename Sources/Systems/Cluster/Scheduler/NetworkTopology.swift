@@ -1,20 +1,24 @@
 import Model
 
-/// Which networks span nodes, and where their members are.
-struct Spans: Sendable {
-  /// By their declaration.
+/// Tracks which networks can span nodes, and on which nodes their members are.
+struct NetworkTopology: Sendable {
+  /// The networks that are declared to stay on one node.
   var local: Set<ResourceKey> = []
-  /// The nodes to which each one's tunnel works; none are empty.
+  /// For each node, the nodes to which its tunnel works. No set is empty.
   var peers: [String: Set<String>] = [:]
   /// The nodes that cannot have a tunnel.
   var isolated: Set<String> = []
-  /// Networks that were joined from nodes without a tunnel to each other, until their members are together.
-  private var broken: Set<ResourceKey> = []
+  /// The networks that were joined from nodes without a tunnel between them. They stay here until their members are on
+  /// one node.
+  private var partitioned: Set<ResourceKey> = []
   /// For each network, the number of its members on each node.
   private var counts: [ResourceKey: [String: Int]] = [:]
+  /// For each network, the number of its members that have a fixed address.
   private var fixedAddresses: [ResourceKey: Int] = [:]
 
-  /// - Parameter sign: 1 when it comes, -1 when it goes.
+  /// Adds a workload to the counts or removes it.
+  ///
+  /// - Parameter sign: 1 to add the workload, and -1 to remove it.
   mutating func count(_ workload: Workload, _ sign: Int) {
     func add(to count: inout Int?) { count = count == -sign ? nil : (count ?? 0) + sign }
     for network in workload.networks {
@@ -25,32 +29,35 @@ struct Spans: Sendable {
     }
   }
 
-  /// For a workload that had its node before it had these networks.
+  /// Records that a workload which is already placed has joined networks, and marks those that this partitions.
   mutating func noteJoin(of workload: Workload) {
     guard let node = workload.node else { return }
-    broken.formUnion(workload.networks.filter { counts[$0]?.keys.allSatisfy { areLinked(node, $0) } == false })
+    partitioned.formUnion(workload.networks.filter { counts[$0]?.keys.allSatisfy { areLinked(node, $0) } == false })
   }
 
-  /// After ``count(_:_:)``, which passes through states in between.
-  mutating func forgetMended() { broken = broken.filter { counts[$0]?.count ?? 0 > 1 } }
+  /// Forgets the partitioned networks whose members are on one node again. It is separate from ``count(_:_:)``, which
+  /// passes through intermediate states.
+  mutating func forgetHealedPartitions() { partitioned = partitioned.filter { counts[$0]?.count ?? 0 > 1 } }
 
   func isLocal(_ network: ResourceKey) -> Bool { local.contains(network) || fixedAddresses[network] != nil }
 
-  /// Members that are apart are not brought together because tunnels fail.
+  /// Returns whether the members of a network may be on different nodes. Members that are already apart are not moved
+  /// together only because tunnels fail.
   func spans(_ network: ResourceKey) -> Bool {
-    guard !isLocal(network), !broken.contains(network) else { return false }
+    guard !isLocal(network), !partitioned.contains(network) else { return false }
     guard let nodes = counts[network]?.keys, nodes.count > 1 else { return !peers.isEmpty }
     return isolated.isDisjoint(with: nodes)
   }
 
-  /// The nodes with other members of a group's networks.
+  /// Returns the nodes that have members of a group's networks, not counting the group itself.
   func partners(of group: Group) -> Set<String> {
-    var others = Spans()
+    var others = NetworkTopology()
     for network in group.members.flatMap(\.networks) { others.counts[network] = counts[network] }
     for member in group.members { others.count(member, -1) }
     return Set(others.counts.values.flatMap(\.keys))
   }
 
+  /// Returns whether two nodes are the same or have a tunnel that works in both directions.
   func areLinked(_ one: String, _ other: String) -> Bool {
     one == other || peers[one]?.contains(other) == true && peers[other]?.contains(one) == true
   }

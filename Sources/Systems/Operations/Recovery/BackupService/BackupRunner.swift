@@ -11,28 +11,29 @@ import OperationsSchema
 import Store
 import Synchronization
 
-/// Starts the backups that are due or asked for, and writes their statuses. Runs on the leader.
-actor Runner {
+/// Starts the backups that are due or asked for, and writes their statuses. It runs on the leader.
+actor BackupRunner {
+  /// The latest progress message of a run.
   private final class Activity: Sendable { let text = Mutex("starting") }
 
-  private let nodes: Nodes
+  private let calls: BackupCalls
   private let gateway: Gateway
   private let loop: EventLoop
   private let logger = Logger("backup")
-  /// By uid. They are ahead of the store while that cannot be written.
+  /// The history of each backup, by uid. It is ahead of the stored status while the store cannot be written.
   private var histories: [String: BackupHistory] = [:]
   private var running: [String: (task: Task<BackupHistory.Run, Never>, activity: Activity)] = [:]
   private var lastReview: Task<Bool, Never>?
   private var isStopped = false
   private let reviews = WorkQueue<Never>()
 
-  init(_ nodes: Nodes, _ gateway: Gateway, loop: EventLoop) {
-    self.nodes = nodes
+  init(_ calls: BackupCalls, _ gateway: Gateway, loop: EventLoop) {
+    self.calls = calls
     self.gateway = gateway
     self.loop = loop
   }
 
-  /// Until the task is cancelled.
+  /// Reviews the backups until the task is cancelled, and then cancels the runs in progress and waits for them.
   func run() async {
     async let following: Void = follow()
     await reviews.run { _ in await review() ? .seconds(5) : nil }
@@ -52,9 +53,10 @@ actor Runner {
     }
   }
 
-  /// One after the other, so that no status overtakes a later one.
+  /// Starts the backups that are due and updates all statuses. Reviews run one at a time, so that an older status
+  /// cannot overwrite a newer one.
   ///
-  /// - Returns: false if there are no backups.
+  /// - Returns: `false` if there are no backups.
   @discardableResult
   private func review() async -> Bool {
     let task = Task { [lastReview] in
@@ -92,11 +94,13 @@ actor Runner {
     if status != backup.status { try await gateway.store.updateStatus(backup.key, uid: uid, status: status) }
   }
 
-  /// The run goes on if its caller leaves.
+  /// Starts a run, which continues even if the caller disconnects.
+  ///
+  /// - Parameter isInterrupted: Whether the run only cleans up after one during which the daemon was killed.
   @discardableResult
-  func start(_ backup: Resource, isInterrupted: Bool = false, _ tell: @escaping NodeCall.Tell) throws -> Task<
-    BackupHistory.Run, Never
-  > {
+  func start(
+    _ backup: Resource, isInterrupted: Bool = false, _ report: @escaping NodeCall.ProgressHandler
+  ) throws -> Task<BackupHistory.Run, Never> {
     let uid = backup.metadata.uid
     guard !isStopped else { throw APIError(.unavailable, "the daemon is stopping") }
     guard running[uid] == nil else {
@@ -108,10 +112,10 @@ actor Runner {
     let task = Task {
       let run = await perform(backup, spec, isInterrupted: isInterrupted) { text in
         activity.text.withLock { $0 = text }
-        tell(text)
+        report(text)
       }
       running[uid] = nil
-      // One that the daemon's end has interrupted is still due.
+      // A run that was interrupted by the daemon's shutdown is not recorded, so it is still due.
       guard !Task.isCancelled else {
         await review()
         return run
@@ -127,10 +131,10 @@ actor Runner {
     return task
   }
 
-  private func perform(_ backup: Resource, _ spec: BackupSpec, isInterrupted: Bool, _ tell: @escaping NodeCall.Tell)
-    async
-    -> BackupHistory.Run
-  {
+  /// Runs the `before` hooks, backs up every node, and runs the `after` hooks.
+  private func perform(
+    _ backup: Resource, _ spec: BackupSpec, isInterrupted: Bool, _ report: @escaping NodeCall.ProgressHandler
+  ) async -> BackupHistory.Run {
     var run = BackupHistory.Run(startedAt: .now(), finishedAt: .now())
     // An interrupted run only undoes what its hooks have begun.
     guard isInterrupted || gateway.access.isAdministered(backup.metadata.owner) else {
@@ -139,24 +143,24 @@ actor Runner {
       ]
       return run
     }
-    // The status must say that it runs before a hook does.
+    // The status must say `Running` before any hook starts.
     await review()
     for hook in spec.hooks where !isInterrupted {
-      tell("running the hook in " + hook.target)
+      report("running the hook in " + hook.target)
       do { try await hook.run(hook.before, of: backup, gateway, on: loop) } catch { run.problems.append(error.message) }
     }
-    // The backup is still made, but no old one is removed for it.
+    // After a failed hook the backup is still made, but no old backup is pruned.
     let failedHooks = JSON(texts: run.problems)
     do {
       if isInterrupted { throw APIError(.unavailable, "the daemon was killed during the backup") }
       // The leader comes last: a restored worker must not know more than its control plane.
-      for (node, request) in try await nodes.requests(for: backup, gateway) {
+      for (node, request) in try await calls.requests(for: backup, gateway) {
         let prefix = node.map { "node \($0): " } ?? ""
         let repository = prefix + spec.repository
         let creates = histories[backup.metadata.uid]?.repositories.contains(repository) != true
         do {
           let request = request.with(["run": .string(run.id), "creates": .bool(creates), "problems": failedHooks])
-          let result = V1.BackupRun(try await nodes.backUp(request, on: node, gateway) { tell(prefix + $0) })
+          let result = V1.BackupRun(try await calls.backUp(request, on: node, gateway) { report(prefix + $0) })
           histories[backup.metadata.uid]?.repositories.insert(repository)
           run.problems += result.problems.filter { !run.problems.contains($0) }.map { prefix + $0 }
           run.warnings += result.warnings.map { prefix + $0 }
@@ -166,7 +170,7 @@ actor Runner {
       }
     } catch { run.problems.append(error.message) }
     for hook in spec.hooks.reversed() {
-      // Also when the run is cancelled.
+      // The hook gets a task of its own, so that it runs even if the backup is cancelled.
       do { try await Task { try await hook.run(hook.after, of: backup, gateway, on: loop) }.value } catch {
         run.problems.append(error.message)
       }
