@@ -38,6 +38,8 @@ spec:
   user: 65534
   group: 65534
   limits: {memory: 64Mi}
+  # `aether apply --wait` returns once the server accepts connections.
+  probes: {readiness: {tcp: 8080}}
   restart: {policy: always}
 ---
 apiVersion: aether/v1

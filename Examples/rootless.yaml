@@ -36,4 +36,6 @@ spec:
               self.wfile.write(body)
 
       ThreadingHTTPServer(("", 8080), Hello).serve_forever()
+  # `aether apply --wait` returns once the server accepts connections.
+  probes: {readiness: {tcp: 8080}}
   restart: {policy: always}

@@ -2,7 +2,8 @@ import Checkout
 import Foundation
 import Testing
 
-/// The output of runs in the guides and the reference matches actual runs.
+/// Checks the runs of the manual that `aether automaton run` cannot perform, such as those with a pause. Their `trace`
+/// blocks are in HTML comments. The scenario `automata_manual.py` checks the runs that readers see.
 ///
 /// `AETHER_UPDATE=1` updates the pages with the current output; review the difference before committing.
 @Suite struct DocumentationTests {
@@ -24,7 +25,7 @@ import Testing
   }
 
   @Test func thePagesHaveExamples() throws {
-    #expect(try Self.pages.reduce(0) { $0 + (try Self.page($1).runs.count) } >= 12)
+    #expect(try Self.pages.reduce(0) { $0 + (try Self.page($1).runs.count) } >= 4)
   }
 
   @Test(arguments: pages) func examplesMatchTheirOutput(_ path: String) throws {
