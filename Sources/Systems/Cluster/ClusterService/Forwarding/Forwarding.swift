@@ -12,7 +12,7 @@ import Node
 import Store
 import Synchronization
 
-/// Lets one gateway answer for the work of all nodes. Described in `docs/reference/cluster-requests.md`.
+/// Lets one gateway answer for the work of all nodes. Described in `docs/reference/cluster.md`.
 final class Forwarding: Sendable {
   /// What exists while the daemon serves.
   struct Serving {
