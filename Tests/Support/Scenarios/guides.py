@@ -8,9 +8,10 @@ def blocks(page, language):
 
 
 def follow(node, page, varying=None):
-    """Runs each `$ ` line of the page's console blocks, in order. The lines below a command must be in its output.
+    """Runs each `$ ` line of the page's console blocks, in order.
 
-    The comparison ignores the width of white space, and what the pattern `varying` matches.
+    Each line below a command must be a whole line of its output, where `...` stands for any text. The comparison ignores
+    the width of white space, and what the pattern `varying` matches.
     """
 
     def comparable(text):
@@ -21,5 +22,7 @@ def follow(node, page, varying=None):
     for step in steps:
         command, *expected = step.splitlines()
         printed = node.sh(command)
+        printed_lines = [comparable(line) for line in printed.splitlines()]
         for line in expected:
-            assert comparable(line) in comparable(printed), (command, line, printed)
+            pattern = ".*".join(map(re.escape, comparable(line).split("...")))
+            assert any(re.fullmatch(pattern, printed_line) for printed_line in printed_lines), (command, line, printed)

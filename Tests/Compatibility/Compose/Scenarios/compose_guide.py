@@ -7,6 +7,8 @@ import subprocess
 from guides import follow
 from node import PROJECT, free_port, main, read, scenario, write
 
+TIMES_AND_DURATIONS = r"\b\d{4}-\d\d-\d\dT\S+|\b(\d+(\.\d+)?(ms|s|m))+\b"
+
 
 @scenario
 def move_a_compose_application(node):
@@ -23,7 +25,7 @@ def move_a_compose_application(node):
     node.sh(f"cp -r {PROJECT}/Examples/compose/web .")
     for path in glob.glob(PROJECT + "/Examples/shop/*") + [PROJECT + "/Examples/compose/compose.yaml"]:
         write(f"{node.folder}/{os.path.basename(path)}", here(path))
-    follow(node, here(PROJECT + "/docs/guides/compose.md"))
+    follow(node, here(PROJECT + "/docs/guides/compose.md"), varying=TIMES_AND_DURATIONS)
 
 
 main()

@@ -37,6 +37,26 @@ def quick_start(node):
 
 
 @scenario
+def first_cell(node):
+    """The server must answer as soon as `apply --wait` returns, even if it is slow to start."""
+    node.start()
+    port = {"8088": str(free_port())}
+    slow_start = {"import os\n": "import os, time; time.sleep(1)\n"}
+    node.sh("mkdir installed")
+    write(node.folder + "/installed/hello.yaml", page("Examples/hello.yaml", port | slow_start))
+    text = page("docs/guides/first-cell.md", port | {"/usr/share/doc/aether/examples": "installed"})
+    # Process ids and ages.
+    follow(node, text, varying=r"\d+\w*")
+
+
+@scenario
+def vote_in_a_swarm(node):
+    node.start()
+    node.sh(f"mkdir Examples; cp -r {PROJECT}/Examples/swarm Examples")
+    follow(node, page("docs/guides/swarm.md", {}))
+
+
+@scenario
 def https_with_backups(node):
     guide = "docs/guides/https-app.md"
     for name, shown in zip(["site", "backup"], blocks(page(guide, {}), "yaml")[1:], strict=True):
