@@ -286,7 +286,7 @@ class Swift:
             f"{{ get {{ .init({part.lower()}) }} set {{ {part.lower()} = newValue.json }} }}"
             for part in ("Spec", "Status")
         ]
-        return block("extension V1", block(f"public enum {kind}", members)) + block("extension ResourceParts", views)
+        return block("extension V1", block(f"public enum {kind}: ResourceKind", members)) + block("extension ResourceParts", views)
 
     def components(self, stem: str) -> list[str]:
         """Returns the declarations of the components and responses that one OpenAPI file defines."""

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  public enum Volume {
+  public enum Volume: ResourceKind {
     public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Volume","title":"Volume","description":"A directory that outlives the cells that mount it.","type":"object","additionalProperties":false,"properties":{"size":{"description":"Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory.","type":["string","integer"],"format":"bytes"},"shared":{"description":"Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false.","type":"boolean"}}}"##)
     /// A directory that outlives the cells that mount it.
     public struct Spec: Fields {

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  public enum Firmware {
+  public enum Firmware: ResourceKind {
     public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Firmware","title":"Firmware","description":"A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, board (if the image names one), size, sha256 (as devices report it), securityCounter, sha1 and md5.","type":"object","additionalProperties":false,"required":["source"],"properties":{"source":{"description":"The firmware file.","type":"object","additionalProperties":false,"properties":{"artifact":{"description":"sha256: and 64 hexadecimal digits, from POST /v1/firmware-artifacts.","type":"string","maxLength":80},"file":{"description":"A path relative to the manifest, which aether apply uploads.","type":"string","maxLength":4096}}},"fileName":{"description":"File name reported to DDI targets; SWUpdate accepts only names that end in .swu. Default: the name of the resource.","type":"string","minLength":1,"maxLength":128},"version":{"description":"Version, for a file that is not an image. Default: the name of the resource.","type":"string","minLength":1,"maxLength":64}}}"##)
     /// A firmware release for devices: an MCUboot image, an .akfw package, or for DDI targets any file. Its spec is immutable. Its status has phase (Ready, Failed, Terminating), format (image, file), version, board (if the image names one), size, sha256 (as devices report it), securityCounter, sha1 and md5.
     public struct Spec: Fields {

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  public enum MachineSnapshot {
+  public enum MachineSnapshot: ResourceKind {
     public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/MachineSnapshot","title":"MachineSnapshot","description":"A point-in-time copy of a machine's memory and disk, from which clones start.","type":"object","additionalProperties":false,"required":["machine"],"properties":{"machine":{"description":"The machine to snapshot. The snapshot is taken once.","type":"string","format":"resource-name"}}}"##)
     /// A point-in-time copy of a machine's memory and disk, from which clones start.
     public struct Spec: Fields {

@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  public enum Config {
+  public enum Config: ResourceKind {
     public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Config","title":"Config","description":"Settings and configuration files that processes get as environment variables or files. Anyone with get permission can read the values.","type":"object","additionalProperties":false,"properties":{"data":{"description":"Text values by key. The total size of all values is limited to 512 KiB.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}},"binary":{"description":"Binary values by key, in Base64.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}}}}"##)
     /// Settings and configuration files that processes get as environment variables or files. Anyone with get permission can read the values.
     public struct Spec: Fields {

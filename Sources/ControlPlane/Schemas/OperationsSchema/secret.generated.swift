@@ -5,7 +5,7 @@ import JSON
 import Model
 
 extension V1 {
-  public enum Secret {
+  public enum Secret: ResourceKind {
     public static let schema = SpecSchema(##"{"$schema":"https://json-schema.org/draft/2020-12/schema","$id":"aether/v1/Secret","title":"Secret","description":"Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form.","type":"object","additionalProperties":false,"properties":{"data":{"description":"Text values by key. The total size of all values is limited to 512 KiB.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}},"binary":{"description":"Binary values by key, in Base64.","type":"object","maxProperties":256,"additionalProperties":{"type":"string","maxLength":1048576}},"registry":{"description":"Host of a container registry, such as ghcr.io, whose credentials are data.username and data.password.","type":"string","minLength":1,"maxLength":253}}}"##)
     /// Passwords, keys and other confidential values. They are encrypted before they are stored, and shown only in that form.
     public struct Spec: Fields {
