@@ -78,6 +78,16 @@ def without_root(node):
     script = "cd /tmp/work; mkdir -p $(printf d/%.0s $(seq 2100)); chmod 0 d"
     apply(node, "disk", containers=[container("a", script, mounts=mounts, restart=NEVER)])
     node.sh("aether wait pod disk --for phase=Completed; aether delete pod disk shop")
+
+    # A daemon can die after it has started a supervisor, and before it has written the cell's record.
+    node.apply("Cell", "unrecorded")
+    supervisor = node.sh(f"pgrep -P {node.daemon.pid} -f ' unrecorded '")
+    record = f"{node.root}/node/cells/{node.get('cell unrecorded')['metadata']['uid']}/cell.json"
+    node.kill()
+    os.remove(record)
+    node.start(prefix=f"{nobody} env PATH={node.folder}:/usr/bin:/bin AETHER_INIT={node.folder}/aether-init")
+    until(lambda: not node.succeeds(f"grep -qa unrecorded /proc/{supervisor}/cmdline"))
+    node.sh("aether delete cell unrecorded")
     same(os.listdir(node.root + "/node/cells"), [])
 
 
