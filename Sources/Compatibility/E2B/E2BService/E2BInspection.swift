@@ -104,10 +104,10 @@ extension E2BAPI {
 
   private func samples(of agent: Agent) async throws -> [JSON] {
     try await agents.explained {
-      if await agent.facts.presence == .ready, await agent.e2b.samples.isEmpty { try await agent.checkDisk() }
+      if await agent.observed.presence == .ready, await agent.samples.isEmpty { try await agent.checkDisk() }
       try await agent.sample()
     }
-    return await agent.e2b.samples.map(\.json)
+    return await agent.samples
   }
 
   @Sendable private func metrics(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

@@ -111,7 +111,7 @@ extension E2BAPI {
     }
     let isSandbox = await agent.resource.agentSpec.e2b != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
-    if await agent.wish.goal == .running, await agent.spec.fields.e2bProcess != nil {
+    if await agent.desired.state == .running, await agent.spec.fields.e2bProcess != nil {
       try await agent.untilStartCommandIsReady(agent.lease(for: .request, on: context.peer.loop))
     }
     if let timeout { try await agent.run(for: timeout, shortens: true) }
@@ -189,7 +189,7 @@ extension E2BAPI {
     let (agent, _) = try await find(context, for: .control)
     if isStrict == true { try await agents.explained { try await agent.probe() } }
     try await agent.request(keepsMemory == false ? .stop : .hibernate) { agent, _ in
-      guard agent.wish.goal == .running else { throw APIError(.conflict, "the sandbox is already paused") }
+      guard agent.desired.state == .running else { throw APIError(.conflict, "the sandbox is already paused") }
       return true
     }
     try await agent.untilReady()

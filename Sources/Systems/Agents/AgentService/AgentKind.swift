@@ -121,8 +121,8 @@ package enum AgentKind {
 
   /// Destinations without a name of their own are all reached at localhost.
   private static func checkLocalPorts(of rules: [EgressRule]) throws(APIError) {
-    func ports(_ rule: EgressRule) -> Set<Int64> {
-      Set(rule.forwards.filter { $0["name"] == nil }.map { $0["port"].whole })
+    func ports(_ rule: EgressRule) -> Set<UInt16> {
+      Set(rule.forwardedPorts.filter { $0.name == nil }.map(\.port))
     }
     for (index, rule) in rules.enumerated() where rule.isRaw {
       guard
@@ -225,7 +225,7 @@ package enum AgentKind {
 
   @Sendable private static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     let boots = [resource, previous].map {
-      (try? AgentSpec($0.spec).wish).map { "\($0.boot) \($0.diskBytes) \($0.restartedAt)" }
+      (try? AgentSpec($0.spec).desired).map { "\($0.boot) \($0.diskBytes) \($0.restartedAt)" }
     }
     return boots[0] == boots[1]
       ? nil : "the agent is restarted: it keeps its files and its conversation, and loses its processes"

@@ -18,7 +18,7 @@ package struct AgentSpec: WorkloadSpec {
   /// It has no egress: the proxy stays the only way out.
   let network: CellNetworkSpec?
   /// Without its generation.
-  package let wish: Wish
+  package let desired: DesiredState
 
   /// The image has a server of its own for the chat protocols.
   package var servesItself: Bool { fields.speaks == .websocket }
@@ -44,8 +44,8 @@ package struct AgentSpec: WorkloadSpec {
     let configuration = fields.only(
       .model, .tools, .egress, .speaks, .command, .environment, .permissions, .permissionTimeout, .network,
       .e2bProcess, .e2bEgress)
-    wish = Wish(
-      goal: Wish.Goal(rawValue: fields.state.rawValue) ?? .running,
+    desired = DesiredState(
+      state: DesiredState.RunState(rawValue: fields.state.rawValue) ?? .running,
       boot: "\(size.memoryBytes) \(size.millicores) \(program)\(mounts)\(approval)",
       diskBytes: diskBytes, configuration: Fingerprint(configuration.json).text, restartedAt: fields.restartedAt ?? "",
       sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)

@@ -86,7 +86,7 @@ final class ChatRelay: Sendable {
   private func untilIdle() async throws -> Ending {
     while true {
       let left = idleTime - .nanoseconds(SystemClock.coarse - activeAt.load(ordering: .relaxed))
-      if left <= .zero, await !lease.agent.facts.work.contains("turn") {
+      if left <= .zero, await !lease.agent.observed.isInTurn {
         return (StreamEnd(code: 1000, reason: "idle"), true)
       }
       try await Task.sleep(long: left > .zero ? left : idleTime)

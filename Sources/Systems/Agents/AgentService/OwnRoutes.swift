@@ -71,7 +71,7 @@ extension AgentAPI {
 
   private func progress(of agent: Agent) async -> HTTPResponse {
     await agent.settle(atMost: .seconds(1))
-    return .json(await agent.progress)
+    return .json(await progressReport(of: agent))
   }
 
   @Sendable private func control(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
@@ -113,7 +113,7 @@ extension AgentAPI {
     if command.inherited.contains(.directory) { command.directory = Self.workspace }
     command.inherited = [.capabilities]
     command.secrets = await agent.secretVariables.filter { [own = command.environment] in own[$0.key] == nil }
-    command.environment.merge(try await agent.environment(agent.spec)) { own, _ in own }
+    command.environment.merge(try await agent.environment()) { own, _ in own }
     return try await ExecConnection.response(to: request) { [command, hasInput] client in
       let exit = await ExecConnection.run(command, hasInput: hasInput, client) { () throws(NodeError) in
         do { return try await host.exec(lease.link.sandbox, command) } catch { throw NodeError(error, step: "exec") }
@@ -156,7 +156,7 @@ extension AgentAPI {
 
   @Sendable private func usage(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(request, context, for: .get)
-    return .json(await agent.usage().with(["cpuMillicores": .integer(millicores(of: agent))]))
+    return .json(await usageReport(of: agent).with(["cpuMillicores": .integer(millicores(of: agent))]))
   }
 
   func millicores(of agent: Agent) async -> Int64 {
@@ -204,20 +204,25 @@ extension HTTPRequest {
   var asksForLines: Bool { asks(for: "text/plain") || asks(for: "application/x-ndjson") }
 }
 
-extension Agent {
-  fileprivate var progress: JSON {
-    let pulling = facts.step == .create ? fleet.images.progress(of: spec.fields.image ?? "", owner: key.owner) : nil
-    let building = facts.step == .create && spec.fields.isolation != .cell ? fleet.machines.buildProgress : nil
-    return JSON.object(liveStatus).with([
-      "phase": .string(isLeaving ? "Terminating" : life.state.phase), "settled": .bool(life.isSettled),
-      "message": .string(building ?? pulling ?? remote?.progress(of: link.sandbox) ?? life.message(facts)),
-      "reason": life.obstacle.map { .string($0.reason) },
+extension AgentAPI {
+  /// Returns the agent's status with what it is waiting for, such as a pull or the build of the guest.
+  private func progressReport(of agent: isolated Agent) -> JSON {
+    let lifecycle = agent.lifecycle
+    let fields = agent.spec.fields
+    let isCreating = agent.observed.step == .create
+    let pulling = isCreating ? fleet.images.progress(of: fields.image ?? "", owner: agent.key.owner) : nil
+    let building = isCreating && fields.isolation != .cell ? fleet.machines.buildProgress : nil
+    let message = building ?? pulling ?? agent.podProgress ?? lifecycle.message(agent.observed)
+    return JSON.object(agent.liveStatus).with([
+      "phase": .string(agent.isLeaving ? "Terminating" : lifecycle.state.phase), "settled": .bool(lifecycle.isSettled),
+      "message": .string(message), "reason": lifecycle.obstacle.map { .string($0.reason) },
     ])
   }
 
-  fileprivate func usage() async -> JSON {
-    let memory = await fleet.usage(of: uid, in: nil)?.memoryBytes ?? 0
-    let awake = record.awakeMilliseconds + (upSince.map { Timestamp.now().milliseconds - $0.milliseconds } ?? 0)
+  private func usageReport(of agent: isolated Agent) async -> JSON {
+    let memory = await fleet.usage(of: agent.uid, in: nil)?.memoryBytes ?? 0
+    let record = agent.record
+    let awake = record.awakeMilliseconds + (agent.upSince.map { Timestamp.now().milliseconds - $0.milliseconds } ?? 0)
     func count(_ name: String) -> JSON { .integer(record.usage[name] ?? 0) }
     return [
       "turns": count("turns"), "toolCalls": count("tool_calls"), "inputTokens": count("input_tokens"),

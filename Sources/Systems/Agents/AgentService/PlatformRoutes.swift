@@ -22,7 +22,7 @@ extension AgentAPI {
       Route(.get, "/v1/agents", list),
       Route(.post, "/v1/agents", create),
       Route(.get, "/v1/agents/{name}") {
-        PlatformBody.response(try await find($1, for: .get, expectsID: true).platformRecord, to: $0)
+        PlatformBody.response(try await PlatformBody.record(of: find($1, for: .get, expectsID: true)), to: $0)
       },
       Route(.delete, "/v1/agents/{name}", delete),
       Route(.post, "/v1/agents/{name}/start") { try await operate(.start, $1) },
@@ -46,7 +46,7 @@ extension AgentAPI {
     where !resource.isDeleting && gateway.allows(.get, kind: V1.Agent.kind, name: resource.metadata.name, by: caller) {
       // One that cannot be read must not hide the others.
       if let agent = try? await fleet.agent(resource) {
-        views.append((agent.id, PlatformBody.view(await agent.platformRecord)))
+        views.append((agent.id, PlatformBody.view(await PlatformBody.record(of: agent))))
       }
     }
     return try .json(text: (["agents": .array(views.sorted { $0.id < $1.id }.map(\.json))] as JSON).bytes())
@@ -65,7 +65,7 @@ extension AgentAPI {
         kind: V1.Agent.kind, metadata: Metadata(name: candidate, owner: caller.user),
         spec: candidate == name ? spec : spec.with(["displayName": .string(name)]))
       do {
-        let record = try await fleet.agent(gateway.create(wanted, by: caller)).platformRecord
+        let record = try await PlatformBody.record(of: fleet.agent(gateway.create(wanted, by: caller)))
         // As it was stored; it may have started since.
         let stored = record.with([
           "status": "provisioning", "updated_at": record["created_at"], "last_heartbeat_at": .none,
@@ -98,7 +98,7 @@ extension AgentAPI {
   /// 204 means that its data is gone; 202, that this takes longer.
   @Sendable private func delete(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(context, for: .delete, expectsID: true)
-    if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await agent.knownState) }
+    if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await PlatformBody.state(of: agent)) }
     try await gateway.commit([.delete(agent.key, uid: agent.uid)], by: context.caller())
     let isGone = try? await within(Self.platformPatience) { try await gateway.store.wait(for: agent.resource) == nil }
     return HTTPResponse(status: isGone == true ? .noContent : .accepted)
@@ -125,7 +125,7 @@ extension AgentAPI {
 
   @Sendable private func status(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let agent = try await find(context, for: .get, expectsID: true)
-    return .json(await agent.platformStatus(millicores: millicores(of: agent)))
+    return .json(await PlatformBody.status(of: agent, millicores: millicores(of: agent)))
   }
 
   /// For a monitor outside. It cannot make the status untrue: it may confirm the state, or report a fault.
@@ -143,13 +143,9 @@ extension AgentAPI {
       return refusal(404, "Failed to update status: agent not found: \(id)")
     }
     guard await agent.isHere else { throw Elsewhere(agent: await agent.resource) }
-    let state = await agent.life.state
-    if reported == .error, state.canBecome(.error), await agent.facts.isUp {
-      try await agent.perform(.look) { agent in
-        await agent.disconnect(.restart)
-        await agent.host.kill(agent.link.sandbox)
-        agent.fail(body["message"]?.stringValue?.printable(500) ?? "a fault has been reported", agent.wish)
-      }
+    let state = await agent.lifecycle.state
+    if reported == .error, state.canBecome(.error), await agent.observed.isUp {
+      try await agent.kill(reporting: body["message"]?.stringValue?.printable(500) ?? "a fault has been reported")
     } else if reported != state {
       return refusal(409, "Failed to update status: the agent is \(state.rawValue)")
     }

@@ -65,7 +65,7 @@ extension AgentAPI {
       Route(.post, "/v1/agents/{name}/ports", openPort),
       Route(.delete, "/v1/agents/{name}/ports") { request, context in
         let agent = try await find(request, context, for: .exec)
-        try await agent.save { @Sendable in $0.portKey = [] }
+        try await agent.deletePortKey()
         await agent.endStreams(.closed, for: .port)
         return .json([:] as JSON)
       },
@@ -145,10 +145,6 @@ extension AgentAPI {
     response.headers.set("referrer-policy", "no-referrer")
     return response
   }
-}
-
-extension Agent {
-  package func makePortKey() throws { if record.portKey.isEmpty { try save { $0.portKey = SecureRandom.bytes(32) } } }
 }
 
 extension Lease {

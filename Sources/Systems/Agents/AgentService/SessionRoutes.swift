@@ -19,12 +19,12 @@ extension AgentAPI {
         let agent = try await find(context, for: .get, expectsID: true)
         let sessions = await agent.currentSessions().sorted { $0.key < $1.key }
         return .json([
-          "sessions": .array(sessions.map { PlatformBody.view($1.record(agent: agent.id, user: agent.userID)) })
+          "sessions": .array(sessions.map { PlatformBody.view($1.record(agent: agent.id, user: agent.context.userID)) })
         ])
       },
       Route(.get, "/v1/sessions/{session}") { request, context in
         let (agent, session) = try await findSession(context, for: .get)
-        return PlatformBody.response(session.record(agent: agent.id, user: agent.userID), to: request)
+        return PlatformBody.response(session.record(agent: agent.id, user: agent.context.userID), to: request)
       },
       Route(.delete, "/v1/sessions/{session}") { _, context in
         let (agent, session) = try await findSession(context, for: .exec)
@@ -140,7 +140,7 @@ extension AgentAPI {
         if let session, isFinal { await agent.closeSession(session, unlessConnected: true) }
       }
       // Its last message may not have been a prompt. Otherwise the next heartbeat tells.
-      if await agent.facts.work.contains("turn") { try? await agent.probe() }
+      if await agent.observed.isInTurn { try? await agent.probe() }
     }
   }
 }

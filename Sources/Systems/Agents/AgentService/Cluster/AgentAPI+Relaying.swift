@@ -50,14 +50,3 @@ extension AgentAPI {
     return answer
   }
 }
-
-extension Agent {
-  package var isHere: Bool { fleet.membership.hosts(resource) }
-
-  /// For an agent of another node, as that has last reported it.
-  var knownState: AgentState {
-    guard !isHere else { return life.state }
-    return AgentState(rawValue: resource.phase?.lowercased() ?? "")
-      ?? (resource.phase == "Unknown" ? .error : .provisioning)
-  }
-}

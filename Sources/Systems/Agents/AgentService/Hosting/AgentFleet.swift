@@ -141,7 +141,7 @@ package final class AgentFleet: Driver {
     }
     let record = try? Kept.Agent(serialized: Files.read(folder + "/record"))
     // One in a pod is the leader's, which this daemon may yet become.
-    if let uid = folder.split(separator: "/").last, record?.sandbox?.id == Agent.remoteID(String(uid)) {
+    if let uid = folder.split(separator: "/").last, record?.sandbox?.id == SandboxLocation.remoteID(String(uid)) {
       if try await !store.all(kind: V1.Agent.kind).contains(where: { $0.metadata.uid == uid }) {
         try Files.removeTree(folder)
       }
@@ -282,12 +282,12 @@ package final class AgentFleet: Driver {
   package func perform(_ command: AgentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do {
       if let resource = command.resource {
-        try await agent(resource).advance(command.supply)
+        try await agent(resource).advance(command.dependencies)
       } else if let agent = agent(uid: command.workload) {
         // The control loop may have heard of a new agent before it has of its resource.
         let stored = try await store.find(agent.key)
         if let stored, stored.metadata.uid == agent.uid, !membership.hosts(stored) {
-          if Files.exists(agent.folder) { try await agent.erase() } else { await agent.retire() }
+          if Files.exists(agent.context.folder) { try await agent.erase() } else { await agent.retire() }
         } else if stored?.metadata.uid != agent.uid || stored?.isDeleting == true {
           try await agent.erase()
         }

@@ -22,7 +22,7 @@ extension AgentService: DataKeeper {
     for resource in resources {
       let agent = try await fleet.agent(resource)
       let record = try await agent.halt()
-      var parts = ["agent": agent.folder]
+      var parts = ["agent": agent.context.folder]
       for id in record.sandboxes {
         if record.lineage?.isMachine == true {
           parts[id] = fleet.machines.folder(id)
@@ -44,7 +44,7 @@ extension AgentService: DataKeeper {
     let (spec, owner) = (try AgentSpec(resource.spec), resource.metadata.owner)
     guard var record = try Self.record(in: folder + "/agent") else { return }
     let isMachine = record.lineage?.isMachine == true
-    guard record.sandboxes.allSatisfy(Templates.isID), record.checkpoints.count <= Agent.checkpointsMax,
+    guard record.sandboxes.allSatisfy(Templates.isID), record.checkpoints.count <= SandboxCopies.checkpointsMax,
       isMachine || record.sandbox == nil || spec.fields.isolation != .machine
     else { throw APIError(.failedPrecondition, "the record of agent \(resource.metadata.name) is not valid") }
     try requireFree(record.sandboxes, for: resource)
@@ -137,36 +137,5 @@ extension AgentService: ImplicitSecrets {
       let credential = fleet.settings.model.rule?.credential
     else { return [] }
     return [ResourceKey(owner: credential.owner, kind: V1.Secret.kind, name: credential.secret)]
-  }
-}
-
-extension Agent {
-  /// - Returns: its record, which names all that is to be copied.
-  fileprivate func halt() async throws -> Kept.Agent {
-    if let damage { throw APIError(.failedPrecondition, damage) }
-    isHalted = true
-    try await perform(.stop) { agent in
-      guard agent.facts.isUp else { return }
-      await agent.disconnect(.restart)
-      try await agent.host.stop(agent.link.sandbox)
-      agent.journal.add("stopped, to move to another node")
-    }
-    return record
-  }
-
-  fileprivate func resume() { isHalted = false }
-
-  /// Makes the fleet forget this object. Its files stay.
-  func retire() async {
-    isErased = true
-    journal.close()
-    await detach()
-    fleet.index.withLock { index in
-      if index.byUID[uid] === self { (index.byUID[uid], index.byID[id]) = (nil, nil) }
-      if index.byE2BID[key.name] === self { index.byE2BID[key.name] = nil }
-      for id in record.sandboxes { index.bySandbox[id] = nil }
-      for id in sessions.keys { index.bySession[id] = nil }
-    }
-    changed()
   }
 }

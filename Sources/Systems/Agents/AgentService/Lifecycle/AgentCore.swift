@@ -6,7 +6,7 @@ package struct AgentCommand: NodeCommand {
   package var workload: WorkloadID
   /// Takes the next step towards it; `nil`: erases the agent.
   var resource: Resource?
-  var supply = Supply()
+  var dependencies = DependencyStatus()
 
   package var name: String { isRemoval ? "erase" : "advance" }
   package var isRemoval: Bool { resource == nil }
@@ -15,13 +15,13 @@ package struct AgentCommand: NodeCommand {
 
 struct AgentObservation: WorkloadObservation {
   var workload: WorkloadID
-  var facts: Facts
+  var observed: ObservedState
   /// By a monotonic clock.
   var time: Int64
   /// For the status.
   var members: JSONObject
 
-  var isRunning: Bool { facts.isUp }
+  var isRunning: Bool { observed.isUp }
   var removal: any NodeCommand { AgentCommand(workload: workload) }
   func isOlder(than other: Self) -> Bool { time < other.time }
 }
@@ -48,18 +48,22 @@ struct AgentCore: WorkloadCore {
     if declared.isDeleting {
       progress = plan.delete(view)
     } else if let spec = declared.spec {
-      var wish = spec.wish
-      wish.generation = view.resource.metadata.generation
-      var facts = seen?.facts ?? Facts()
-      facts.supply.update(spec, view)
-      let life = Lifecycle(wish, facts, at: view.now)
-      if life.step != nil || facts.supply != seen?.facts.supply {
-        plan.command = AgentCommand(workload: declared.workload, resource: view.resource, supply: facts.supply)
+      var desired = spec.desired
+      desired.generation = view.resource.metadata.generation
+      var observed = seen?.observed ?? ObservedState()
+      observed.dependencies.update(spec, view)
+      let lifecycle = Lifecycle(desired, observed, at: view.now)
+      if lifecycle.step != nil || observed.dependencies != seen?.observed.dependencies {
+        plan.command = AgentCommand(
+          workload: declared.workload, resource: view.resource, dependencies: observed.dependencies)
       }
-      (plan.wakeAt, plan.isTransient) = (life.reviewAt, seen == nil || (!life.isSettled && life.state != .error))
+      (plan.wakeAt, plan.isTransient) = (
+        lifecycle.reviewAt, seen == nil || (!lifecycle.isSettled && lifecycle.state != .error)
+      )
       progress = Progress(
-        phase: life.state.phase, reason: life.obstacle?.reason ?? life.state.phase, message: life.message(facts),
-        isUpdated: life.isSettled)
+        phase: lifecycle.state.phase, reason: lifecycle.obstacle?.reason ?? lifecycle.state.phase,
+        message: lifecycle.message(observed),
+        isUpdated: lifecycle.isSettled)
     }
     plan.status = declared.status(
       progress, isReady: ["Running", "Idle"].contains(progress.phase), view, members: seen?.members ?? [:])
@@ -70,11 +74,11 @@ struct AgentCore: WorkloadCore {
 extension Lifecycle {
   static let silence = "the runtime has not been healthy for \(missedHeartbeatsMax) heartbeats"
 
-  package func message(_ facts: Facts) -> String {
+  package func message(_ observed: ObservedState) -> String {
     if let obstacle { return obstacle.message }
-    return switch facts.step ?? step {
+    return switch observed.step ?? step {
     case .kill: Self.silence
-    case _ where state == .error: facts.fault?.message ?? Self.silence
+    case _ where state == .error: observed.fault?.message ?? Self.silence
     case .create: "creating its sandbox"
     case .start: "starting its runtime"
     case .hibernate: "saving its memory"

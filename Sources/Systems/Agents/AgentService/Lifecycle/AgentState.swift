@@ -35,7 +35,14 @@ package enum Operation: String, CaseIterable {
     }
   }
 
-  package var goal: Wish.Goal { self == .stop ? .stopped : self == .hibernate ? .hibernated : .running }
+  /// The value of `spec.state` that the operation asks for.
+  var desiredState: DesiredState.RunState {
+    switch self {
+    case .stop: .stopped
+    case .hibernate: .hibernated
+    case .start, .restart, .wake, .delete, .session: .running
+    }
+  }
 
   /// Whether it gives up the agent's memory and processes.
   func reboots(in state: AgentState) -> Bool { self == .restart || (self == .start && state == .error) }

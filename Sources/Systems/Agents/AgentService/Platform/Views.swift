@@ -82,36 +82,46 @@ enum PlatformBody {
   }
 }
 
-extension Agent {
-  /// Aura Swarm's record.
-  var platformRecord: JSON {
-    let (state, createdAt) = (knownState, resource.metadata.createdAt)
+extension PlatformBody {
+  /// Returns the state of an agent. For an agent of another node, it is the state that the node has last reported.
+  static func state(of agent: isolated Agent) -> AgentState {
+    if agent.isHere { return agent.lifecycle.state }
+    let phase = agent.resource.phase
+    return AgentState(rawValue: phase?.lowercased() ?? "") ?? (phase == "Unknown" ? .error : .provisioning)
+  }
+
+  /// Returns Aura Swarm's record of an agent.
+  static func record(of agent: isolated Agent) -> JSON {
+    let state = state(of: agent)
+    let resource = agent.resource
+    let spec = agent.spec
+    let createdAt = resource.metadata.createdAt
+    let updatedAt = max(createdAt, Timestamp(milliseconds: agent.record.changedAt), agent.lastReportAt ?? createdAt)
     let fields: JSON = [
-      "agent_id": .string(id), "user_id": .string(userID), "name": .string(PlatformName.of(resource)),
-      "status": .string(state.rawValue),
+      "agent_id": .string(agent.id), "user_id": .string(agent.context.userID),
+      "name": .string(PlatformName.of(resource)), "status": .string(state.rawValue),
       "spec": [
         "cpu_millicores": .integer(spec.size.millicores), "memory_mb": .integer(spec.size.memoryBytes >> 20),
         "runtime_version": spec.fields[.runtimeVersion] ?? "latest",
         "isolation": ["cell": "container", "machine": "micro_v_m"][spec.fields.isolation.rawValue] ?? .null,
       ],
-      "created_at": createdAt.platformText,
-      "updated_at": max(createdAt, Timestamp(milliseconds: record.changedAt), heartbeatAt ?? createdAt).platformText,
-      "last_heartbeat_at": heartbeatAt?.platformText ?? .null,
+      "created_at": createdAt.platformText, "updated_at": updatedAt.platformText,
+      "last_heartbeat_at": agent.lastReportAt?.platformText ?? .null,
     ]
-    let message = isHere ? life.message(facts) : resource.commonStatus.message ?? ""
+    let message = agent.isHere ? agent.lifecycle.message(agent.observed) : resource.commonStatus.message ?? ""
     return state == .error ? fields.with(["error_message": .string(message)]) : fields
   }
 
-  func platformStatus(millicores: Int64) async -> JSON {
-    let memory = await fleet.usage(of: uid, in: nil)?.memoryBytes ?? 0
-    return PlatformBody.view([
-      "status": .string(life.state.rawValue),
-      "uptime_seconds": .integer(upSince.map { max(0, (.now() - $0).components.seconds) } ?? 0),
-      "active_sessions": .integer(Int64(currentSessions().values.count(where: \.isActive))),
-      "last_heartbeat_at": heartbeatAt?.platformText ?? .null,
-      "resource_usage": [
-        "cpu_percent": .number(facts.isUp ? Double(millicores) / 10 : 0), "memory_mb": .integer(Int64(memory >> 20)),
-      ],
+  /// Returns Aura Swarm's status of an agent on this node.
+  static func status(of agent: isolated Agent, millicores: Int64) async -> JSON {
+    let memory = await agent.context.fleet.usage(of: agent.uid, in: nil)?.memoryBytes ?? 0
+    let cpuPercent = agent.observed.isUp ? Double(millicores) / 10 : 0
+    return view([
+      "status": .string(agent.lifecycle.state.rawValue),
+      "uptime_seconds": .integer(agent.upSince.map { max(0, (.now() - $0).components.seconds) } ?? 0),
+      "active_sessions": .integer(Int64(agent.currentSessions().values.count(where: \.isActive))),
+      "last_heartbeat_at": agent.lastReportAt?.platformText ?? .null,
+      "resource_usage": ["cpu_percent": .number(cpuPercent), "memory_mb": .integer(Int64(memory >> 20))],
     ])
   }
 }

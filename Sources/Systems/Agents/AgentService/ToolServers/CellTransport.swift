@@ -66,9 +66,11 @@ actor CellTransport: ToolTransport {
       let own = Array((authority?.certificate.pem ?? "").utf8)
       try Files.replace(folder + "/trust/authorities.pem", with: own + usual, mode: 0o644, durable: false)
       cell.provided = [.bind(source: folder + "/trust", target: Self.trustFolder)]
-      for name in Agent.bundleVariables { process.environment[name] = Self.trustFolder + "/authorities.pem" }
+      for name in ProxyEnvironment.caBundleVariables {
+        process.environment[name] = Self.trustFolder + "/authorities.pem"
+      }
     }
-    process.environment.merge(Agent.proxyVariables(for: spec.egress)) { $1 }
+    process.environment.merge(ProxyEnvironment.variables(for: spec.egress)) { $1 }
     for member in spec.fields.environment {
       process.environment[member.name] = member.value
     }

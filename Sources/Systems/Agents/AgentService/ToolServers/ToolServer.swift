@@ -11,7 +11,7 @@ actor ToolServer {
   private static let callsMax = 8
 
   nonisolated let spec: ToolServerSpec
-  private let agent: Agent
+  private let agent: AgentContext
   private var running: (client: ToolClient, list: ToolList)?
   /// Callers share it. Only it starts and replaces servers.
   private var listing: Task<(client: ToolClient, list: ToolList), any Error>?
@@ -21,7 +21,7 @@ actor ToolServer {
   private var sentCount = 0
   private var isEnded = false
 
-  init(_ spec: ToolServerSpec, of agent: Agent) { (self.spec, self.agent) = (spec, agent) }
+  init(_ spec: ToolServerSpec, of agent: AgentContext) { (self.spec, self.agent) = (spec, agent) }
 
   /// Asks the server each time: many do not announce changes, and this finds out whether it still works.
   func list() async throws -> (client: ToolClient, list: ToolList) {

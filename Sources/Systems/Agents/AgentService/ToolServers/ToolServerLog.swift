@@ -21,11 +21,11 @@ final class ToolServerLog: Sendable {
   private static let burst = Duration.seconds(5)
   private static let secretsMax = 4096
 
-  let agent: Agent
+  let agent: AgentContext
   private let name: String
   private let state = Mutex(State())
 
-  init(_ name: String, of agent: Agent) { (self.name, self.agent) = (name, agent) }
+  init(_ name: String, of agent: AgentContext) { (self.name, self.agent) = (name, agent) }
 
   func hide(_ text: String) -> String {
     var redactor = Redactor(state.withLock { $0.secrets })
@@ -74,11 +74,11 @@ extension ToolServerLog: EgressDelegate {
     return value
   }
 
-  var owner: String { agent.owner }
-  var authoritiesFile: String { agent.authoritiesFile }
-  func clientTLS() throws -> TLSContext { try agent.clientTLS() }
+  var owner: String { agent.key.owner }
+  var authoritiesFile: String { agent.fleet.settings.authorities }
+  func clientTLS() throws -> TLSContext { try agent.fleet.clientTLS() }
 
-  func note(_ call: String, isRefused: Bool) { agent.note("server \(name): \(hide(call))", isRefused: isRefused) }
+  func note(_ call: String, isRefused: Bool) { agent.logCall("server \(name): \(hide(call))", isRefused: isRefused) }
 
   func answer(_ head: HTTPRequestHead, content: [UInt8]) throws -> (status: HTTPStatus, content: [UInt8]) {
     throw APIError(.forbidden, "the node accepts no requests from an MCP server")

@@ -1,0 +1,78 @@
+import AgentsSchema
+import Async
+import Images
+import Model
+import Node
+import NodeAPI
+
+/// Makes the first sandbox of an agent on this node: a copy of another agent's, a machine or a cell.
+struct SandboxFactory: Sendable {
+  private static let sourceArrivalTimeout = Duration.seconds(600)
+  private static let sourcePollInterval = Duration.milliseconds(200)
+
+  let fleet: AgentFleet
+  let owner: String
+  let spec: AgentSpec
+
+  /// Returns the new sandbox and its lineage. The caller must store them in a record, or remove the sandbox.
+  func make() async throws -> (Kept.Copy, Kept.Lineage) {
+    if let from = spec.fields.from { return try await arrivedSource(from).fork(from.checkpoint) }
+    var lineage = try await chooseIsolation()
+    var origin = Templates.Origin(owner: owner, size: spec.size, diskBytes: spec.diskBytes)
+    if let name = spec.fields.image {
+      let image = try await leavable { try await fleet.images.image(name, owner: owner, pull: .missing) }
+      let defaults = ProcessDefaults(image.configuration)
+      origin.image = image
+      lineage.command = defaults.entryPoint + defaults.arguments
+      lineage.directory = defaults.directory ?? ""
+    }
+    let id = try await lineage.isMachine ? makeMachine(from: origin) : makeCell(image: origin.image)
+    return (Kept.Copy(id: id, boot: spec.desired.boot, diskBytes: spec.diskBytes), lineage)
+  }
+
+  /// Returns a lineage that says whether the sandbox is a machine, and why not if `isolation: auto` has taken a cell.
+  private func chooseIsolation() async throws -> Kept.Lineage {
+    var lineage = Kept.Lineage()
+    guard spec.fields.isolation != .cell else { return lineage }
+    try await fleet.machines.waitUntilBuilt()
+    do {
+      lineage.isMachine = try !fleet.machines.edition().isEmpty
+    } catch  where spec.fields.isolation == .auto {
+      lineage.reason = error.reason
+    }
+    return lineage
+  }
+
+  private func makeMachine(from origin: Templates.Origin) async throws -> String {
+    let id = Templates.newID()
+    // The machine's disk is a copy, so the image is needed only until that is made.
+    if let image = origin.image { try fleet.images.hold(image, by: id) }
+    defer { fleet.images.release(id) }
+    if spec.fields.mounts.isEmpty { return try await fleet.templates.take(origin) }
+    // A copy of a template would have booted without the mounts.
+    try await fleet.machines.create(id, owner: owner, image: origin.image, diskBytes: spec.diskBytes)
+    return id
+  }
+
+  private func makeCell(image: StoredImage?) async throws -> String {
+    let id = Templates.newID()
+    try await fleet.cells.discarding(id) {
+      try await fleet.cells.create(id, owner: owner, image: image, diskBytes: spec.diskBytes)
+      if AgentKind.writesOverNode(spec.fields) { try fleet.cells.makeRootWritable(id) }
+    }
+    return id
+  }
+
+  /// Returns the agent to fork. The fork may have drawn it to this node, so this waits until its files have arrived.
+  private func arrivedSource(_ from: V1.Agent.Spec.From) async throws -> Agent {
+    let deadline = ContinuousClock.now + Self.sourceArrivalTimeout
+    while true {
+      let source = try await fleet.source(from, owner: owner)
+      let hasRun = await source.resource.agentStatus.isolation != nil
+      guard fleet.membership.node != nil, hasRun, await source.record.sandbox == nil, .now < deadline else {
+        return source
+      }
+      try await Task.sleep(for: Self.sourcePollInterval)
+    }
+  }
+}
