@@ -34,6 +34,16 @@ struct Session {
   }
 }
 
+extension Session {
+  /// Decodes the file of a session.
+  init(id: String, stored bytes: [UInt8]) throws {
+    guard let fields = CBOR.texts(bytes), fields["session_id"] == id,
+      let createdAt = fields["created_at"].flatMap(Timestamp.init)
+    else { throw APIError(.internal, "the file \(id.printable(80)) is not the record of a session") }
+    self.init(id: id, createdAt: createdAt, closedAt: fields["closed_at"].flatMap(Timestamp.init))
+  }
+}
+
 /// The sessions of an agent. Each is also a file in the folder `sessions`, with its record in CBOR.
 final class SessionTable {
   private var sessions: [String: Session] = [:]
@@ -58,19 +68,16 @@ final class SessionTable {
   /// Whether the session exists and no client is connected to it.
   func isDisconnected(_ id: String) -> Bool { sessions[id]?.expiresAt != nil }
 
-  /// Loads the sessions that an earlier daemon has left. Their clients get a short time to connect again.
+  /// Loads the sessions that an earlier daemon has left. Their clients get a short time to connect again. A file
+  /// that cannot be read is skipped, and stays until the agent is deleted.
   func load() {
     for id in (try? Files.names(in: folder)) ?? [] {
-      guard let texts = (try? Files.read("\(folder)/\(id)")).flatMap(CBOR.texts), texts["session_id"] == id,
-        let createdAt = texts["created_at"].flatMap(Timestamp.init)
-      else {
-        unlink("\(folder)/\(id)")
-        continue
-      }
-      sessions[id] = Session(
-        id: id, createdAt: createdAt, closedAt: texts["closed_at"].flatMap(Timestamp.init),
-        expiresAt: .now() + Session.grace)
-      indexEntries.addSession(id)
+      do {
+        var session = try Session(id: id, stored: Files.read("\(folder)/\(id)"))
+        session.expiresAt = .now() + Session.grace
+        sessions[id] = session
+        indexEntries.addSession(id)
+      } catch { context.warn("cannot read a session", error) }
     }
     publishExpiry()
   }

@@ -93,7 +93,7 @@ package final class AgentFleet: Driver {
 
   /// Takes over what an earlier daemon left, and deletes what belongs to no agent.
   private func adopt() async throws {
-    var (used, isCertain) = (Set(templates.ids), true)
+    var (used, isCertain) = (Set(try templates.ids()), true)
     for resource in try await store.all(kind: V1.Agent.kind) {
       // One that has left while this daemon was away is adopted, so that the control loop erases it.
       let hasLeft = !membership.wouldRepresent(resource) && Files.exists("\(directory)/\(resource.metadata.uid)")
@@ -135,11 +135,12 @@ package final class AgentFleet: Driver {
   ///
   /// - Returns: its sandboxes; `nil` if they are not known.
   private func keepOrphan(_ folder: String) async throws -> [String]? {
-    guard Files.exists(folder + "/record") else {
+    let stored = Result { try RecordFile.read(in: folder) }
+    if case .success(nil) = stored {
       try Files.removeTree(folder)
       return []
     }
-    let record = try? Kept.Agent(serialized: Files.read(folder + "/record"))
+    let record = try? stored.get()
     // One in a pod is the leader's, which this daemon may yet become.
     if let uid = folder.split(separator: "/").last, record?.sandbox?.id == SandboxLocation.remoteID(String(uid)) {
       if try await !store.all(kind: V1.Agent.kind).contains(where: { $0.metadata.uid == uid }) {

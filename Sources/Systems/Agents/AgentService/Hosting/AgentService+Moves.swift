@@ -1,7 +1,6 @@
 import AgentsSchema
 import ClusterAPI
 import Images
-import JSON
 import Model
 import NodeAPI
 import OperationsSchema
@@ -62,8 +61,8 @@ extension AgentService: DataKeeper {
         try await fleet.machines.accept(sandbox, as: id, owner: owner)
       case "origin.json":
         try await part.unpack(into: folder + "/origin")
-        let sent = try JSON.parse(Files.read(folder + "/origin/origin.json"))
-        let image = try await image(sent["image"].text, of: spec, owner: owner)
+        let sent = try CellOrigin(in: folder + "/origin")
+        let image = try await image(sent.imageDigest, of: spec, owner: owner)
         try fleet.cells.lay(out: sandbox, owner: owner, image: image, diskBytes: spec.diskBytes)
       case "root/upper":
         // Over the node's root, a renamed folder could stand for one that is hidden from cells.
@@ -94,7 +93,7 @@ extension AgentService: DataKeeper {
         try await fleet.machines.adopt("\(folder)/\(id)", as: id)
       } else {
         try Files.move("\(folder)/\(id)", over: fleet.cells.folder(id))
-        let digest = try JSON.parse(Files.read(fleet.cells.folder(id) + "/origin.json"))["image"].text
+        let digest = try CellOrigin(in: fleet.cells.folder(id)).imageDigest
         let image = try await image(digest, of: AgentSpec(resource.spec), owner: resource.metadata.owner)
         if let image { try fleet.images.hold(image, by: id) }
       }
@@ -109,8 +108,9 @@ extension AgentService: DataKeeper {
   }
 
   /// The image that a sandbox was made from, although its name may stand for another one by now.
-  private func image(_ digest: String, of spec: AgentSpec, owner: String) async throws -> StoredImage? {
+  private func image(_ digest: String?, of spec: AgentSpec, owner: String) async throws -> StoredImage? {
     guard let name = spec.fields.image else { return nil }
+    guard let digest else { throw APIError(.failedPrecondition, "its sandbox was not made from the image \(name)") }
     let exact = (try? ImageReference(name)).map { "\($0.registry)/\($0.repository)@\(digest)" }
     let image = try await fleet.images.image(
       name.hasPrefix("sha256:") ? name : exact ?? name, owner: owner, pull: .missing)

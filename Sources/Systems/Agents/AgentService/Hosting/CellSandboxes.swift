@@ -1,7 +1,6 @@
 import CLinux
 import Glibc
 import Images
-import JSON
 import Linux
 import Model
 import Node
@@ -46,9 +45,10 @@ struct CellSandboxes: SandboxHost {
   }
 
   func create(_ id: String, owner: String, image: StoredImage?, diskBytes: Int64) async throws {
-    if let known = try Files.readIfPresent(folder(id) + "/origin.json") {
-      let origin = try JSON.parse(known).with(["disk": .integer(diskBytes)])
-      return try Files.replace(folder(id) + "/origin.json", with: origin.bytes(), durable: true)
+    if try Files.readIfPresent(folder(id) + "/origin.json") != nil {
+      var origin = try CellOrigin(in: folder(id))
+      origin.diskBytes = diskBytes
+      return try origin.write(in: folder(id))
     }
     if let image { try images.hold(image, by: id) }
     try lay(out: folder(id), owner: owner, image: image, diskBytes: diskBytes)
@@ -58,10 +58,7 @@ struct CellSandboxes: SandboxHost {
   func lay(out folder: String, owner: String, image: StoredImage?, diskBytes: Int64) throws {
     // The folder above keeps the node's accounts out.
     for name in ["state", "root"] { try Files.makeDirectories("\(folder)/\(name)", mode: 0o755) }
-    let origin = JSON.null.with([
-      "owner": .string(owner), "image": image.map { .string($0.digest) }, "disk": .integer(diskBytes),
-    ])
-    try Files.replace(folder + "/origin.json", with: origin.bytes(), durable: true)
+    try CellOrigin(owner: owner, imageDigest: image?.digest, diskBytes: diskBytes).write(in: folder)
   }
 
   /// Lets a sandbox without an image write over the node's root, and gives it home directories of its own.
@@ -71,10 +68,10 @@ struct CellSandboxes: SandboxHost {
   }
 
   private func origin(_ id: String) async throws -> (owner: String, image: StoredImage?, diskBytes: UInt64) {
-    let json = try JSON.parse(Files.read(folder(id) + "/origin.json"))
-    let image =
-      json["image"] == nil ? nil : try await images.image(json["image"].text, owner: json["owner"].text, pull: .never)
-    return (json["owner"].text, image, UInt64(clamping: json["disk"].whole))
+    let origin = try CellOrigin(in: folder(id))
+    var image: StoredImage?
+    if let digest = origin.imageDigest { image = try await images.image(digest, owner: origin.owner, pull: .never) }
+    return (origin.owner, image, UInt64(clamping: origin.diskBytes))
   }
 
   func start(_ id: String, _ size: Sandbox.Size, main: ProcessConfiguration, _ supplies: Sandbox.Supplies) async throws

@@ -10,6 +10,22 @@ package final class Journal: Sendable {
   /// Each has files of its own, so that none crowds out another.
   package enum Source: String, CaseIterable { case node, runtime, egress, tools }
 
+  /// One line of a log file, which is also its form in the API.
+  struct Entry: Equatable {
+    /// A number that grows with each entry, and is about its time in microseconds since 1970.
+    let seq: Int64
+    let level: String
+    let source: Source
+    let message: String
+
+    var json: JSON {
+      [
+        "seq": .integer(seq), "timestamp": .string(Timestamp(milliseconds: seq / 1000).description),
+        "level": .string(level), "source": .string(source.rawValue), "message": .string(message),
+      ]
+    }
+  }
+
   /// Of each of a source's two files.
   private static let fileBytesMax = 4 << 20
 
@@ -28,50 +44,56 @@ package final class Journal: Sendable {
     last.update { last in
       guard let seq = last.map({ max($0 + 1, SystemClock.wall / 1000) }) else { return }
       last = seq
-      let entry: JSON = [
-        "seq": .integer(seq), "timestamp": .string(Timestamp(milliseconds: seq / 1000).description),
-        "level": .string(level),
-        "source": .string(source.rawValue), "message": .string(message.printable(1000)),
-      ]
+      let entry = Entry(seq: seq, level: level, source: source, message: message.printable(1000))
       let path = "\(folder)/\(source).log"
       do {
         try Files.makeDirectory(folder, mode: 0o700)
         var file = try RotatingFile(path, sizeMax: Self.fileBytesMax, fileCountMax: 2)
         // The line break comes first, in case the last entry was torn.
-        try file.append([10] + entry.bytes())
+        try file.append([10] + entry.json.bytes())
       } catch { Logger("agents").warning("cannot write the log of an agent", ["error": .string("\(error)")]) }
     }
   }
 
   /// The last entries with higher numbers than `seq`, as the API returns them. Blocks.
   package func read(_ sources: [Source], after seq: Int64, tail: Int) -> [UInt8] {
-    Self.reading.withLock { _ in (["logs": .array(entries(sources, seq, tail))] as JSON).bytes() }
+    Self.reading.withLock { _ in (["logs": .array(entries(sources, seq, tail).map(\.json))] as JSON).bytes() }
   }
 
   /// The same in another form, which `encode` gives them.
   package func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
-    Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail)).bytes() }
+    Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail).map(\.json)).bytes() }
   }
 
   /// Of all sources. Blocks.
-  func entries(after seq: Int64, tail: Int) -> [JSON] {
+  func entries(after seq: Int64, tail: Int) -> [Entry] {
     Self.reading.withLock { _ in entries(Source.allCases, seq, tail) }
   }
 
-  private func entries(_ sources: [Source], _ seq: Int64, _ tail: Int) -> [JSON] {
-    var all: [JSON] = []
+  private func entries(_ sources: [Source], _ seq: Int64, _ tail: Int) -> [Entry] {
+    var all: [Entry] = []
     for source in sources {
       let limit = all.count + tail
       files: for suffix in ["", ".1"] {
         var rest = ((try? Files.read("\(folder)/\(source).log\(suffix)", limit: 2 * Self.fileBytesMax)) ?? [])[...]
         while let start = rest.lastIndex(of: 10) {
           defer { rest = rest[..<start] }
-          guard let entry = try? JSON.parse(Array(rest[start...])) else { continue }
-          guard all.count < limit, entry["seq"].whole > seq else { break files }
+          guard let entry = (try? JSON.parse(Array(rest[start...]))).flatMap(Entry.init) else { continue }
+          guard all.count < limit, entry.seq > seq else { break files }
           all.append(entry)
         }
       }
     }
-    return all.sorted { $0["seq"].whole < $1["seq"].whole }.suffix(tail)
+    return all.sorted { $0.seq < $1.seq }.suffix(tail)
+  }
+}
+
+extension Journal.Entry {
+  /// Returns `nil` if a field is missing or has another type.
+  init?(_ json: JSON) {
+    guard let seq = json["seq"]?.integerValue, let level = json["level"]?.stringValue,
+      let source = json["source"]?.stringValue.flatMap(Journal.Source.init), let message = json["message"]?.stringValue
+    else { return nil }
+    self.init(seq: seq, level: level, source: source, message: message)
   }
 }

@@ -51,7 +51,8 @@ package actor Templates {
     text.hasPrefix(Sandbox.prefix) && (try? Hex.decode(text.dropFirst(Sandbox.prefix.count).utf8))?.count == 12
   }
 
-  nonisolated var ids: [String] { (try? Files.names(in: directory)) ?? [] }
+  /// Returns the ids of the complete templates.
+  nonisolated func ids() throws -> [String] { try Files.names(in: directory) }
 
   /// - Returns: a new sandbox whose runtime runs.
   package func take(_ origin: Origin) async throws -> String {
@@ -143,7 +144,7 @@ package actor Templates {
   /// Deletes templates that are old, or too many. Their copies have links to what they need.
   func collect() async throws {
     var counts: [[UInt8]: Int] = [:]
-    let times = ids.map { id in
+    let times = try ids().map { id in
       var status = stat()
       stat("\(directory)/\(id)", &status)
       return (status.st_mtim.tv_sec, id)
