@@ -4,8 +4,14 @@ import Glibc
 import JSON
 import Model
 
-/// The options that choose a model.
+/// The command-line options that choose an agent's model.
 struct ModelOptions {
+  /// An API key from `--key-env`, and the name of the secret that is to hold it.
+  private struct APIKey {
+    let secret: String
+    let value: String
+  }
+
   static let all: [Option] = [
     .value(
       "model", nil, "PROVIDER/NAME",
@@ -16,52 +22,57 @@ struct ModelOptions {
     .value("instructions", nil, "TEXT", "System prompt"),
   ]
 
+  /// The longest start of an agent's name that still gives a valid name of a secret with "-key" appended.
+  private static let secretPrefixLengthMax = 59
+  /// The default URLs of the model servers that run on the node itself.
   private static let localServers = ["ollama": "http://localhost:11434/v1", "llama.cpp": "http://localhost:8080/v1"]
 
-  /// `spec.model`
+  /// The value for `spec.model`, or `.none` if the options choose no model.
   let json: JSON?
-  /// From `--key-env`, with the name of its secret.
-  private let key: (secret: String, value: String)?
+  private let key: APIKey?
 
-  /// - Parameter agent: the name of the new agent.
+  /// - Parameter agent: The name of the new agent.
   init(_ arguments: ParsedArguments, for agent: String) throws {
-    func refusal(_ message: String) -> UsageError { UsageError(message, path: arguments.path) }
+    func usageError(_ message: String) -> UsageError { UsageError(message, path: arguments.path) }
     let secrets = arguments.all("secret").filter { !$0.contains("=") }
     guard secrets.count + arguments.all("key-env").count <= 1 else {
-      throw refusal("--secret names the model's API key twice; --mount-secret mounts a secret")
+      throw usageError("--secret names the model's API key twice; --mount-secret mounts a secret")
     }
     guard let model = arguments.value("model") else {
       guard secrets.isEmpty else {
-        throw refusal(
+        throw usageError(
           "--secret needs --model; to let the agent read a secret, use --secret VARIABLE=NAME:KEY or --mount-secret")
       }
       if let option = Self.all.first(where: { arguments.isGiven($0.name) }) {
-        throw refusal("--\(option.name) needs --model")
+        throw usageError("--\(option.name) needs --model")
       }
-      (json, key) = (.none, nil)
+      json = .none
+      key = nil
       return
     }
     // llama.cpp serves one model, whatever it is called.
-    let parts = (model == "llama.cpp" ? "llama.cpp/default" : model).split(separator: "/", maxSplits: 1).map(
-      String.init)
+    let qualifiedName = model == "llama.cpp" ? "llama.cpp/default" : model
+    let parts = qualifiedName.split(separator: "/", maxSplits: 1).map(String.init)
     let localURL = parts.first.flatMap { Self.localServers[$0] }
-    guard
-      parts == ["scripted"] || (parts.count == 2 && (localURL != nil || ["openai", "anthropic"].contains(parts[0])))
-    else {
-      throw refusal("--model is \"\(model)\"; accepted: openai/NAME, anthropic/NAME, ollama/NAME, llama.cpp, scripted")
+    let namesProviderAndModel = parts.count == 2 && (localURL != nil || ["openai", "anthropic"].contains(parts[0]))
+    guard parts == ["scripted"] || namesProviderAndModel else {
+      throw usageError(
+        "--model is \"\(model)\"; accepted: openai/NAME, anthropic/NAME, ollama/NAME, llama.cpp, scripted")
     }
     key = try arguments.value("key-env").map { name in
-      guard let value = Self.variable(name) else {
-        // It may be the key itself.
-        throw refusal("--key-env names no variable that is set; accepted: a name such as ANTHROPIC_API_KEY")
+      guard let value = Self.environmentVariable(name) else {
+        // The message does not repeat the argument, which may be the key itself.
+        throw usageError("--key-env names no variable that is set; accepted: a name such as ANTHROPIC_API_KEY")
       }
-      return (agent.lowercased().replacing("_", with: "-").prefix(59) + "-key", value)
+      let prefix = agent.lowercased().replacing("_", with: "-").prefix(Self.secretPrefixLengthMax)
+      return APIKey(secret: prefix + "-key", value: value)
     }
     // Ollama drops what does not fit instead of refusing it, so its window cannot be learned.
     let hasProgram = arguments.isGiven("speaks") || !arguments.rest.isEmpty
-    let ollamaWindow = parts[0] == "ollama" && !hasProgram ? Self.variable("OLLAMA_CONTEXT_LENGTH") ?? "4096" : nil
+    let ollamaWindow =
+      parts[0] == "ollama" && !hasProgram ? Self.environmentVariable("OLLAMA_CONTEXT_LENGTH") ?? "4096" : nil
     let window = try (arguments.value("window") ?? ollamaWindow).map { text in
-      guard let count = Int64(text) else { throw refusal("--window is \"\(text)\"; accepted: a number of tokens") }
+      guard let count = Int64(text) else { throw usageError("--window is \"\(text)\"; accepted: a number of tokens") }
       return JSON.integer(count)
     }
     let url = arguments.value("model-url") ?? localURL
@@ -73,12 +84,18 @@ struct ModelOptions {
     ])
   }
 
-  private static func variable(_ name: String) -> String? {
-    getenv(name).map { String(String(cString: $0).filter { !$0.isWhitespace }) }.flatMap { $0.isEmpty ? nil : $0 }
+  /// Returns the value of an environment variable without any whitespace, or `nil` if it is unset or empty.
+  private static func environmentVariable(_ name: String) -> String? {
+    guard let raw = getenv(name) else { return nil }
+    let value = String(cString: raw).filter { !$0.isWhitespace }
+    return value.isEmpty ? nil : value
   }
 
-  /// Creates the secret of `--key-env` for `work`, and deletes it again if that fails.
-  func withKey<Value>(_ client: APIClient, isKept: Bool = true, _ work: () async throws -> Value) async throws -> Value
+  /// Stores the key from `--key-env` as a secret, and runs `work`. The secret is deleted again if `work` fails.
+  ///
+  /// - Parameter keepsSecret: Whether the secret stays after `work` has succeeded.
+  func withKey<Value>(_ client: APIClient, keepsSecret: Bool = true, _ work: () async throws -> Value) async throws
+    -> Value
   {
     guard let key else { return try await work() }
     let resource: JSON = [
@@ -96,7 +113,7 @@ struct ModelOptions {
       }
       throw error
     }
-    if !isKept { _ = try await client.call("DELETE", path) }
+    if !keepsSecret { _ = try await client.call("DELETE", path) }
     return value
   }
 }

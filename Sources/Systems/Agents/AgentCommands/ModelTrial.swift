@@ -5,7 +5,7 @@ import JSON
 import Model
 import NodeClient
 
-/// `aether agent try-model`
+/// The command `aether agent try-model`, which sends one prompt from a temporary agent and reports what worked.
 enum ModelTrial {
   static let command = Command(
     "try-model", "Check that a model answers and calls tools",
@@ -33,15 +33,15 @@ enum ModelTrial {
       guard model == .none else { throw UsageError("AGENT and --model cannot be combined", path: arguments.path) }
       model = try await client.resource(AgentCommands.resource(agent)).agentSpec[.model]
     }
-    let isReal = model.map { $0["provider"] != "scripted" } ?? false
+    let usesProvider = model.map { $0["provider"] != "scripted" } ?? false
     let spec = JSON.null.with([
       "isolation": "cell", "memory": "128Mi", "tools": ["enabled": ["cmd.run"], "maxCalls": 3],
-      "model": isReal ? model?.with(["retryFor": "10s", "budget": .none]) : model,
+      "model": usesProvider ? model?.with(["retryFor": "10s", "budget": .none]) : model,
     ])
-    let checks = try await options.withKey(client, isKept: false) {
+    let checks = try await options.withKey(client, keepsSecret: false) {
       try await Creation.checkSecrets(of: V1.Agent.Spec(spec), client)
       _ = try await client.call("POST", AgentCommands.resources, body: Creation.resource(name, spec))
-      let result = await Task { try await run(name, client) }.result
+      let result = await Task { try await runChecks(on: name, client) }.result
       let uid = V1.Resource(try await client.call("DELETE", AgentCommands.resource(name))).metadata.uid
       try await Waiting.untilGone(client.kind("agent"), name, uid: uid, client, .now + .seconds(60))
       return try result.get()
@@ -52,15 +52,19 @@ enum ModelTrial {
     return works ? 0 : 1
   }
 
+  /// What the agent does about each quirk that the runtime may record for a model's server.
   private static let adaptations = [
     "needsResponses": "uses the Responses API", "needsCompletionTokens": "sends max_completion_tokens",
     "needsAllReasoning": "sends all reasoning back", "refusesReasoning": "sends no reasoning back",
     "refusesStreamOptions": "sends no stream_options", "refusesCacheControl": "does not ask for prompt caching",
   ]
 
+  /// One line of the report.
   private struct Check {
+    private static let nameColumnWidth = 11
+
     var name: String
-    /// The word that precedes the detail in text.
+    /// The result, such as "ok" or "failed", which precedes the detail in text output.
     var verdict: String?
     var detail = ""
 
@@ -68,20 +72,22 @@ enum ModelTrial {
     var json: JSON { ["name": .string(name), "failed": .bool(hasFailed), "detail": .string(detail)] }
     var line: String {
       let text = ([verdict ?? "", detail].filter { !$0.isEmpty }).joined(separator: ": ")
-      return name + String(repeating: " ", count: 11 - name.count) + Readable.line(text) + "\n"
+      return name + String(repeating: " ", count: Self.nameColumnWidth - name.count) + Readable.line(text) + "\n"
     }
   }
 
-  private static func run(_ name: String, _ client: APIClient) async throws -> [Check] {
+  /// Asks an agent to run a command, and checks its answer, its token counts and its tool call.
+  private static func runChecks(on name: String, _ client: APIClient) async throws -> [Check] {
     try await AgentCommands.settle(name, client)
     let link = try ChatLink(name, SocketClient(client), followsAll: false)
-    let begin = ContinuousClock.now
+    let start = ContinuousClock.now
     let turn = try await Chat.ask(ChatLink.prompt("Run the command: uname -s"), link, isQuiet: true)
-    let milliseconds = Int((ContinuousClock.now - begin) / .milliseconds(1))
+    let milliseconds = Int((ContinuousClock.now - start) / .milliseconds(1))
     guard turn["type"] == "turn_complete" else {
       return [Check(name: "answer", verdict: "failed", detail: (turn["error"] ?? turn["type"]).text)]
     }
-    var (quirks, isScripted) = ([String](), false)
+    var quirks: [String] = []
+    var isScripted = false
     try await client.lines("GET", AgentCommands.path(name) + "/record") { entry in
       if entry["type"] == "profile" { quirks = entry["quirks"].words }
       // Only a provider's requests have a size.
@@ -93,16 +99,22 @@ enum ModelTrial {
       let detail = "there is no model, so the agent is scripted; choose one with --model"
       return [Check(name: "answer", verdict: "failed", detail: detail)]
     }
-    let counted = turn["input_tokens"].whole
-    return [
-      Check(name: "answer", verdict: "ok in \(milliseconds) ms", detail: String(turn["text"].text.prefix(80))),
-      counted > 0
-        ? Check(name: "tokens", verdict: "ok", detail: "\(counted) in, \(turn["output_tokens"].whole) out")
-        : Check(name: "tokens", detail: "not reported"),
-      turn["tools"].items.contains { $0["is_error"] == false }
-        ? Check(name: "tool call", verdict: "ok")
-        : Check(
-          name: "tool call", verdict: "failed", detail: "the model made no valid call; it or its server may lack tools"),
-    ] + quirks.map { Check(name: "adapted", detail: "the agent " + (adaptations[$0] ?? $0)) }
+    var checks = [
+      Check(name: "answer", verdict: "ok in \(milliseconds) ms", detail: String(turn["text"].text.prefix(80)))
+    ]
+    let inputTokens = turn["input_tokens"].whole
+    if inputTokens > 0 {
+      checks.append(
+        Check(name: "tokens", verdict: "ok", detail: "\(inputTokens) in, \(turn["output_tokens"].whole) out"))
+    } else {
+      checks.append(Check(name: "tokens", detail: "not reported"))
+    }
+    if turn["tools"].items.contains(where: { $0["is_error"] == false }) {
+      checks.append(Check(name: "tool call", verdict: "ok"))
+    } else {
+      let detail = "the model made no valid call; it or its server may lack tools"
+      checks.append(Check(name: "tool call", verdict: "failed", detail: detail))
+    }
+    return checks + quirks.map { Check(name: "adapted", detail: "the agent " + (adaptations[$0] ?? $0)) }
   }
 }

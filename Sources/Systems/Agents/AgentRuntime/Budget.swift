@@ -1,44 +1,49 @@
 import JSON
 import System
 
-/// The limits that end a runaway turn.
+/// The limits of `spec.model.budget`, which end a turn that uses too many tokens, takes too long or repeats itself.
 struct Budget {
   /// The longest sequence of calls that is recognised as a loop.
   private static let periodMax = 4
+  /// The number of repetitions that makes a loop if all its calls fail.
   private static let failedRepeatsMax = 5
+  private static let defaultRepeatsMax: Int64 = 25
 
-  private let tokens: Int64?
-  private let milliseconds: Int64?
+  private let tokensMax: Int64?
+  private let millisecondsMax: Int64?
   private let repeatsMax: Int
 
   init(_ configuration: Configuration) {
     let budget = configuration.model["budget"]
-    tokens = budget?["tokens"]?.integerValue
-    milliseconds = budget?["time"]?.integerValue
-    repeatsMax = Int(budget?["repeats"]?.integerValue ?? 25)
+    tokensMax = budget?["tokens"]?.integerValue
+    millisecondsMax = budget?["time"]?.integerValue
+    repeatsMax = Int(budget?["repeats"]?.integerValue ?? Self.defaultRepeatsMax)
   }
 
-  /// - Parameter now: in milliseconds since 1970, like the times of the record.
-  /// - Throws: why the turn may not take another step.
+  /// Throws if the turn may not take another step.
+  ///
+  /// - Parameter now: The time in milliseconds since 1970, as in the record.
   func check(_ turn: Conversation.Turn, now: Int64 = Int64(SystemClock.wall / 1_000_000)) throws {
-    func end(_ reason: String) -> Failure { Failure(reason, code: "TURN_ERROR", stopReason: "max_turn_requests") }
-    if let tokens, case let used = turn.inputTokens &+ turn.outputTokens &+ turn.estimatedTokens, used >= tokens {
+    func exceeded(_ reason: String) -> Failure { Failure(reason, code: "TURN_ERROR", stopReason: "max_turn_requests") }
+    let used = turn.inputTokens &+ turn.outputTokens &+ turn.estimatedTokens
+    if let tokensMax, used >= tokensMax {
       let about = turn.estimatedTokens > 0 ? "about " : ""
-      throw end("the turn has used \(about)\(used) tokens, and spec.model.budget.tokens is \(tokens)")
+      throw exceeded("the turn has used \(about)\(used) tokens, and spec.model.budget.tokens is \(tokensMax)")
     }
-    if let milliseconds, let start = turn.entries.first(where: { $0["type"] == "turn_start" })?["time"]?.integerValue,
-      now &- start >= milliseconds
-    {
-      throw end(
-        "the turn has run for \((now &- start) / 1000) s, and spec.model.budget.time is \(milliseconds / 1000) s")
+    let start = turn.entries.first { $0["type"] == "turn_start" }?["time"]?.integerValue
+    if let millisecondsMax, let start, now &- start >= millisecondsMax {
+      throw exceeded(
+        "the turn has run for \((now &- start) / 1000) s, and spec.model.budget.time is \(millisecondsMax / 1000) s")
     }
     if let (tool, count) = loop(in: turn) {
-      throw end(
+      throw exceeded(
         "the model is in a loop: \(tool) has had the same arguments and result \(count) times in a row; "
           + "see spec.model.budget.repeats")
     }
   }
 
+  /// Returns the last tool called and the number of repetitions, if the turn ends in the same calls with the same
+  /// results over and over.
   private func loop(in turn: Conversation.Turn) -> (tool: String, count: Int)? {
     let calls = zip(turn.all("tool_start"), turn.all("tool_complete")).suffix(Self.periodMax * repeatsMax).map {
       (name: $0["tool_name"].text, arguments: $0["args"], result: $1["result"], hasFailed: $1["is_error"] == true)

@@ -3,13 +3,14 @@ import Synchronization
 
 /// A summary that the model reads instead of the start of the conversation. The record keeps everything.
 struct Compaction: Equatable {
-  /// Empty if the conversation was cleared.
+  /// The text of the summary. It is empty if the conversation was cleared.
   var summary = ""
   /// The first turn that the model still reads.
   var firstTurn: Int64 = 0
-  /// The first entry after that turn's prompt that it still reads; 0 for all.
+  /// The number of the first entry after that turn's prompt that the model still reads, or 0 if it reads them all.
   var firstEntry: Int64 = 0
 
+  /// The fields of the record's `compacted` entry.
   var json: JSON {
     ["summary": .string(summary), "first_turn": .integer(firstTurn), "first_seq": .integer(firstEntry)]
   }
@@ -21,14 +22,16 @@ extension Compaction {
   }
 }
 
-/// What the model reads of the agent's own conversation.
+/// The part of the agent's own conversation that the model reads: a summary, and the entries after it.
 struct Context {
   private static let omission: JSON = "[left out for lack of room]"
   /// Shorter arguments and results are not worth leaving out.
   private static let keptBytesMin = 200
+  /// The allowance for the mark that clipping puts into a text.
+  private static let clipMarkBytes = 32
 
   private(set) var compaction: Compaction
-  /// Prompts, answers and results that the summary does not replace. Each turn has its prompt.
+  /// The prompts, answers and results that the summary does not replace. A turn that is kept in part keeps its prompt.
   private(set) var kept: [JSON]
 
   init(_ turns: [Conversation.Turn], _ compaction: Compaction) {
@@ -37,20 +40,22 @@ struct Context {
     apply(compaction)
   }
 
-  /// - Parameter turn: the one in progress.
+  /// Creates the context for the turn in progress.
   init(_ turn: Conversation.Turn, in agent: Agent) {
     let conversation = agent.state.withLock { $0.conversation }
-    // A prompt that got no answer may be the reason why.
+    // A turn without an answer is left out, because its prompt may be what the model has failed on.
     let answered = conversation.past.filter { past in
       past.entries.contains { $0["type"] == "step_end" } && past.entries.last?["code"] != "refused"
     }
     self.init(answered + [turn], conversation.compaction)
   }
 
+  /// Returns the entries that a model reads: prompts, answers and tool results.
   static func messages(_ entries: some Sequence<JSON>) -> [JSON] {
     entries.filter { ["prompt", "step_end", "tool_complete"].contains($0["type"].text) }
   }
 
+  /// Drops the entries that a new summary replaces.
   mutating func apply(_ new: Compaction) {
     compaction = new
     kept.removeAll { entry in
@@ -60,60 +65,70 @@ struct Context {
     }
   }
 
-  /// The summary is part of the first prompt, since many chat templates demand that user and assistant alternate.
+  /// The entries for a request. The summary becomes part of the first prompt, since many chat templates demand that
+  /// user and assistant alternate.
   var entries: [JSON] { entries(summaryBytes: .max) }
 
+  /// Returns ``entries`` with the summary clipped to a size.
   func entries(summaryBytes: Int) -> [JSON] {
     guard !compaction.summary.isEmpty, let first = kept.first else { return kept }
     let notes = "<summary>\n\(compaction.summary.clipped(to: summaryBytes))\n</summary>"
+    let endsWithinFirstTurn = first["seq"].whole == compaction.firstTurn && compaction.firstEntry > 0
     let text =
-      first["seq"].whole == compaction.firstTurn && compaction.firstEntry > 0
+      endsWithinFirstTurn
       ? "\(first["prompt"].text)\n\nYou have begun this work. These are your own notes on all that came before:\n\(notes)"
       : "These are your own notes on the conversation so far:\n\(notes)\n\n\(first["prompt"].text)"
     return [first.with(["prompt": .string(text)])] + kept.dropFirst()
   }
 
-  /// Divides it before a prompt or before a step of the last turn, whose prompt and newest step always stay.
+  /// Splits the entries before a prompt or before a step of the last turn. That turn's prompt and newest step always
+  /// stay.
   ///
-  /// - Parameter keptBytes: the most that is to stay, besides that prompt.
-  /// - Returns: what a summary has to cover, and where the rest begins; `nil` if nothing can go.
+  /// - Parameter keptBytes: The most bytes that should stay, not counting that prompt.
+  /// - Returns: The entries to summarise and the position at which the rest begins, or `nil` if everything must stay.
   func split(keeping keptBytes: Int) -> (older: [JSON], rest: Compaction)? {
-    guard let prompt = kept.lastIndex(where: { $0["type"] == "prompt" }) else { return nil }
+    guard let lastPrompt = kept.lastIndex(where: { $0["type"] == "prompt" }) else { return nil }
     var start: Int?
     var byteCount = 0
     for index in kept.indices.reversed() {
-      if index != prompt { byteCount += ModelRequest.byteCount(of: [kept[index]]) }
+      if index != lastPrompt { byteCount += ModelRequest.byteCount(of: [kept[index]]) }
       if start != nil, byteCount > keptBytes { break }
-      if kept[index]["type"] == "prompt" || (index > prompt && kept[index]["type"] == "step_end") { start = index }
+      let isStepOfLastTurn = index > lastPrompt && kept[index]["type"] == "step_end"
+      if kept[index]["type"] == "prompt" || isStepOfLastTurn { start = index }
     }
     // The prompt stays anyway, so its first step is no better a place than the prompt itself.
-    guard let start = start == prompt + 1 ? prompt : start, start > 0 else { return nil }
+    if start == lastPrompt + 1 { start = lastPrompt }
+    guard let start, start > 0 else { return nil }
+    assert(start <= lastPrompt || kept[start]["type"] == "step_end", "a tool result stays with its call")
     let first = kept[start]
     let rest =
-      start > prompt
+      start > lastPrompt
       ? Compaction(firstTurn: first["turn"].whole, firstEntry: first["seq"].whole)
       : Compaction(firstTurn: first["seq"].whole)
     return (Array(kept[..<start]), rest)
   }
 
-  /// For what no summary can replace: clips the agent's own arguments and results, the oldest first.
+  /// Saves `byteCount` bytes where no summary can, by cutting the agent's own arguments and results, oldest first. The
+  /// results of the last step are clipped, and all else is replaced by a note.
   static func shortened(_ entries: [JSON], by byteCount: Int) -> [JSON] {
     var excess = byteCount
     let lastStep = entries.lastIndex { $0["type"] != "tool_complete" } ?? 0
     func shortened(_ value: JSON, isNew: Bool) -> JSON {
       guard excess > 0, let text = value.stringValue, text.utf8.count > keptBytesMin else { return value }
-      let result = isNew ? .string(text.clipped(to: max(text.utf8.count - excess - 32, keptBytesMin))) : omission
+      let clippedSize = max(text.utf8.count - excess - clipMarkBytes, keptBytesMin)
+      let result = isNew ? .string(text.clipped(to: clippedSize)) : omission
       excess -= text.utf8.count - (result.stringValue?.utf8.count ?? 0)
       return result
     }
     return entries.enumerated().map { index, entry in
-      // What a client has sent has no number.
+      // Entries that a client has sent have no number, and are never changed.
       guard excess > 0, entry["seq"] != nil else { return entry }
       if let result = entry["result"] {
         let short = entry.with(["result": shortened(result, isNew: index > lastStep)])
-        guard excess > 0, case let count = entry["images"].items.count, count > 0 else { return short }
-        excess -= count * Images.equivalentBytes
-        return Images.noting("for lack of room", in: short.with(["images": .none]))
+        let imageCount = entry["images"].items.count
+        guard excess > 0, imageCount > 0 else { return short }
+        excess -= imageCount * Images.equivalentBytes
+        return Images.addingOmissionNote("for lack of room", to: short.with(["images": .none]))
       }
       guard let calls = entry["calls"]?.arrayValue else { return entry }
       let short = calls.map { call in

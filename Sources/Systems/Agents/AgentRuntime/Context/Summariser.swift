@@ -1,8 +1,9 @@
 import JSON
 import Synchronization
 
-/// Has the model write the summary that replaces old steps.
+/// Asks the model for the summary that replaces old steps.
 struct Summariser {
+  /// The range of sizes that a summary is asked to have.
   private static let summaryBytes = 300...12_000
   private static let bytesPerWord = 7
 
@@ -14,9 +15,10 @@ struct Summariser {
     self.client = client
   }
 
-  /// Frees much at once, so that the next requests begin alike and the provider's cache applies.
+  /// Replaces the older entries of a context with a summary. The steps that stay take only a quarter of the room, so
+  /// that many later requests begin alike and the provider's cache applies.
   ///
-  /// - Parameter room: the bytes that the summary, the prompt in progress and the steps may have together.
+  /// - Parameter room: The bytes that the summary, the prompt in progress and the steps may have together.
   func compact(_ context: Context, room: Int, promptBytes: Int) throws -> Context {
     guard let (older, rest) = context.split(keeping: (room - promptBytes) / 4) else { return context }
     var compaction = rest
@@ -26,7 +28,7 @@ struct Summariser {
     return result
   }
 
-  /// What is too long for one request is read in parts.
+  /// Returns a summary of the earlier summary and the entries. Entries that do not fit one request are sent in parts.
   func summary(of entries: [JSON], after earlier: String, room: Int) throws -> String {
     try agent.add(["type": "notice", "text": "summarising the earlier conversation; the record keeps all of it"])
     let size = min(max(room / 3, Self.summaryBytes.lowerBound), Self.summaryBytes.upperBound)
@@ -34,21 +36,22 @@ struct Summariser {
     var rest = entries.flatMap(Self.lines)[...]
     while !rest.isEmpty {
       if let turn = agent.state.withLock({ $0.conversation.open.first }) { try Budget(agent.configuration).check(turn) }
-      let bare = request(summary, transcript: "", size: size)
-      let transcriptBytes = max(client.window.bytes(for: bare) - bare.byteCount, Self.summaryBytes.lowerBound)
-      let (transcript, lineCount) = Self.start(of: rest, upTo: transcriptBytes)
-      let whole = request(summary, transcript: transcript, size: size)
+      let emptyRequest = request(summary, transcript: "", size: size)
+      let freeBytes = client.window.bytesMax(for: emptyRequest) - emptyRequest.byteCount
+      let transcriptBytes = max(freeBytes, Self.summaryBytes.lowerBound)
+      let (transcript, lineCount) = Self.prefix(of: rest, upTo: transcriptBytes)
+      let fullRequest = request(summary, transcript: transcript, size: size)
       var text = ""
       do {
-        let reply = try client.ask(whole, onAttempt: { text = "" }) {
+        let reply = try client.ask(fullRequest, onAttempt: { text = "" }) {
           if case .text(let piece) = $0, text.utf8.count < Lines.bytesMax { text += piece }
         }
-        try client.bill(reply)
-        // A model that does not write one must not stop the agent forever.
+        try client.recordUsage(of: reply)
+        // If the model writes no summary, the clipped transcript stands in for it, so that the agent can go on.
         if reply.isRefused || reply.isCut || text.allSatisfy(\.isWhitespace) { text = summary + "\n" + transcript }
       } catch let overflow as Overflow {
-        guard client.window.learn(from: overflow, of: whole) else { throw overflow.failure }
-        summary = summary.clipped(to: max(client.window.bytes(for: whole) / 2, Self.summaryBytes.lowerBound))
+        guard client.window.learn(from: overflow, of: fullRequest) else { throw overflow.failure }
+        summary = summary.clipped(to: max(client.window.bytesMax(for: fullRequest) / 2, Self.summaryBytes.lowerBound))
         continue
       }
       summary = text.clipped(to: size * 3 / 2)
@@ -57,7 +60,8 @@ struct Summariser {
     return summary
   }
 
-  private static func start(of lines: ArraySlice<String>, upTo byteCount: Int) -> (text: String, lineCount: Int) {
+  /// Joins as many leading lines as fit into `byteCount`. The first is always taken, and clipped if necessary.
+  private static func prefix(of lines: ArraySlice<String>, upTo byteCount: Int) -> (text: String, lineCount: Int) {
     var text = lines.first?.clipped(to: byteCount) ?? ""
     var count = 1
     for line in lines.dropFirst() {
@@ -68,7 +72,7 @@ struct Summariser {
     return (text, count)
   }
 
-  /// As text, so that the request needs no tools.
+  /// Returns an entry as lines of a transcript. A request in plain text needs no tool definitions.
   private static func lines(of entry: JSON) -> [String] {
     switch entry["type"].text {
     case "prompt": return ["User: " + entry["prompt"].text]
@@ -79,6 +83,7 @@ struct Summariser {
     }
   }
 
+  /// Returns the request for a new summary of about `size` bytes.
   private func request(_ summary: String, transcript: String, size: Int) -> ModelRequest {
     let text = """
       <notes>
@@ -95,8 +100,8 @@ struct Summariser {
     let limit = model["maxTokens"]?.integerValue.map { JSON.integer(max($0, Int64(size / 3))) }
     let settings = model.with(["instructions": .none, "maxTokens": limit])
     var request = ModelRequest(settings: settings, entries: [["type": "prompt", "prompt": .string(text)]], tools: [])
-    request.isAside = true
-    request.tokensLeft = client.window.tokensLeft(by: request)
+    request.isForSummary = true
+    request.tokensLeft = client.window.tokensLeft(after: request)
     return request
   }
 }

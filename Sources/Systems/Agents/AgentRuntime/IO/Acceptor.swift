@@ -5,35 +5,38 @@ import System
 /// Serves each connection on a thread of its own, which was started before the connection came.
 ///
 /// Starting and ending a thread run much code, which a machine that has just woken must first load or translate. So a
-/// thread waits for another connection when its own has ended, and new ones are started only when the last is taken.
+/// thread waits for another connection when its own has ended, and new ones are started only when none is left waiting.
 final class Acceptor: Sendable {
-  /// A chat may come while the connection that has configured the agent is being closed, and must not take the last.
+  /// The number of threads that wait for connections. A chat may come while the connection that has configured the
+  /// agent is still being closed, and must not take the last thread.
   private static let spareThreads = 3
 
   private let listener: Int32
   private let serve: @Sendable (Stream) -> Void
   private let waitingCount = Mutex(0)
-  /// Raised when threads are to be started.
-  private let demand: Signal
+  /// This signal is raised when no thread is left waiting, so that `run` starts more.
+  private let needsThreads: Signal
 
-  /// - Parameter serve: must leave its thread as it was, such as its signal mask and its user.
+  /// - Parameter serve: Handles one connection. It must not change its thread's state, such as the signal mask or the
+  ///   user.
   init(_ listener: Int32, serve: @escaping @Sendable (Stream) -> Void) throws {
     self.listener = listener
     self.serve = serve
-    demand = try Signal()
+    needsThreads = try Signal()
   }
 
+  /// Keeps enough threads waiting for connections. It never returns.
   func run() throws -> Never {
     while true {
-      demand.clear()
+      needsThreads.clear()
       // At the limit of processes, connections wait in the listener's queue.
-      let isComplete = (try? startThreads()) != nil
-      _ = try ready([(demand.descriptor.raw, POLLIN)], within: isComplete ? nil : .milliseconds(100))
+      let hasEnoughThreads = (try? startThreads()) != nil
+      _ = try ready([(needsThreads.descriptor.raw, POLLIN)], within: hasEnoughThreads ? nil : .milliseconds(100))
     }
   }
 
   private func startThreads() throws {
-    while addWaiting() {
+    while reserveWaitingSlot() {
       do { try Thread.start(name: "connection", stackBytes: 1 << 20) { self.serveWhileNeeded() } } catch {
         waitingCount.withLock { $0 -= 1 }
         throw error
@@ -41,8 +44,8 @@ final class Acceptor: Sendable {
     }
   }
 
-  /// Counts one more thread as waiting, unless there are enough.
-  private func addWaiting() -> Bool {
+  /// Counts one more thread as waiting, or returns `false` if enough are waiting already.
+  private func reserveWaitingSlot() -> Bool {
     waitingCount.withLock { count in
       guard count < Self.spareThreads else { return false }
       count += 1
@@ -51,7 +54,7 @@ final class Acceptor: Sendable {
   }
 
   private func serveWhileNeeded() {
-    repeat { serveOne() } while addWaiting()
+    repeat { serveOne() } while reserveWaitingSlot()
   }
 
   private func serveOne() {
@@ -60,7 +63,7 @@ final class Acceptor: Sendable {
       count -= 1
       return count == 0
     }
-    if wasLast { demand.raise() }
+    if wasLast { needsThreads.raise() }
     serve(stream)
   }
 }

@@ -25,7 +25,7 @@ struct AnthropicDialect: ModelDialect {
       ])
     }
     // Writing to the cache costs more than plain input.
-    let isCached = !request.isAside && !request.quirks.contains(.refusesCacheControl)
+    let isCached = !request.isForSummary && !request.quirks.contains(.refusesCacheControl)
     let (settings, options) = (request.settings, request.options)
     let system = request.instructions + request.entries.filter { $0["type"] == "system" }.map { $0["text"].text }
     let schema = options["response_format"]?["json_schema"]?["schema"]

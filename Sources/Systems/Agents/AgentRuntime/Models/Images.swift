@@ -3,20 +3,23 @@ import CAgent
 import JSON
 import System
 
-/// Images for the model. Entries of the record name them in `images`, and each is kept once, beside the record.
+/// Stores the images that the model is shown. Each is one file beside the record, whose entries name it in `images`.
 struct Images {
-  /// Anthropic takes 5 MB of Base64.
+  /// The largest image that is accepted. Anthropic takes 5 MB of Base64.
   static let bytesMax = 3_750_000
-  /// As much text as costs what a large image does.
+  /// The size of a text that costs as many tokens as a large image.
   static let equivalentBytes = 4500
-  static let accepted = "PNG, JPEG, GIF or WebP"
+  static let acceptedFormats = "PNG, JPEG, GIF or WebP"
+  /// The most images in one request.
   private static let countMax = 16
+  /// The most bytes of images in one request.
   private static let requestBytesMax = 12 << 20
 
   private let folder: String
 
   init(of agent: Agent) { folder = agent.directory + "/db/images" }
 
+  /// Returns the media type by the signature at the start of a file, or `nil` if it is no supported image.
   static func mediaType(of bytes: [UInt8]) -> String? {
     if bytes.starts(with: [0x89, 0x50, 0x4e, 0x47, 0x0d, 0x0a]) { return "image/png" }
     if bytes.starts(with: [0xff, 0xd8, 0xff]) { return "image/jpeg" }
@@ -24,9 +27,11 @@ struct Images {
     return bytes.starts(with: "RIFF".utf8) && bytes.dropFirst(8).starts(with: "WEBP".utf8) ? "image/webp" : nil
   }
 
-  /// - Returns: an item of `images`.
-  func keep(_ bytes: [UInt8]) throws -> JSON {
-    guard let type = Self.mediaType(of: bytes) else { throw Failure("it is not an image; accepted: \(Self.accepted)") }
+  /// Stores an image, and returns the item for an entry's `images` that refers to it.
+  func store(_ bytes: [UInt8]) throws -> JSON {
+    guard let type = Self.mediaType(of: bytes) else {
+      throw Failure("it is not an image; accepted: \(Self.acceptedFormats)")
+    }
     guard bytes.count <= Self.bytesMax else {
       throw Failure("the image has \(bytes.count) bytes; accepted: up to \(Self.bytesMax). Scale it down")
     }
@@ -38,37 +43,42 @@ struct Images {
     return ["sha256": .string(name), "type": .string(type)]
   }
 
-  /// Gives the newest images their `data`, in Base64, and tells the model of the others.
+  /// Returns the entries with the `data` of their newest images in Base64. The other images are replaced by a note.
+  ///
+  /// - Parameter refused: The digests of the images that the model's server does not accept.
   func loaded(into entries: [JSON], without refused: [String]) -> [JSON] {
-    var (count, room) = (0, Self.requestBytesMax)
+    var count = 0
+    var bytesLeft = Self.requestBytesMax
     return entries.reversed().map { entry in
-      var (entry, shown) = (entry, [JSON]())
+      var entry = entry
+      var shown: [JSON] = []
       for image in entry["images"].items {
         let name = image["sha256"].text
-        let isWanted = !refused.contains(name) && count < Self.countMax
-        guard isWanted else {
-          entry = Self.noting(
-            refused.contains(name) ? "the model's server has refused it" : "for lack of room", in: entry)
+        let isRefused = refused.contains(name)
+        guard !isRefused, count < Self.countMax else {
+          let reason = isRefused ? "the model's server has refused it" : "for lack of room"
+          entry = Self.addingOmissionNote(reason, to: entry)
           continue
         }
         let bytes = try? Files.read("\(folder)/\(name)", limit: Self.bytesMax + 1)
-        guard let bytes, bytes.count <= room else {
-          entry = Self.noting(bytes == nil ? "its file cannot be read" : "for lack of room", in: entry)
+        guard let bytes, bytes.count <= bytesLeft else {
+          entry = Self.addingOmissionNote(bytes == nil ? "its file cannot be read" : "for lack of room", to: entry)
           continue
         }
         count += 1
-        room -= bytes.count
+        bytesLeft -= bytes.count
         shown.append(image.with(["data": .string(Base64.encode(bytes))]))
       }
       return entry["images"] == nil ? entry : entry.with(["images": shown.isEmpty ? .none : .array(shown)])
     }.reversed()
   }
 
-  static func noting(_ reason: String, in entry: JSON) -> JSON {
+  /// Returns the entry with a line in its text that tells the model why an image is left out.
+  static func addingOmissionNote(_ reason: String, to entry: JSON) -> JSON {
     let field = entry["type"] == "prompt" ? "prompt" : "result"
     return entry.with([field: .string(entry[field].text + "\n[an image is left out: \(reason)]")])
   }
 
-  /// Of an image that has been loaded.
+  /// Returns the `data:` URL of an image that has been loaded.
   static func url(of image: JSON) -> JSON { .string("data:\(image["type"].text);base64,\(image["data"].text)") }
 }

@@ -2,48 +2,57 @@ import HTTP
 import JSON
 import Synchronization
 
-/// Sends requests to the model, with as many attempts as they take, and learns from what it refuses.
+/// Sends requests to the model, retries those that fail, and adapts to what the model's server refuses.
 final class ModelClient {
-  /// Of answers that break off, each of which the provider may charge for.
-  private static let breaksMax = 8
-  private static let silenceMax = Duration.seconds(600)
+  /// The most answers to one request that may break off. The provider may charge for each of them.
+  private static let brokenAnswersMax = 8
+  private static let idleTimeout = Duration.seconds(600)
   private static let pauseMax = Duration.seconds(15)
-  private static let optionsOfSteps = ["tools", "tool_choice", "parallel_tool_calls", "response_format"]
+  private static let refusedImagesMax = 64
+  /// The options that a request for a summary leaves out.
+  private static let stepOnlyOptions = ["tools", "tool_choice", "parallel_tool_calls", "response_format"]
 
   var window: Window
   private let agent: Agent
-  private let known: ModelProfile
+  /// The profile as the record has it, without what this client has guessed since.
+  private let recorded: ModelProfile
   private var quirks: Set<ModelProfile.Quirk>
   private var refusedImages: [String]
+  /// The number of answers that the server has begun for the current request.
   private var answerCount = 0
 
   init(_ agent: Agent) {
     self.agent = agent
     let settings = agent.configuration.model
     let conversation = agent.state.withLock { $0.conversation }
-    known = conversation.profile.of(settings)
-    quirks = known.quirks
-    refusedImages = known.refusedImages
-    window = Window(tokens: known.window, count: conversation.tokenCount)
+    recorded = conversation.profile.matching(settings)
+    quirks = recorded.quirks
+    refusedImages = recorded.refusedImages
+    window = Window(tokens: recorded.window, count: conversation.tokenCount)
   }
 
-  /// After an answer, which confirms what was guessed from refusals.
+  /// Writes what was guessed from refusals into the record. Call it after an answer has confirmed the guesses.
   ///
-  /// - Parameter includingWindow: not for what a client's own request has provoked.
-  func remember(includingWindow: Bool) throws {
+  /// - Parameter includingWindow: Pass `false` for a client's own request, which must not change the agent's window.
+  func recordProfile(includingWindow: Bool) throws {
     let profile = ModelProfile(
-      model: known.model, window: includingWindow ? window.tokens : known.window, quirks: quirks,
-      refusedImages: refusedImages.suffix(64))
-    if profile != known { try agent.add(profile.json.with(["type": "profile"])) }
+      model: recorded.model, window: includingWindow ? window.tokens : recorded.window, quirks: quirks,
+      refusedImages: refusedImages.suffix(Self.refusedImagesMax))
+    if profile != recorded { try agent.add(profile.json.with(["type": "profile"])) }
   }
 
-  /// Whether the window is what it was known to be, and no guess from a refusal.
-  var isWindowConfirmed: Bool { window.tokens == known.window }
+  /// Whether the window is the recorded one, and not a guess from a refusal.
+  var isWindowConfirmed: Bool { window.tokens == recorded.window }
 
-  /// Counts the tokens of an answer that does not become a step.
-  func bill(_ reply: ModelReply) throws { try agent.add(reply.usage.with(["type": "spent"])) }
+  /// Records the tokens of an answer that does not become a step.
+  func recordUsage(of reply: ModelReply) throws { try agent.add(reply.usage.with(["type": "spent"])) }
 
-  /// - Throws: an ``Overflow`` if the request must be smaller.
+  /// Sends a request until the model has answered it or `spec.model.retryFor` has passed.
+  ///
+  /// - Parameters:
+  ///   - onAttempt: Runs before each attempt, whose answer starts from the beginning.
+  ///   - emit: Receives the pieces of the answer as they arrive.
+  /// - Throws: An ``Overflow`` if the request must be smaller.
   func ask(_ request: ModelRequest, onAttempt: () -> Void, emit: (Delta) throws -> Void) throws -> ModelReply {
     var firstFailure: SuspendingClock.Instant?
     var backoff = Duration.milliseconds(250)
@@ -56,14 +65,15 @@ final class ModelClient {
       do {
         return try send(request, emit: emit)
       } catch let refusal as Refusal {
-        let image = request.entries.flatMap { $0["images"].items }.last
-        if let overflow = refusal.overflow, image == nil || !refusal.isAboutBytes { throw overflow }
+        let lastImage = request.entries.flatMap { $0["images"].items }.last
+        if let overflow = refusal.overflow, lastImage == nil || !refusal.isAboutBytes { throw overflow }
         let quirk = refusal.quirk(of: request.settings)
         if let quirk, quirks.insert(quirk).inserted { continue }
         failure = refusal.failure(blamesClient: request.prompt["messages"] != nil)
-        // The older ones were taken, or are found out in turn. That is remembered only if it helps.
-        if let image, refusal.mayBeAboutImage {
-          refusedImages.append(image["sha256"].text)
+        // Only the newest image is dropped: older ones were accepted before, or are dropped by the next attempts. The
+        // list is recorded only if a request then succeeds.
+        if let lastImage, refusal.mayBeAboutImage {
+          refusedImages.append(lastImage["sha256"].text)
           try agent.add(["type": "notice", "text": .string("the model does not get an image: \(failure)")])
           continue
         }
@@ -71,12 +81,14 @@ final class ModelClient {
         let broken = Failure("the connection to the model has failed: \(error)", code: "model_error", retryAfter: .zero)
         failure = error as? Failure ?? broken
       }
-      guard let least = failure.retryAfter, answerCount < Self.breaksMax else { throw failure }
-      let pause = max(least, backoff * Double.random(in: 0.75...1))
+      guard let requestedPause = failure.retryAfter, answerCount < Self.brokenAnswersMax else { throw failure }
+      let pause = max(requestedPause, backoff * Double.random(in: 0.75...1))
       let since = firstFailure ?? .now
       firstFailure = since
       guard since.duration(to: .now) + pause < agent.configuration.retryTime else {
-        if least > .zero { failure.description += "; it asks for a pause of \(least.components.seconds) s" }
+        if requestedPause > .zero {
+          failure.description += "; it asks for a pause of \(requestedPause.components.seconds) s"
+        }
         failure.description += "; spec.model.retryFor leaves no time for another attempt"
         throw failure
       }
@@ -87,13 +99,14 @@ final class ModelClient {
     }
   }
 
+  /// Makes one attempt, in the dialect that the settings and the quirks call for.
   private func send(_ given: ModelRequest, emit: (Delta) throws -> Void) throws -> ModelReply {
     var request = given
     request.quirks = quirks
     switch request.settings["provider"].text {
     case "openai" where request.settings["api"] == "responses" || quirks.contains(.needsResponses):
-      request.settings = request.settings.with(["options": request.settings["options"].map(ResponsesDialect.translated)]
-      )
+      let options = request.settings["options"].map(ResponsesDialect.translated)
+      request.settings = request.settings.with(["options": options])
       return try call(ResponsesDialect(model: request.settings["name"].text), request, emit: emit)
     case "openai": return try call(OpenAIDialect(), request, emit: emit)
     case "anthropic": return try call(AnthropicDialect(), request, emit: emit)
@@ -101,28 +114,32 @@ final class ModelClient {
     }
   }
 
+  /// Encodes the request, adds `spec.model.options` to its body, and posts it. A null option removes that field.
   private func post(_ request: ModelRequest, in dialect: some ModelDialect) throws -> Incoming {
     var (path, headers, body) = dialect.encode(request)
     var members = body.objectValue ?? [:]
     for option in request.settings["options"]?.objectValue?.members ?? []
     where option.value.isNull || request.options[option.name] == nil {
-      if request.isAside, Self.optionsOfSteps.contains(option.name) { continue }
+      if request.isForSummary, Self.stepOnlyOptions.contains(option.name) { continue }
       members[option.name] = option.value.isNull ? .none : option.value
     }
     headers.add("content-type", "application/json")
     headers.add("user-agent", "aether-agent")
     let url = request.settings["url"].text
     let base = url.prefix { $0 != "?" }
+    let query = url[base.endIndex...]
     return try Incoming(
-      .post, (base.hasSuffix("/") ? base.dropLast() : base) + path + url[base.endIndex...], headers: headers,
-      body: JSON.object(members).bytes(), to: agent.configuration.proxy, patience: Self.silenceMax, cancel: agent.cancel
+      .post, (base.hasSuffix("/") ? base.dropLast() : base) + path + query, headers: headers,
+      body: JSON.object(members).bytes(), to: agent.configuration.proxy, patience: Self.idleTimeout,
+      cancel: agent.cancel
     )
   }
 
-  private func call(_ fresh: some ModelDialect, _ request: ModelRequest, emit: (Delta) throws -> Void) throws
+  /// Posts the request and reads the answer. An error status is thrown as a ``Refusal``.
+  private func call(_ newDialect: some ModelDialect, _ request: ModelRequest, emit: (Delta) throws -> Void) throws
     -> ModelReply
   {
-    var dialect = fresh
+    var dialect = newDialect
     let response = try post(request, in: dialect)
     let headers = response.message.response?.headers ?? [:]
     guard response.status.isSuccess else {
@@ -130,8 +147,9 @@ final class ModelClient {
     }
     answerCount += 1
     var outputBytes = 0
-    /// Providers charge also for answers that they do not count, or that break off before the count.
-    func counted(_ given: ModelReply) -> ModelReply {
+    /// Adds estimates for missing token counts. Providers also charge for answers that they do not count, or that break
+    /// off before the count.
+    func withEstimates(_ given: ModelReply) -> ModelReply {
       var reply = given
       let answerBytes = reply.calls.reduce(outputBytes) { $0 + $1.arguments.utf8.count }
       if reply.inputTokens <= 0 { reply.estimatedTokens += Int64(window.estimate(bytes: request.byteCount)) }
@@ -146,17 +164,18 @@ final class ModelClient {
         try emit(delta)
       }
     } catch {
-      if outputBytes > 0 || !dialect.reply.calls.isEmpty { try bill(counted(dialect.reply)) }
+      if outputBytes > 0 || !dialect.reply.calls.isEmpty { try recordUsage(of: withEstimates(dialect.reply)) }
       throw error
     }
-    return counted(dialect.reply)
+    return withEstimates(dialect.reply)
   }
 
+  /// Feeds the response to the dialect, as a stream of events or as one JSON document.
   private func read(
     _ response: Incoming, into dialect: inout some ModelDialect, from url: String, emit: (Delta) throws -> Void
   ) throws {
     let headers = response.message.response?.headers ?? [:]
-    func take(_ data: [UInt8]) throws {
+    func handleEvent(_ data: [UInt8]) throws {
       guard let event = try? JSON.parse(data) else {
         throw Failure("the model has sent this instead of JSON: \(data.prefix(200).text)", code: "model_error")
       }
@@ -164,7 +183,7 @@ final class ModelClient {
       for delta in dialect.take(event) { try emit(delta) }
     }
     guard headers["content-type"]?.lowercased().hasPrefix("text/event-stream") == true else {
-      try take(response.collect(upTo: Lines.bytesMax))
+      try handleEvent(response.collect(upTo: Lines.bytesMax))
       guard dialect.reply.isComplete else {
         throw Failure("the response of \(url) is not a model response", code: "model_error")
       }
@@ -174,7 +193,7 @@ final class ModelClient {
     while !events.hasEnded {
       for data in try events.add(response.next()) {
         if data.elementsEqual("[DONE]".utf8) { return }
-        try take(data)
+        try handleEvent(data)
       }
     }
     guard dialect.reply.isComplete else {

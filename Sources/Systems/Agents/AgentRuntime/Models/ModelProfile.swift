@@ -12,22 +12,23 @@ struct ModelProfile: Equatable {
     case refusesCacheControl
   }
 
-  /// The settings that it holds for.
+  /// The provider, name, API, window and URL of the model that the profile applies to.
   var model: JSON = []
-  /// In tokens.
+  /// The size of the context window in tokens, if it is known.
   var window: Int?
   var quirks: Set<Quirk> = []
-  /// The digests of the last images that the model has not taken.
+  /// The digests of the last images that the model's server has refused.
   var refusedImages: [String] = []
 
-  /// This one, or a new one if the settings have changed.
-  func of(_ settings: JSON) -> ModelProfile {
+  /// Returns this profile if it applies to the model in `settings`, and otherwise a new one.
+  func matching(_ settings: JSON) -> ModelProfile {
     let url = JSON.string(String(settings["url"].text.prefix { $0 != "?" }))
     let current = JSON.array(["provider", "name", "api", "window"].map { settings[$0] ?? .null } + [url])
-    return current == model
-      ? self : ModelProfile(model: current, window: settings["window"]?.integerValue.map(Int.init))
+    if current == model { return self }
+    return ModelProfile(model: current, window: settings["window"]?.integerValue.map(Int.init))
   }
 
+  /// The fields of the record's `profile` entry.
   var json: JSON {
     JSON.null.with([
       "model": model, "window": window.map { .integer(Int64($0)) },

@@ -1,28 +1,30 @@
 import HTTP
 import JSON
 
-/// What a model is asked.
+/// A request to a model, in a form that does not depend on the provider.
 struct ModelRequest {
-  /// `spec.model`
+  /// The value of `spec.model`.
   var settings: JSON
-  /// Entries of the record: prompts, ends of steps, results of tools.
+  /// The conversation as entries of the record: prompts, answers and tool results.
   var entries: [JSON]
   var tools: [Tool]
-  /// The prompt, with what a client may have brought: instructions, tools, and options as chat completions name them.
+  /// The turn's prompt entry. A client may have added instructions, tools and options, named as in chat completions.
   var prompt: JSON = [:]
-  /// It asks for a summary: a single answer in plain text, which no later request builds on.
-  var isAside = false
+  /// Whether the request asks for a summary: a single answer in plain text, which no later request builds on.
+  var isForSummary = false
   var quirks: Set<ModelProfile.Quirk> = []
-  /// What the window leaves for the answer, if it is known.
+  /// The tokens that the window leaves for the answer, if the window is known.
   var tokensLeft: Int?
 
+  /// The client's model parameters.
   var options: JSON { prompt["options"] ?? [:] }
-  /// Each has a `name`, and may have `description`, `parameters` and `strict`.
+  /// The client's tools that the model may call. Each has a `name`, and may have
+  /// `description`, `parameters` and `strict`.
   var clientTools: [JSON] {
     let names = prompt["callable"].items
     return prompt["tools"].items.filter { names.contains($0["name"] ?? .null) }
   }
-  /// The agent's, and then the client's.
+  /// The agent's instructions, followed by the client's.
   var instructions: [String] {
     (settings["instructions"].map { [$0.stringValue ?? ""] } ?? []) + History.instructions(of: prompt)
   }
@@ -31,12 +33,13 @@ struct ModelRequest {
     let wanted = [settings["maxTokens"], options["max_tokens"]].compactMap { $0?.integerValue }.min()
     return wanted.map(Int.init) ?? (settings["provider"] == "anthropic" ? Window.answerTokensMax : nil)
   }
-  /// Some servers refuse a limit that reaches beyond the window.
+  /// The limit on the answer that is sent. It is cut to fit the window, since some servers refuse a higher one.
   var maxTokens: Int? { wantedTokens.map { min($0, tokensLeft ?? .max) } }
-  /// Those of the agent that the model is offered: none if it must call one of the client's, whose names come first.
+  /// The agent's tools that the model is offered. A client's tool hides one of the same name, and a client's
+  /// `tool_choice` hides them all.
   var ownTools: [Tool] {
-    let taken = prompt["tools"].items.map { $0["name"].text }
-    return options["tool_choice"] == nil ? tools.filter { !taken.contains(Tool.wireName($0.name)) } : []
+    let clientNames = prompt["tools"].items.map { $0["name"].text }
+    return options["tool_choice"] == nil ? tools.filter { !clientNames.contains(Tool.wireName($0.name)) } : []
   }
   /// All tools that the model is offered, in the form of ``clientTools``.
   var functions: [JSON] {
@@ -46,11 +49,12 @@ struct ModelRequest {
     return own + clientTools
   }
 
-  /// About as much as the model reads, whatever the dialect.
+  /// The approximate size of what the model reads, in any dialect.
   var byteCount: Int {
     instructions.reduce(JSON.array(functions).bytes().count) { $0 + $1.utf8.count } + Self.byteCount(of: entries)
   }
 
+  /// Returns the approximate size of entries in a request. An image counts as text of the same cost.
   static func byteCount(of entries: some Sequence<JSON>) -> Int {
     let framingBytes = 40
     var count = 0
@@ -63,28 +67,28 @@ struct ModelRequest {
   }
 }
 
-/// What a model has said besides its text.
+/// A model's answer, apart from its text: tool calls, token counts and the reason why it ended.
 struct ModelReply {
   struct Call {
     var id = ""
     var name = ""
-    /// JSON, if the model is right.
+    /// The arguments as JSON text, which the model may have got wrong.
     var arguments = ""
-    /// What the provider wants back with the call.
+    /// Data that later requests must send back with this call.
     var opaque: JSON?
   }
 
   var calls: [Call] = []
   var inputTokens: Int64 = 0
   var outputTokens: Int64 = 0
-  /// For what the provider has not counted.
+  /// An estimate of the tokens that the provider has not counted.
   var estimatedTokens: Int64 = 0
-  /// What the provider wants back with the step: its reasoning.
+  /// The model's reasoning, which later requests must send back with this step.
   var opaque: JSON?
-  /// Why it has ended, in the provider's word.
+  /// Why the answer has ended, as the provider spells it.
   var stopReason: String?
 
-  /// As fields of an entry.
+  /// The token counts as fields of an entry in the record.
   var usage: JSON {
     JSON.null.with([
       "input_tokens": .integer(inputTokens), "output_tokens": .integer(outputTokens),
@@ -92,22 +96,25 @@ struct ModelReply {
     ])
   }
   var isComplete: Bool { stopReason != nil }
+  /// Whether the answer was cut off by a token limit.
   var isCut: Bool {
     ["length", "max_tokens", "max_output_tokens", "model_context_window_exceeded"].contains(stopReason)
   }
   var isRefused: Bool { ["refusal", "content_filter"].contains(stopReason) }
 }
 
+/// A piece of an answer that is being streamed.
 enum Delta: Equatable {
   case text(String)
   case thinking(String)
 }
 
-/// The requests and events of one kind of endpoint, without I/O.
+/// Encodes the requests and decodes the answers of one provider's API, without I/O.
 protocol ModelDialect {
+  /// The answer as far as it has been decoded.
   var reply: ModelReply { get }
-  /// - Returns: the path below the endpoint's URL, and what to post there.
+  /// Returns the path below the endpoint's URL, and what to post there.
   func encode(_ request: ModelRequest) -> (path: String, headers: HTTPHeaders, body: JSON)
-  /// Takes an event of a stream, or a whole answer.
+  /// Decodes an event of a stream or a complete answer, and returns the new pieces of text.
   mutating func take(_ event: JSON) -> [Delta]
 }

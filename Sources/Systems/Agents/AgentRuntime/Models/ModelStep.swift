@@ -46,11 +46,11 @@ final class ModelStep {
       if exchange(&mayAskAgain, with: false), let overflow = Overflow(reply, to: request, in: client.window),
         let smaller = try smallerRequest(than: request, after: overflow)
       {
-        try client.bill(reply)
+        try client.recordUsage(of: reply)
         request = smaller
         continue
       }
-      if !reply.isCut { try client.remember(includingWindow: !turn.isApart) }
+      if !reply.isCut { try client.recordProfile(includingWindow: !turn.isApart) }
       try recordCompaction(after: earlier)
       return try end(reply, request)
     }
@@ -85,14 +85,14 @@ final class ModelStep {
       request.entries = context.kept
     }
     guard client.window.tokens != nil else { return request }
-    let room = client.window.bytes(for: request)
+    let room = client.window.bytesMax(for: request)
     let whole = request
     request.entries = Context.shortened(whole.entries, by: whole.byteCount - room)
     if case let excess = request.byteCount - room, excess > 0, !context.compaction.summary.isEmpty {
       let entries = context.entries(summaryBytes: max(context.compaction.summary.utf8.count - excess, 0))
       request.entries = Context.shortened(entries, by: whole.byteCount - room)
     }
-    request.tokensLeft = client.window.tokensLeft(by: request)
+    request.tokensLeft = client.window.tokensLeft(after: request)
     return request
   }
 
@@ -100,7 +100,7 @@ final class ModelStep {
   private func compactIfFull(beside bare: ModelRequest) throws {
     let bareBytes = bare.byteCount
     let promptBytes = ModelRequest.byteCount(of: [turn.prompt])
-    let room = min(client.window.bytes(for: bare) - bareBytes, agent.configuration.contextBytes + promptBytes)
+    let room = min(client.window.bytesMax(for: bare) - bareBytes, agent.configuration.contextBytes + promptBytes)
     let canFit = client.window.estimate(bytes: bareBytes + promptBytes) < client.window.tokens ?? .max
     guard canFit, ModelRequest.byteCount(of: context.entries) > room else { return }
     context = try Summariser(agent, client).compact(context, room: room, promptBytes: promptBytes)

@@ -1,25 +1,31 @@
 import HTTP
 import JSON
 
-/// An error that a model's server has sent. Providers have no common codes, so it is told apart by its words.
+/// An error that a model's server has sent. Providers have no common codes, so it is classified by its text.
 struct Refusal: Error {
+  /// Phrases which say that the request exceeds the window.
   private static let overflowPhrases = ["context length", "context size", "context window", "request too large"]
-  /// They mean an overflow only with status 400.
+  /// Phrases that mean an overflow only with status 400.
   private static let vaguePhrases = [
     "context limit", "maximum context", "too long", "token count", "maximum prompt length", "max seq len",
   ]
-  /// Of errors that only resemble one: a long name, a high `max_tokens`, and a cache that other requests have filled.
-  private static let otherPhrases = ["string too long", "less than or equal to", "context size has been exceeded"]
-  private static let beforeLimit = [
+  /// Phrases of errors that only resemble an overflow: a long name, a high `max_tokens`, and a cache that other
+  /// requests have filled.
+  private static let lookalikePhrases = ["string too long", "less than or equal to", "context size has been exceeded"]
+  /// Phrases that are followed by the size of the window.
+  private static let limitMarkers = [
     "context length is ", "context length of ", "context length: ", "max seq len (",
     "prompt length is ", "context size (", "tokens allowed (", "limit of ", " > ", "limit ",
   ]
-  private static let beforeCount = [
+  /// Phrases that are followed by the number of tokens in the request.
+  private static let countMarkers = [
     "resulted in ", "too long: ", "token count (", "request has ", "request (", "context limit: ",
   ]
+  /// Phrases which say that the account has no credit left.
   private static let creditPhrases = ["insufficient quota", "credit balance", "insufficient balance"]
+  private static let messageLengthMax = 2000
 
-  /// `nil` inside of a response that began well.
+  /// The status of the response, or `nil` for an error inside a response that began with success.
   private let status: HTTPStatus?
   private var headers: HTTPHeaders = [:]
   private let error: JSON
@@ -35,6 +41,7 @@ struct Refusal: Error {
     message = Self.message(of: error, or: body.text)
   }
 
+  /// Returns `nil` unless the event of a stream reports an error.
   init?(event: JSON) {
     let found = event["error"] ?? event["response"]?["error"] ?? (event["type"] == "error" ? event : .none)
     guard let found, !found.isNull else { return nil }
@@ -43,15 +50,17 @@ struct Refusal: Error {
     message = Self.message(of: found, or: found.text())
   }
 
-  private static func message(of error: JSON, or whole: String) -> String {
-    var text = error["message"]?.stringValue ?? error.stringValue ?? whole
+  private static func message(of error: JSON, or fallback: String) -> String {
+    var text = error["message"]?.stringValue ?? error.stringValue ?? fallback
     // OpenRouter has the provider's own error there.
     if let cause = error["metadata"]?["raw"], !cause.isNull { text += ": " + (cause.stringValue ?? cause.text()) }
-    return String(text.prefix(2000))
+    return String(text.prefix(messageLengthMax))
   }
 
+  /// The HTTP status, or the numeric code that an error in a stream has instead.
   private var code: Int { status?.code ?? Int(error["code"].whole) }
-  private var words: String {
+  /// The message, code, type and parameter of the error, in lower case and with spaces for underscores.
+  private var searchText: String {
     [message, error["code"].text, error["type"].text, error["param"].text].joined(separator: " | ").lowercased()
       .replacing("_", with: " ")
   }
@@ -59,78 +68,91 @@ struct Refusal: Error {
     status.map { "the model's endpoint responded with status \($0): \(message)" } ?? "the model says: " + message
   }
 
+  /// The overflow that the error reports, or `nil` if it is about something else.
   var overflow: Overflow? {
-    let words = words
-    if Self.otherPhrases.contains(where: words.contains) { return nil }
-    let isVague = code == 400 && Self.vaguePhrases.contains(where: words.contains)
-    guard code == 413 || isVague || Self.overflowPhrases.contains(where: words.contains) else { return nil }
+    let searchText = searchText
+    if Self.lookalikePhrases.contains(where: searchText.contains) { return nil }
+    let isVague = code == 400 && Self.vaguePhrases.contains(where: searchText.contains)
+    guard code == 413 || isVague || Self.overflowPhrases.contains(where: searchText.contains) else { return nil }
     func number(_ field: String, after markers: [String]) -> Int? {
       let stated = markers.lazy.compactMap { marker in
-        words.firstRange(of: marker).flatMap { Self.number(in: words[$0.upperBound...]) }
+        searchText.firstRange(of: marker).flatMap { Self.number(in: searchText[$0.upperBound...]) }
       }
       // Other limits are in bytes.
-      let tokens = words.contains("token") || words.contains("context") ? stated.first : nil
+      let tokens = searchText.contains("token") || searchText.contains("context") ? stated.first : nil
       return (error[field]?.integerValue.map(Int.init) ?? tokens).flatMap(Window.plausible)
     }
     return Overflow(
-      failure: Failure(description, code: "context_too_long"), limit: number("n_ctx", after: Self.beforeLimit),
-      tokens: number("n_prompt_tokens", after: Self.beforeCount))
+      failure: Failure(description, code: "context_too_long"), limit: number("n_ctx", after: Self.limitMarkers),
+      tokens: number("n_prompt_tokens", after: Self.countMarkers))
   }
 
-  var isAboutBytes: Bool { code == 413 && !words.contains("token") }
+  /// Whether the request was too large in bytes, as opposed to tokens.
+  var isAboutBytes: Bool { code == 413 && !searchText.contains("token") }
 
-  /// Servers for text alone refuse the form of the message, in any words. llama.cpp names the cause, with status 500.
+  /// Whether an image may have caused the error. Servers that take only text refuse the form of the message, each with
+  /// another wording. llama.cpp names the cause, but with status 500.
   var mayBeAboutImage: Bool {
-    [400, 413, 415, 422].contains(code) && !Self.creditPhrases.contains(where: words.contains)
-      || [404, 500].contains(code) && words.contains("image")
+    let refusesForm = [400, 413, 415, 422].contains(code) && !Self.creditPhrases.contains(where: searchText.contains)
+    let namesImage = [404, 500].contains(code) && searchText.contains("image")
+    return refusesForm || namesImage
   }
 
-  /// A way to make the same request that the server may accept. Options of the user are never dropped.
+  /// Returns a quirk with which the server may accept the same request. No quirk drops an option that the user has set.
   func quirk(of settings: JSON) -> ModelProfile.Quirk? {
     guard [400, 404, 422].contains(code) else { return nil }
-    let words = words
-    if settings["provider"] == "anthropic" { return words.contains("cache control") ? .refusesCacheControl : nil }
-    if words.contains("v1/responses") { return settings["api"] == nil ? .needsResponses : nil }
-    if words.contains("max completion tokens") { return .needsCompletionTokens }
-    if words.contains("stream options") { return .refusesStreamOptions }
-    if words.contains("encrypted content") || words.contains("not persisted") { return .refusesReasoning }
-    guard words.contains("reasoning content") else { return nil }
-    // Such an error repeats the reasoning, which may have any word.
-    if words.contains("not permitted") { return .refusesReasoning }
-    return ["missing", "must be passed", "required"].contains(where: words.contains)
+    let searchText = searchText
+    if settings["provider"] == "anthropic" { return searchText.contains("cache control") ? .refusesCacheControl : nil }
+    if searchText.contains("v1/responses") { return settings["api"] == nil ? .needsResponses : nil }
+    if searchText.contains("max completion tokens") { return .needsCompletionTokens }
+    if searchText.contains("stream options") { return .refusesStreamOptions }
+    if searchText.contains("encrypted content") || searchText.contains("not persisted") { return .refusesReasoning }
+    guard searchText.contains("reasoning content") else { return nil }
+    // Such an error repeats the reasoning, which may contain any of the phrases below.
+    if searchText.contains("not permitted") { return .refusesReasoning }
+    return ["missing", "must be passed", "required"].contains(where: searchText.contains)
       ? .needsAllReasoning : .refusesReasoning
   }
 
-  /// - Parameter blamesClient: the request was a client's own.
+  /// Returns the error for the turn, which says whether and when another attempt may succeed.
+  ///
+  /// - Parameter blamesClient: Whether a client wrote the request, so that a malformed one is that client's error.
   func failure(blamesClient: Bool) -> Failure {
-    let words = words
-    if code == 402 || Self.creditPhrases.contains(where: words.contains) {
+    let searchText = searchText
+    if code == 402 || Self.creditPhrases.contains(where: searchText.contains) {
       return Failure(description + "; the account at the provider has no credit left", code: "model_error")
     }
-    let isPassing = status == nil || [408, 409, 429].contains(code) || code >= 500
+    let isTransient = status == nil || [408, 409, 429].contains(code) || code >= 500
     let pause = Duration.seconds(pauseSeconds > 0 ? min(pauseSeconds, 1e9) : 0)
-    let hint = words.contains("v1/responses") ? "; set the model's api to responses" : ""
-    let isClients = blamesClient && [400, 422].contains(status?.code)
-    return Failure(
-      description + hint, code: code == 429 ? "rate_limited" : isClients ? "bad_request" : "model_error",
-      retryAfter: isPassing ? pause : nil)
+    let hint = searchText.contains("v1/responses") ? "; set the model's api to responses" : ""
+    let failureCode: String
+    if code == 429 {
+      failureCode = "rate_limited"
+    } else if blamesClient, [400, 422].contains(status?.code) {
+      failureCode = "bad_request"
+    } else {
+      failureCode = "model_error"
+    }
+    return Failure(description + hint, code: failureCode, retryAfter: isTransient ? pause : nil)
   }
 
-  /// What the provider asks for.
+  /// The pause before the next attempt that the provider asks for, or 0.
   private var pauseSeconds: Double {
     if let text = headers["retry-after-ms"], let milliseconds = Double(text) { return milliseconds / 1000 }
     if let text = headers["retry-after"], let seconds = Double(text) { return seconds }
-    let words = words
-    guard let marker = words.firstRange(of: "try again in ") ?? words.firstRange(of: "retry in ") else { return 0 }
-    return Self.seconds(in: words[marker.upperBound...])
+    let searchText = searchText
+    guard let marker = searchText.firstRange(of: "try again in ") ?? searchText.firstRange(of: "retry in ") else {
+      return 0
+    }
+    return Self.seconds(in: searchText[marker.upperBound...])
   }
 
-  /// Reads a start such as `128,000`, but not `128k`.
+  /// Parses a number such as `128,000` at the start of the text. Returns `nil` for one with a unit, such as `128k`.
   private static func number(in text: Substring) -> Int? {
     Int(text.prefix { $0.isNumber || $0.isLetter || $0 == "," }.filter { $0 != "," })
   }
 
-  /// Reads a start such as `1m30.5s` or `20ms`.
+  /// Parses a duration such as `1m30.5s` or `20ms` at the start of the text. Returns 0 if there is none.
   private static func seconds(in text: Substring) -> Double {
     let units: [Substring: Double] = ["h": 3600, "m": 60, "s": 1, "ms": 0.001]
     var rest = text

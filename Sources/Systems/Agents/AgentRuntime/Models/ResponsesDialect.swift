@@ -1,16 +1,20 @@
 import HTTP
 import JSON
 
-/// OpenAI's Responses API. The provider stores nothing, so reasoning travels encrypted with the conversation.
+/// The dialect of OpenAI's Responses API. The provider stores nothing, so reasoning travels encrypted with the
+/// conversation.
 struct ResponsesDialect: ModelDialect {
   private let model: String
+  /// The stop reason and the token counts, which come with the last event.
   private var ending = ModelReply()
+  /// The output items of the response: messages, function calls and reasoning.
   private var items: [JSON] = []
-  private var hasText = false
+  /// Whether the text of the answer has been returned as deltas already.
+  private var hasEmittedText = false
 
   init(model: String) { self.model = model }
 
-  /// Of options that were written for chat completions.
+  /// Converts options that were written for chat completions: `reasoning_effort` becomes `reasoning.effort`.
   static func translated(_ options: JSON) -> JSON {
     guard let effort = options["reasoning_effort"] else { return options }
     return options.with([
@@ -22,8 +26,8 @@ struct ResponsesDialect: ModelDialect {
     let options = Self.translated(request.options)
     let instructions = request.instructions.joined(separator: "\n\n")
     let carriesReasoning = !request.quirks.contains(.refusesReasoning)
-    let input = request.entries.flatMap { items(of: $0, withReasoning: carriesReasoning) }
-    // Unlike chat completions, it is strict by default, and would make every parameter required.
+    let input = request.entries.flatMap { inputItems(of: $0, withReasoning: carriesReasoning) }
+    // Unlike chat completions, this API is strict by default, and would make every parameter required.
     let tools = request.functions.map {
       $0.with([
         "type": "function", "strict": $0["strict"] ?? false, "parameters": $0["parameters"] ?? ["type": "object"],
@@ -43,7 +47,8 @@ struct ResponsesDialect: ModelDialect {
     return ("/responses", [:], body)
   }
 
-  private func items(of entry: JSON, withReasoning: Bool) -> [JSON] {
+  /// Returns the input items for an entry of the record.
+  private func inputItems(of entry: JSON, withReasoning: Bool) -> [JSON] {
     func content(_ field: String) -> JSON {
       let images = entry["images"].items.map { image -> JSON in
         ["type": "input_image", "image_url": Images.url(of: image), "detail": "auto"]
@@ -64,9 +69,9 @@ struct ResponsesDialect: ModelDialect {
           "arguments": .string(JSON.object(call["args"]?.objectValue ?? [:]).text()),
         ]
       }
-      // No other model can read it, and it is refused without the output that it led to.
-      let isWanted = withReasoning && entry["opaque"]?["model"] == .string(model) && !(text + calls).isEmpty
-      return (isWanted ? (entry["opaque"]?["reasoning"]).items : []) + text + calls
+      // Only the model that wrote the reasoning can read it, and the API refuses it without the output that it led to.
+      let sendsReasoning = withReasoning && entry["opaque"]?["model"] == .string(model) && !(text + calls).isEmpty
+      return (sendsReasoning ? (entry["opaque"]?["reasoning"]).items : []) + text + calls
     default: return []
     }
   }
@@ -74,24 +79,26 @@ struct ResponsesDialect: ModelDialect {
   mutating func take(_ event: JSON) -> [Delta] {
     switch event["type"].text {
     case "response.output_text.delta", "response.refusal.delta":
-      hasText = true
+      hasEmittedText = true
       return [.text(event["delta"].text)]
     case "response.reasoning_summary_text.delta", "response.reasoning_text.delta":
       return [.thinking(event["delta"].text)]
     case "response.output_item.done":
       items.append(event["item"] ?? [:])
       return []
-    case "response.completed", "response.incomplete": return end(event["response"] ?? [:])
-    default: return event["output"] == nil ? [] : end(event)
+    case "response.completed", "response.incomplete": return finish(event["response"] ?? [:])
+    default: return event["output"] == nil ? [] : finish(event)
     }
   }
 
-  private mutating func end(_ response: JSON) -> [Delta] {
+  /// Reads the complete response, and returns its text unless that has been streamed.
+  private mutating func finish(_ response: JSON) -> [Delta] {
     if !response["output"].items.isEmpty { items = response["output"].items }
     ending.stopReason = response["incomplete_details"]?["reason"]?.stringValue ?? "completed"
     ending.inputTokens = (response["usage"]?["input_tokens"]).whole
     ending.outputTokens = (response["usage"]?["output_tokens"]).whole
-    guard !exchange(&hasText, with: true) else { return [] }
+    if hasEmittedText { return [] }
+    hasEmittedText = true
     let parts = items.filter { $0["type"] == "message" }.flatMap { $0["content"].items }
     return parts.map { .text($0["text"].text + $0["refusal"].text) }
   }

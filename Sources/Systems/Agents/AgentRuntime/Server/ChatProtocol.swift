@@ -77,7 +77,7 @@ extension Agent {
     }
     let workspace = try Workspace(prompt["workspace"]?.stringValue, of: self)
     let images = try paths.map { path in
-      do { return try Images(of: self).keep(Tool.contents(of: workspace.resolve(path))) } catch {
+      do { return try Images(of: self).store(Tool.contents(of: workspace.resolve(path))) } catch {
         throw Failure("images has \(path.prefix(200)): \(error)")
       }
     }

@@ -4,18 +4,21 @@ import JSON
 import Synchronization
 import System
 
-/// Local ports whose connections go through the egress proxy, for programs that know nothing of proxies.
+/// Listens on local ports and sends their connections through the egress proxy, for programs that cannot use a proxy.
 final class Forwards: Sendable {
   private struct State {
-    /// By destination, such as `db.example:5432`.
+    /// The listening sockets by destination, such as `db.example:5432`.
     var listeners: [String: Stream] = [:]
-    /// Each has a loopback address, which follows from its place and is never given to another.
+    /// All host names so far. The index of a name determines its loopback address, which no other name ever gets.
     var names: [String] = []
   }
 
   private static let hostsFile = "/etc/hosts"
-  private static let mark = " # spec.egress"
-  private static let establishTime = Duration.seconds(60)
+  /// The comment that ends each line that this type writes into the hosts file.
+  private static let hostsLineSuffix = " # spec.egress"
+  private static let connectTimeout = Duration.seconds(60)
+  private static let addressesPerSubnet = 250
+  private static let acceptRetryMicroseconds: UInt32 = 10_000
 
   private let agent: Agent
   private let state = Mutex(State())
@@ -24,10 +27,13 @@ final class Forwards: Sendable {
 
   var destinations: [String] { state.withLock { $0.listeners.keys.sorted() } }
 
-  /// - Parameter request: has the address of the `proxy`, and `forwards`, each with a `destination`, a `port` and, unless
-  ///   it is for 127.0.0.1, a `name`.
+  /// Opens and closes listeners so that they match the request, and lists their names in the hosts file.
+  ///
+  /// - Parameter request: An object with the address of the `proxy` and a list of `forwards`. Each of those has a
+  ///   `destination`, a `port` and, unless it listens at 127.0.0.1, a `name`.
   func apply(_ request: JSON) {
-    let (wanted, proxy) = (request["forwards"].items, request["proxy"].text)
+    let wanted = request["forwards"].items
+    let proxy = request["proxy"].text
     state.withLock { state in
       let hadNames = !state.names.isEmpty
       for (destination, listener) in state.listeners
@@ -37,9 +43,10 @@ final class Forwards: Sendable {
       }
       var hosts: Set<String> = []
       for forward in wanted {
-        let (destination, name) = (forward["destination"].text, forward["name"]?.stringValue)
+        let destination = forward["destination"].text
+        let name = forward["name"]?.stringValue
         let address = name.map { Self.address(of: $0, among: &state.names) } ?? "127.0.0.1"
-        if let name { hosts.insert("\(address) \(name)\(Self.mark)") }
+        if let name { hosts.insert("\(address) \(name)\(Self.hostsLineSuffix)") }
         guard state.listeners[destination] == nil else { continue }
         do {
           state.listeners[destination] = try listen(at: "\(address):\(forward["port"].whole)", for: destination, proxy)
@@ -52,23 +59,24 @@ final class Forwards: Sendable {
     }
   }
 
+  /// Returns the loopback address of a host name, and adds the name to the list if it is new.
   private static func address(of name: String, among names: inout [String]) -> String {
     if !names.contains(name) { names.append(name) }
     let index = names.firstIndex(of: name) ?? 0
-    return "127.77.\(index / 250).\(index % 250 + 1)"
+    return "127.77.\(index / addressesPerSubnet).\(index % addressesPerSubnet + 1)"
   }
 
-  /// In place, since the file is mounted.
+  /// Replaces this type's lines in the hosts file. The file is a mount point, so it is overwritten in place.
   private static func write(hosts: [String]) throws {
-    let others = (try Files.readIfPresent(hostsFile) ?? []).split(separator: 10).map(\.text).filter {
-      !$0.hasSuffix(mark)
-    }
+    let lines = (try Files.readIfPresent(hostsFile) ?? []).split(separator: UInt8(ascii: "\n")).map(\.text)
+    let others = lines.filter { !$0.hasSuffix(hostsLineSuffix) }
     let text = (others + hosts).map { $0 + "\n" }.joined()
     let file = try FileDescriptor.open(hostsFile, O_WRONLY | O_CREAT, mode: 0o644)
     try file.writeAll(text.utf8)
     if ftruncate(file.raw, text.utf8.count) != 0 { throw SystemError("write", hostsFile, errno: errno) }
   }
 
+  /// Opens a listener, and accepts its connections on a new thread until it is shut down.
   private func listen(at address: String, for destination: String, _ proxy: String) throws -> Stream {
     let listener = Stream(owning: try Stream.socket(address, listens: true))
     try Thread.start(name: "forward", stackBytes: 1 << 20) {
@@ -76,19 +84,20 @@ final class Forwards: Sendable {
         let raw = cagent_accept(listener.descriptor.raw)
         if raw < 0, errno == EINVAL { return }
         guard raw >= 0 else {
-          usleep(10_000)
+          usleep(Self.acceptRetryMicroseconds)
           continue
         }
         let client = Stream(owning: raw)
         guard Self.isLocal(client) else { continue }
         // Without a thread, or if the proxy refuses and logs why, the client sees its connection end.
-        try? Thread.start(name: "forward", stackBytes: 1 << 20) { try? Self.carry(client, to: destination, proxy) }
+        try? Thread.start(name: "forward", stackBytes: 1 << 20) { try? Self.tunnel(client, to: destination, proxy) }
       }
     }
     return listener
   }
 
-  /// Visitors of the sandbox's ports come from another address, and must not reach what the agent may reach.
+  /// Whether the client has a loopback address. Visitors of the sandbox's ports have another, and must not reach what
+  /// the agent may reach.
   private static func isLocal(_ client: Stream) -> Bool {
     var address = sockaddr()
     var size = socklen_t(MemoryLayout<sockaddr>.size)
@@ -96,13 +105,15 @@ final class Forwards: Sendable {
     return unsafeBitCast(address, to: sockaddr_in.self).sin_addr.s_addr.bigEndian >> 24 == 127
   }
 
-  private static func carry(_ client: Stream, to destination: String, _ proxy: String) throws {
+  /// Asks the proxy for a tunnel with `CONNECT`, and copies bytes in both directions.
+  private static func tunnel(_ client: Stream, to destination: String, _ proxy: String) throws {
     let server = Stream(owning: try Stream.socket(proxy))
     try server.write(Array("CONNECT \(destination) HTTP/1.1\r\nHost: \(destination)\r\n\r\n".utf8))
     var answer: [UInt8] = []
     let endOfHead = Array("\r\n\r\n".utf8)
     while answer.firstRange(of: endOfHead) == nil {
-      guard try ready([(server.descriptor.raw, POLLIN)], within: establishTime)[0], let piece = try server.read() else {
+      guard try ready([(server.descriptor.raw, POLLIN)], within: connectTimeout)[0], let piece = try server.read()
+      else {
         return
       }
       answer += piece
@@ -113,7 +124,7 @@ final class Forwards: Sendable {
     copy(from: server, to: client)
   }
 
-  /// Passes on the end of one direction. A failure ends both.
+  /// Copies one direction, and passes its end on to the target. A failure shuts down both directions.
   private static func copy(from source: Stream, to target: Stream) {
     do {
       while let piece = try source.read() { try target.write(piece) }

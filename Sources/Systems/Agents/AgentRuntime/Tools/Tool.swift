@@ -82,7 +82,7 @@ struct Tool: Sendable {
     guard let arguments = json["args"]?.objectValue else { throw Failure("the arguments are not a JSON object") }
     var images: [JSON] = []
     let call = Call(id: json["id"] ?? "", arguments: .object(arguments), workspace: workspace) {
-      images.append(try Images(of: workspace.agent).keep($0))
+      images.append(try Images(of: workspace.agent).store($0))
     }
     if let names = tool.parameters?.map(\.name), let unknown = arguments.names.first(where: { !names.contains($0) }) {
       throw Failure("there is no argument \(unknown); accepted: \(names.joined(separator: ", "))")

@@ -232,7 +232,7 @@ package final class AgentFleet: Driver {
 
   func clientTLS() throws -> TLSContext {
     try tls.withLock { kept in
-      let context = try kept ?? TLSContext(client: .ofEgress(trusting: .file(settings.authorities)))
+      let context = try kept ?? TLSContext(client: .egress(trusting: .file(settings.authorities)))
       kept = context
       _ = try context.reloadIfChanged()
       return context

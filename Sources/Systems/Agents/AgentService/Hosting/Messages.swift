@@ -2,12 +2,13 @@ import Control
 import Model
 
 extension Error {
-  /// For users.
+  /// The error's message in a form that can be shown to users.
   package var reason: String { (self as? APIError)?.message ?? (self as? NodeFailure)?.message ?? "\(self)" }
 }
 
 extension String {
-  /// The start of a runtime's text, without control characters.
+  /// Returns the first `limit` Unicode scalars with spaces for control characters, so that untrusted text is safe to
+  /// show.
   package func printable(_ limit: Int) -> String {
     String(UnicodeScalarView(unicodeScalars.prefix(limit).map { $0.properties.generalCategory == .control ? " " : $0 }))
   }

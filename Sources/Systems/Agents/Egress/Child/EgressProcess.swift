@@ -4,20 +4,25 @@ import Net
 import Synchronization
 
 extension Role {
-  /// Speaks HTTP and TLS with the agents of one owner and with their servers, over sockets that the daemon has opened.
+  /// The child process that speaks HTTP and TLS with the agents of one owner and with their servers, over sockets that
+  /// the daemon has opened.
   public static let egress = Role(
     "egress", prepare: { _ = try? TLSContext(server: TLSConfiguration()) { _, _ in nil } },
     serve: { daemon in daemon.serve(try EgressProcess(daemon).handle) })
 }
 
+/// The child's side of the egress proxy. It serves the connections that the daemon hands to it.
 final class EgressProcess: Sendable {
-  private static let contextsMax = 1024
+  private static let serverContextsMax = 1024
 
   let daemon: Channel
   let loop: EventLoop
+  /// The task that serves each connection, by the number that the daemon has given it.
   private let connections = Mutex<[Int: Task<Void, Never>]>([:])
-  private let client = Mutex<Result<TLSContext, any Error>>(.failure(CancellationError()))
-  private let servers = Mutex<[Leaf: TLSContext]>([:])
+  /// The TLS context for connections to servers. It is a failure until the daemon has sent the trusted CAs.
+  private let clientContext = Mutex<Result<TLSContext, any Error>>(.failure(CancellationError()))
+  /// The TLS contexts for intercepted connections, by the certificate that they present.
+  private let serverContexts = Mutex<[Leaf: TLSContext]>([:])
 
   fileprivate init(_ daemon: Channel) throws {
     self.daemon = daemon
@@ -26,15 +31,16 @@ final class EgressProcess: Sendable {
 
   fileprivate func handle(_ message: EgressMessage, _ call: Channel.Call) {
     switch message {
-    case .trust(let pem): client.withLock { $0 = Result { try TLSContext(client: .ofEgress(trusting: .text(pem))) } }
+    case .trust(let pem):
+      clientContext.withLock { $0 = Result { try TLSContext(client: .egress(trusting: .text(pem))) } }
     case .end(let number): connections.withLock { $0[number] }?.cancel()
     case .serve(let number, let socket, let rules, let intercepts):
-      let way = WayOut(process: self, connection: number, rules: rules, intercepts: intercepts)
+      let daemonClient = DaemonClient(process: self, connection: number, rules: rules, intercepts: intercepts)
       connections.withLock { [raw = socket.duplicate()] in
         $0[number] = call.run(on: loop) { [self] in
           defer { connections.withLock { $0[number] = nil } }
           let client = try await ByteStream(adopting: raw, on: loop, options: EgressProxy.options)
-          var connection = ProxyConnection(proxy: way, client: client)
+          var connection = ProxyConnection(proxy: daemonClient, client: client)
           await withTaskCancellationHandler {
             await connection.run()
           } onCancel: {
@@ -46,39 +52,44 @@ final class EgressProcess: Sendable {
     }
   }
 
-  func clientTLS() throws -> TLSContext { try client.withLock { $0 }.get() }
+  func clientTLS() throws -> TLSContext { try clientContext.withLock { $0 }.get() }
 
-  func context(showing leaf: Leaf) throws -> TLSContext {
-    if let known = servers.withLock({ $0[leaf] }) { return known }
-    var configuration = TLSConfiguration.ofEgress(trusting: nil)
+  /// Returns a TLS context that presents this certificate to an agent.
+  func serverTLS(presenting leaf: Leaf) throws -> TLSContext {
+    if let cached = serverContexts.withLock({ $0[leaf] }) { return cached }
+    var configuration = TLSConfiguration.egress(trusting: nil)
     configuration.identity = .init(chain: .text(leaf.certificate), key: .text(leaf.key))
     let context = try TLSContext(server: configuration)
-    servers.withLock { servers in
-      if servers.count >= Self.contextsMax { servers = [:] }
-      servers[leaf] = context
+    serverContexts.withLock { contexts in
+      if contexts.count >= Self.serverContextsMax { contexts = [:] }
+      contexts[leaf] = context
     }
     return context
   }
 }
 
-/// What one connection gets from the daemon.
-struct WayOut: Sendable {
+/// Sends the requests of one proxy connection to the daemon, and holds the rules that the daemon has given it.
+struct DaemonClient: Sendable {
   let process: EgressProcess
   let connection: Int
   let rules: [EgressRule]
   let intercepts: Bool
 
-  func ask<Answer: Codable & Sendable>(_ subject: EgressQuestion.Subject) async throws -> Answer {
+  /// Sends a request and waits for its answer.
+  func ask<Answer: Codable & Sendable>(_ kind: EgressRequest.Kind) async throws -> Answer {
     try await process.daemon.ask(
-      EgressQuestion(connection: connection, subject: subject), for: Outcome<Answer, APIError>.self
+      EgressRequest(connection: connection, kind: kind), for: Outcome<Answer, APIError>.self
     ).get()
   }
 
-  func post(_ subject: EgressQuestion.Subject) {
-    process.daemon.post(EgressQuestion(connection: connection, subject: subject))
+  /// Sends a request that has no answer.
+  func post(_ kind: EgressRequest.Kind) {
+    process.daemon.post(EgressRequest(connection: connection, kind: kind))
   }
+
   func note(_ call: String, isRefused: Bool) { post(.note(call, isRefused: isRefused)) }
 
+  /// Has the daemon connect to a destination. The TLS handshake, if there is one, happens in this process.
   func dial(_ destination: Destination, isTLS: Bool) async throws -> ByteStream {
     let socket: Descriptor = try await ask(.dial(destination: destination.description, isTLS: isTLS))
     var options = EgressProxy.options
@@ -91,7 +102,8 @@ struct WayOut: Sendable {
 }
 
 extension TLSConfiguration {
-  public static func ofEgress(trusting roots: PEM?) -> TLSConfiguration {
+  /// Returns the TLS settings of the egress proxy: TLS 1.2 or later, and HTTP/1.1 only.
+  public static func egress(trusting roots: PEM?) -> TLSConfiguration {
     var configuration = TLSConfiguration()
     configuration.trustRoots = roots
     configuration.minimumVersion = .tls12

@@ -14,7 +14,7 @@ struct ProxyConnection {
   /// Shorter than any firewall remembers a connection.
   private static let idleTime = Duration.seconds(15)
 
-  let proxy: WayOut
+  let proxy: DaemonClient
   let client: ByteStream
   /// After a CONNECT whose content the proxy reads: where all further requests go.
   private var tunnel: (destination: Destination, isTLS: Bool)?
@@ -24,7 +24,7 @@ struct ProxyConnection {
   private var hasResponded = false
   private var subject = ""
 
-  init(proxy: WayOut, client: ByteStream) { (self.proxy, self.client) = (proxy, client) }
+  init(proxy: DaemonClient, client: ByteStream) { (self.proxy, self.client) = (proxy, client) }
 
   mutating func run() async {
     defer { idle?.stream.close() }
@@ -67,7 +67,7 @@ struct ProxyConnection {
     }
     if tunnel == nil, reader.targetScheme == nil || head.authority == EgressProxy.address {
       let size = if case .known(let count) = reader.length { count } else { reader.length == .none ? 0 : Int.max }
-      let _: Bool = try await proxy.ask(.turn(bytes: UInt32(min(size, Self.ownBytesMax))))
+      let _: Bool = try await proxy.ask(.throttle(bytes: UInt32(min(size, Self.ownBytesMax))))
       let answer = try await answer(head, content: reader.collect(upTo: Self.ownBytesMax))
       try? await respond(HTTPStatus(answer.status), answer.content)
       return false
@@ -84,7 +84,7 @@ struct ProxyConnection {
   }
 
   /// A call of an MCP server is cancelled when the client leaves. Others may only have shut their side down.
-  private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> NodeAnswer {
+  private func answer(_ head: HTTPRequestHead, content: [UInt8]) async throws -> NodeResponse {
     // It ends with the connection, which carries no further request.
     if head.path == "/internal/tools" {
       Task { [client, proxy] in if (try? await client.read()) == nil { proxy.post(.abandon) } }
@@ -98,7 +98,7 @@ struct ProxyConnection {
     let (destination, rule) = try proxy.rules.allowed(authority, port: nil)
     if rule.credential != nil, !rule.allowsPlainText, proxy.intercepts {
       let leaf: Leaf = try await proxy.ask(.leaf(destination: destination.description))
-      try await client.acceptTLS(proxy.process.context(showing: leaf), after: Self.established)
+      try await client.acceptTLS(proxy.process.serverTLS(presenting: leaf), after: Self.established)
       tunnel = (destination, true)
       return true
     }
