@@ -93,7 +93,7 @@ package final class AgentFleet: Driver {
 
   /// Takes over what an earlier daemon left, and deletes what belongs to no agent.
   private func adopt() async throws {
-    var (used, isCertain) = (Set(templates.ids), true)
+    var (used, isCertain) = (Set(try templates.ids()), true)
     for resource in try await store.all(kind: V1.Agent.kind) {
       // One that has left while this daemon was away is adopted, so that the control loop erases it.
       let hasLeft = !membership.wouldRepresent(resource) && Files.exists("\(directory)/\(resource.metadata.uid)")
@@ -135,13 +135,14 @@ package final class AgentFleet: Driver {
   ///
   /// - Returns: its sandboxes; `nil` if they are not known.
   private func keepOrphan(_ folder: String) async throws -> [String]? {
-    guard Files.exists(folder + "/record") else {
+    let stored = Result { try RecordFile.read(in: folder) }
+    if case .success(nil) = stored {
       try Files.removeTree(folder)
       return []
     }
-    let record = try? Kept.Agent(serialized: Files.read(folder + "/record"))
+    let record = try? stored.get()
     // One in a pod is the leader's, which this daemon may yet become.
-    if let uid = folder.split(separator: "/").last, record?.sandbox?.id == Agent.remoteID(String(uid)) {
+    if let uid = folder.split(separator: "/").last, record?.sandbox?.id == SandboxLocation.remoteID(String(uid)) {
       if try await !store.all(kind: V1.Agent.kind).contains(where: { $0.metadata.uid == uid }) {
         try Files.removeTree(folder)
       }
@@ -231,7 +232,7 @@ package final class AgentFleet: Driver {
 
   func clientTLS() throws -> TLSContext {
     try tls.withLock { kept in
-      let context = try kept ?? TLSContext(client: .ofEgress(trusting: .file(settings.authorities)))
+      let context = try kept ?? TLSContext(client: .egress(trusting: .file(settings.authorities)))
       kept = context
       _ = try context.reloadIfChanged()
       return context
@@ -282,12 +283,12 @@ package final class AgentFleet: Driver {
   package func perform(_ command: AgentCommand) async -> Result<(any WorkloadObservation)?, NodeFailure> {
     do {
       if let resource = command.resource {
-        try await agent(resource).advance(command.supply)
+        try await agent(resource).advance(command.dependencies)
       } else if let agent = agent(uid: command.workload) {
         // The control loop may have heard of a new agent before it has of its resource.
         let stored = try await store.find(agent.key)
         if let stored, stored.metadata.uid == agent.uid, !membership.hosts(stored) {
-          if Files.exists(agent.folder) { try await agent.erase() } else { await agent.retire() }
+          if Files.exists(agent.context.folder) { try await agent.erase() } else { await agent.retire() }
         } else if stored?.metadata.uid != agent.uid || stored?.isDeleting == true {
           try await agent.erase()
         }

@@ -1,7 +1,6 @@
 import AgentsSchema
 import ClusterAPI
 import Images
-import JSON
 import Model
 import NodeAPI
 import OperationsSchema
@@ -22,7 +21,7 @@ extension AgentService: DataKeeper {
     for resource in resources {
       let agent = try await fleet.agent(resource)
       let record = try await agent.halt()
-      var parts = ["agent": agent.folder]
+      var parts = ["agent": agent.context.folder]
       for id in record.sandboxes {
         if record.lineage?.isMachine == true {
           parts[id] = fleet.machines.folder(id)
@@ -44,7 +43,7 @@ extension AgentService: DataKeeper {
     let (spec, owner) = (try AgentSpec(resource.spec), resource.metadata.owner)
     guard var record = try Self.record(in: folder + "/agent") else { return }
     let isMachine = record.lineage?.isMachine == true
-    guard record.sandboxes.allSatisfy(Templates.isID), record.checkpoints.count <= Agent.checkpointsMax,
+    guard record.sandboxes.allSatisfy(Templates.isID), record.checkpoints.count <= SandboxCopies.checkpointsMax,
       isMachine || record.sandbox == nil || spec.fields.isolation != .machine
     else { throw APIError(.failedPrecondition, "the record of agent \(resource.metadata.name) is not valid") }
     try requireFree(record.sandboxes, for: resource)
@@ -62,8 +61,8 @@ extension AgentService: DataKeeper {
         try await fleet.machines.accept(sandbox, as: id, owner: owner)
       case "origin.json":
         try await part.unpack(into: folder + "/origin")
-        let sent = try JSON.parse(Files.read(folder + "/origin/origin.json"))
-        let image = try await image(sent["image"].text, of: spec, owner: owner)
+        let sent = try CellOrigin(in: folder + "/origin")
+        let image = try await image(sent.imageDigest, of: spec, owner: owner)
         try fleet.cells.lay(out: sandbox, owner: owner, image: image, diskBytes: spec.diskBytes)
       case "root/upper":
         // Over the node's root, a renamed folder could stand for one that is hidden from cells.
@@ -94,7 +93,7 @@ extension AgentService: DataKeeper {
         try await fleet.machines.adopt("\(folder)/\(id)", as: id)
       } else {
         try Files.move("\(folder)/\(id)", over: fleet.cells.folder(id))
-        let digest = try JSON.parse(Files.read(fleet.cells.folder(id) + "/origin.json"))["image"].text
+        let digest = try CellOrigin(in: fleet.cells.folder(id)).imageDigest
         let image = try await image(digest, of: AgentSpec(resource.spec), owner: resource.metadata.owner)
         if let image { try fleet.images.hold(image, by: id) }
       }
@@ -109,8 +108,9 @@ extension AgentService: DataKeeper {
   }
 
   /// The image that a sandbox was made from, although its name may stand for another one by now.
-  private func image(_ digest: String, of spec: AgentSpec, owner: String) async throws -> StoredImage? {
+  private func image(_ digest: String?, of spec: AgentSpec, owner: String) async throws -> StoredImage? {
     guard let name = spec.fields.image else { return nil }
+    guard let digest else { throw APIError(.failedPrecondition, "its sandbox was not made from the image \(name)") }
     let exact = (try? ImageReference(name)).map { "\($0.registry)/\($0.repository)@\(digest)" }
     let image = try await fleet.images.image(
       name.hasPrefix("sha256:") ? name : exact ?? name, owner: owner, pull: .missing)
@@ -137,36 +137,5 @@ extension AgentService: ImplicitSecrets {
       let credential = fleet.settings.model.rule?.credential
     else { return [] }
     return [ResourceKey(owner: credential.owner, kind: V1.Secret.kind, name: credential.secret)]
-  }
-}
-
-extension Agent {
-  /// - Returns: its record, which names all that is to be copied.
-  fileprivate func halt() async throws -> Kept.Agent {
-    if let damage { throw APIError(.failedPrecondition, damage) }
-    isHalted = true
-    try await perform(.stop) { agent in
-      guard agent.facts.isUp else { return }
-      await agent.disconnect(.restart)
-      try await agent.host.stop(agent.link.sandbox)
-      agent.journal.add("stopped, to move to another node")
-    }
-    return record
-  }
-
-  fileprivate func resume() { isHalted = false }
-
-  /// Makes the fleet forget this object. Its files stay.
-  func retire() async {
-    isErased = true
-    journal.close()
-    await detach()
-    fleet.index.withLock { index in
-      if index.byUID[uid] === self { (index.byUID[uid], index.byID[id]) = (nil, nil) }
-      if index.byE2BID[key.name] === self { index.byE2BID[key.name] = nil }
-      for id in record.sandboxes { index.bySandbox[id] = nil }
-      for id in sessions.keys { index.bySession[id] = nil }
-    }
-    changed()
   }
 }
