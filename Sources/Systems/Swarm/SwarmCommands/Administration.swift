@@ -4,8 +4,11 @@ import JSON
 import Model
 import SwarmSchema
 
-/// Commands for those who run a swarm's nodes.
+/// The commands for the administrators of a swarm's nodes.
 enum Administration {
+  /// An override lasts from one second to four hours.
+  private static let overrideMilliseconds: ClosedRange<Int64> = 1000...14_400_000
+
   static let override = Command(
     "override", "In an emergency, make guarded changes without this swarm's approval; for administrators",
     discussion: """
@@ -19,21 +22,24 @@ enum Administration {
     ], operands: [SwarmClient.operand]
   ) { arguments in
     let isEnding = arguments.flag("end")
-    guard isEnding ? !arguments.isGiven("reason") && !arguments.isGiven("for") : arguments.isGiven("reason") else {
+    let hasReason = arguments.isGiven("reason")
+    let areOptionsValid = isEnding ? !hasReason && !arguments.isGiven("for") : hasReason
+    guard areOptionsValid else {
       throw UsageError("give --reason TEXT, or only --end", path: arguments.path)
     }
     guard let milliseconds = Quantity.parse(.string(arguments.value("for") ?? ""), .duration),
-      (1000...14_400_000).contains(milliseconds)
+      overrideMilliseconds.contains(milliseconds)
     else { throw UsageError("--for is out of range; accepted: 1s to 4h", path: arguments.path) }
     let swarm = try SwarmClient(arguments)
-    let body: JSON = ["reason": .string(arguments.value("reason") ?? ""), "seconds": .integer(milliseconds / 1000)]
-    let answer = V1.SwarmOverride(
-      try await swarm.call(isEnding ? "DELETE" : "POST", "override", isEnding ? .none : body))
-    let text =
-      isEnding
-      ? "swarm \(swarm.name) guards its resources again"
-      : "\(answer.account) needs no approval of swarm \(swarm.name) until \(answer.until)"
-    try Output.write(answer.json, arguments, or: text + "\n")
+    if isEnding {
+      let ended = V1.SwarmOverride(try await swarm.call("DELETE", "override"))
+      try Output.write(ended.json, arguments, or: "swarm \(swarm.name) guards its resources again\n")
+    } else {
+      let body: JSON = ["reason": .string(arguments.value("reason") ?? ""), "seconds": .integer(milliseconds / 1000)]
+      let begun = V1.SwarmOverride(try await swarm.call("POST", "override", body))
+      let text = "\(begun.account) needs no approval of swarm \(swarm.name) until \(begun.until)\n"
+      try Output.write(begun.json, arguments, or: text)
+    }
     return 0
   }
 

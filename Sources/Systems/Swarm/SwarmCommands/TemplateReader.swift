@@ -9,12 +9,17 @@ package struct TemplateReader: ManifestReader {
     if SwarmTemplate.recognizes(manifest.json) { manifest.json = try Self.template(manifest).swarm }
   }
 
-  /// Prints its notes.
+  /// Converts a configuration, and prints the notes of the conversion to standard error.
+  ///
+  /// - Parameter name: a name for the swarm from the command line, which replaces the one in the file.
   package static func template(_ manifest: Manifest, name: String? = nil) throws -> SwarmTemplate {
     do {
       let template = try SwarmTemplate(manifest.json, name: name)
       for note in template.notes { Output.error("\(manifest.file): \(note)") }
       return template
-    } catch { throw name != nil && error.field == "name" ? error : Manifest.located(error, in: [manifest]) }
+    } catch {
+      let isAboutArgument = name != nil && error.field == "name"
+      throw isAboutArgument ? error : Manifest.located(error, in: [manifest])
+    }
   }
 }
