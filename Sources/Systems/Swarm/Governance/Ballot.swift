@@ -17,7 +17,7 @@ public struct Ballot: Sendable {
   public let name: String
   public let choice: Choice
   /// Of two ballots by one person, only the one with the higher number is accepted after the other.
-  let number: UInt64
+  public let number: UInt64
   let subject: String
   /// Everything in the text.
   public let fields: JSON

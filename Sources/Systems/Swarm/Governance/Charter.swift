@@ -44,7 +44,7 @@ public struct Voter: Sendable {
   public var key: Key
   public var stake: UInt64
   /// Of the last proposal that it signed.
-  var number: UInt64
+  public internal(set) var number: UInt64
   var account: String?
   /// It stands for an entry of ``Charter/agents``.
   public var isAgent: Bool
@@ -185,7 +185,7 @@ public struct Charter: Sendable {
       try Validator(json, defaultMember: first, path: "spec.validators[\(index)]")
     }
     rules = try Rules(spec, path: "spec")
-    for (index, entry) in spec["agents"].items.enumerated() { try seat(entry, path: "spec.agents[\(index)]") }
+    for (index, entry) in spec["agents"].items.enumerated() { try add(agent: entry, path: "spec.agents[\(index)]") }
   }
 
   public var json: JSON {

@@ -68,6 +68,7 @@ public struct SwarmTask: Sendable {
 
   public var name: String { spec["name"].text }
   public var timeout: UInt64 { spec["timeout"].period }
+  var isWaiting: Bool { if case .waiting = state { true } else { false } }
   var isOver: Bool { state == .done || state == .failed }
   /// Its first resource, by which later tasks find the same node.
   var subject: String {

@@ -2,102 +2,72 @@ import Consensus
 import JSON
 import Model
 
-/// An agent that a member runs for the swarm.
-public struct SwarmAgent: Sendable {
-  public let name: String
-  public let group: String
-  public let member: String
-  /// Once its member has created it.
-  public internal(set) var key: Key?
-  public internal(set) var isAwake = true
-  /// When it was spawned or woken, or was last seen with a task.
-  var activeAt: UInt64
-  /// Of its last message.
-  public internal(set) var number: UInt64 = 0
-  /// The times of its messages in the last hour.
-  var sentAt: [UInt64] = []
-
-  /// The name under which an agent proposes.
-  public static func account(of name: String) -> String { "agent:" + name }
-
-  var json: JSON {
-    .fields([
-      "name": .string(name), "group": .string(group), "member": .string(member), "key": key.map { .string($0.hex) },
-      "awake": .bool(isAwake), "activeAt": .count(activeAt), "number": .count(number),
-      "sentAt": .array(sentAt.map { .count($0) }),
-    ])
-  }
-}
-
-extension SwarmAgent {
-  init(_ json: JSON) {
-    self.init(
-      name: json["name"].text, group: json["group"].text, member: json["member"].text, key: Key(hex: json["key"].text),
-      isAwake: json["awake"] == true, activeAt: json["activeAt"].count, number: json["number"].count,
-      sentAt: json["sentAt"].items.map { Optional($0).count })
-  }
-}
-
-/// The unfinished tasks of a group of agents.
-public struct TaskQueue: Sendable {
-  public typealias Place = (initiative: Int, task: Int)
-
-  /// Indices into the open initiatives, oldest first.
-  public internal(set) var waiting: [Place] = []
-  /// By agent.
-  public internal(set) var running: [String: Place] = [:]
-}
-
-/// Which agents exist and are awake, and who has which task. From version 2 on.
+/// Decides which agents exist, which are awake, and which task each has. Agents exist from version 2 of the protocol.
 extension SwarmState {
-  /// How long a member has to create an agent of a pool before another is chosen.
+  /// How long a member has to create an agent of a pool before another member is chosen, in milliseconds.
   private static let creationPeriod: UInt64 = 60_000
-  /// How long that member is passed over. Meanwhile the agent stays, asleep and without a key.
+  /// How long a member that has failed to create an agent is avoided, in milliseconds. The agent stays in the state for
+  /// that time, hibernated and without a key, as the record of the failure.
   private static let avoidancePeriod: UInt64 = 10 * 60_000
 
   public func agent(_ name: String) -> SwarmAgent? { agents.first { $0.name == name } }
 
-  /// By group.
-  public var queues: [String: TaskQueue] {
+  /// The unfinished tasks of agents, by the name of their group.
+  public var taskQueues: [String: TaskQueue] {
     var queues: [String: TaskQueue] = [:]
-    for (index, initiative) in open.enumerated() {
-      for (number, task) in initiative.tasks.enumerated() where task.isForAgent && !task.isOver {
-        if case .leased = task.state, let name = task.agents.last, let agent = agent(name) {
-          queues[agent.group, default: TaskQueue()].running[name] = (index, number)
-        } else if case .waiting = task.state, let group = charter.executor(of: task.spec) {
-          queues[group.name, default: TaskQueue()].waiting.append((index, number))
+    for (initiativeIndex, initiative) in open.enumerated() {
+      for (taskIndex, task) in initiative.tasks.enumerated() where task.isForAgent {
+        switch task.state {
+        case .leased:
+          guard let holder = task.agents.last.flatMap(agent) else { continue }
+          queues[holder.group, default: TaskQueue()].running[holder.name] = (initiativeIndex, taskIndex)
+        case .waiting:
+          guard let group = charter.executor(of: task.spec) else { continue }
+          queues[group.name, default: TaskQueue()].waiting.append((initiativeIndex, taskIndex))
+        case .done, .failed:
+          break
         }
       }
     }
     return queues
   }
 
-  /// From its member, which has created it and holds its key.
+  /// The times at which an agent may be hibernated or removed even if nothing else happens.
+  var agentDeadlines: [UInt64] {
+    agents.flatMap { agent in
+      var periods: [UInt64] = []
+      if let group = charter.group(agent.group) { periods.append(group.idlePeriod) }
+      if agent.key == nil { periods += [Self.creationPeriod, Self.avoidancePeriod] }
+      return periods.map { agent.activeAt + $0 }
+    }
+  }
+
+  /// Records the public key of an agent. The agent's member sends it once it has created the agent.
   mutating func enrol(_ json: JSON, by member: String) throws(APIError) {
     let key = try json["key"].key("key")
+    let isKeyUsable = key != .zero && !charter.voters.contains { $0.key == key }
     guard let index = agents.firstIndex(where: { $0.name == json["agent"].text && $0.member == member }),
-      agents[index].key == nil, key != .zero, !charter.voters.contains(where: { $0.key == key })
+      agents[index].key == nil, isKeyUsable
     else { throw APIError(.conflict, "\(member) has no such agent that lacks a key") }
     agents[index].key = key
     note("agent", 0, "\(agents[index].name) has started on \(member)")
   }
 
+  /// Brings the agents in line with the charter and the number of tasks, and gives waiting tasks to free agents.
   mutating func superviseAgents() {
     guard !charter.agents.isEmpty || !agents.isEmpty else { return }
-    retireAgents()
-    let queues = queues
-    let heard = reportingSeats
+    removeUnwantedAgents()
+    let queues = taskQueues
+    let reporting = reportingSeats
     for group in charter.agents {
       let queue = queues[group.name] ?? TaskQueue()
       if group.isPool {
-        scale(group, for: queue, heard: heard)
+        scale(group, for: queue, reporting: reporting)
       } else if agent(group.name) == nil {
         agents.append(
           SwarmAgent(name: group.name, group: group.name, member: group.fields.member ?? "", activeAt: time))
       }
-      let isServed = heard.map { dispatch(queue, to: group, heard: Set($0.map(\.name))) } ?? true
-      unservedSince[group.name] = isServed ? nil : unservedSince[group.name] ?? time
-      if let since = unservedSince[group.name] { abandon(queue.waiting, of: group, unservedSince: since) }
+      serve(queue, of: group, reporting: reporting)
     }
     unservedSince = unservedSince.filter { charter.group($0.key) != nil }
     for index in charter.voters.indices where charter.voters[index].isAgent {
@@ -105,106 +75,138 @@ extension SwarmState {
     }
   }
 
-  /// When time alone may hibernate or remove an agent.
-  var agentDeadlines: [UInt64] {
-    agents.flatMap { agent in
-      let idle = charter.group(agent.group).map { [$0.idlePeriod] } ?? []
-      return (idle + (agent.key == nil ? [Self.creationPeriod, Self.avoidancePeriod] : [])).map { agent.activeAt + $0 }
-    }
-  }
+  // MARK: Removing
 
-  /// Their tasks go to others when the leases end.
-  private mutating func retireAgents() {
+  /// Removes the agents that the charter no longer has, and old records of failed creations. The tasks of a removed
+  /// agent go to others when their leases end.
+  private mutating func removeUnwantedAgents() {
     for agent in agents {
-      let group = charter.group(agent.group)
-      let isPooled = agent.name != agent.group
-      let isWanted =
-        group?.isPool == isPooled && group?.fields.member ?? agent.member == agent.member
-        && charter.seat(agent.member) != nil
-      let isForgotten = agent.key == nil && !agent.isAwake && time >= agent.activeAt + Self.avoidancePeriod
-      guard !isWanted || isForgotten else { continue }
+      let isExpiredFailure = agent.key == nil && !agent.isAwake && time >= agent.activeAt + Self.avoidancePeriod
+      guard !isInCharter(agent) || isExpiredFailure else { continue }
       agents.removeAll { $0.name == agent.name }
       for index in messages.indices { messages[index].unread.removeAll { $0 == agent.name } }
       note("agent", 0, "\(agent.name) is removed")
     }
   }
 
-  private mutating func scale(_ group: AgentGroup, for queue: TaskQueue, heard: [Seat]?) {
-    let demand = queue.waiting.count + queue.running.count
-    let wanted = min(group.maximum, max(group.minimum, (demand + group.tasksPerAgent - 1) / group.tasksPerAgent))
-    let own = agents.indices.filter { agents[$0].group == group.name }
-    var awake = own.count { agents[$0].isAwake }
-    for index in own.reversed() where agents[index].isAwake {
+  /// Returns whether the charter still has the agent's group and member, and allows the agent to run there.
+  private func isInCharter(_ agent: SwarmAgent) -> Bool {
+    guard let group = charter.group(agent.group), charter.seat(agent.member) != nil else { return false }
+    if let pinnedMember = group.fields.member, pinnedMember != agent.member { return false }
+    return group.isPool == agent.isPooled
+  }
+
+  // MARK: Scaling pools
+
+  /// Hibernates, wakes and spawns agents of a pool until as many are awake as its tasks need.
+  ///
+  /// - Parameter reporting: see ``reportingSeats``. While it is `nil`, no agent is added.
+  private mutating func scale(_ pool: AgentGroup, for queue: TaskQueue, reporting: [Seat]?) {
+    let desiredCount = pool.agentCount(forTasks: queue.count)
+    let poolIndices = agents.indices.filter { agents[$0].group == pool.name }
+    var awakeCount = poolIndices.count { agents[$0].isAwake }
+
+    for index in poolIndices.reversed() where agents[index].isAwake {
       let agent = agents[index]
-      guard queue.running[agent.name] == nil else {
+      let hasTask = queue.running[agent.name] != nil
+      if hasTask {
         agents[index].activeAt = time
         continue
       }
-      let isCutOff = !queue.waiting.isEmpty && heard?.contains { $0.name == agent.member } == false
-      let isSpare = awake > wanted && time >= agent.activeAt + group.idlePeriod
-      let isStuck = agent.key == nil && time >= agent.activeAt + Self.creationPeriod
-      guard isCutOff || isSpare || isStuck || awake > group.maximum else { continue }
+      let isMemberSilent = reporting?.contains { $0.name == agent.member } == false
+      let wasNotCreated = agent.key == nil && time >= agent.activeAt + Self.creationPeriod
+      let isSpare = awakeCount > desiredCount && time >= agent.activeAt + pool.idlePeriod
+      let event: String
+      if isMemberSilent, !queue.waiting.isEmpty {
+        event = "\(agent.name) hibernates: \(agent.member) is silent"
+      } else if wasNotCreated {
+        event = "\(agent.name) hibernates: \(agent.member) has not created it"
+      } else if isSpare || awakeCount > pool.maximum {
+        event = "\(agent.name) hibernates"
+      } else {
+        continue
+      }
       agents[index].isAwake = false
-      awake -= 1
-      note(
-        "agent", 0,
-        "\(agent.name) hibernates"
-          + (isCutOff ? ": \(agent.member) is silent" : isStuck ? ": \(agent.member) has not created it" : ""))
+      awakeCount -= 1
+      note("agent", 0, event)
     }
-    while awake < wanted, let heard, addAgent(to: group, on: heard, queued: demand) { awake += 1 }
+
+    guard let reporting else { return }
+    while awakeCount < desiredCount, addAgent(to: pool, on: reporting, taskCount: queue.count) { awakeCount += 1 }
+    assert(awakeCount == agents.count { $0.group == pool.name && $0.isAwake }, "the count follows every change")
   }
 
-  /// Wakes one if it can, since that is quicker than a new one.
+  /// Wakes a hibernated agent of the pool if it can, because that is quicker, and otherwise spawns a new one.
   ///
-  /// - Returns: whether there was room.
-  private mutating func addAgent(to group: AgentGroup, on heard: [Seat], queued: Int) -> Bool {
-    var able = heard.filter { seat in group.fields.member.map { $0 == seat.name } ?? (seat.capacity > 0) }
-    var running: [String: UInt64] = [:]
-    for agent in agents where agent.isAwake && agent.name != agent.group { running[agent.member, default: 0] += 1 }
-    let sleepers = agents.indices.filter { agents[$0].group == group.name && !agents[$0].isAwake }
-    let failed = sleepers.filter { agents[$0].key == nil }.map { agents[$0].member }
-    if able.contains(where: { !failed.contains($0.name) }) { able.removeAll { failed.contains($0.name) } }
-    let homes = able.filter { seat in sleepers.contains { agents[$0].member == seat.name } }
-    if let seat = roomiest(of: homes, running: running, for: group.needs),
-      let index = sleepers.first(where: { agents[$0].member == seat.name })
+  /// - Returns: whether one of the members had room for the agent.
+  private mutating func addAgent(to pool: AgentGroup, on reporting: [Seat], taskCount: Int) -> Bool {
+    let hibernatedIndices = agents.indices.filter { agents[$0].group == pool.name && !agents[$0].isAwake }
+    // A hibernated agent without a key is one that its member has failed to create.
+    let failedMembers = hibernatedIndices.filter { agents[$0].key == nil }.map { agents[$0].member }
+    let eligible = reporting.filter(pool.mayRun)
+    let reliable = eligible.filter { !failedMembers.contains($0.name) }
+    let candidates = reliable.isEmpty ? eligible : reliable
+    var awakeCounts: [String: UInt64] = [:]
+    for agent in agents where agent.isAwake && agent.isPooled { awakeCounts[agent.member, default: 0] += 1 }
+
+    let withHibernated = candidates.filter { seat in hibernatedIndices.contains { agents[$0].member == seat.name } }
+    if let seat = reserve(pool.needs, onOneOf: withHibernated, running: awakeCounts),
+      let index = hibernatedIndices.first(where: { agents[$0].member == seat.name })
     {
       agents[index].isAwake = true
       agents[index].activeAt = time
-      note("agent", 0, "\(agents[index].name) wakes on \(seat.name), for \(queued) tasks")
+      note("agent", 0, "\(agents[index].name) wakes on \(seat.name), for \(taskCount) tasks")
       return true
     }
-    // More than may be awake, so that those of a lost member can be replaced.
-    let names = (1...2 * group.maximum + failed.count).lazy.map { "\(group.name)-\($0)" }
+
+    // There are more names than agents may be awake, so that the agents of a lost member can be replaced.
+    let numberMax = 2 * pool.maximum + failedMembers.count
+    let names = (1...numberMax).lazy.map { "\(pool.name)-\($0)" }
     guard let name = names.first(where: { agent($0) == nil }),
-      let seat = roomiest(of: able, running: running, for: group.needs)
+      let seat = reserve(pool.needs, onOneOf: candidates, running: awakeCounts)
     else { return false }
-    agents.append(SwarmAgent(name: name, group: group.name, member: seat.name, activeAt: time))
-    note("agent", 0, "\(name) is spawned on \(seat.name), for \(queued) tasks")
+    agents.append(SwarmAgent(name: name, group: pool.name, member: seat.name, activeAt: time))
+    note("agent", 0, "\(name) is spawned on \(seat.name), for \(taskCount) tasks")
     return true
   }
 
-  /// The first agents are preferred, so that the last ones can fall asleep.
+  // MARK: Assigning tasks
+
+  /// Gives the group's waiting tasks to its agents. A task fails if the group has had no usable agent for its timeout.
   ///
-  /// - Returns: whether nothing waits, or an agent can take it in time.
-  private mutating func dispatch(_ queue: TaskQueue, to group: AgentGroup, heard: Set<String>) -> Bool {
-    let ready = agents.filter { $0.group == group.name && $0.isAwake && $0.key != nil && heard.contains($0.member) }
-    var free = ready.filter { queue.running[$0.name] == nil }
-    for (index, number) in queue.waiting where !free.isEmpty {
-      let task = open[index].tasks[number]
-      guard case .waiting(let due) = task.state, time >= due else { continue }
-      let hasUntried = ready.contains { !task.agents.contains($0.name) }
-      guard let place = free.firstIndex(where: { !hasUntried || !task.agents.contains($0.name) }) else { continue }
-      let agent = free.remove(at: place)
-      grantLease(index, number, to: agent.member)
-      open[index].tasks[number].agents.append(agent.name)
+  /// - Parameter reporting: see ``reportingSeats``. While it is `nil`, the tasks wait and none fails.
+  private mutating func serve(_ queue: TaskQueue, of group: AgentGroup, reporting: [Seat]?) {
+    guard let reporting, !queue.waiting.isEmpty else {
+      unservedSince[group.name] = nil
+      return
     }
-    return queue.waiting.isEmpty || !ready.isEmpty
+    let reportingMembers = Set(reporting.map(\.name))
+    let usable = agents.filter { $0.group == group.name && $0.isReady && reportingMembers.contains($0.member) }
+    guard usable.isEmpty else {
+      unservedSince[group.name] = nil
+      assignWaitingTasks(of: queue, to: usable)
+      return
+    }
+    let since = unservedSince[group.name] ?? time
+    unservedSince[group.name] = since
+    for (initiative, task) in queue.waiting where time >= since + open[initiative].tasks[task].timeout {
+      open[initiative].tasks[task].state = .failed
+      open[initiative].tasks[task].message = "no agent of \(group.name) was available"
+    }
   }
 
-  private mutating func abandon(_ tasks: [TaskQueue.Place], of group: AgentGroup, unservedSince since: UInt64) {
-    for (index, number) in tasks where time >= since + open[index].tasks[number].timeout {
-      open[index].tasks[number].state = .failed
-      open[index].tasks[number].message = "no agent of \(group.name) was available"
+  /// Leases the tasks that are due to the agents that have none. The first agents are preferred, so that the last ones
+  /// can hibernate. A task is given to the same agent again only when all usable agents have tried it.
+  private mutating func assignWaitingTasks(of queue: TaskQueue, to usable: [SwarmAgent]) {
+    var free = usable.filter { queue.running[$0.name] == nil }
+    for (initiativeIndex, taskIndex) in queue.waiting where !free.isEmpty {
+      let task = open[initiativeIndex].tasks[taskIndex]
+      guard case .waiting(let due) = task.state, time >= due else { continue }
+      let haveAllTried = usable.allSatisfy { task.agents.contains($0.name) }
+      guard let chosen = free.firstIndex(where: { haveAllTried || !task.agents.contains($0.name) }) else { continue }
+      let agent = free.remove(at: chosen)
+      grantLease(initiativeIndex, taskIndex, to: agent.member)
+      open[initiativeIndex].tasks[taskIndex].agents.append(agent.name)
     }
   }
 }

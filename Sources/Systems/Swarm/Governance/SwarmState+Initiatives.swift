@@ -203,6 +203,7 @@ extension SwarmState {
 
   /// Does all that ballots, reports and the time have made possible.
   mutating func advance() {
+    defer { assertInvariants() }
     for index in open.indices {
       if open[index].phase == .validating { validate(index) }
       if open[index].phase == .voting { count(index) }
@@ -211,7 +212,7 @@ extension SwarmState {
     }
     if version >= 2 {
       superviseAgents()
-      notePlacing()
+      updateLoadDemand()
     }
     guard open.contains(where: { !$0.phase.isOpen }) else { return }
     closed += open.filter { !$0.phase.isOpen }
@@ -252,6 +253,7 @@ extension SwarmState {
   }
 
   mutating func close(_ index: Int, as phase: Initiative.Phase, _ message: String) {
+    assert(open[index].phase.isOpen && !phase.isOpen, "an initiative ends once")
     (open[index].phase, open[index].time, open[index].message) = (phase, time, message)
     note(phase.rawValue, open[index].id, message.isEmpty ? open[index].proposal.title : message)
   }

@@ -59,6 +59,7 @@ extension SwarmState {
   private mutating func fail(_ index: Int, _ number: Int, _ message: String) {
     let task = open[index].tasks[number]
     let attempts = task.holders.count
+    assert(attempts > 0, "only a task that has been leased can fail an attempt")
     let isFinal = attempts >= charter.rules.attempts
     open[index].tasks[number].state = isFinal ? .failed : .waiting(until: time + Self.retryDelay << (attempts - 1))
     open[index].tasks[number].message = message
@@ -119,7 +120,7 @@ extension SwarmState {
     let task = open[index].tasks[number]
     let isFree = task.spec["member"] == nil && !task.holders.isEmpty
     let seats = answering.isEmpty && isFree ? heard.filter { $0.capacity > 0 } : answering
-    if let seat = roomiest(of: seats, running: running, for: needs) { return grantLease(index, number, to: seat.name) }
+    if let seat = reserve(needs, onOneOf: seats, running: running) { return grantLease(index, number, to: seat.name) }
     guard !seats.contains(where: { loads[$0.name]?.free.covers(needs) == true }),
       case .waiting(let since) = task.state
     else { return }
@@ -135,6 +136,7 @@ extension SwarmState {
   }
 
   mutating func grantLease(_ index: Int, _ number: Int, to member: String) {
+    assert(open[index].tasks[number].isWaiting, "a task has one lease at a time, and none after its end")
     let until = time + charter.rules.lease
     open[index].tasks[number].state = .leased(
       to: member, until: until, limit: until + open[index].tasks[number].timeout)

@@ -9,6 +9,7 @@ import Model
 extension SwarmState {
   public static let latestVersion = 2
 
+  /// Throws if the swarm's version is older than the one that a feature needs.
   public func requireVersion(_ needed: Int, for feature: String) throws(APIError) {
     guard version < needed else { return }
     throw APIError(
@@ -17,55 +18,68 @@ extension SwarmState {
     )
   }
 
+  /// Throws if the proposal uses a feature that the swarm's version does not have.
   func requireVersion(for proposal: Proposal) throws(APIError) {
     let fields = proposal.fields
     let tasks = fields["tasks"].items + fields["onFailure"].items
     let deletions: [JSON] = tasks.flatMap { $0["delete"].items }
-    let purges = deletions.contains { $0["purge"] != nil }
-    let uses: KeyValuePairs<String, Bool> = [
-      "agents": fields["agents"] != nil, "voting.selfApproval": fields["rules"]?["voting"]?["selfApproval"] != nil,
-      "a voter's account": fields["voters"].items.contains { $0["account"] != nil },
-      "a task's prompt, agent or needs": tasks.contains { $0["prompt"] ?? $0["agent"] ?? $0["needs"] != nil },
-      "purge": purges,
-    ]
-    for (feature, isUsed) in uses where isUsed { try requireVersion(2, for: feature) }
+    if fields["agents"] != nil {
+      try requireVersion(2, for: "agents")
+    }
+    if fields["rules"]?["voting"]?["selfApproval"] != nil {
+      try requireVersion(2, for: "voting.selfApproval")
+    }
+    if fields["voters"].items.contains(where: { $0["account"] != nil }) {
+      try requireVersion(2, for: "a voter's account")
+    }
+    if tasks.contains(where: { task in ["prompt", "agent", "needs"].contains { task[$0] != nil } }) {
+      try requireVersion(2, for: "a task's prompt, agent or needs")
+    }
+    if deletions.contains(where: { $0["purge"] != nil }) {
+      try requireVersion(2, for: "purge")
+    }
   }
 
-  /// The fields of ``Operation/announce``.
+  /// Returns the fields of ``Operation/announce``, with which a member agrees to the latest version.
   public func consent(signedWith key: PrivateKey) throws -> JSON {
-    ["signature": .string(Hex.encode(try key.sign(statement(for: Self.latestVersion))))]
+    ["signature": .string(Hex.encode(try key.sign(consentStatement(for: Self.latestVersion))))]
   }
 
-  /// The fields of ``Operation/upgrade``.
-  public var upgrade: JSON {
+  /// The fields of ``Operation/upgrade``, with the consents that this member has received.
+  public var upgradeFields: JSON {
     let signatures = consents.sorted { $0.key < $1.key }.map { ($0, JSON.string($1)) }
     return ["version": .count(Self.latestVersion), "signatures": .object(JSONObject(signatures))]
   }
 
-  private func statement(for version: Int) -> [UInt8] { Array("aether swarm version\n\(swarm.hex) \(version)".utf8) }
-
-  mutating func hear(_ json: JSON, from member: Seat) {
+  /// Keeps the consent in an announcement, if the member has signed it.
+  mutating func recordConsent(_ json: JSON, from member: Seat) {
     let signature = json["signature"].text
-    guard member.keys.contains(where: { $0.hasSigned(statement(for: Self.latestVersion), signature: signature) }) else {
-      return
-    }
-    consents[member.name] = signature
+    if isConsent(signature, of: member, to: Self.latestVersion) { consents[member.name] = signature }
   }
 
+  /// Moves the swarm to a newer version. The operation must carry the consent of every member.
   mutating func upgrade(_ json: JSON) throws(APIError) {
-    let wanted = Int(clamping: json["version"].whole)
-    guard wanted > version, wanted <= Self.latestVersion else {
+    let newVersion = Int(clamping: json["version"].whole)
+    guard newVersion > version, newVersion <= Self.latestVersion else {
       throw APIError(.conflict, "the swarm has version \(version)")
     }
-    let statement = statement(for: wanted)
     for seat in charter.seats {
       let signature = (json["signatures"]?[seat.name]).text
-      guard !seat.isInvited, seat.keys.contains(where: { $0.hasSigned(statement, signature: signature) }) else {
-        throw APIError(.failedPrecondition, "member \(seat.name) has not agreed to version \(wanted)")
+      guard !seat.isInvited, isConsent(signature, of: seat, to: newVersion) else {
+        throw APIError(.failedPrecondition, "member \(seat.name) has not agreed to version \(newVersion)")
       }
     }
-    version = wanted
+    version = newVersion
     consents = [:]
-    note("upgraded", 0, "to version \(wanted)")
+    note("upgraded", 0, "to version \(newVersion)")
+  }
+
+  /// Returns the bytes that a member signs to agree to a version.
+  private func consentStatement(for version: Int) -> [UInt8] {
+    Array("aether swarm version\n\(swarm.hex) \(version)".utf8)
+  }
+
+  private func isConsent(_ signature: String, of member: Seat, to version: Int) -> Bool {
+    member.keys.contains { $0.hasSigned(consentStatement(for: version), signature: signature) }
   }
 }

@@ -114,7 +114,7 @@ public struct SwarmState: Sendable {
     case .discover: result = ["added": .array(discover(json["items"].items, by: member))]
     case .certify: result = certificate(of: try initiative(json["initiative"].count))
     case .announce:
-      if let seat = charter.seat(member) { hear(json, from: seat) }
+      if let seat = charter.seat(member) { recordConsent(json, from: seat) }
       throw APIError(.conflict, "an announcement changes nothing")
     case .upgrade: try upgrade(json)
     case .supersede: try supersede(json["initiative"].count, json["message"].text, by: member)

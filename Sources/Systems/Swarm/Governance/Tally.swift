@@ -126,6 +126,7 @@ public struct Tally: Sendable {
       heads.add(1, to: choice)
       stake.add(weights[voter] ?? 0, to: choice)
     }
+    assert(rule.isLegacy || heads.approve + heads.reject + heads.abstain <= count, "a voter counts once")
     let verdicts = (rule.method == .stake ? [] : [heads.isApproved]) + (rule.method == .heads ? [] : [stake.isApproved])
     let isAttended =
       rule.isLegacy || stake.approve + stake.reject + stake.abstain >= rule.participation.least(of: total)

@@ -1,5 +1,3 @@
-import AgentsSchema
-import CommonSchema
 import Gateway
 import Governance
 import HTTP
@@ -9,10 +7,11 @@ import Model
 import SwarmSchema
 
 extension SwarmRoutes {
-  var agents: [Route] {
+  /// The routes that list a swarm's agents and their messages.
+  var agentRoutes: [Route] {
     [
       Route(.get, "/v1/swarms/{name}/agents") { request, context in
-        .json(try await find(request, context).agentReport().json)
+        .json(try await find(request, context).hostedAgents.report().json)
       },
       Route(.get, "/v1/swarms/{name}/messages") { request, context in
         let state = try await find(request, context).newest().state
@@ -27,29 +26,24 @@ extension SwarmRoutes {
   }
 }
 
-extension LocalSwarm {
-  fileprivate func agentReport() async throws -> V1.SwarmAgents {
-    let state = try await newest().state
-    let queues = state.queues
-    var troubles: [String: String] = [:]
-    for stored in try await gateway().store.agents(ofSwarm: resource.withLock(\.metadata.uid), owner: key.owner)
-    where stored.commonStatus.conditions[type: "Ready"]?.isTrue == false && stored.agentSpec.state == .running {
-      troubles[stored.metadata.name] = stored.commonStatus.message
-    }
+extension V1.SwarmAgents {
+  /// Describes the agents and groups in a swarm's state.
+  ///
+  /// - Parameters:
+  ///   - currentRequest: returns the request that an agent on this node is being prompted with.
+  ///   - problem: returns what keeps an agent on this node from working.
+  init(
+    _ state: Governance.SwarmState, currentRequest: (Governance.SwarmAgent) -> AgentRequest?,
+    problem: (Governance.SwarmAgent) -> String?
+  ) {
+    let queues = state.taskQueues
     let agents = state.agents.map { agent in
-      let trouble = crew.failures[agent.name] ?? troubles[AgentManifest.resourceName(agent.name, in: key.name)]
-      let task = queues[agent.group]?.running[agent.name].map { index, number in
-        Matter.task(state.open[index].tasks[number], initiative: state.open[index].id)
-      }
-      let ballot = state.open.first { state.awaited(for: $0).contains(agent.name) }.map { initiative in
-        Matter.ballot(initiative.phase == .voting ? .voter : .validator, initiative)
-      }
-      let activity = (crew.turns[agent.name]?.matter ?? task ?? ballot)?.name
+      let request = currentRequest(agent) ?? state.assignedRequest(of: agent, in: queues[agent.group])
       return V1.SwarmAgent(
         name: agent.name, group: agent.group, member: agent.member,
         roles: state.charter.group(agent.group)?.fields.roles.map(\.rawValue) ?? [],
-        state: !agent.isAwake ? "hibernated" : agent.key == nil ? "starting" : activity == nil ? "idle" : "working",
-        activity: activity ?? "", key: agent.key?.hex, problem: trouble ?? problems["agent \(agent.name)"])
+        state: agent.stateName(hasRequest: request != nil), activity: request?.name ?? "", key: agent.key?.hex,
+        problem: problem(agent))
     }
     let groups = state.charter.agents.map { group in
       V1.SwarmAgentGroup(
@@ -57,6 +51,25 @@ extension LocalSwarm {
         awake: Int64(state.agents.count { $0.group == group.name && $0.isAwake }),
         waiting: Int64(queues[group.name]?.waiting.count ?? 0), running: Int64(queues[group.name]?.running.count ?? 0))
     }
-    return V1.SwarmAgents(items: agents, groups: groups, height: Int64(clamping: state.height))
+    self.init(items: agents, groups: groups, height: Int64(clamping: state.height))
+  }
+}
+
+extension SwarmState {
+  /// Returns the task that the agent holds, or else the first ballot that it owes. The agent may run on any node.
+  fileprivate func assignedRequest(of agent: SwarmAgent, in queue: TaskQueue?) -> AgentRequest? {
+    if let position = queue?.running[agent.name] {
+      let initiative = open[position.initiative]
+      return .task(initiative.tasks[position.task], initiative: initiative.id)
+    }
+    return open.first { awaited(for: $0).contains(agent.name) }.map(AgentRequest.ballot(on:))
+  }
+}
+
+extension SwarmAgent {
+  fileprivate func stateName(hasRequest: Bool) -> String {
+    if !isAwake { return "hibernated" }
+    if key == nil { return "starting" }
+    return hasRequest ? "working" : "idle"
   }
 }

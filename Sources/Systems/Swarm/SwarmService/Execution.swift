@@ -2,87 +2,109 @@ import AppsSchema
 import CommonSchema
 import ContainersSchema
 import Gateway
-import Glibc
 import Governance
 import JSON
+import Logging
 import Model
 import Store
 import SwarmSchema
-import Telemetry
+
+/// Identifies one attempt at a task, for which the swarm has given a member the lease.
+struct TaskLease: Hashable, Sendable {
+  let initiative: UInt64
+  let taskIndex: Int
+  let attempt: Int
+
+  /// The fields of the operation `renew`.
+  var json: JSON { ["initiative": .count(initiative), "task": .count(taskIndex), "attempt": .count(attempt)] }
+
+  /// Returns the fields of the operation `report`.
+  func report(_ outcome: TaskOutcome) -> JSON {
+    switch outcome {
+    case .finished(let succeeded, let message):
+      json.with(["succeeded": .bool(succeeded), "message": message.map(JSON.string)])
+    case .aborted(let reason):
+      json.with(["message": .string(reason)])
+    }
+  }
+}
+
+/// How an attempt at a task has ended.
+enum TaskOutcome: Sendable, Equatable {
+  /// The work has come to its end. An agent says itself whether it has succeeded.
+  case finished(succeeded: Bool, message: String?)
+  /// An error or the task's timeout has ended the work.
+  case aborted(reason: String)
+}
 
 /// Carries out the tasks that are leased to this node's members.
-extension LocalSwarm {
-  func startJobs(of member: View) {
+struct TaskRunner: Sendable {
+  /// How long a job waits after it has given up a task, so that it is not started again at once.
+  private static let retryDelay = Duration.milliseconds(500)
+
+  let key: ResourceKey
+  let client: ConsensusClient
+  let node: NodeAccess
+  let warrants: Warrants
+  let agentTurns: AgentTurns
+  let jobs: Jobs
+  let logger: Logger
+
+  /// Starts a job for each task that is leased to the member. Must be called on the swarm's queue.
+  func startLeasedTasks(of member: MemberView) {
     for initiative in member.state.open {
-      for (number, task) in initiative.tasks.enumerated() {
+      for (index, task) in initiative.tasks.enumerated() {
         guard case .leased(member.name, _, _) = task.state else { continue }
-        let lease: JSON = [
-          "initiative": .count(initiative.id), "task": .count(number), "attempt": .count(task.holders.count),
-        ]
-        run("task \(initiative.id)/\(number)/\(task.holders.count)") {
-          try await self.carryOut(task, of: initiative, lease: lease, as: member)
-        }
+        let lease = TaskLease(initiative: initiative.id, taskIndex: index, attempt: task.holders.count)
+        jobs.start(.task(lease)) { try await carryOut(task, of: initiative, lease: lease, as: member) }
       }
     }
-    startValidators(of: member)
-    startTurns(of: member)
-    startReportingLoad(of: member)
   }
 
-  private func startReportingLoad(of member: View) {
-    let isDue = loadsReportedAt[member.name].map { .now - $0 >= .milliseconds(NodeLoad.interval) } ?? true
-    run("load of \(member.name)", if: member.state.needsLoads && isDue && member.canDecide) {
-      try await self.reportLoad(of: member)
-    }
-  }
-
-  func reportLoad(of member: View) async throws {
-    guard let usage = HostUsage.current() else { throw APIError(.unavailable, "/proc cannot be read") }
-    let idle = Double(sysconf(Int32(_SC_NPROCESSORS_ONLN))) - usage.load[0]
-    let free: JSON = ["memory": .integer(usage.memoryAvailableBytes), "cpu": .count(Int(max(0, idle) * 1000))]
-    try await submit(.load, free, through: member)
-    loadsReportedAt[member.name] = .now
-  }
-
-  private func carryOut(_ task: SwarmTask, of initiative: Initiative, lease: JSON, as member: View) async throws {
-    let gateway = try gateway()
-    let renewal = Duration.milliseconds(member.state.charter.rules.lease / 3)
+  /// Runs the task while it renews the lease, and reports the outcome to the swarm.
+  private func carryOut(_ task: SwarmTask, of initiative: Initiative, lease: TaskLease, as member: MemberView)
+    async throws
+  {
+    let gateway = try node.gateway()
+    let renewalInterval = Duration.milliseconds(member.state.charter.rules.lease / 3)
     do {
       // After a restart the member may see a lease that has long ended, so the swarm confirms it first.
-      try await submit(.renew, lease, through: member)
-      let report = try await withThrowingTaskGroup(of: JSON.self) { [key] group in
-        group.addTask {
-          do {
-            if task.isForAgent { return try await self.delegate(task, of: initiative) }
-            let caller = try await self.caller(for: initiative)
-            let message = try await Gateway.$approvedBy.withValue(key) { try await gateway.perform(task, by: caller) }
-            return ["succeeded": true, "message": .string(message)]
-          } catch { return ["message": .string(APIError(wrapping: error).message)] }
-        }
+      try await client.submit(.renew, lease.json, through: member)
+      let outcome = try await withThrowingTaskGroup(of: TaskOutcome.self) { group in
+        group.addTask { await perform(task, of: initiative, in: gateway) }
         group.addTask {
           try await Task.sleep(for: .milliseconds(task.timeout))
-          return [
-            "message": .string(
-              "not \(task.isForAgent ? "done" : task.fields.until.rawValue) after \(task.timeout / 1000) s")
-          ]
+          let goal = task.isForAgent ? "done" : task.fields.until.rawValue
+          return .aborted(reason: "not \(goal) after \(task.timeout / 1000) s")
         }
         group.addTask {
           while true {
-            try await Task.sleep(for: renewal)
-            try await self.submit(.renew, lease, through: member)
+            try await Task.sleep(for: renewalInterval)
+            try await client.submit(.renew, lease.json, through: member)
           }
         }
         defer { group.cancelAll() }
-        return try await group.next() ?? [:]
+        guard let first = try await group.next() else { throw CancellationError() }
+        return first
       }
       try Task.checkCancellation()
-      try await submit(
-        .report, lease.with(["succeeded": report["succeeded"], "message": report["message"]]), through: member)
+      try await client.submit(.report, lease.report(outcome), through: member)
     } catch {
       // The lease runs out, or has; either way the swarm sees to the task.
       logger.debug(
         "gave up a task", ["initiative": .init(initiative.id), "task": .string(task.name), "error": .init(error)])
-      try? await Task.sleep(for: .milliseconds(500))
+      try? await Task.sleep(for: Self.retryDelay)
+    }
+  }
+
+  private func perform(_ task: SwarmTask, of initiative: Initiative, in gateway: Gateway) async -> TaskOutcome {
+    do {
+      if task.isForAgent { return try await agentTurns.delegate(task, of: initiative) }
+      let caller = try warrants.caller(for: initiative)
+      let message = try await Gateway.$approvedBy.withValue(key) { try await gateway.perform(task, by: caller) }
+      return .finished(succeeded: true, message: message)
+    } catch {
+      return .aborted(reason: APIError(wrapping: error).message)
     }
   }
 }

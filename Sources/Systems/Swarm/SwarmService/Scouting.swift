@@ -20,7 +20,7 @@ package struct Source: Sendable {
   var address: WebAddress? { WebAddress(fields.url) }
   var interval: Duration { fields.every }
   /// Its name among the swarm's problems.
-  package var part: String { "source \(name)" }
+  package var part: String { Activity.source(name).description }
 
   package static func all(of swarm: Resource) -> [Source] { swarm.swarmSpec.sources.map(Source.init) }
 
@@ -113,17 +113,6 @@ package struct Source: Sendable {
   }
 }
 
-/// What a node remembers of the sources of a swarm while it runs.
-struct Scouting {
-  /// By name. A source whose entry has changed starts anew.
-  fileprivate var sources: [String: (fields: V1.Swarm.Spec.Source, due: ContinuousClock.Instant, urls: Set<String>)] =
-    [:]
-  /// As the specification of that generation has them.
-  fileprivate var declared: (generation: Int64, sources: [Source])?
-  /// By URL.
-  fileprivate var proposals: [String: Task<Initiative, any Error>] = [:]
-}
-
 /// The outcome of reading a source once.
 package struct Reading: Sendable {
   package let source: Source
@@ -132,46 +121,108 @@ package struct Reading: Sendable {
   package var problem: String?
 }
 
-/// Reads the sources, records what is new, and proposes the best.
-extension LocalSwarm {
-  /// After the swarm, not the feed, has failed.
+/// Reads a swarm's sources, records what is new, and proposes the best.
+actor FeedScout {
+  /// What the node remembers of a source while it runs.
+  private struct Progress {
+    let fields: V1.Swarm.Spec.Source
+    var nextReading = ContinuousClock.now
+    /// The URLs that the feed listed at the last reading.
+    var listedURLs: Set<String> = []
+  }
+
+  /// The time until the next reading after the swarm, not the feed, has failed.
   private static let retryDelay = Duration.seconds(30)
 
-  /// - Parameter isReady: a member can record what is found, and has no scout that decides on that.
-  /// - Returns: when those are due that are not being read.
-  func startScouting(isReady: Bool) -> [ContinuousClock.Instant] {
-    let sources = sources()
-    guard isReady else { return [] }
+  private let resource: SwarmResource
+  private let client: ConsensusClient
+  private let records: RecordStore
+  private let proposer: Proposer
+  private let jobs: Jobs
+  private let rounds: Rounds
+  private let problems: Problems
+  /// The progress of each source, by its name. A source whose entry has changed starts again.
+  private var progress: [String: Progress] = [:]
+  /// The sources that one generation of the specification declares.
+  private var declared: (generation: Int64, sources: [Source])?
+  /// The proposals that are being submitted, by the URL of their discovery.
+  private var proposals: [String: Task<Initiative, any Error>] = [:]
+
+  nonisolated var unownedExecutor: UnownedSerialExecutor { jobs.unownedExecutor }
+
+  init(
+    resource: SwarmResource, client: ConsensusClient, records: RecordStore, proposer: Proposer, jobs: Jobs,
+    rounds: Rounds, problems: Problems
+  ) {
+    self.resource = resource
+    self.client = client
+    self.records = records
+    self.proposer = proposer
+    self.jobs = jobs
+    self.rounds = rounds
+    self.problems = problems
+  }
+
+  /// Starts reading the sources that are due. That needs a member that can record discoveries, and it is left to the
+  /// scout agent if a member on this node has one.
+  ///
+  /// - Returns: the times at which the other sources are due.
+  func startDueReadings(given members: [MemberView]) -> [ContinuousClock.Instant] {
+    let sources = currentSources()
+    let hasScoutAgent = members.contains { member in
+      member.state.charter.agents.contains { $0.has(.scout) && $0.fields.member == member.name }
+    }
+    guard !hasScoutAgent, members.contains(where: { $0.status.mode == .normal }) else { return [] }
     var deadlines: [ContinuousClock.Instant] = []
     for source in sources {
-      guard let due = scouting.sources[source.name]?.due else { continue }
+      guard let due = progress[source.name]?.nextReading else { continue }
       if due > .now {
         deadlines.append(due)
       } else {
-        run("reading \(source.name)") { _ = await self.scout(source) }
+        jobs.start(.reading(source: source.name)) { _ = await self.read(source) }
       }
     }
     return deadlines
   }
 
-  /// Reads all sources now, side by side.
-  package func scout() async throws -> [Reading] {
-    if let stored = try await gateway().present(key) { update(stored) }
-    return await withTaskGroup(of: Reading.self) { [sources = sources()] group in
-      for source in sources { group.addTask { await self.scout(source) } }
+  /// Reads all sources now, concurrently.
+  func readAll() async -> [Reading] {
+    await withTaskGroup(of: Reading.self) { [sources = currentSources()] group in
+      for source in sources { group.addTask { await self.read(source) } }
       var readings: [Reading] = []
       for await reading in group { readings.append(reading) }
       return readings.sorted { $0.source.name < $1.source.name }
     }
   }
 
+  /// Reads all sources for a scout agent, and proposes nothing. The readings have only the items that are new.
+  ///
+  /// - Parameter scoreMin: the score from which items are recorded as discoveries, or `nil` to record none.
+  func readNewItems(recordingFrom scoreMin: Int64?) async throws -> [Reading] {
+    let recordedURLs = try await client.newest().state.discoveredURLs
+    var readings: [Reading] = []
+    for source in currentSources() {
+      var reading = Reading(source: source)
+      do {
+        reading.found = try await source.read().filter { !recordedURLs.contains($0.url) }
+        reading.added = try await record(reading.found.filter { $0.score >= scoreMin ?? .max }, of: source)
+        problems.clear(.source(source.name))
+      } catch {
+        problems.report(.source(source.name), error)
+        reading.problem = APIError(wrapping: error).message
+      }
+      readings.append(reading)
+    }
+    return readings
+  }
+
   /// - Parameters:
   ///   - discovery: with its `source`.
   ///   - task: of a user, who may bring up again what was never decided.
   /// - Returns: the earlier initiative, if there is one for its URL.
-  package func propose(discovery: JSON, task: String? = nil, by caller: Caller) async throws -> Initiative {
+  func propose(discovery: JSON, task: String? = nil, by caller: Caller) async throws -> Initiative {
     let url = discovery["url"].text
-    if let running = scouting.proposals[url] { return try await running.value }
+    if let running = proposals[url] { return try await running.value }
     let proposal = JSON.fields([
       "title": .string(Feed.title(from: discovery["title"].text)), "description": discovery["description"],
       "category": discovery["category"],
@@ -181,74 +232,81 @@ extension LocalSwarm {
       ]),
     ])
     let running = Task {
-      defer { scouting.proposals[url] = nil }
-      let earlier = try await newest().state.initiativesByURL[url]
+      defer { proposals[url] = nil }
+      let earlier = try await client.newest().state.initiativesByURL[url]
       if let earlier, task == nil || ![.expired, .withdrawn].contains(earlier.phase) { return earlier }
-      return try await propose(proposal.text(), by: caller)
+      return try await proposer.propose(proposal.text(), by: caller)
     }
-    scouting.proposals[url] = running
+    proposals[url] = running
     return try await running.value
   }
 
-  /// From the resource, since they change without an initiative.
-  func sources() -> [Source] {
-    let resource = resource.withLock { $0 }
-    if let declared = scouting.declared, declared.generation == resource.metadata.generation { return declared.sources }
-    let sources = Source.all(of: resource)
-    scouting.declared = (resource.metadata.generation, sources)
-    for name in scouting.sources.keys where !sources.contains(where: { $0.name == name }) {
-      (scouting.sources[name], problems["source \(name)"]) = (nil, nil)
+  /// Returns the sources of the Swarm resource, which change without an initiative, and forgets the former ones.
+  private func currentSources() -> [Source] {
+    let swarm = resource.current
+    if let declared, declared.generation == swarm.metadata.generation { return declared.sources }
+    let sources = Source.all(of: swarm)
+    declared = (swarm.metadata.generation, sources)
+    for name in progress.keys where !sources.contains(where: { $0.name == name }) {
+      progress[name] = nil
+      problems.clear(.source(name))
     }
-    for source in sources where scouting.sources[source.name]?.fields != source.fields {
-      (scouting.sources[source.name], problems[source.part]) = ((source.fields, .now, []), nil)
+    for source in sources where !isCurrent(source) {
+      progress[source.name] = Progress(fields: source.fields)
+      problems.clear(.source(source.name))
     }
     return sources
   }
 
-  private func scout(_ source: Source) async -> Reading {
-    var (reading, failure) = (Reading(source: source), (any Error)?.none)
-    var isCurrent: Bool { scouting.sources[source.name]?.fields == source.fields }
-    if isCurrent { scouting.sources[source.name]?.due = .now + source.interval }
+  /// Returns whether the source's entry is still the same. It may change while the source is being read.
+  private func isCurrent(_ source: Source) -> Bool { progress[source.name]?.fields == source.fields }
+
+  /// Reads a source, records its new items, and proposes those whose score is high enough.
+  private func read(_ source: Source) async -> Reading {
+    var reading = Reading(source: source)
+    var failure: (any Error)?
+    if isCurrent(source) { progress[source.name]?.nextReading = .now + source.interval }
     do {
       reading.found = try await source.read()
       reading.added = try await record(reading.found, of: source)
-      if isCurrent { scouting.sources[source.name]?.urls = Set(reading.found.map(\.url)) }
+      if isCurrent(source) { progress[source.name]?.listedURLs = Set(reading.found.map(\.url)) }
       try await proposeMarked(of: source)
     } catch { failure = error }
     reading.problem = failure.map { APIError(wrapping: $0).message }
-    guard isCurrent, !Task.isCancelled else { return reading }
-    if let failure { report(source.part, failure) } else { problems[source.part] = nil }
+    guard isCurrent(source), !Task.isCancelled else { return reading }
+    if let failure { problems.report(.source(source.name), failure) } else { problems.clear(.source(source.name)) }
     if !reading.found.isEmpty, (failure as? APIError)?.code == .unavailable {
-      scouting.sources[source.name]?.due = .now + min(source.interval, Self.retryDelay)
-      wakeups.wake()
+      progress[source.name]?.nextReading = .now + min(source.interval, Self.retryDelay)
+      rounds.wake()
     }
     return reading
   }
 
-  /// - Returns: how many are new.
-  func record(_ found: [Discovery], of source: Source) async throws -> Int {
-    let member = try await member()
+  /// Submits the items that are new as discoveries, and returns how many the swarm has added.
+  private func record(_ found: [Discovery], of source: Source) async throws -> Int {
+    let member = try await client.member()
     // The state keeps only the latest; what a feed still lists is not new when it has dropped out there.
-    let known = Set(member.state.discoveries.map { $0["url"].text }).union(scouting.sources[source.name]?.urls ?? [])
-    let items = found.reversed().filter { !known.contains($0.url) }.map { discovery in
+    let seenURLs = member.state.discoveredURLs.union(progress[source.name]?.listedURLs ?? [])
+    let items = found.reversed().filter { !seenURLs.contains($0.url) }.map { discovery in
       let isWanted = discovery.score >= source.fields.proposeFrom ?? .max
       return discovery.json.with(["source": .string(source.name), "propose": isWanted ? true : .none])
     }
     guard !items.isEmpty else { return 0 }
-    return try await submit(.discover, ["items": .array(items)], through: member).result["added"].items.count
+    return try await client.submit(.discover, ["items": .array(items)], through: member).result["added"].items.count
   }
 
   /// The mark is in the replicated state, so that a refused or interrupted proposal is made at the next reading.
   private func proposeMarked(of source: Source) async throws {
     guard source.fields.proposeFrom != nil else { return }
-    let state = try await newest().state
-    let (proposed, members) = (state.initiativesByURL, record?.members.map(\.name) ?? [])
+    let state = try await client.newest().state
+    let proposed = state.initiativesByURL
+    let members = records.memberNames
     // An older discovery may have had an initiative that is no longer kept.
     let isComplete = state.totals["proposed", default: 0] == state.open.count + state.closed.count
     let horizon = isComplete ? 0 : state.closed.first?.time ?? state.time
-    var scout = Caller(user: key.owner, expiresAt: .now())
+    var scout = Caller(user: resource.key.owner, expiresAt: .now())
     // An account of its own, so that a busy feed does not use up the owner's open initiatives.
-    scout.account = "scout:\(key.owner)"
+    scout.account = "scout:\(resource.key.owner)"
     var refusal: APIError?
     for discovery in state.discoveries.reversed()
     where discovery["propose"] == true && discovery["source"].text == source.name
@@ -268,6 +326,8 @@ extension LocalSwarm {
 }
 
 extension SwarmState {
+  fileprivate var discoveredURLs: Set<String> { Set(discoveries.map { $0["url"].text }) }
+
   /// The latest initiative for each `data.url`.
   var initiativesByURL: [String: Initiative] {
     let pairs = (closed + open).compactMap { one in one.proposal.fields["data"]?["url"]?.stringValue.map { ($0, one) } }

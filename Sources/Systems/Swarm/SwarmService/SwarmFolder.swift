@@ -28,9 +28,62 @@ struct SwarmRecord: Sendable {
   /// For warrants.
   var secret = Secret.random(32)
   /// With whose rights agents are created, by the digest of their template. Others get the plain ones of the owner.
-  var agentRights: JSONObject = [:]
+  var agentRights: [String: ProposerRights] = [:]
   /// How many discoveries each proposer has been shown.
-  var discoveriesShown: JSONObject = [:]
+  var discoveriesShown: [String: UInt64] = [:]
+
+  var hasRemoteMembers: Bool { seats.count > members.count }
+
+  func json() throws -> JSON {
+    let rights = agentRights.sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) }
+    let shown = discoveriesShown.sorted { $0.key < $1.key }.map { ($0.key, JSON.count($0.value)) }
+    return [
+      "genesis": genesis.json, "members": .array(try members.map { try $0.json() }), "seats": .array(seats.map(\.json)),
+      "secret": .string(Hex.encode(secret.exposed())), "agentRights": .object(JSONObject(rights)),
+      "discoveriesShown": .object(JSONObject(shown)),
+    ]
+  }
+}
+
+extension SwarmRecord {
+  /// Decodes ``json()``. Records of version 0.1.0 have no `agentRights` and `discoveriesShown`.
+  ///
+  /// - Parameter genesis: the record's field `genesis`, decoded.
+  init(_ json: JSON, genesis: Genesis) throws {
+    var reader = try FieldReader(json, path: "")
+    self.genesis = genesis
+    members = try reader.array("members").enumerated().map { try Member($1, path: "members[\($0)]") }
+    seats = try reader.array("seats").map(Seat.init)
+    secret = Secret(try Hex.decode(reader.string("secret")))
+    for entry in try reader.optionalObject("agentRights")?.objectValue?.members ?? [] {
+      agentRights[entry.name] = try ProposerRights(entry.value, path: "agentRights.\(entry.name)")
+    }
+    for entry in try reader.optionalObject("discoveriesShown")?.objectValue?.members ?? [] {
+      guard let count = entry.value.integerValue.flatMap(UInt64.init(exactly:)) else {
+        throw APIError.invalid("discoveriesShown.\(entry.name)", "is not a count")
+      }
+      discoveriesShown[entry.name] = count
+    }
+  }
+}
+
+extension SwarmRecord.Member {
+  fileprivate init(_ json: JSON, path: String) throws {
+    var reader = try FieldReader(json, path: path)
+    guard let id = ID(hex: try reader.string("id")) else { throw APIError.invalid(reader.path("id"), "is not an ID") }
+    self.id = id
+    name = try reader.string("name")
+    listen = try SocketAddress(parsing: reader.string("listen"))
+    keys = try reader.stringArray("keys").map { try SigningKey(PrivateKey(der: Secret(Hex.decode($0)))) }
+    guard !keys.isEmpty else { throw APIError.invalid(reader.path("keys"), "is empty") }
+  }
+
+  fileprivate func json() throws -> JSON {
+    [
+      "name": .string(name), "id": .string(id.hex), "listen": .string(listen.description),
+      "keys": .array(try keys.map { .string(Hex.encode(try $0.privateKey.der().exposed())) }),
+    ]
+  }
 }
 
 /// `swarm.json`, and a folder with the log of each member. Blocks.
@@ -43,18 +96,13 @@ package struct SwarmFolder: Sendable {
   func read() throws -> SwarmRecord? {
     guard let bytes = try Files.readIfPresent(path + "/swarm.json", limit: 16 << 20) else { return nil }
     let json = try JSON.parse(bytes)
-    let members = try json["members"].items.map { member in
-      let keys = try member["keys"].words.map { try SigningKey(PrivateKey(der: Secret(Hex.decode($0)))) }
-      guard let id = ID(hex: member["id"].text), !keys.isEmpty else {
-        throw APIError(.internal, "\(path)/swarm.json is damaged")
-      }
-      return SwarmRecord.Member(
-        name: member["name"].text, id: id, listen: try SocketAddress(parsing: member["listen"].text), keys: keys)
+    let genesis = try Genesis(json["genesis"] ?? [:])
+    do {
+      return try SwarmRecord(json, genesis: genesis)
+    } catch let error as APIError {
+      // The error's own message may quote a key.
+      throw APIError(.internal, "\(path)/swarm.json is damaged" + (error.field.map { " at \($0)" } ?? ""))
     }
-    return SwarmRecord(
-      genesis: try Genesis(json["genesis"] ?? [:]), members: members, seats: json["seats"].items.map(Seat.init),
-      secret: Secret(try Hex.decode(json["secret"].text)), agentRights: json["agentRights"]?.objectValue ?? [:],
-      discoveriesShown: json["discoveriesShown"]?.objectValue ?? [:])
   }
 
   /// An unreadable record is reported when the members start.
@@ -69,18 +117,7 @@ package struct SwarmFolder: Sendable {
   }
 
   func write(_ record: SwarmRecord) throws {
-    let members = try record.members.map { member -> JSON in
-      [
-        "name": .string(member.name), "id": .string(member.id.hex), "listen": .string(member.listen.description),
-        "keys": .array(try member.keys.map { .string(Hex.encode(try $0.privateKey.der().exposed())) }),
-      ]
-    }
-    let json: JSON = [
-      "genesis": record.genesis.json, "members": .array(members), "seats": .array(record.seats.map(\.json)),
-      "secret": .string(Hex.encode(record.secret.exposed())), "agentRights": .object(record.agentRights),
-      "discoveriesShown": .object(record.discoveriesShown),
-    ]
-    try Files.replace(path + "/swarm.json", with: json.bytes(.pretty), mode: 0o600, durable: true)
+    try Files.replace(path + "/swarm.json", with: record.json().bytes(.pretty), mode: 0o600, durable: true)
   }
 
   func found(_ spec: JSON, owner: String) throws -> SwarmRecord {
@@ -104,7 +141,7 @@ package struct SwarmFolder: Sendable {
     let genesis = try Genesis(charter, network: V1.Swarm.Spec(spec).network.rawValue)
     var record = SwarmRecord(genesis: genesis, members: members, seats: charter.seats)
     // The rights that these need were checked when the Swarm was declared.
-    let rights: JSON = ["account": .string(owner), "roles": [.string(Caller.administrator)]]
+    let rights = ProposerRights(account: owner, roles: [Caller.administrator])
     for group in charter.agents { record.agentRights[AgentManifest.digest(of: group.template)] = rights }
     return try create(record)
   }

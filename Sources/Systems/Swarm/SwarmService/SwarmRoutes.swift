@@ -42,7 +42,7 @@ package struct SwarmRoutes: Sendable {
       Route(.get, "/v1/swarms/{name}/audit", audit),
       Route(.post, "/v1/swarms/{name}/join", join),
       Route(.post, "/v1/swarms/{name}/control", control),
-    ] + scouting + agents + overriding
+    ] + scouting + agentRoutes + overrideRoutes
   }
 
   package func find(_ request: HTTPRequest, _ context: HTTPContext, query: Set<String> = []) async throws -> LocalSwarm
@@ -71,7 +71,8 @@ package struct SwarmRoutes: Sendable {
     let state = try await swarm.newest().state
     let initiative = try state.initiative(id)
     var json = initiative.json.with(["swarm": .string(state.swarm.hex), "height": .count(state.height)])
-    if let reader, state.version < 2, case let text = try await swarm.presentDifference(of: initiative, for: reader),
+    if let reader, state.version < 2,
+      case let text = try await swarm.preview.currentDifference(of: initiative, for: reader),
       !text.isEmpty
     {
       json = json.with(["difference": .string(text)])
@@ -83,7 +84,7 @@ package struct SwarmRoutes: Sendable {
     let swarm = try await find(request, context, query: ["after", "wait"])
     let after = try request.queryInteger("after", 0 ... .max) ?? 0
     let seconds = try request.queryInteger("wait", 0...60) ?? 0
-    let state = try await swarm.state(within: .seconds(seconds)) { $0.events.last?.number ?? 0 > after }
+    let state = try await swarm.client.state(within: .seconds(seconds)) { $0.events.last?.number ?? 0 > after }
     return list(state.events.filter { $0.number > after }.map(\.json), state)
   }
 
@@ -92,7 +93,7 @@ package struct SwarmRoutes: Sendable {
     let (proposal, ballot) = (try reader.required("initiative"), try reader.optionalObject("ballot"))
     try reader.refuseUnknown()
     let swarm = try await find(request, context)
-    let proposed = try await swarm.propose(
+    let proposed = try await swarm.proposer.propose(
       proposal.stringValue ?? proposal.text(), ballot: ballot, by: context.caller())
     return try await initiative(proposed.id, of: swarm, status: .created)
   }
@@ -100,7 +101,7 @@ package struct SwarmRoutes: Sendable {
   @Sendable private func withdraw(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (swarm, id) = (try await find(request, context), try id(context))
     let proposed = try await swarm.newest().state.initiative(id)
-    let local = await swarm.record?.members.map(\.name) ?? []
+    let local = swarm.records.memberNames
     guard local.contains(proposed.member) else {
       let cause: String =
         proposed.isUndecided
@@ -108,8 +109,8 @@ package struct SwarmRoutes: Sendable {
         : "it is \(proposed.phase) already"
       throw APIError(.failedPrecondition, "initiative \(id) was proposed on another node, and \(cause)")
     }
-    let member = try await swarm.member(proposed.member)
-    try await swarm.submit(
+    let member = try await swarm.client.member(proposed.member)
+    try await swarm.client.submit(
       .withdraw, ["initiative": .count(id), "proposer": .string(context.caller().account)], through: member)
     return try await initiative(id, of: swarm)
   }
@@ -118,19 +119,19 @@ package struct SwarmRoutes: Sendable {
     let ballot = try Ballot(await request.document())
     let (swarm, id) = (try await find(request, context), try id(context))
     // The member would vouch for it as the answer of an automaton, app or agent.
-    let member = try await swarm.member()
+    let member = try await swarm.client.member()
     guard
       ballot.role != .validator
         || member.state.charter.validators.contains(where: { $0.name == ballot.name && $0.key != nil })
     else { throw APIError(.forbidden, "\(ballot.name.prefix(63)) is not a validator with a key") }
-    try await swarm.submit(.ballot, ["initiative": .count(id), "ballot": ballot.json], through: member)
+    try await swarm.client.submit(.ballot, ["initiative": .count(id), "ballot": ballot.json], through: member)
     return try await initiative(id, of: swarm)
   }
 
   @Sendable private func receipt(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let (swarm, id) = (try await find(request, context), try id(context))
-    let member = try await swarm.member()
-    let (result, receipt) = try await swarm.submit(.certify, ["initiative": .count(id)], through: member)
+    let member = try await swarm.client.member()
+    let (result, receipt) = try await swarm.client.submit(.certify, ["initiative": .count(id)], through: member)
     guard let receipt else { throw APIError(.internal, "the members have not signed") }
     return .json([
       "format": "aether-receipt/1",
@@ -162,7 +163,7 @@ package struct SwarmRoutes: Sendable {
     ]
     let resource = try await gateway.create(
       Resource(kind: key.kind, metadata: Metadata(name: key.name, owner: key.owner), spec: spec), by: caller)
-    do { try await swarms.running(resource).join(token, listen: address) } catch {
+    do { try await swarms.running(resource).members.join(token, listen: address) } catch {
       _ = try await gateway.store.delete(key, uid: resource.metadata.uid)
       throw error
     }
@@ -184,9 +185,11 @@ package struct SwarmRoutes: Sendable {
     let swarm = try await find(request, context)
     switch action {
     case "suspect":
-      for view in name == nil ? await swarm.views() : [try await swarm.member(name)] { view.host.suspect() }
-    case "rejoin": try await swarm.rejoin(swarm.member(name))
-    case "upgrade" where name == nil: try await swarm.upgrade()
+      for view in name == nil ? await swarm.client.views() : [try await swarm.client.member(name)] {
+        view.host.suspect()
+      }
+    case "rejoin": try await swarm.members.rejoin(swarm.client.member(name))
+    case "upgrade" where name == nil: try await ProtocolUpgrade(client: swarm.client, records: swarm.records).run()
     case "upgrade": throw APIError.invalid("member", "is only for suspect and rejoin")
     default:
       throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "start, stop, suspect, rejoin, upgrade")

@@ -61,7 +61,7 @@ public struct SwarmService: Approver {
     guard let owner = resources.first?.metadata.owner else { return }
     let keys = Set(resources.map(\.key))
     let others = swarms.all(of: owner).filter { !keys.contains($0.key) }
-    let count = others.reduce(0) { $0 + $1.founders } + resources.reduce(0) { $0 + $1.swarmSpec.localMembers.count }
+    let count = others.reduce(0) { $0 + $1.founderCount } + resources.reduce(0) { $0 + $1.swarmSpec.localMembers.count }
     guard count <= settings.membersPerUser else {
       throw APIError(
         .failedPrecondition,
@@ -76,7 +76,7 @@ public struct SwarmService: Approver {
       resource.swarmSpec = resource.swarmSpec.withInvitations(of: previous.swarmSpec)
       return resource
     }
-    for (index, manifest) in AgentManifest.all(of: resource).enumerated() {
+    for (index, manifest) in AgentManifest.samples(of: resource).enumerated() {
       guard let gateway = swarms.gateway else { throw APIError(.unavailable, "the daemon is starting") }
       try manifest.check(gateway.kinds, path: "spec.agents[\(index)]")
       do { try await gateway.requireOneApprover(for: manifest.resource) } catch {
@@ -89,7 +89,7 @@ public struct SwarmService: Approver {
   /// Its first agents are created without their declarer, who must therefore have the rights that they need.
   public func rights(of resource: Resource) -> [NodeRight.Request] {
     guard let gateway = swarms.gateway, resource.kind == V1.Swarm.kind else { return [] }
-    return AgentManifest.all(of: resource).enumerated().flatMap { index, manifest in
+    return AgentManifest.samples(of: resource).enumerated().flatMap { index, manifest in
       let agent = manifest.resource
       let requests =
         (gateway.kinds[agent.kind]?.rights(agent) ?? []) + gateway.services.flatMap { $0.rights(of: agent) }
@@ -113,20 +113,22 @@ public struct SwarmService: Approver {
     guard settings.enforcesApprovals else { return }
     let owner = Caller(user: approver.metadata.owner, expiresAt: .now())
     let swarm = try await swarms.running(approver)
-    if let caller, caller.isAdministrator, await swarm.isOverridden(by: caller.account) {
-      for target in change.targets {
+    if let caller, caller.isAdministrator, swarm.isOverridden(by: caller.account) {
+      for target in change.auditDescriptions {
         audit.record("APPROVAL_OVERRIDDEN", "\(caller.account): \(target)", of: swarm.key)
       }
       return
     }
-    try await swarm.hold(change, by: caller ?? owner)
+    try await swarm.approvals.hold(change, by: caller ?? owner)
   }
 
   public func supersedeChanges(of keys: Set<ResourceKey>, by caller: Caller) async throws -> [(
     key: ResourceKey, notice: String
   )] {
     var notices: [(key: ResourceKey, notice: String)] = []
-    for swarm in swarms.all(of: caller.user) { notices += try await swarm.supersedeChanges(of: keys, by: caller) }
+    for swarm in swarms.all(of: caller.user) {
+      notices += try await swarm.approvals.supersedeChanges(of: keys, by: caller)
+    }
     return notices
   }
 }

@@ -1,13 +1,22 @@
 import Consensus
 import Governance
 import JSON
+import Model
 import Replication
 import Telemetry
 
-extension LocalSwarm {
-  /// As this node sees it.
-  package func status(withGenesis: Bool = false) async throws -> JSON {
-    let (newest, views) = (try await newest(), await views())
+/// Describes the state of a swarm as this node sees it, for `aether swarm status`.
+struct StatusReport: Sendable {
+  let key: ResourceKey
+  let client: ConsensusClient
+  let records: RecordStore
+  let overrides: Overrides
+  let problems: Problems
+
+  nonisolated(nonsending) func json(withGenesis: Bool = false) async throws -> JSON {
+    let newest = try await client.newest()
+    let views = await client.views()
+    let record = records.current
     let (state, status) = (newest.state, newest.status)
     let known = status.mode == .learner && state.height == 0 ? record?.seats ?? [] : state.charter.seats
     func name(_ id: ID) -> JSON { .string(known.first { $0.id == id }?.name ?? id.hex) }
@@ -26,7 +35,7 @@ extension LocalSwarm {
         "weight": .count(weight ?? 0),
         "height": height.map { .count($0) }, "lag": height.map { .count(status.executed - min($0, status.executed)) },
         "offences": .count(views.map { $0.status.peers[seat.id]?.offences ?? 0 }.max() ?? 0),
-        "problem": (problems["member \(seat.name)"] ?? peer?.failure).map { .string($0) },
+        "problem": (problems[.member(seat.name)] ?? peer?.failure).map { .string($0) },
         "free": state.loads[seat.name]?.json,
       ])
     }
@@ -42,9 +51,8 @@ extension LocalSwarm {
       "validators": .array(state.charter.validators.map(\.json)), "open": .count(state.open.count),
       "totals": .object(JSONObject(state.totals.sorted { $0.key < $1.key }.map { ($0, .count($1)) })),
       "evidence": .array(state.convictions), "accused": .array(Set(views.flatMap(\.status.accused)).sorted().map(name)),
-      "problems": .array(
-        problems.sorted { $0.key < $1.key }.filter { !$0.key.hasPrefix("member ") }.map { .string("\($0): \($1)") }),
-      "version": .count(state.version), "override": activeOverride?.json,
+      "problems": .array(problems.lines { !$0.isMember }.map(JSON.string)),
+      "version": .count(state.version), "override": overrides.active?.json,
       "genesis": withGenesis ? record?.genesis.json : .none,
     ])
   }
@@ -58,7 +66,7 @@ enum SwarmMetrics {
         labels: ["owner", "swarm", "member"]
       ) {
         swarms.all().flatMap { swarm in
-          swarm.runningHosts.withLock { $0 }.sorted { $0.key < $1.key }.compactMap { name, host in
+          swarm.members.runningHosts.sorted { $0.key < $1.key }.compactMap { name, host in
             host.recentStatus.map { .init(value($0), labels: [swarm.key.owner, swarm.key.name, name]) }
           }
         }

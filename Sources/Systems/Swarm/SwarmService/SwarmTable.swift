@@ -69,7 +69,7 @@ package actor SwarmTable {
     guard let swarm = table.withLock({ $0[resource.metadata.uid] }) else { throw StoreError.notFound(resource.key) }
     swarm.update(resource)
     if let node { await swarm.start(node) }
-    await swarm.outlastRecovery()
+    await swarm.waitUntilRecovered()
     return swarm
   }
 

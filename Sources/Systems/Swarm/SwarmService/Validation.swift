@@ -7,11 +7,17 @@ import Model
 import Wiring
 
 /// Asks the automata, apps and agents that validate on this node. Each gets one initiative at a time.
-extension LocalSwarm {
-  static let turnTime = Duration.seconds(300)
+struct WorkloadValidators: Sendable {
   private static let automatonTime = Duration.seconds(15)
 
-  func startValidators(of member: View) {
+  let key: ResourceKey
+  let client: ConsensusClient
+  let node: NodeAccess
+  let jobs: Jobs
+  let problems: Problems
+
+  /// Starts a job for each validator of the member that initiatives wait for. Must be called on the swarm's queue.
+  func start(on member: MemberView) {
     for validator in member.state.charter.validators {
       guard case .workload(let kind, let name, member.name) = validator.form,
         member.state.charter.group(validator.name)?.has(.validator) != true
@@ -20,20 +26,19 @@ extension LocalSwarm {
         initiative.phase == .validating && initiative.validators.contains(validator.name)
           && !initiative.attestations.contains { $0.name == validator.name }
       }
-      let job = "validator \(validator.name)"
       guard !waiting.isEmpty else {
-        problems[job] = nil
+        problems.clear(.validator(validator.name))
         continue
       }
-      run(job) { [key] in
+      jobs.start(.validator(validator.name)) {
         var failure: (any Error)?
         // One that it cannot judge must not hold up the others.
         for initiative in waiting {
           do {
             let verdict = try await Gateway.$approvedBy.withValue(key) {
-              try await self.ask(kind, name, validator.instructions, about: initiative)
+              try await ask(kind, name, validator.instructions, about: initiative)
             }
-            try await self.attest(verdict, on: initiative, as: validator.name, through: member)
+            try await attest(verdict, on: initiative, as: validator.name, through: member)
           } catch {
             failure = APIError(.unavailable, "initiative \(initiative.id): \(APIError(wrapping: error).message)")
           }
@@ -43,30 +48,22 @@ extension LocalSwarm {
     }
   }
 
-  private func attest(_ verdict: JSON, on initiative: Initiative, as name: String, through member: View) async throws {
-    let word = verdict["verdict"]?.boolValue.map { $0 ? "approve" : "reject" } ?? verdict["verdict"].text.lowercased()
-    guard let choice = Choice(rawValue: word) else {
-      throw APIError.invalid("its verdict", "is \"\(word.prefix(80))\"", accepted: "approve, reject, abstain")
-    }
-    let details = JSON.fields([
-      "reason": verdict["reason"]?.stringValue.map {
-        .string(String(String.UnicodeScalarView($0.unicodeScalars.prefix(280))))
-      },
-      "feasibility": verdict["feasibility"], "impact": verdict["impact"],
-    ])
+  private func attest(_ verdict: Verdict, on initiative: Initiative, as name: String, through member: MemberView)
+    async throws
+  {
     let subject = Ballot.subject(
       swarm: member.state.swarm, initiative: initiative.id, proposal: initiative.proposal.text)
-    let ballot = try Ballot(.validator, name, choice, on: subject, number: 1, details: details, key: nil)
+    let ballot = try Ballot(
+      .validator, name, verdict.choice, on: subject, number: 1, details: verdict.ballotDetails, key: nil)
     do {
-      try await submit(.ballot, ["initiative": .count(initiative.id), "ballot": ballot.json], through: member)
+      try await client.submit(.ballot, ["initiative": .count(initiative.id), "ballot": ballot.json], through: member)
     } catch let error as APIError where error.code == .failedPrecondition {
       // The other validators have decided it.
     }
   }
 
-  /// - Returns: `verdict`, and optionally `reason`, `feasibility` and `impact`.
   private func ask(_ kind: Validator.Kind, _ name: String, _ instructions: String?, about initiative: Initiative)
-    async throws -> JSON
+    async throws -> Verdict
   {
     let (fields, segment) = (initiative.proposal.fields, PercentCoding.encode(name))
     // Nothing of an earlier initiative may stay in an automaton's inputs, so all have a value.
@@ -82,7 +79,7 @@ extension LocalSwarm {
       let command: JSON = [
         "command": "validate", "arguments": whole.bytes().count < 4000 ? whole : facts, "timeoutSeconds": 30,
       ]
-      return Self.verdict(in: try await call(.post, "/v1/apps/\(segment)/commands", command)["answer"])
+      return try Verdict(answer: await node.call(.post, "/v1/apps/\(segment)/commands", command)["answer"])
     case .agent:
       let prompt = """
         \(instructions ?? "Judge whether this initiative is feasible, and what its impact is.")
@@ -90,28 +87,28 @@ extension LocalSwarm {
         \(initiative.proposal.fields.text())
         End with one line that begins with APPROVE or REJECT and goes on with your reason.
         """
-      let reply = try await atMost(Self.turnTime) {
-        try await self.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)])
+      let reply = try await atMost(AgentTurns.timeout) {
+        try await node.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)])
       }
       guard let reply else { throw APIError(.requestTimeout, "agent \(name) has not answered") }
-      return Self.verdict(in: reply["answer"])
+      return try Verdict(answer: reply["answer"])
     case .automaton:
       let path = "/v1/automata/\(segment)"
-      let declared = try await call(.get, path + "/state")["inputs"]
+      let declared = try await node.call(.get, path + "/state")["inputs"]
       let inputs = (facts.objectValue?.members ?? []).filter { declared?[$0.name] != nil }
       guard declared?["request"] != nil else {
         throw APIError(.failedPrecondition, "automaton \(name) has no input request")
       }
       let address = PortAddress(owner: key.owner, automaton: name, name: "answered", isInput: false)
-      let answers = try? await gateway().service((any AutomatonPorts).self)?.changes(of: address, buffered: 1)
-      _ = try await call(.post, path + "/inputs", .object(JSONObject(uniqueMembers: inputs)))
+      let answers = try? await node.gateway().service((any AutomatonPorts).self)?.changes(of: address, buffered: 1)
+      _ = try await node.call(.post, path + "/inputs", .object(JSONObject(uniqueMembers: inputs)))
       let outputs = try await atMost(Self.automatonTime) {
         try await self.outputs(of: path, answering: initiative.id, answers)
       }
       guard let outputs else {
         throw APIError(.requestTimeout, "automaton \(name) has not set its output answered to \(initiative.id)")
       }
-      return outputs
+      return try Verdict(answer: outputs)
     }
   }
 
@@ -120,40 +117,12 @@ extension LocalSwarm {
   private func outputs(of path: String, answering id: UInt64, _ answers: AsyncStream<JSON>?) async throws -> JSON {
     var backoff = Backoff(first: .milliseconds(20), last: .milliseconds(500))
     while true {
-      if let outputs = try await call(.get, path + "/state")["outputs"], outputs["answered"].whole == id {
+      if let outputs = try await node.call(.get, path + "/state")["outputs"], outputs["answered"].whole == id {
         return outputs
       }
       if await answers?.contains(where: { @Sendable in Optional($0).whole == id }) != true {
         try await Task.sleep(for: backoff.next())
       }
     }
-  }
-
-  /// An object as it is; of text, the last line that begins with a verdict.
-  package static func verdict(in answer: JSON?) -> JSON {
-    guard let text = answer?.stringValue else { return answer ?? [:] }
-    for line in text.split(whereSeparator: \.isNewline).reversed() {
-      let rest = line.drop { !$0.isLetter }
-      let word = rest.prefix(while: \.isLetter)
-      guard
-        let choice = Choice.allCases.first(where: {
-          [$0.rawValue, $0.rawValue + "d", $0.rawValue + "ed"].contains(word.lowercased())
-        })
-      else { continue }
-      let reason = rest.dropFirst(word.count).drop { !$0.isLetter && !$0.isNumber }
-      return ["verdict": .string(choice.rawValue), "reason": .string(String(reason))]
-    }
-    return ["verdict": .string(text)]
-  }
-
-  func call(_ method: HTTPMethod, _ path: String, _ body: JSON? = nil) async throws -> JSON {
-    guard let node else { throw CancellationError() }
-    let answer = try await node.router.call(
-      method, path, content: body?.bytes() ?? [], for: key.owner, from: "swarm/" + key.name, on: node.loop)
-    let json = try JSON.parse(answer.content)
-    guard answer.status.isSuccess else {
-      throw APIError(envelope: json) ?? APIError(.unavailable, json["error"]?["message"]?.stringValue ?? json.text())
-    }
-    return json
   }
 }

@@ -39,10 +39,10 @@ import Testing
       _ = try? bench.perform(.announce, fields, by: Bench.members[index])
     }
     for index in 0..<4 { try announce(index, key: min(index, 2)) }
-    let most = bench.state.upgrade
+    let most = bench.state.upgradeFields
     #expect(throws: APIError.self) { try bench.perform(.upgrade, most) }
     try announce(3, key: 3)
-    let all = bench.state.upgrade
+    let all = bench.state.upgradeFields
     #expect(throws: APIError.self) { try bench.perform(.upgrade, all.with(["version": 3])) }
     try bench.perform(.upgrade, all)
     for fields in Self.newProposals { try bench.approve(fields) }

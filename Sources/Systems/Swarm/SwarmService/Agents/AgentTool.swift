@@ -1,12 +1,13 @@
 import Governance
 import JSON
+import Model
 
 /// The tools of a swarm's agents, as their models see them.
 enum AgentTool: String, CaseIterable {
   case show, send, feed, discover, propose, validate, vote, report
 
-  /// `nil`: every agent has it.
-  var role: AgentGroup.Role? {
+  /// The role that an agent needs for this tool, or `nil` if every agent has the tool.
+  var requiredRole: AgentGroup.Role? {
     switch self {
     case .show, .send: nil
     case .feed, .discover: .scout
@@ -17,8 +18,17 @@ enum AgentTool: String, CaseIterable {
     }
   }
 
-  static func all(of group: AgentGroup) -> [AgentTool] { allCases.filter { $0.role.map(group.has) ?? true } }
+  static func available(to group: AgentGroup) -> [AgentTool] {
+    allCases.filter { $0.requiredRole.map(group.has) ?? true }
+  }
 
+  /// Throws unless the arguments fit the tool's schema, and have no other fields.
+  func validate(_ arguments: JSON) throws {
+    let schema = (definition["inputSchema"] ?? [:]).with(["additionalProperties": false])
+    try Schema(json: schema).validate(arguments, path: "arguments")
+  }
+
+  /// The tool's name, its description and the JSON schema of its arguments.
   var definition: JSON {
     let initiative = Self.parameter("integer", "Its number. Default: the one that you are asked about")
     let choice = Self.parameter("string", "Your verdict").with(["enum": ["approve", "reject", "abstain"]])

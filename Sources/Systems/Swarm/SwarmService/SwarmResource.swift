@@ -1,0 +1,42 @@
+import CommonSchema
+import Gateway
+import Model
+import SwarmSchema
+import Synchronization
+
+/// The newest version of a Swarm resource that this node has seen in the store.
+final class SwarmResource: Sendable {
+  let key: ResourceKey
+  private let resource: Mutex<Resource>
+  private let rounds: Rounds
+
+  init(_ resource: Resource, rounds: Rounds) {
+    key = resource.key
+    self.resource = Mutex(resource)
+    self.rounds = rounds
+  }
+
+  var current: Resource { resource.withLock { $0 } }
+
+  /// Whether a user has stopped the swarm with `spec.stopped`.
+  var isSuspended: Bool { current.swarmSpec.stopped == true }
+
+  /// Whether the store has recorded that the swarm has files.
+  var wasFounded: Bool { current.commonStatus.dataOn != nil }
+
+  /// Keeps a version if it is newer than the current one, and then starts a round.
+  func update(_ new: Resource) {
+    let isNewer = resource.withLock { resource in
+      guard new.metadata.revision > resource.metadata.revision else { return false }
+      resource = new
+      return true
+    }
+    if isNewer { rounds.wake() }
+  }
+
+  /// Returns whether this swarm has created the Agent, and still guards it.
+  func owns(_ agent: Resource) -> Bool {
+    agent.metadata.approval == "swarm/" + key.name
+      && agent.metadata.annotations[Gateway.madeByApprover] == current.metadata.uid
+  }
+}
