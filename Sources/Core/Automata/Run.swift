@@ -89,9 +89,9 @@ public final class AutomatonRun {
   var injector: FaultInjector
   /// Values delayed by faults.
   var messages = MessageQueue()
-  /// Whether changes of outputs and internal variables are kept for `takeWrites`.
-  public var keepsWrites = false
-  private var writes: [(variable: Int, value: AutomatonValue)] = []
+  /// Whether the events that the trace records are also kept as values, for `takeEvents`.
+  public var keepsEvents = false
+  private var keptEvents: [EngineEvent] = []
 
   public init(_ automaton: CompiledAutomaton, options: RunOptions = RunOptions(), hardware: Hardware = Hardware()) {
     self.options = options
@@ -155,10 +155,10 @@ public final class AutomatonRun {
   /// Returns the bytes of the trace written since the last call.
   public func takeTrace() -> [UInt8] { trace.takeOutput() }
 
-  /// Returns the changes of outputs and internal variables since the last call, in order, as wires of a system carry them.
-  public func takeWrites() -> [(variable: Int, value: AutomatonValue)] {
-    defer { writes = [] }
-    return writes
+  /// Returns the engine's events since the last call, in order. There are none unless `keepsEvents` is set.
+  public func takeEvents() -> [EngineEvent] {
+    defer { keptEvents = [] }
+    return keptEvents
   }
 
   // MARK: Helpers
@@ -205,11 +205,7 @@ public final class AutomatonRun {
     guard !engine.events.isEmpty else { return }
     for event in engine.events {
       trace.write(event, of: engine.automaton, instance: [], tick: tickCount, time: engine.now)
-      guard keepsWrites else { continue }
-      switch event {
-      case .output(let variable, let value), .variable(let variable, let value): writes.append((variable, value))
-      default: break
-      }
+      if keepsEvents { keptEvents.append(event) }
     }
     engine.forgetEvents()
   }

@@ -601,7 +601,7 @@ final class HostedAutomaton {
 
   func connect(_ outgoing: [Outgoing]) {
     self.outgoing = outgoing
-    run.keepsWrites = !outgoing.isEmpty
+    run.keepsEvents = !outgoing.isEmpty
     engine.notesRewrites = outgoing.contains { $0.hearsRewrites }
   }
 
@@ -617,7 +617,7 @@ final class HostedAutomaton {
           target: connection.target, input: connection.input, value: sent, isDelayed: connection.isDelayed,
           inputName: connection.inputName))
     }
-    for (output, value) in run.takeWrites() {
+    for case .output(let output, let value) in run.takeEvents() {
       for index in outgoing.indices where outgoing[index].output == output && outgoing[index].last != nil {
         send(value, over: index)
       }
