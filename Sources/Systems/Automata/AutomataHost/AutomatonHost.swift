@@ -67,7 +67,7 @@ public actor AutomatonHost {
   private let chores = WorkQueue<Never>()
   private var measuredAt: Int64 = 0
   private var halting: Task<Void, Never>?
-  private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
+  private var forwarding: (queue: AsyncStream<[Delivery]>.Continuation, task: Task<Void, Never>)?
   private var listeners: [Int: AsyncStream<HostReport>.Continuation] = [:]
   private var nextListener = 0
   private let cache = CompiledCache()
@@ -95,7 +95,7 @@ public actor AutomatonHost {
   /// Starts writing snapshots and sending reports.
   public func start() async {
     // One queue, so that values arrive in the order in which they were sent.
-    let (sent, queue) = AsyncStream.makeStream(of: [HostedAutomaton.Delivery].self)
+    let (sent, queue) = AsyncStream.makeStream(of: [Delivery].self)
     for shard in shards { await shard.setForward { queue.yield($0) } }
     forwarding = (queue, Task { [weak self] in for await deliveries in sent { await self?.forward(deliveries) } })
     let ages = HostCore.Ages(record: options.snapshotAge, trace: min(options.snapshotAge, options.traceAge))
@@ -387,8 +387,8 @@ public actor AutomatonHost {
     return shards[Int(hash % UInt64(shards.count))]
   }
 
-  private func forward(_ deliveries: [HostedAutomaton.Delivery]) async {
-    var byShard: [ObjectIdentifier: (Shard, [HostedAutomaton.Delivery])] = [:]
+  private func forward(_ deliveries: [Delivery]) async {
+    var byShard: [ObjectIdentifier: (Shard, [Delivery])] = [:]
     for delivery in deliveries where specs[delivery.target] != nil {
       let shard = shard(of: delivery.target)
       byShard[ObjectIdentifier(shard), default: (shard, [])].1.append(delivery)
@@ -413,7 +413,7 @@ public actor AutomatonHost {
   private func connect(_ source: Qualified, fresh: String? = nil) async {
     guard let id = names[source], let spec = specs[id]?.spec else { return }
     let model = spec.automaton.model
-    var outgoing: [HostedAutomaton.Outgoing] = []
+    var outgoing: [ResolvedLink] = []
     for target in (readers[source] ?? []).sorted() {
       guard let reader = specs[target]?.spec else { continue }
       for link in reader.links where link.source == source.name {
@@ -422,7 +422,7 @@ public actor AutomatonHost {
           let input = reader.automaton.model.variable(named: link.input)
         else { continue }
         outgoing.append(
-          HostedAutomaton.Outgoing(
+          ResolvedLink(
             output: output, target: target, input: input, transform: link.transform, isDelayed: link.isDelayed,
             hearsRewrites: reader.automaton.hearsWrites(to: input), inputName: link.input,
             inputType: reader.automaton.variables[input].type))

@@ -5,7 +5,7 @@ import Automata
 /// snapshots and reports. Does no I/O and reads no clock: the caller passes times in milliseconds since 1970, which
 /// never decrease.
 final class HostCore {
-  private var slots: [HostedAutomaton?] = []
+  private var slots: [ScheduledAutomaton?] = []
   private var free: [Int] = []
   private var places: [String: Int] = [:]
   private var queue = Heap<Int64>()
@@ -24,8 +24,8 @@ final class HostCore {
   private var dirty: [(slot: Int, since: Int64)] = []
   private var changed: [Int] = []
   /// Values for automata in other cores.
-  private(set) var outbox: [HostedAutomaton.Delivery] = []
-  private var inbox: [HostedAutomaton.Delivery] = []
+  private(set) var outbox: [Delivery] = []
+  private var inbox: [Delivery] = []
   /// Values that did not match the type of the input.
   private(set) var refusedValues: UInt64 = 0
 
@@ -48,7 +48,7 @@ final class HostCore {
   /// When `advance` must be called next; 0 if it still has work.
   var nextDeadline: Int64? { turns.isEmpty ? queue.first : 0 }
 
-  func takeOutbox() -> [HostedAutomaton.Delivery] {
+  func takeOutbox() -> [Delivery] {
     defer { outbox = [] }
     return outbox
   }
@@ -58,7 +58,7 @@ final class HostCore {
     return traceWrites
   }
 
-  subscript(id: String) -> HostedAutomaton? { places[id].flatMap { slots[$0] } }
+  subscript(id: String) -> HostedAutomaton? { places[id].flatMap { slots[$0]?.automaton } }
 
   var ids: [String] { Array(places.keys) }
 
@@ -71,11 +71,11 @@ final class HostCore {
     _ spec: HostedSpec, record: SnapshotRecord? = nil, lastRun: UInt32 = 0, at now: Int64
   ) throws(HostError) {
     let start = measure()
-    defer { if let automaton = self[spec.id] { turns.charge(automaton.turn, measure() - start) } }
+    defer { if let slot = places[spec.id], let owner = slots[slot]?.owner { turns.charge(owner, measure() - start) } }
     do throws(EngineError) {
-      if let slot = places[spec.id], let present = slots[slot] {
+      if let slot = places[spec.id], let present = slots[slot]?.automaton {
         present.catchUp(to: now)
-        slots[slot] = try edited(present, spec, at: now)
+        replaceAutomaton(in: slot, with: try edited(present, spec, at: now), at: now)
         settle(slot, at: now, isChanged: true)
       } else {
         try add(spec, record, lastRun, at: now)
@@ -96,9 +96,8 @@ final class HostCore {
     if spec.isStopped { present.keepStopped() }
     if present.spec.revision == spec.revision || present.spec.behaves(like: spec) {
       // The lines so far belong to files, and to a header, of the earlier specification.
-      if !keepsTrace || present.spec.automaton.hash != spec.automaton.hash { traceWrites += present.takeTraceWrites() }
-      try present.takeOver(spec)
-      present.keepsFiles = keepsTrace
+      if !keepsTrace || present.spec.automaton.hash != spec.automaton.hash { writeTrace(of: present) }
+      try present.update(to: spec, keepsFiles: keepsTrace)
       if wasStopped, !spec.isStopped { try present.startAgain(at: now) }
       return present
     }
@@ -110,7 +109,14 @@ final class HostCore {
       if wasStopped, !spec.isStopped { try next.startAgain(at: now) }
       return next
     }
-    return try begin(spec, carrying: present, lastRun: present.lastRun, at: now)
+    return try begin(spec, carrying: present, lastRun: present.trace.lastRun, at: now)
+  }
+
+  /// Gives a slot to the successor of its automaton. Does nothing if the automaton is the same.
+  private func replaceAutomaton(in slot: Int, with successor: HostedAutomaton, at now: Int64) {
+    guard let present = slots[slot], present.automaton !== successor else { return }
+    assert(present.automaton.spec.id == successor.spec.id)
+    slots[slot] = ScheduledAutomaton(successor, owner: present.owner, at: now)
   }
 
   /// A new run.
@@ -128,15 +134,15 @@ final class HostCore {
 
   /// Passes on what an automaton has produced, before another one replaces it.
   private func finishRun(of automaton: HostedAutomaton) {
-    if automaton.hasLinesToWrite { traceWrites += automaton.takeTraceWrites() }
-    if !automaton.outgoing.isEmpty { inbox += automaton.takeDeliveries() }
+    if automaton.trace.hasLinesToWrite { writeTrace(of: automaton) }
+    inbox += automaton.takeDeliveries()
   }
 
   private func add(
     _ spec: HostedSpec, _ record: SnapshotRecord?, _ lastRun: UInt32, at now: Int64
   ) throws(EngineError) {
     let keepsFiles = keepsFiles && spec.trace != nil
-    var automaton: HostedAutomaton?
+    var continued: HostedAutomaton?
     // The state in the snapshot is already on disk.
     var isRecorded = false
     if let record,
@@ -147,28 +153,30 @@ final class HostCore {
         let restored = try HostedAutomaton(
           before, record, at: now, lastRun: lastRun, keepsFiles: keepsFiles, wallOffset: wallOffset)
         let next = try edited(restored, spec, at: now)
-        isRecorded = try !next.goOn(at: now) && record.revision == spec.revision && record.definition != nil
+        isRecorded =
+          try !next.continueFromRecord(at: now) && record.revision == spec.revision && record.definition != nil
         if before.isStopped != spec.isStopped { isRecorded = false }
-        automaton = next
+        continued = next
       } catch .foreignSnapshot {
         // Another version of this program wrote it: start from the beginning.
       } catch .inconsistentSnapshot {
         // This can also be caused by another version.
       } catch .notASnapshot {}
     }
-    if automaton == nil { automaton = try begin(spec, carrying: nil, lastRun: lastRun, at: now) }
-    automaton?.turn = turns.join(spec.owner)
+    let automaton = if let continued { continued } else { try begin(spec, carrying: nil, lastRun: lastRun, at: now) }
     let slot = free.popLast() ?? slots.count
     if slot == slots.count { slots.append(nil) }
-    slots[slot] = automaton
+    assert(slots[slot] == nil, "a free slot must be empty")
+    slots[slot] = ScheduledAutomaton(automaton, owner: turns.join(spec.owner), at: now)
     places[spec.id] = slot
+    assert(places.count + free.count == slots.count, "every slot is either in use or free")
     settle(slot, at: now, isChanged: true, isRecorded: isRecorded)
   }
 
   /// Puts the outputs of an automaton to their safe values, and tells its readers and connections.
   func secure(_ id: String, at now: Int64) {
     guard let slot = places[id] else { return }
-    slots[slot]?.secure()
+    slots[slot]?.automaton.secure()
     settle(slot, at: now, isChanged: false)
     route(at: now)
   }
@@ -177,11 +185,11 @@ final class HostCore {
   func setWallOffset(_ offset: Int64, at now: Int64) {
     wallOffset = offset
     for slot in slots.indices {
-      guard let present = slots[slot] else { continue }
+      guard let present = slots[slot]?.automaton else { continue }
       present.endSteps()
       present.catchUp(to: now)
       finishRun(of: present)
-      slots[slot] = present.retimed(wallOffset: offset, at: now) ?? present
+      replaceAutomaton(in: slot, with: present.retimed(wallOffset: offset, at: now) ?? present, at: now)
       settle(slot, at: now, isChanged: true)
     }
     route(at: now)
@@ -191,8 +199,9 @@ final class HostCore {
   @discardableResult
   func remove(_ id: String) -> Bool {
     guard let slot = places.removeValue(forKey: id) else { return false }
-    for feed in slots[slot]?.feeds ?? [] { feed.finish() }
-    if let automaton = slots[slot] { turns.leave(automaton.turn) }
+    assert(slots[slot] != nil, "an id must lead to an automaton")
+    slots[slot]?.automaton.finishSubscriptions()
+    if let owner = slots[slot]?.owner { turns.leave(owner) }
     slots[slot] = nil
     queue.set(slot, nil)
     free.append(slot)
@@ -207,51 +216,43 @@ final class HostCore {
   func perform(
     _ command: LiveCommand?, on id: String, at now: Int64, for slice: Int64 = .max
   ) throws(HostError) -> Bool {
-    guard let slot = places[id], let automaton = slots[slot] else { throw .noSuchAutomaton(id) }
+    guard let slot = places[id], let scheduled = slots[slot] else { throw .noSuchAutomaton(id) }
+    let automaton = scheduled.automaton
     let start = measure()
     defer {
-      turns.charge(automaton.turn, measure() - start)
+      turns.charge(scheduled.owner, measure() - start)
       settle(slot, at: now, isChanged: true)
       route(at: now)
     }
     if let command { try automaton.perform(command, at: now) }
-    while automaton.stepsLeft > 0, measure() - start < slice { automaton.takeStep() }
-    return automaton.stepsLeft > 0
+    while automaton.isStepping, measure() - start < slice { automaton.step() }
+    return automaton.isStepping
   }
 
   /// Aborts all unfinished `step` commands.
-  func endSteps() { for automaton in slots { automaton?.endSteps() } }
+  func endSteps() { for scheduled in slots { scheduled?.automaton.endSteps() } }
 
   /// Sets the outgoing connections of an automaton. New connections transfer the current values immediately.
   ///
   /// - Parameter fresh: a target that has not received any values yet.
-  func connect(_ id: String, _ outgoing: [HostedAutomaton.Outgoing], fresh: String? = nil, at now: Int64) {
-    guard let slot = places[id], let automaton = slots[slot] else { return }
-    let continued = outgoing.map { new in
-      var new = new
-      guard new.target != fresh else { return new }
-      new.last =
-        automaton.outgoing.first {
-          $0.output == new.output && $0.target == new.target && $0.transform == new.transform
-            && $0.inputName == new.inputName && $0.inputType == new.inputType
-            && ($0.input == new.input || !new.inputName.isEmpty)
-        }?.last
-      return new
-    }
-    automaton.connect(continued)
+  func connect(_ id: String, _ outgoing: [ResolvedLink], fresh: String? = nil, at now: Int64) {
+    guard let slot = places[id], let automaton = slots[slot]?.automaton else { return }
+    automaton.connect(outgoing, newTarget: fresh)
     settle(slot, at: now, isChanged: false)
     route(at: now)
   }
 
   /// Sets the inactive connections of an automaton.
   func setLinkProblems(_ id: String, _ problems: [String], at now: Int64) {
-    guard let slot = places[id], let automaton = slots[slot], automaton.linkProblems != problems else { return }
+    guard let slot = places[id], let automaton = slots[slot]?.automaton, automaton.linkProblems != problems else {
+      return
+    }
     automaton.linkProblems = problems
     settle(slot, at: now, isChanged: false)
   }
 
   /// Delivers values from other cores. Values for a missing target are dropped: its sources send again once it exists.
-  func deliver(_ deliveries: [HostedAutomaton.Delivery], at now: Int64) {
+  func deliver(_ deliveries: [Delivery], at now: Int64) {
     inbox += deliveries.filter { places[$0.target] != nil }
     route(at: now)
   }
@@ -265,14 +266,14 @@ final class HostCore {
     var last = start
     call(to: now)
     while last - start < slice, let slot = turns.next() {
-      guard let automaton = slots[slot], automaton.isWaiting else { continue }
-      automaton.isWaiting = false
-      if let deadline = automaton.deadline, deadline <= now {
-        automaton.tick(dueAt: deadline, at: now)
+      guard let scheduled = slots[slot], scheduled.isWaiting else { continue }
+      slots[slot]?.isWaiting = false
+      if let deadline = scheduled.automaton.deadline, deadline <= now {
+        scheduled.automaton.tick(dueAt: deadline, at: now, isThrottled: scheduled.isThrottled)
         settle(slot, at: now, isChanged: false)
       }
       let time = measure()
-      turns.charge(automaton.turn, time - last)
+      turns.charge(scheduled.owner, time - last)
       last = time
       call(to: now)
     }
@@ -283,32 +284,33 @@ final class HostCore {
   private func call(to now: Int64) {
     while let due = queue.firstEntry, due.element <= now {
       queue.set(due.slot, nil)
-      guard let automaton = slots[due.slot], !automaton.isWaiting else { continue }
-      automaton.isWaiting = true
-      automaton.isHeldBack = turns.isAhead(automaton.turn)
-      turns.add(due.slot, of: automaton.turn)
+      guard var scheduled = slots[due.slot], !scheduled.isWaiting else { continue }
+      scheduled.isWaiting = true
+      scheduled.isThrottled = turns.isAhead(scheduled.owner)
+      slots[due.slot] = scheduled
+      turns.add(due.slot, of: scheduled.owner)
     }
   }
 
   /// Updates deadlines, deliveries and pending writes after an automaton has changed.
   private func settle(_ slot: Int, at now: Int64, isChanged: Bool, isRecorded: Bool = false) {
-    guard let automaton = slots[slot] else { return }
+    guard let scheduled = slots[slot] else { return }
+    let automaton = scheduled.automaton
     let deadline = automaton.deadline
     queue.set(slot, deadline)
     if (deadline ?? .max) - now >= HostCore.restInterval { automaton.rest() }
-    if !automaton.outgoing.isEmpty { inbox += automaton.takeDeliveries() }
-    if automaton.hasLinesToWrite { hold(slot, automaton, at: now) }
-    let isOld = now - automaton.recordedAt >= HostCore.recordInterval && deadline != nil
-    guard isChanged || automaton.isReportDue || isOld else { return }
-    if automaton.dirtySince == nil, !isRecorded {
-      automaton.dirtySince = now
+    inbox += automaton.takeDeliveries()
+    if automaton.trace.hasLinesToWrite { hold(slot, automaton, at: now) }
+    let needsReport = automaton.takeStatusChange() || isChanged
+    let isRecordOld = now - scheduled.recordedAt >= HostCore.recordInterval && deadline != nil
+    if needsReport || isRecordOld, scheduled.dirtySince == nil, !isRecorded {
+      slots[slot]?.dirtySince = now
       dirty.append((slot, now))
     }
-    if isChanged || automaton.isReportDue, !automaton.isInReport {
-      automaton.isInReport = true
+    if needsReport, !scheduled.isReportPending {
+      slots[slot]?.isReportPending = true
       changed.append(slot)
     }
-    automaton.isReportDue = false
   }
 
   private func route(at now: Int64) {
@@ -318,11 +320,11 @@ final class HostCore {
       let deliveries = inbox
       inbox = []
       for delivery in deliveries {
-        guard let slot = places[delivery.target], let automaton = slots[slot] else {
+        guard let slot = places[delivery.target], let automaton = slots[slot]?.automaton else {
           outbox.append(delivery)
           continue
         }
-        if !automaton.take(delivery, at: now) { refusedValues += 1 }
+        if !automaton.accept(delivery, at: now) { refusedValues += 1 }
         settle(slot, at: now, isChanged: false)
       }
     }
@@ -331,20 +333,24 @@ final class HostCore {
   // MARK: Traces
 
   private func hold(_ slot: Int, _ automaton: HostedAutomaton, at now: Int64) {
-    if automaton.buffer.bytes.count >= HostedAutomaton.bufferFull, !isTraceBlocked { return write(slot) }
-    guard automaton.unwrittenSince == nil else { return }
-    automaton.unwrittenSince = now
+    if automaton.trace.needsFlush, !isTraceBlocked { return writeTrace(of: automaton) }
+    guard slots[slot]?.unwrittenSince == nil else { return }
+    slots[slot]?.unwrittenSince = now
     unwritten.append((slot, now))
   }
 
   /// Drops the unwritten lines of an automaton whose file could not be written, and begins a new run.
   func loseTrace(of id: String, at now: Int64) {
-    guard let slot = places[id], let automaton = slots[slot] else { return }
+    guard let slot = places[id], let automaton = slots[slot]?.automaton else { return }
     automaton.loseTrace()
-    if automaton.hasLinesToWrite { hold(slot, automaton, at: now) }
+    if automaton.trace.hasLinesToWrite { hold(slot, automaton, at: now) }
   }
 
-  private func write(_ slot: Int) { if let automaton = slots[slot] { traceWrites += automaton.takeTraceWrites() } }
+  /// Prepares the unwritten lines of an automaton for writing. One that is being restored has no slot yet.
+  private func writeTrace(of automaton: HostedAutomaton) {
+    if let slot = places[automaton.spec.id] { slots[slot]?.unwrittenSince = nil }
+    traceWrites += automaton.takeTraceWrites()
+  }
 
   /// Prepares trace lines for writing that are at least `age` milliseconds old.
   func writeTraces(age: Int64, at now: Int64) {
@@ -353,14 +359,14 @@ final class HostCore {
     for (slot, since) in unwritten {
       guard now - since >= age else { break }
       // Skips automata whose lines have been written since.
-      if slots[slot]?.unwrittenSince == since { write(slot) }
+      if let scheduled = slots[slot], scheduled.unwrittenSince == since { writeTrace(of: scheduled.automaton) }
       taken += 1
     }
     unwritten.removeFirst(taken)
   }
 
   /// Prepares all unwritten trace lines of one automaton for writing.
-  func writeTrace(of id: String) { if let slot = places[id] { write(slot) } }
+  func writeTrace(of id: String) { if let automaton = self[id] { writeTrace(of: automaton) } }
 
   // MARK: Snapshots and reports
 
@@ -386,11 +392,11 @@ final class HostCore {
       guard now - since >= age, records.count < count else { break }
       taken += 1
       // The slot may have been reused.
-      guard let automaton = slots[slot], automaton.dirtySince == since else { continue }
-      automaton.dirtySince = nil
+      guard let automaton = slots[slot]?.automaton, slots[slot]?.dirtySince == since else { continue }
+      slots[slot]?.dirtySince = nil
       // During a `step` the automaton counts as running; the end of the step marks it as changed again.
-      if automaton.stepsLeft > 0 { continue }
-      automaton.recordedAt = now
+      if automaton.isStepping { continue }
+      slots[slot]?.recordedAt = now
       do throws(EngineError) {
         records.append((automaton.spec.id, try automaton.record().bytes))
       } catch {
@@ -410,9 +416,9 @@ final class HostCore {
       guard statuses.count < count else { break }
       taken += 1
       // The slot may have been reused.
-      guard let automaton = slots[slot], automaton.isInReport else { continue }
-      automaton.isInReport = false
-      statuses.append(automaton.status)
+      guard let scheduled = slots[slot], scheduled.isReportPending else { continue }
+      slots[slot]?.isReportPending = false
+      statuses.append(scheduled.automaton.status)
     }
     changed.removeFirst(taken)
     return statuses
@@ -420,15 +426,15 @@ final class HostCore {
 
   /// - Parameter owner: only automata of this owner; `nil` for all.
   func statuses(owner: String? = nil) -> [AutomatonStatus] {
-    slots.compactMap { automaton in
-      guard let automaton, owner == nil || automaton.spec.owner == owner else { return nil }
+    slots.compactMap { scheduled in
+      guard let automaton = scheduled?.automaton, owner == nil || automaton.spec.owner == owner else { return nil }
       return automaton.status
     }
   }
 
   var counters: Counters {
     var sum = Counters()
-    for automaton in slots { if let automaton { sum.add(automaton.counters) } }
+    for case let scheduled? in slots { sum.add(scheduled.automaton.counters) }
     return sum
   }
 }

@@ -28,7 +28,7 @@ actor Shard {
   private var timerAt: Int64 = .max
   private var isStopped = false
   /// Delivers values to automata of other shards.
-  private var forward: (@Sendable ([HostedAutomaton.Delivery]) -> Void)?
+  private var forward: (@Sendable ([Delivery]) -> Void)?
 
   private var chores: (ages: HostCore.Ages, wake: @Sendable () -> Void)?
   /// The time of the next chore as the host knows it.
@@ -50,7 +50,7 @@ actor Shard {
     self.clock = clock
   }
 
-  func setForward(_ forward: @escaping @Sendable ([HostedAutomaton.Delivery]) -> Void) { self.forward = forward }
+  func setForward(_ forward: @escaping @Sendable ([Delivery]) -> Void) { self.forward = forward }
 
   // MARK: Waking
 
@@ -163,7 +163,7 @@ actor Shard {
     }
   }
 
-  func connect(_ id: String, _ outgoing: [HostedAutomaton.Outgoing], fresh: String?) {
+  func connect(_ id: String, _ outgoing: [ResolvedLink], fresh: String?) {
     turn { core, now in core.connect(id, outgoing, fresh: fresh, at: now) }
   }
 
@@ -171,7 +171,7 @@ actor Shard {
     turn { core, now in core.setLinkProblems(id, problems, at: now) }
   }
 
-  func deliver(_ deliveries: [HostedAutomaton.Delivery]) {
+  func deliver(_ deliveries: [Delivery]) {
     turn { core, now in core.deliver(deliveries, at: now) }
   }
 
@@ -186,7 +186,7 @@ actor Shard {
     turn { core, _ in
       core.writeTrace(of: id)
       guard let automaton = core[id] else { return nil }
-      return (automaton.feed(filter, tail: tail, follows: follows), automaton.place?.run)
+      return (automaton.feed(filter, tail: tail, follows: follows), automaton.trace.place?.run)
     }
   }
 
@@ -194,7 +194,7 @@ actor Shard {
   func presentRun(_ id: String) -> UInt32? {
     turn { core, _ in
       core.writeTrace(of: id)
-      return core[id]?.place?.run
+      return core[id]?.trace.place?.run
     }
   }
 
@@ -224,13 +224,13 @@ actor Shard {
     timer = nil
     isStopped = true
     core.endSteps()
-    for id in core.ids { core[id]?.isHalted = true }
+    for id in core.ids { core[id]?.halt() }
   }
 
   /// After `stop`: puts all outputs to their safe values.
   ///
   /// - Returns: the values for automata of other shards.
-  func secure() -> [HostedAutomaton.Delivery] {
+  func secure() -> [Delivery] {
     for id in core.ids { core.secure(id, at: clock.now) }
     return core.takeOutbox()
   }
@@ -242,8 +242,6 @@ actor Shard {
     core.isTraceBlocked = false
     core.writeTraces(age: 0, at: clock.now + 1)
     traces?.write(core.takeTraceWrites())
-    let feeds = core.ids.flatMap { core[$0]?.feeds ?? [] }.filter { !$0.isFinished }
-    for feed in feeds { feed.finish() }
-    return feeds
+    return core.ids.flatMap { core[$0]?.finishSubscriptions() ?? [] }
   }
 }

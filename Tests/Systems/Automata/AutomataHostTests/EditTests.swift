@@ -119,7 +119,7 @@ import Testing
       return spec
     }
     for index in 0...1 {
-      let connection = HostedAutomaton.Outgoing(
+      let connection = ResolvedLink(
         output: 1, target: "id-\(1 - index)", input: 0, transform: .convert(.none), isDelayed: index == 1,
         hearsRewrites: specs[1 - index].automaton.hearsWrites(to: 0))
       core.connect("id-\(index)", [connection], at: 1200)

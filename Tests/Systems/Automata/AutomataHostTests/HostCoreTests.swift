@@ -180,7 +180,7 @@ import Testing
     let second = try Models.spec(Models.stage, "b")
     try core.apply(first, at: 0)
     try core.apply(second, at: 0)
-    let outgoing = HostedAutomaton.Outgoing(
+    let outgoing = ResolvedLink(
       output: try first.variable("y"), target: second.id, input: try second.variable("x"), transform: .scale(10),
       isDelayed: false)
     core.connect(first.id, [outgoing], at: 0)
@@ -209,11 +209,11 @@ import Testing
     let spec = try Models.spec(Models.busy)
     try core.apply(spec, at: 0)
     for tick in 1...2000 { core.advance(to: Int64(tick) * 100) }
-    let history = try #require(core[spec.id]?.buffer)
-    #expect(history.bytes.count <= HostedAutomaton.bufferMax && history.bytes.count > 6000)
+    let history = try #require(core[spec.id]?.trace.buffer)
+    #expect(history.bytes.count <= TraceRecorder.bufferMax && history.bytes.count > 6000)
     #expect(history.lostLines > 1700)
     #expect(history.bytes.first == UInt8(ascii: "{") && history.bytes.last == 10)
     #expect(String(decoding: history.tail(1), as: UTF8.self).contains(#""tick":2000,"#))
-    #expect(core[spec.id]?.feeds.isEmpty == true)
+    #expect(core[spec.id]?.subscribers.isEmpty == true)
   }
 }

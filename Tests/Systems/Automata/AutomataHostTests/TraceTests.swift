@@ -45,7 +45,7 @@ import Testing
     func trace(_ id: String, run: UInt32? = nil, tail: Int? = nil, kinds: Set<String>? = nil) async -> [UInt8] {
       core.writeTrace(of: id)
       files.write(core.takeTraceWrites())
-      let number = run ?? core[id]?.place?.run ?? 0
+      let number = run ?? core[id]?.trace.place?.run ?? 0
       var bytes: [UInt8] = []
       guard let past = await files.past(id, run: number, TraceFilter(kinds: kinds), tail: tail) else { return [] }
       while let lines = await past.next() { bytes += lines }
@@ -134,7 +134,7 @@ import Testing
       bench.now += 100
       bench.core.advance(to: bench.now)
     }
-    #expect((bench.core[spec.id]?.buffer.bytes.count ?? 0) <= 2 * HostedAutomaton.bufferMax)
+    #expect((bench.core[spec.id]?.trace.buffer.bytes.count ?? 0) <= 2 * TraceRecorder.bufferMax)
     bench.core.isTraceBlocked = false
     bench.advance(20)
     #expect(await bench.files.runs(spec.id).map(\.number) == [1, 2])
