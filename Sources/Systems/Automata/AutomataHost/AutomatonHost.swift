@@ -309,6 +309,20 @@ public actor AutomatonHost {
     while true { if let status = try await shard.perform(nil, on: id) { return status } }
   }
 
+  /// Returns the values that a port takes from now on: each write of an input, or each change of an output. The stream
+  /// ends when the automaton is removed or the host is halted.
+  ///
+  /// - Parameter buffered: the number of unread values beyond which the oldest are dropped.
+  /// - Parameter convert: turns a value into the reader's type. It runs on the automaton's thread, and must not block.
+  public func values<Element: Sendable>(
+    ofPort name: Name, isInput: Bool, on id: String, buffered: Int,
+    convert: @escaping @Sendable (AutomatonValue) -> Element
+  ) async throws(HostError) -> AsyncStream<Element> {
+    let (values, stream) = AsyncStream.makeStream(of: Element.self, bufferingPolicy: .bufferingNewest(buffered))
+    try await shard(of: id).subscribe(PortFeed(name: name, isInput: isInput, into: stream, convert: convert), to: id)
+    return values
+  }
+
   /// The trace of an automaton: its header, the retained lines, and with `follows` all new lines.
   ///
   /// - Parameter run: number of an earlier run; `nil` for the current one.

@@ -8,7 +8,7 @@ struct FailureHistory {
   /// When a script error stopped the automaton, or `nil` if it is not stopped by one.
   private(set) var failedAt: Int64?
   /// The latest script error, which need not have stopped the automaton.
-  var lastError: [UInt8] = []
+  var lastError: ScriptFailure?
 
   init(beganAt: Int64) { self.beganAt = beganAt }
 

@@ -335,20 +335,28 @@ final class HostedAutomaton {
     publishedLineCount = run.trace.lineCount
     let lines = run.takeTrace()
     guard !lines.isEmpty else { return }
-    if engine.errorCount > 0 {
-      TraceLine.forEach(lines[...]) { line in
-        if TraceLine.kind(line).elementsEqual("error".utf8) { history.lastError = Array(line.prefix(2048)) }
-      }
-    }
     history.update(from: engine, origin: ticker.origin)
     trace.append(lines)
     subscribers.publish(lines: lines)
     hasStatusChanged = true
   }
 
+  /// Hands the run's new events to the connections, the failure history and the readers of ports.
   private func publishEvents() {
-    for case .output(let output, let value) in run.takeEvents() { outgoing.noteChange(of: output, to: value) }
+    let events = run.takeEvents()
+    guard !events.isEmpty else { return }
+    for event in events {
+      switch event {
+      case .output(let output, let value): outgoing.noteChange(of: output, to: value)
+      case .error(let error): history.lastError = ScriptFailure(error, in: engine.model)
+      default: break
+      }
+    }
+    subscribers.publish(events: events, of: engine.automaton)
   }
+
+  /// Adds a reader of the values that a port takes from now on.
+  func subscribe(_ feed: PortFeed) { subscribers.add(feed) }
 
   /// Adds a reader of the trace. The feed starts with the lines in memory; the caller reads earlier lines from files.
   func feed(_ filter: TraceFilter, tail: Int?, follows: Bool) -> TraceFeed {
@@ -362,7 +370,7 @@ final class HostedAutomaton {
     return feed
   }
 
-  /// Ends all subscriptions, and returns the feeds that were still open.
+  /// Ends all subscriptions, and returns the trace feeds that were still open.
   @discardableResult
   func finishSubscriptions() -> [TraceFeed] { subscribers.finish() }
 
@@ -412,7 +420,7 @@ final class HostedAutomaton {
     return AutomatonStatus(
       id: spec.id, owner: spec.owner, name: spec.name, revision: spec.revision, liveRevision: spec.liveRevision,
       execution: engine.execution, isSuspended: spec.isSuspended, states: states, variables: variables,
-      counters: counters, lastError: ScriptFailure(traceLine: history.lastError), failedAt: history.failedAt,
+      counters: counters, lastError: history.lastError, failedAt: history.failedAt,
       beganAt: history.beganAt, linkProblems: linkProblems, startedAt: ticker.origin, time: run.time,
       isResting: engine.execution == .running && deadline == nil, isSlowed: lateness.isSlowed,
       safeReason: engine.safeReason.map { "\($0.name)" }, silentInputs: silentInputs)

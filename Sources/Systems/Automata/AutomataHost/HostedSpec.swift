@@ -1,5 +1,4 @@
 import Automata
-import JSON
 
 /// The specification of an automaton for the host.
 public struct HostedSpec: Sendable {
@@ -151,32 +150,6 @@ public struct AutomatonStatus: Sendable, Equatable {
   public var silentInputs: [String] = []
 
   public var outputs: [Variable] { variables.filter { $0.direction == .output } }
-}
-
-/// A script error, parsed from its line in the trace.
-public struct ScriptFailure: Sendable, Equatable {
-  /// Which script, for example `on_enter of heating`.
-  public var script: String
-  /// Line in the script, from 1; 0 if unknown.
-  public var line: Int
-  /// The message, preceded by script and line if known.
-  public var message: String
-
-  public init(script: String, line: Int, message: String) {
-    self.script = script
-    self.line = line
-    self.message = message
-  }
-
-  /// - Returns: `nil` if the line is not an `error` line.
-  init?(traceLine line: [UInt8]) {
-    guard let json = try? JSON.parse(line), let script = json["in"]?.stringValue,
-      let message = json["message"]?.stringValue
-    else { return nil }
-    self.init(script: script, line: Int(clamping: json["line"]?.integerValue ?? 0), message: message)
-  }
-
-  public var text: String { message.hasPrefix(script) ? message : "\(script): \(message)" }
 }
 
 /// Counters of one automaton or of all automata of a node.

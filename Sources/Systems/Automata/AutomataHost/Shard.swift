@@ -190,6 +190,14 @@ actor Shard {
     }
   }
 
+  /// Adds a reader of a port.
+  func subscribe(_ feed: PortFeed, to id: String) throws(HostError) {
+    try turn { core, _ throws(HostError) in
+      guard let automaton = core[id] else { throw .noSuchAutomaton(id) }
+      automaton.subscribe(feed)
+    }
+  }
+
   /// Flushes unwritten lines and returns the current run; `nil` if the trace is not kept on disk.
   func presentRun(_ id: String) -> UInt32? {
     turn { core, _ in
@@ -235,7 +243,7 @@ actor Shard {
     return core.takeOutbox()
   }
 
-  /// Passes on the last lines of all traces.
+  /// Passes on the last lines of all traces, and ends all subscriptions.
   ///
   /// - Returns: the feeds, which end after these lines.
   func finishTraces() -> [TraceFeed] {

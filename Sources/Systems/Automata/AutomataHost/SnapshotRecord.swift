@@ -16,7 +16,7 @@ struct SnapshotRecord: Sendable, Equatable {
   var failedAt: Int64?
   /// The state of its run.
   var snapshot: RunSnapshot
-  var lastError: [UInt8]
+  var lastError: ScriptFailure?
   /// What was running, for an edit that the next daemon applies.
   var definition: RunDefinition?
 
@@ -27,7 +27,7 @@ struct SnapshotRecord: Sendable, Equatable {
     writer.put(origin)
     writer.put(beganAt)
     writer.put(failedAt ?? -1)
-    writer.put16(lastError)
+    writer.put16(lastError?.encoded ?? [])
     writer.put32(snapshot.bytes)
     definition?.write(to: &writer)
     writer.put(CRC32C.checksum(writer.bytes))
@@ -36,7 +36,7 @@ struct SnapshotRecord: Sendable, Equatable {
 
   init(
     revision: String, origin: Int64, beganAt: Int64? = nil, failedAt: Int64? = nil, snapshot: RunSnapshot,
-    lastError: [UInt8] = [], definition: RunDefinition? = nil
+    lastError: ScriptFailure? = nil, definition: RunDefinition? = nil
   ) {
     self.definition = definition
     self.revision = revision
@@ -60,7 +60,8 @@ struct SnapshotRecord: Sendable, Equatable {
       beganAt = try reader.i64()
       let failed = try reader.i64()
       failedAt = failed >= 0 ? failed : nil
-      lastError = try reader.bytes16()
+      // An error that cannot be decoded is no reason to give up the automaton's state.
+      lastError = ScriptFailure(encoded: try reader.bytes16())
       snapshot = try RunSnapshot(try reader.bytes32())
       if !reader.isAtEnd { definition = try RunDefinition(&reader) }
     } catch {

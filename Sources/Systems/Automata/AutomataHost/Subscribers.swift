@@ -1,28 +1,44 @@
 import Automata
 
-/// The readers that follow one automaton. They stay subscribed when an edit replaces its run.
+/// The readers that follow the trace or a port of one automaton. They stay subscribed when an edit replaces its run.
 struct Subscribers {
-  private var feeds: [TraceFeed] = []
+  private var traceFeeds: [TraceFeed] = []
+  private var portFeeds: [PortFeed] = []
 
-  var isEmpty: Bool { feeds.isEmpty }
+  var isEmpty: Bool { traceFeeds.isEmpty && portFeeds.isEmpty }
 
   mutating func add(_ feed: TraceFeed) {
-    feeds.removeAll { $0.isFinished }
-    feeds.append(feed)
+    traceFeeds.removeAll { $0.isFinished }
+    traceFeeds.append(feed)
+  }
+
+  mutating func add(_ feed: PortFeed) {
+    portFeeds.removeAll { $0.isFinished }
+    portFeeds.append(feed)
   }
 
   /// Passes complete lines to the readers of the trace.
   mutating func publish(lines: @autoclosure () -> [UInt8]) {
-    guard !feeds.isEmpty else { return }
-    feeds.removeAll { $0.isFinished }
+    guard !traceFeeds.isEmpty else { return }
+    traceFeeds.removeAll { $0.isFinished }
     let lines = lines()
-    for feed in feeds { feed.offer(lines[...]) }
+    for feed in traceFeeds { feed.offer(lines[...]) }
   }
 
-  /// Ends all subscriptions, and returns the feeds that were still open. Their readers can take the queued lines.
+  /// Passes the values in the events to the readers of ports.
+  mutating func publish(events: [EngineEvent], of automaton: CompiledAutomaton) {
+    guard !portFeeds.isEmpty else { return }
+    portFeeds.removeAll { $0.isFinished }
+    for event in events {
+      for feed in portFeeds { feed.offer(event, of: automaton) }
+    }
+  }
+
+  /// Ends all subscriptions, and returns the trace feeds that were still open. Their readers can take the queued lines.
   mutating func finish() -> [TraceFeed] {
-    let openFeeds = feeds.filter { !$0.isFinished }
-    for feed in feeds { feed.finish() }
+    let openFeeds = traceFeeds.filter { !$0.isFinished }
+    for feed in traceFeeds { feed.finish() }
+    for feed in portFeeds { feed.finish() }
     self = Subscribers()
     return openFeeds
   }

@@ -32,23 +32,11 @@ extension AutomatonService: AutomatonPorts {
   public func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON> {
     if let ports = try await placed(address) { return try await ports.changes(of: address, buffered: buffered) }
     let (spec, _) = try await find(address)
-    let filter = TraceFilter(kinds: address.isInput ? ["input", "keep"] : ["output"])
-    guard let lines = try? await host.trace(of: spec.id, filter, tail: 0, follows: true) else {
+    let name = Array(address.name.utf8)
+    do {
+      return try await host.values(ofPort: name, isInput: address.isInput, on: spec.id, buffered: buffered) { $0.json }
+    } catch {
       throw Self.absent(address)
-    }
-    return AsyncStream(bufferingPolicy: .bufferingNewest(buffered)) { values in
-      values.onTermination = { _ in lines.cancel() }
-      Task {
-        for await part in lines {
-          for line in part.split(separator: 10) {
-            guard let json = try? JSON.parse(Array(line)) else { continue }
-            // The last value may be among those lines.
-            if json["kind"] == "dropped" { host.edits.signal(spec) }
-            if json["name"]?.stringValue == address.name, let value = json["value"] { values.yield(value) }
-          }
-        }
-        values.finish()
-      }
     }
   }
 

@@ -689,6 +689,33 @@ def changes_that_the_trace_does_not_show(node):
 
 
 @scenario
+def a_text_that_is_cut_inside_a_character_is_sent_once(node):
+    def bodies():
+        return [body for _, _, body, _ in web.calls]
+
+    web = Web()
+    node.start()
+    event = {"triggers": [{"signal": "text", "trigger": "on_change"}]}
+    body = 'setOutput("short", string.sub(text, 1, 4))'
+    cut = {"from": "A", "internal": True, "type": "event", "event": event, "body": body}
+    variables = {
+        "text": {"type": "string", "direction": "input"},
+        "short": {"type": "string", "direction": "output", "default": "none"},
+    }
+    machine = {"states": {"A": {}}, "transitions": {"cut": cut}}
+    source = {"version": "0.0.1", "config": {"name": "a"}, "automata": machine, "variables": variables}
+    node.apply("Automaton", "a", source=source, tick="10ms")
+    apply(node, local("out", "a/short", {"http": {"url": web.url, "method": "PUT"}}))
+
+    put(node, text="caf\u00e9")
+    until(lambda: "caf\ufffd" in bodies())
+    same(json.loads(api(node, "/v1/automata/a/state"))["outputs"], {"short": "caf\ufffd"})
+    put(node, text="done")
+    until(lambda: "done" in bodies())
+    same(bodies(), ["none", "caf\ufffd", "done"])
+
+
+@scenario
 def mistakes_and_rights(node):
     web = Web()
     node.start(policy={"access": [{"users": ["ada"], "names": ["ada-*"]}]})
