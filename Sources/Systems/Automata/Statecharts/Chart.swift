@@ -1,15 +1,19 @@
 import JSON
 import YAML
 
-/// A statechart of another tool on its way to being an automaton.
+/// The document of an automaton while a reader builds it from the statechart of another tool. It also collects notes on
+/// what the translation loses.
+///
+/// A parameter named `place` says where in the statechart a note applies, such as "A transition of idle".
 final class Chart {
-  /// The keys of a state or a transition, in order. Of two with the same name the later counts.
-  typealias Keys = [(name: String, value: JSON?)]
+  /// The fields of a state, transition or variable in the document, in order. A field without a value is left out, and
+  /// a later field replaces an earlier one with the same name.
+  typealias Fields = [(name: String, value: JSON?)]
 
   struct State {
     var name: String
-    var keys: Keys
-    var states: [State]
+    var fields: Fields
+    var children: [State]
   }
 
   enum ValueType: String { case bool, double, int, string }
@@ -19,43 +23,62 @@ final class Chart {
     var type: ValueType
   }
 
-  /// Deeper states would exceed the nesting of a file.
+  /// The deepest nesting of states that stays within the nesting limit of an automaton's file.
   static let depthMax = 28
-  static var tooDeep: Refusal { Refusal("States are nested more than \(depthMax) levels deep.") }
+  static var tooDeepError: ImportError { ImportError("States are nested more than \(depthMax) levels deep.") }
+
+  /// The functions and libraries that scripts see, which a variable must not hide.
+  private static let scriptGlobals =
+    "value check changed emit log print now rand clamp math string table type silent".fields
 
   let name: String
+  /// The name of the initial state, or `nil` to begin in the first one.
   var initial: String?
   var states: [State] = []
   private(set) var notes: [String] = []
-  /// By the name that the other tool has for them.
+  /// The declared variables, by their ids in the statechart.
   private(set) var variables: [String: Variable] = [:]
+  /// The name of the statechart's format, for the first line of the document.
   private let format: String
-  private var noted: Set<String> = []
+  private var seenNotes: Set<String> = []
   private var transitions = JSONObject()
   private var declarations = JSONObject()
-  private var transitionNames = Names()
-  private var variableNames = Names(
-    reserved: "value check changed emit log print now rand clamp math string table type silent".words)
+  private var transitionNames = UniqueNames()
+  private var variableNames = UniqueNames(reserved: Chart.scriptGlobals)
 
-  init(name: String, format: String) { (self.name, self.format) = (name, format) }
+  init(name: String, format: String) {
+    self.name = name
+    self.format = format
+  }
 
-  func note(_ text: String) { if noted.insert(text.oneLine).inserted { notes.append(text.oneLine) } }
+  /// Adds a note for the user, unless the same note is already there.
+  func note(_ text: String) {
+    let line = text.oneLine
+    if seenNotes.insert(line).inserted { notes.append(line) }
+  }
 
   // MARK: Variables
 
-  /// Call it before variables are declared: a trigger with the name of a variable would wait for its change instead.
-  func reserve(event: String) { variableNames.reserve(event) }
+  /// Keeps variables from getting the name of an event, because a trigger with the name of a variable waits for its
+  /// change instead. Call it before any variable is declared.
+  func reserve(event: String) {
+    assert(variables.isEmpty, "events are reserved before variables are declared")
+    variableNames.reserve(event)
+  }
 
-  @discardableResult func declare(_ id: String, named name: String? = nil, _ type: ValueType, _ keys: Keys) -> Variable
-  {
-    if let known = variables[id] { return known }
-    let variable = Variable(name: variableNames.take(Names.identifier(name ?? id)), type: type)
+  /// Declares a variable, or returns the one that was already declared with this id.
+  ///
+  /// - Parameter name: the preferred name in the document, if that is not the id.
+  @discardableResult
+  func declare(_ id: String, named name: String? = nil, _ type: ValueType, _ fields: Fields) -> Variable {
+    if let existing = variables[id] { return existing }
+    let variable = Variable(name: variableNames.take(UniqueNames.identifier(name ?? id)), type: type)
     variables[id] = variable
-    declarations.appendUnique(variable.name, Self.object([("type", .string(type.rawValue))] + keys))
+    declarations.appendUnique(variable.name, Self.object([("type", .string(type.rawValue))] + fields))
     return variable
   }
 
-  /// - Returns: `false` if no type holds the value.
+  /// Declares a variable with a default value. Returns `false` if no type of variable can hold that value.
   func declare(_ id: String, value: JSON) -> Bool {
     let type: ValueType
     switch value {
@@ -69,66 +92,85 @@ final class Chart {
     return true
   }
 
-  /// A guard that has no translation becomes an input, so that the automaton can still be tried.
-  func input(named name: String, forGuard original: String, in place: String) -> String {
-    let keys: Keys = [("direction", "input"), ("description", .string("Stands for the guard \(original)"))]
-    let input = declare("?" + name, named: name, .bool, keys)
+  /// Declares an input in place of a guard that cannot be translated, so that the automaton can still be tried.
+  ///
+  /// - Returns: the name of the input.
+  func declareInput(named name: String, forGuard original: String, in place: String) -> String {
+    let fields: Fields = [("direction", "input"), ("description", .string("Stands for the guard \(original)"))]
+    // The question mark keeps the id apart from those of the statechart's own variables.
+    let input = declare("?" + name, named: name, .bool, fields)
     note("\(place): the guard \(original) became the input \(input.name).")
     return input.name
   }
 
   // MARK: Scripts and transitions
 
-  /// A line of a script that marks the place of what was left out.
-  func leftOut(_ what: String, in place: String) -> String {
-    note("\(place): \(what) is left out; a comment marks its place.")
-    return "-- not imported: \(what.oneLine)"
+  /// Notes that an action is left out, and returns a Lua comment that marks its position in a script.
+  func placeholder(for action: String, in place: String) -> String {
+    note("\(place): \(action) is left out; a comment marks its place.")
+    return "-- not imported: \(action.oneLine)"
   }
 
+  /// Returns the value of a field that holds a script, or `nil` if there are no lines.
   static func script(_ lines: [String]) -> JSON? { lines.isEmpty ? nil : .string(lines.joined(separator: "\n") + "\n") }
 
-  /// The keys of a transition that waits for one of some events, or else for its condition alone.
-  static func trigger(_ events: [String], _ condition: String?) -> Keys {
-    guard let first = events.first else {
-      return condition.map { [("condition", .string($0))] } ?? [("type", "immediate")]
+  /// Returns the value of a field that holds optional text.
+  static func text(_ text: String?) -> JSON? { text.map { .string($0) } }
+
+  /// Returns the fields of a transition that waits for one of the events or, without events, only for its condition.
+  static func trigger(events: [String], condition: String?) -> Fields {
+    guard let firstEvent = events.first else {
+      guard let condition else { return [("type", "immediate")] }
+      return [("condition", .string(condition))]
     }
+    if events.count == 1, condition == nil { return [("type", "event"), ("event", .string(firstEvent))] }
     let event = object([("triggers", .array(events.map { .string($0) })), ("condition", text(condition))])
-    return [("type", "event"), ("event", events.count == 1 && condition == nil ? .string(first) : event)]
+    return [("type", "event"), ("event", event)]
   }
 
-  func timer(_ duration: String, _ condition: String?, in place: String) -> Keys {
+  /// Returns the fields of a transition that is taken after a delay, such as `500ms`.
+  func timer(after delay: String, condition: String?, in place: String) -> Fields {
     if condition != nil { note("\(place): a timer waits until its guard holds, instead of checking it once.") }
-    return [("type", "timed"), ("after", .string(duration)), ("condition", Self.text(condition))]
+    return [("type", "timed"), ("after", .string(delay)), ("condition", Self.text(condition))]
   }
 
-  /// The keys of a transition that is taken once, as soon as one of the final states is reached.
-  func completion(_ finals: [String], _ condition: String?, stays: Bool, in place: String) -> Keys {
+  /// Returns the fields of a transition that is taken once, as soon as one of the final states is reached.
+  ///
+  /// - Parameter isTargetless: whether the transition stays in its state.
+  func completion(of finalStates: [String], condition: String?, isTargetless: Bool, in place: String) -> Fields {
     if condition != nil {
       note("\(place) waits in the final state until its guard holds, instead of checking it once.")
     }
-    // Without a timer, one that stays would be taken in every tick.
-    let once: Keys = [("type", "timed"), ("after", "0ms"), ("condition", Self.text(condition))]
-    return [("from", finals.count == 1 ? .string(finals[0]) : .array(finals.map { .string($0) }))]
-      + (stays ? once : Self.trigger([], condition))
+    let sources: JSON = finalStates.count == 1 ? .string(finalStates[0]) : .array(finalStates.map { .string($0) })
+    guard isTargetless else { return [("from", sources)] + Self.trigger(events: [], condition: condition) }
+    // Without a timer, a transition that stays in its state would be taken in every tick.
+    return [("from", sources), ("type", "timed"), ("after", "0ms"), ("condition", Self.text(condition))]
   }
 
-  static func text(_ text: String?) -> JSON? { text.map { .string($0) } }
-
-  /// - Parameter to: `nil`: it stays in its state.
-  func addTransition(_ name: String, from: String, to: String?, _ keys: Keys) {
-    let ends: Keys = [("from", .string(from)), to.map { ("to", .string($0)) } ?? ("internal", true)]
-    transitions.appendUnique(transitionNames.take(Names.identifier(name)), Self.object(ends + keys))
+  /// Adds a transition under a unique name that is derived from `name`.
+  ///
+  /// - Parameter target: the state that it leads to, or `nil` if it stays in its state.
+  func addTransition(_ name: String, from source: String, to target: String?, _ fields: Fields) {
+    var ends: Fields = [("from", .string(source))]
+    if let target {
+      ends.append(("to", .string(target)))
+    } else {
+      ends.append(("internal", true))
+    }
+    transitions.appendUnique(transitionNames.take(UniqueNames.identifier(name)), Self.object(ends + fields))
   }
 
+  /// Returns whether a transition has this state as its only source or as its target.
   func hasTransition(at state: String) -> Bool {
     transitions.members.contains { $0.value["from"] == .string(state) || $0.value["to"] == .string(state) }
   }
 
-  /// For a state that has inner states, and a transition without an event.
+  /// Notes the changed priority for a state that has both inner states and a transition without an event.
   func noteEventless(of state: String) {
     note("\(state): its transitions without an event come after those of its inner states that wait for one.")
   }
 
+  /// Notes how a state with `count` history states behaves differently.
   func noteHistories(_ count: Int, of state: String) {
     if count > 0 { note("\(state) restores its history at every entry, and else begins in its initial state.") }
     if count > 1 { note("\(state): only the first of its histories counts.") }
@@ -136,8 +178,9 @@ final class Chart {
 
   // MARK: The document
 
+  /// The finished document in YAML, with the notes as comments at its top.
   var document: String {
-    let automata: Keys = [
+    let automata: Fields = [
       ("initial_state", Self.text(initial)), ("states", Self.object(states)),
       ("transitions", transitions.isEmpty ? nil : .object(transitions)),
     ]
@@ -145,55 +188,35 @@ final class Chart {
       ["version": "0.0.1"], ["config": ["name": .string(name)]], ["automata": Self.object(automata)],
     ]
     if !declarations.isEmpty { sections.append(["variables": .object(declarations)]) }
-    return "# Imported from \(format).\n" + notes.map { "# - \(Self.printable($0))\n" }.joined()
-      + sections.map { YAML.text($0) }.joined(separator: "\n")
+    let comments = notes.map { "# - \(Self.printable($0))\n" }.joined()
+    let body = sections.map { YAML.text($0) }.joined(separator: "\n")
+    return "# Imported from \(format).\n" + comments + body
   }
 
-  /// YAML allows not even a comment to hold these.
+  /// Replaces the characters that YAML does not allow, even in a comment, with question marks.
   private static func printable(_ text: String) -> String {
-    text.unicodeScalars.map { (0x80...0x9F).contains($0.value) || $0.value | 1 == 0xFFFF ? "?" : String($0) }.joined()
+    let characters = text.unicodeScalars.map { scalar -> String in
+      let isControl = (0x80...0x9F).contains(scalar.value)
+      let isNoncharacter = scalar.value == 0xFFFE || scalar.value == 0xFFFF
+      return isControl || isNoncharacter ? "?" : String(scalar)
+    }
+    return characters.joined()
   }
 
-  private static func object(_ keys: Keys) -> JSON {
+  private static func object(_ fields: Fields) -> JSON {
     var object = JSONObject()
-    for (name, value) in keys { if let value { object[name] = value } }
+    for (name, value) in fields {
+      if let value { object[name] = value }
+    }
     return .object(object)
   }
 
+  /// Returns the value of a `states` field, or `nil` if there are no states.
   private static func object(_ states: [State]) -> JSON? {
-    let members = states.map { JSONObject.Member($0.name, object($0.keys + [("states", object($0.states))])) }
-    return states.isEmpty ? nil : .object(JSONObject(uniqueMembers: members))
-  }
-}
-
-/// Hands out each name once.
-struct Names {
-  private static let keywords =
-    "and break do else elseif end false for function goto if in local nil not or repeat return then true until while"
-    .words
-
-  private var taken: Set<String>
-  private var lastNumbers: [String: Int] = [:]
-
-  init(reserved: [String] = []) { taken = Set(reserved) }
-
-  /// A name that scripts can use.
-  static func identifier(_ name: String) -> String {
-    let pieces = name.utf8.split(omittingEmptySubsequences: false) { !$0.isInWord }
-    let kept = pieces.enumerated().filter { !$1.isEmpty || $0 == 0 || $0 == pieces.count - 1 }
-    let plain = String(kept.map { String(bytes: $0.element) }.joined(separator: "_").prefix(80))
-    return plain.utf8.first?.isDigit != false || keywords.contains(plain) ? "_" + plain : plain
-  }
-
-  mutating func reserve(_ name: String) { taken.insert(name) }
-
-  mutating func take(_ wanted: String) -> String {
-    var name = wanted
-    while !taken.insert(name).inserted {
-      let number = (lastNumbers[wanted] ?? 1) + 1
-      lastNumbers[wanted] = number
-      name = "\(wanted)_\(number)"
+    guard !states.isEmpty else { return nil }
+    let members = states.map { state in
+      JSONObject.Member(state.name, object(state.fields + [("states", object(state.children))]))
     }
-    return name
+    return .object(JSONObject(uniqueMembers: members))
   }
 }

@@ -1,12 +1,18 @@
-/// JavaScript made of literals, declared variables and operators, in Lua.
+/// The Lua translation of a JavaScript expression that consists of literals, declared variables and operators.
 struct Expression {
   var lua: String
   var type: Chart.ValueType
 
-  /// In JavaScript 0 and the empty string are false; in Lua they are true.
-  var truth: String { type == .bool ? lua : "(\(lua) ~= \(type == .string ? "\"\"" : "0"))" }
+  /// The expression as a Lua condition. In JavaScript 0 and the empty string are false, but in Lua they are true.
+  var asCondition: String {
+    switch type {
+    case .bool: lua
+    case .string: "(\(lua) ~= \"\")"
+    case .double, .int: "(\(lua) ~= 0)"
+    }
+  }
 
-  /// - Returns: `nil` for anything else.
+  /// Translates JavaScript, or returns `nil` if it uses anything but literals, the chart's variables and operators.
   static func translating(_ source: String, in chart: Chart) -> Expression? {
     guard let tokens = Parser.tokens(of: Array(source.utf8)) else { return nil }
     var parser = Parser(tokens: tokens[...], chart: chart)
@@ -14,76 +20,105 @@ struct Expression {
     return parser.tokens.isEmpty ? result : nil
   }
 
-  fileprivate func combined(_ sign: String, _ right: Expression) -> Expression? {
-    func infix(_ word: String, _ type: Chart.ValueType) -> Expression {
-      Expression(lua: "\(lua) \(word) \(right.lua)", type: type)
+  /// Applies a binary JavaScript operator, or returns `nil` if it has no translation for the types of the operands.
+  fileprivate func applying(_ symbol: String, _ right: Expression) -> Expression? {
+    func infix(_ luaSymbol: String, _ type: Chart.ValueType) -> Expression {
+      Expression(lua: "\(lua) \(luaSymbol) \(right.lua)", type: type)
     }
-    if sign == "||" || sign == "&&" {
-      return Expression(lua: "\(truth) \(sign == "||" ? "or" : "and") \(right.truth)", type: .bool)
-    }
+    if symbol == "||" { return Expression(lua: "\(asCondition) or \(right.asCondition)", type: .bool) }
+    if symbol == "&&" { return Expression(lua: "\(asCondition) and \(right.asCondition)", type: .bool) }
     // JavaScript converts operands of different types by rules that Lua does not have.
     guard type == right.type else { return nil }
-    if sign.begins(with: "==") || sign.begins(with: "!=") { return infix(sign.begins(with: "=") ? "==" : "~=", .bool) }
+    if symbol == "==" || symbol == "===" { return infix("==", .bool) }
+    if symbol == "!=" || symbol == "!==" { return infix("~=", .bool) }
     guard type != .bool else { return nil }
-    if sign.begins(with: "<") || sign.begins(with: ">") { return infix(sign, .bool) }
-    if type == .string { return sign == "+" ? infix("..", .string) : nil }
-    return sign == "%" ? Expression(lua: "math.fmod(\(lua), \(right.lua))", type: .double) : infix(sign, .double)
+    if symbol.begins(with: "<") || symbol.begins(with: ">") { return infix(symbol, .bool) }
+    if type == .string { return symbol == "+" ? infix("..", .string) : nil }
+    // Lua's own `%` takes the sign of the divisor, and JavaScript's that of the dividend.
+    if symbol == "%" { return Expression(lua: "math.fmod(\(lua), \(right.lua))", type: .double) }
+    return infix(symbol, .double)
   }
 }
 
+/// A recursive-descent parser that translates as it goes.
 private struct Parser {
-  private static let levels = ["||", "&&", "=== !== == !=", "<= >= < >", "+ -", "* / %"].map { $0.words }
+  /// The binary operators by precedence, from the lowest to the highest. An operator comes before its own prefixes.
+  private static let operatorLevels = ["||", "&&", "=== !== == !=", "<= >= < >", "+ -", "* / %"].map { $0.fields }
+  /// The index of the equality operators in `operatorLevels`.
+  private static let equalityLevel = 2
+  /// The number of tokens in the longest expression that is translated, which also limits the depth of the recursion.
   private static let tokensMax = 200
 
+  /// The tokens that have not been parsed yet.
   var tokens: ArraySlice<String>
   let chart: Chart
 
+  /// Splits JavaScript into tokens. Returns `nil` if there are too many, or if a string literal is not supported.
   static func tokens(of source: [UInt8]) -> [String]? {
     var tokens: [String] = []
-    var rest = source.drop { $0 <= 0x20 }
-    while let first = rest.first {
-      var count = rest.prefix { $0.isInWord || $0 == UInt8(ascii: "$") || first.isDigit && $0 == UInt8(ascii: ".") }
-        .count
-      if first == UInt8(ascii: "\"") || first == UInt8(ascii: "'") {
-        count = rest.dropFirst().prefix { $0 != first && $0 != UInt8(ascii: "\\") && $0 >= 0x20 }.count + 2
-        guard rest.dropFirst(count - 1).first == first else { return nil }
-      } else if count == 0 {
-        count = levels.joined().first { rest.starts(with: $0.utf8) }?.utf8.count ?? 1
-      }
-      tokens.append(String(bytes: rest.prefix(count)))
+    var rest = source.drop { $0.isSpaceOrControl }
+    while !rest.isEmpty {
+      guard let length = tokenLength(at: rest) else { return nil }
+      tokens.append(String(bytes: rest.prefix(length)))
       guard tokens.count <= tokensMax else { return nil }
-      rest = rest.dropFirst(count).drop { $0 <= 0x20 }
+      rest = rest.dropFirst(length).drop { $0.isSpaceOrControl }
     }
     return tokens
   }
 
+  /// Returns the length of the first token, or `nil` for a string that is not closed or that has an escape or a control
+  /// character.
+  private static func tokenLength(at source: ArraySlice<UInt8>) -> Int? {
+    let first = source[source.startIndex]
+    if first.isQuote {
+      let content = source.dropFirst().prefix { $0 != first && $0 != UInt8(ascii: "\\") && $0 >= UInt8(ascii: " ") }
+      let isClosed = source.dropFirst(1 + content.count).first == first
+      return isClosed ? content.count + 2 : nil
+    }
+    let nameOrNumber = source.prefix { byte in
+      let isDecimalPoint = first.isDigit && byte == UInt8(ascii: ".")
+      return byte.isInIdentifier || byte == UInt8(ascii: "$") || isDecimalPoint
+    }
+    if !nameOrNumber.isEmpty { return nameOrNumber.count }
+    let symbol = operatorLevels.joined().first { source.starts(with: $0.utf8) }
+    return symbol?.utf8.count ?? 1
+  }
+
+  /// Parses an expression whose binary operators have at least the precedence `level`.
   mutating func expression(level: Int) -> Expression? {
-    guard level < Self.levels.count else { return operand() }
-    var left = expression(level: level + 1)
-    while let known = left, let sign = tokens.first, Self.levels[level].contains(sign) {
+    guard level < Self.operatorLevels.count else { return operand() }
+    var result = expression(level: level + 1)
+    while let left = result, let symbol = tokens.first, Self.operatorLevels[level].contains(symbol) {
       tokens.removeFirst()
       guard var right = expression(level: level + 1) else { return nil }
       // Lua has one precedence for all comparisons.
-      if level == 2, right.lua.contains(where: { $0 == "<" || $0 == ">" }) { right.lua = "(\(right.lua))" }
-      left = known.combined(sign, right)
+      if level == Self.equalityLevel, right.lua.contains(where: { $0 == "<" || $0 == ">" }) {
+        right.lua = "(\(right.lua))"
+      }
+      result = left.applying(symbol, right)
     }
-    return left
+    return result
   }
 
+  /// Parses a literal, a variable, an expression in parentheses, or a unary operator with its operand.
   private mutating func operand() -> Expression? {
-    guard let word = tokens.popFirst() else { return nil }
-    if word.isDecimal { return Expression(lua: word, type: .double) }
-    if word.begins(with: "\"") || word.begins(with: "'") { return Expression(lua: word, type: .string) }
-    switch word {
-    case "true", "false": return Expression(lua: word, type: .bool)
+    guard let token = tokens.popFirst() else { return nil }
+    if token.isDecimal { return Expression(lua: token, type: .double) }
+    if token.utf8.first?.isQuote == true { return Expression(lua: token, type: .string) }
+    switch token {
+    case "true", "false":
+      return Expression(lua: token, type: .bool)
     case "(":
       guard let inner = expression(level: 0), tokens.popFirst() == ")" else { return nil }
       return Expression(lua: "(\(inner.lua))", type: inner.type)
-    case "!": return operand().map { Expression(lua: "not \($0.truth)", type: .bool) }
+    case "!":
+      return operand().map { Expression(lua: "not \($0.asCondition)", type: .bool) }
     case "-":
+      // Two minus signs in a row would begin a comment in Lua.
       guard let inner = operand(), inner.type == .double, !inner.lua.begins(with: "-") else { return nil }
       return Expression(lua: "-\(inner.lua)", type: .double)
-    default: return chart.variables[word].map { Expression(lua: $0.name, type: $0.type) }
+    default:
+      return chart.variables[token].map { Expression(lua: $0.name, type: $0.type) }
     }
   }
 }

@@ -1,141 +1,190 @@
-/// An element of an XML document. Document types are refused, so that no entity can grow or read a file.
+/// An element of an XML document. Documents with a `<!DOCTYPE>` are refused, so that no entity can expand without limit
+/// or read a file.
 final class XMLElement {
-  static let depthMax = 100
-
-  /// As written, with its prefix.
+  /// The name as it is written, including a namespace prefix.
   let name: String
-  /// Without a prefix.
+  /// The name without its namespace prefix.
   let tag: String
-  /// Counts the elements in the order of the document.
+  /// The position of the element in document order, from 1.
   let number: Int
   fileprivate(set) var attributes: [(name: String, value: String)] = []
   fileprivate(set) var children: [XMLElement] = []
+  /// The character data directly inside the element.
   fileprivate(set) var text = ""
 
   fileprivate init(name: String, number: Int) {
-    (self.name, self.number) = (name, number)
+    self.name = name
+    self.number = number
     tag = String(name.split(separator: ":").last ?? "")
   }
 
-  static func root(of bytes: [UInt8]) throws(Refusal) -> XMLElement {
-    var reader = XMLReader(rest: bytes[...], bytes: bytes)
-    return try reader.document()
+  /// Parses a document in UTF-8, and returns its root element.
+  static func root(of bytes: [UInt8]) throws(ImportError) -> XMLElement {
+    var reader = XMLReader(bytes)
+    return try reader.readDocument()
   }
 
+  /// The value of an attribute, or `nil` if the element does not have it.
   subscript(attribute: String) -> String? { attributes.first { $0.name == attribute }?.value }
 
+  /// Returns the children that have one of the tags, in document order.
   func children(_ tags: String...) -> [XMLElement] { children.filter { tags.contains($0.tag) } }
 
-  /// Its start tag, for a message.
-  var shown: String { "<\(name)\(attributes.map { " \($0.name)=\"\($0.value)\"" }.joined().prefix(120))>" }
+  /// The start tag for use in a message. Long attributes are cut off.
+  var startTag: String {
+    let lengthMax = 120
+    let attributeText = attributes.map { " \($0.name)=\"\($0.value)\"" }.joined()
+    return "<\(name)\(attributeText.prefix(lengthMax))>"
+  }
 }
 
+/// A recursive-descent parser for XML without document types.
 private struct XMLReader {
-  var rest: ArraySlice<UInt8>
-  let bytes: [UInt8]
-  var count = 0
+  private static let depthMax = 100
+  private static let attributesMax = 100
 
-  mutating func document() throws(Refusal) -> XMLElement {
-    try skipOthers()
-    guard !rest.starts(with: "<!DOCTYPE".utf8) else { throw Refusal("It has a <!DOCTYPE>; remove that.") }
-    let root = try element(depth: 0)
-    try skipOthers()
+  private let bytes: [UInt8]
+  /// The bytes that have not been read yet.
+  private var rest: ArraySlice<UInt8>
+  private var elementCount = 0
+
+  init(_ bytes: [UInt8]) {
+    self.bytes = bytes
+    rest = bytes[...]
+  }
+
+  mutating func readDocument() throws(ImportError) -> XMLElement {
+    try skipToElement()
+    guard !rest.starts(with: "<!DOCTYPE".utf8) else { throw ImportError("It has a <!DOCTYPE>; remove that.") }
+    let root = try readElement(depth: 0)
+    try skipToElement()
     guard rest.isEmpty else { throw malformed("something follows the root element") }
     return root
   }
 
-  private mutating func element(depth: Int) throws(Refusal) -> XMLElement {
-    guard depth < XMLElement.depthMax else { throw Refusal("Elements are nested more than \(depth) levels deep.") }
+  private mutating func readElement(depth: Int) throws(ImportError) -> XMLElement {
+    guard depth < Self.depthMax else { throw ImportError("Elements are nested more than \(depth) levels deep.") }
     guard skip("<") else { throw malformed("an element is expected") }
-    count += 1
-    let element = XMLElement(name: try name(), number: count)
+    elementCount += 1
+    let element = XMLElement(name: try readName(), number: elementCount)
     while true {
       skipSpaces()
       if skip("/>") { return element }
       if skip(">") { break }
-      let name = try name()
-      skipSpaces()
-      let hasValue = skip("=")
-      skipSpaces()
-      guard hasValue, let quote = ["\"", "'"].first(where: { skip($0) }) else {
-        throw malformed("\(name) needs a value in quotes")
-      }
-      guard element[name] == nil, element.attributes.count < 100 else {
-        throw malformed("\(name) is one attribute too many")
-      }
-      element.attributes.append((name, try decoded(try take(until: quote).map { $0 < 0x20 ? 0x20 : $0 })))
+      try readAttribute(of: element)
     }
-    while !skip("</") {
-      guard !rest.isEmpty else { throw malformed("<\(element.name)> is not closed") }
-      if skip("<![CDATA[") {
-        element.text += String(bytes: try take(until: "]]>"))
-      } else if rest.first != UInt8(ascii: "<") {
-        let text = rest.prefix { $0 != UInt8(ascii: "<") }
-        element.text += try decoded(Array(text))
-        rest = rest.dropFirst(text.count)
-      } else if try !skipOther() {
-        element.children.append(try self.element(depth: depth + 1))
-      }
-    }
-    guard String(bytes: try take(until: ">")).words == [element.name] else {
-      throw malformed("</\(element.name)> is expected")
-    }
+    try readContent(of: element, depth: depth)
     return element
   }
 
-  private mutating func name() throws(Refusal) -> String {
-    let name = rest.prefix { $0.isInWord || $0 >= 0x80 || ":-.".utf8.contains($0) }
+  private mutating func readAttribute(of element: XMLElement) throws(ImportError) {
+    let name = try readName()
+    skipSpaces()
+    let hasEqualsSign = skip("=")
+    skipSpaces()
+    guard hasEqualsSign, let quote = ["\"", "'"].first(where: { skip($0) }) else {
+      throw malformed("\(name) needs a value in quotes")
+    }
+    guard element[name] == nil, element.attributes.count < Self.attributesMax else {
+      throw malformed("\(name) is one attribute too many")
+    }
+    // Tabs and line breaks in a value count as spaces (XML 1.0, section 3.3.3).
+    let value = try read(until: quote).map { $0.isSpaceOrControl ? UInt8(ascii: " ") : $0 }
+    element.attributes.append((name, try decodingReferences(in: value)))
+  }
+
+  /// Reads the text and children of an element, and its end tag.
+  private mutating func readContent(of element: XMLElement, depth: Int) throws(ImportError) {
+    while !skip("</") {
+      guard !rest.isEmpty else { throw malformed("<\(element.name)> is not closed") }
+      if skip("<![CDATA[") {
+        element.text += String(bytes: try read(until: "]]>"))
+      } else if rest.first != UInt8(ascii: "<") {
+        let text = rest.prefix { $0 != UInt8(ascii: "<") }
+        element.text += try decodingReferences(in: Array(text))
+        rest = rest.dropFirst(text.count)
+      } else if try !skipCommentOrInstruction() {
+        element.children.append(try readElement(depth: depth + 1))
+      }
+    }
+    let endTag = String(bytes: try read(until: ">"))
+    guard endTag.fields == [element.name] else { throw malformed("</\(element.name)> is expected") }
+  }
+
+  private mutating func readName() throws(ImportError) -> String {
+    let name = rest.prefix { byte in
+      let isASCII = byte < 0x80
+      return !isASCII || byte.isInIdentifier || ":-.".utf8.contains(byte)
+    }
     guard !name.isEmpty else { throw malformed("a name is expected") }
     rest = rest.dropFirst(name.count)
     return String(bytes: name)
   }
 
-  private func decoded(_ text: [UInt8]) throws(Refusal) -> String {
-    let entities = ["lt": "<", "gt": ">", "amp": "&", "quot": "\"", "apos": "'"]
-    let pieces = text.split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: false)
-    var result = String(bytes: pieces[0])
-    for piece in pieces.dropFirst() {
-      let end = piece.firstIndex(of: UInt8(ascii: ";"))
-      let name = String(bytes: piece[..<(end ?? piece.startIndex)])
-      let code =
-        name.begins(with: "#x")
-        ? UInt32(name.after("#x"), radix: 16) : name.begins(with: "#") ? UInt32(name.after("#")) : nil
-      guard let end, let character = entities[name] ?? code.flatMap({ Unicode.Scalar($0) }).map({ String($0) }) else {
-        throw malformed("& must begin an entity, such as &amp;")
-      }
-      result += character + String(bytes: piece[(end + 1)...])
+  /// Replaces references such as `&amp;` and `&#10;` with their characters.
+  private func decodingReferences(in text: [UInt8]) throws(ImportError) -> String {
+    let parts = text.split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: false)
+    var result = String(bytes: parts[0])
+    for part in parts.dropFirst() {
+      guard let end = part.firstIndex(of: UInt8(ascii: ";")),
+        let character = Self.character(forReference: String(bytes: part[..<end]))
+      else { throw malformed("& must begin an entity, such as &amp;") }
+      result += character + String(bytes: part[(end + 1)...])
     }
     return result
   }
 
-  private mutating func skipOthers() throws(Refusal) { repeat { skipSpaces() } while try skipOther() }
-
-  /// A comment or a processing instruction.
-  private mutating func skipOther() throws(Refusal) -> Bool {
-    guard let end = skip("<!--") ? "-->" : skip("<?") ? "?>" : nil else { return false }
-    _ = try take(until: end)
-    return true
+  /// Returns the character that the text between `&` and `;` stands for, or `nil` if there is none.
+  private static func character(forReference name: String) -> String? {
+    let predefinedEntities = ["lt": "<", "gt": ">", "amp": "&", "quot": "\"", "apos": "'"]
+    guard name.begins(with: "#") else { return predefinedEntities[name] }
+    let code = name.begins(with: "#x") ? UInt32(name.droppingPrefix("#x"), radix: 16) : UInt32(name.droppingPrefix("#"))
+    guard let code, let scalar = Unicode.Scalar(code) else { return nil }
+    return String(scalar)
   }
 
-  private mutating func skipSpaces() { rest = rest.drop { $0 <= 0x20 } }
+  /// Skips white space, comments and processing instructions.
+  private mutating func skipToElement() throws(ImportError) {
+    repeat {
+      skipSpaces()
+    } while try skipCommentOrInstruction()
+  }
 
+  /// Skips one comment or processing instruction, and returns whether there was one.
+  private mutating func skipCommentOrInstruction() throws(ImportError) -> Bool {
+    if skip("<!--") {
+      _ = try read(until: "-->")
+      return true
+    }
+    if skip("<?") {
+      _ = try read(until: "?>")
+      return true
+    }
+    return false
+  }
+
+  private mutating func skipSpaces() { rest = rest.drop { $0.isSpaceOrControl } }
+
+  /// Skips `text` if it comes next, and returns whether it did.
   private mutating func skip(_ text: String) -> Bool {
     guard rest.starts(with: text.utf8) else { return false }
     rest = rest.dropFirst(text.utf8.count)
     return true
   }
 
-  private mutating func take(until end: String) throws(Refusal) -> ArraySlice<UInt8> {
-    let rest = rest
-    guard let index = rest.indices.first(where: { rest[$0...].starts(with: end.utf8) }) else {
-      throw malformed("\(end) is missing")
+  /// Returns the bytes before the next `terminator`, and skips that too.
+  private mutating func read(until terminator: String) throws(ImportError) -> ArraySlice<UInt8> {
+    let unread = rest
+    guard let end = unread.indices.first(where: { unread[$0...].starts(with: terminator.utf8) }) else {
+      throw malformed("\(terminator) is missing")
     }
-    self.rest = rest[(index + end.utf8.count)...]
-    return rest[..<index]
+    rest = unread[(end + terminator.utf8.count)...]
+    return unread[..<end]
   }
 
-  private func malformed(_ problem: String) -> Refusal {
-    let line = bytes[..<rest.startIndex].count { $0 == 0x0A } + 1
-    return Refusal("It is not well-formed XML: in line \(line), \(problem).")
+  /// Returns the error for a problem at the current position.
+  private func malformed(_ problem: String) -> ImportError {
+    let line = bytes[..<rest.startIndex].count { $0 == UInt8(ascii: "\n") } + 1
+    return ImportError("It is not well-formed XML: in line \(line), \(problem).")
   }
 }

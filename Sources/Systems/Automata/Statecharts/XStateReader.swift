@@ -1,253 +1,358 @@
 import JSON
 
-/// Reads the configuration of a machine of XState 4 or 5.
+/// Translates the configuration of an XState 4 or 5 machine into a `Chart`.
 final class XStateReader {
+  /// A state node: the machine itself, a state, or a history state.
   private struct Node {
+    /// The key of the node among the `states` of its parent.
     var key: String
-    /// Unique in the chart, which keys need not be.
+    /// The name in the chart, which is unique, unlike the key.
     var name = ""
     var config: JSON
     var parent: Int?
     var children: [Int] = []
-    /// Its descendants are the nodes after it, and before this one.
-    var end = 0
+    /// The index after the last descendant. The descendants directly follow the node in `nodes`.
+    var descendantsEnd = 0
 
     var isHistory: Bool { config["type"] == "history" }
+    var isFinal: Bool { config["type"] == "final" }
     var isParallel: Bool { config["type"] == "parallel" || config["parallel"] == true }
   }
 
-  private static let read =
+  /// The keys of a state that are translated. Any other key gets a note.
+  private static let supportedStateKeys =
     "id key type parallel initial states on after always onDone invoke entry exit onEntry onExit description history"
-    .words
-  /// Keys that say how XState itself is set up.
-  private static let settings = "context version predictableActionArguments preserveActionOrder tsTypes schema types"
-    .words
-  private static let readInTransitions = "event target guard cond actions description reenter internal".words
+    .fields
+  /// The further keys of the machine that get no note: its context, and the settings of XState itself.
+  private static let machineKeys =
+    "context version predictableActionArguments preserveActionOrder tsTypes schema types".fields
+  private static let supportedTransitionKeys = "event target guard cond actions description reenter internal".fields
+  /// The index of the machine itself in `nodes`.
+  private static let root = 0
+  /// The greatest number of dot-separated parts that a key or an id in a target may have.
+  private static let keyPartsMax = 8
+  private static let labelLengthMax = 120
 
   private let chart: Chart
-  /// The machine itself is the first.
+  /// All nodes in depth-first order.
   private var nodes: [Node] = []
-  /// By `#id`, and by the number of the parent, a space and the key.
-  private var found: [String: Int] = [:]
+  /// The indexes of the nodes, by `#id` and by `lookupKey(of:in:)`.
+  private var indexes: [String: Int] = [:]
 
   private init(_ chart: Chart) { self.chart = chart }
 
-  static func chart(_ config: JSON, name: String) throws(Refusal) -> Chart {
+  /// Translates a configuration.
+  ///
+  /// - Parameter name: the name of the chart if the machine has no id.
+  static func chart(_ config: JSON, name: String) throws(ImportError) -> Chart {
     let chart = Chart(name: config["id"]?.stringValue ?? name, format: "XState")
     let reader = XStateReader(chart)
-    try reader.add(chart.name, config, parent: nil, depth: 0)
-    guard reader.nodes.count > 1 else { throw Refusal("It has no states.") }
+    try reader.addNode(chart.name, config, parent: nil, depth: 0)
+    guard reader.nodes.count > 1 else { throw ImportError("It has no states.") }
     reader.nameNodes()
-    for node in reader.nodes {
-      for member in members(node.config["on"]) { chart.reserve(event: member.name) }
-      for item in list(node.config["on"]) { chart.reserve(event: item["event"]?.stringValue ?? "") }
-    }
-    for member in members(config["context"]) where !chart.declare(member.name, value: member.value) {
-      chart.note("context.\(member.name) is left out: it is not a number, a text, true or false.")
-    }
-    for index in reader.nodes.indices where !reader.nodes[index].isHistory { reader.readTransitions(of: index) }
-    let top = reader.state(0)
-    // The machine needs a state of its own only if it does something itself.
-    let wraps = chart.hasTransition(at: top.name) || top.keys.contains { $0.name != "initial" && $0.value != .none }
-    if wraps, reader.nodes[0].children.contains(where: { reader.nodes[$0].config["type"] == "final" }) {
-      chart.note("A final state does not end the automaton, since \(top.name) has become a state around it.")
-    }
-    chart.initial = wraps ? top.name : top.keys.first { $0.name == "initial" }?.value?.stringValue
-    chart.states = wraps ? [top] : top.states
+    reader.reserveEvents()
+    reader.declareVariables()
+    for index in reader.nodes.indices where !reader.nodes[index].isHistory { reader.addTransitions(of: index) }
+    reader.addStates()
     return chart
   }
 
+  /// Returns the members of an object. Any other value has none.
   private static func members(_ value: JSON?) -> [JSONObject.Member] { value?.objectValue?.members ?? [] }
 
+  /// Returns the items of a value that may be an array, a single item, null or absent.
   private static func list(_ value: JSON?) -> [JSON] {
     guard let value, !value.isNull else { return [] }
     return value.arrayValue ?? [value]
   }
 
-  /// An action, a guard or a target by its name, with its parameters if it has any.
-  private static func shown(_ value: JSON) -> String {
-    value.stringValue ?? (members(value).count == 1 ? value["type"]?.stringValue : nil)
-      ?? String(String(bytes: value.bytes()).prefix(120))
+  /// Returns the name of an action, a guard or a target. One that has parameters is shown as shortened JSON.
+  private static func label(_ value: JSON) -> String {
+    if let name = value.stringValue { return name }
+    if members(value).count == 1, let type = value["type"]?.stringValue { return type }
+    return String(String(bytes: value.bytes()).prefix(labelLengthMax))
   }
 
-  // MARK: States
+  // MARK: Nodes
 
-  private func add(_ key: String, _ config: JSON, parent: Int?, depth: Int) throws(Refusal) {
-    guard depth <= Chart.depthMax else { throw Chart.tooDeep }
+  /// Returns the key in `indexes` of a child of `parent` or, without a parent, of an `#id`.
+  private static func lookupKey(of key: String, in parent: Int?) -> String {
+    guard let parent else { return key }
+    return "\(parent) \(key)"
+  }
+
+  /// Appends a node and its descendants to `nodes`.
+  private func addNode(_ key: String, _ config: JSON, parent: Int?, depth: Int) throws(ImportError) {
+    guard depth <= Chart.depthMax else { throw Chart.tooDeepError }
     let index = nodes.count
     nodes.append(Node(key: key, config: config, parent: parent))
     if let parent {
       nodes[parent].children.append(index)
-      found["\(parent) \(key)"] = index
+      indexes[Self.lookupKey(of: key, in: parent)] = index
     }
-    if let id = config["id"]?.stringValue ?? (parent == nil ? "(machine)" : nil), found["#" + id] == nil {
-      found["#" + id] = index
+    let defaultID = parent == nil ? "(machine)" : nil
+    if let id = config["id"]?.stringValue ?? defaultID, indexes["#" + id] == nil { indexes["#" + id] = index }
+    for child in Self.members(config["states"]) {
+      try addNode(child.name, child.value, parent: index, depth: depth + 1)
     }
-    for member in Self.members(config["states"]) { try add(member.name, member.value, parent: index, depth: depth + 1) }
-    nodes[index].end = nodes.count
+    nodes[index].descendantsEnd = nodes.count
   }
 
+  /// Gives each node a unique name. An inner state whose key occurs more than once is prefixed with its parent's name.
   private func nameNodes() {
-    var counts: [String: Int] = [:]
-    for node in nodes { counts[node.key, default: 0] += 1 }
-    var names = Names()
-    for index in Array(nodes.indices.dropFirst()) + [0] {
-      let (key, parent) = (nodes[index].key, nodes[index].parent ?? 0)
-      let isShared = counts[key] != 1 && parent != 0
-      nodes[index].name = names.take(
-        isShared ? Names.identifier("\(nodes[parent].name)_\(key)") : key.isEmpty ? "state" : key)
+    var keyCounts: [String: Int] = [:]
+    for node in nodes { keyCounts[node.key, default: 0] += 1 }
+    var names = UniqueNames()
+    // The machine comes last, so that a state keeps its name if it has the same key.
+    for index in Array(nodes.indices.dropFirst()) + [Self.root] {
+      let key = nodes[index].key
+      if let parent = nodes[index].parent, parent != Self.root, keyCounts[key] != 1 {
+        nodes[index].name = names.take(UniqueNames.identifier("\(nodes[parent].name)_\(key)"))
+      } else {
+        nodes[index].name = names.take(key.isEmpty ? "state" : key)
+      }
     }
   }
 
-  /// `sibling.child`, `.child`, or `#id.child`. Keys and ids may have dots too.
+  /// Returns the node that a target such as `sibling.child`, `.child` or `#id.child` refers to.
   private func resolve(_ target: String, from source: Int) -> Int? {
+    var node: Int?
+    if target.begins(with: ".") {
+      node = source
+    } else if !target.begins(with: "#") {
+      node = nodes[source].parent ?? source
+    }
     var parts = target.split(separator: ".", omittingEmptySubsequences: false).map { String($0) }[...]
-    var node = target.begins(with: "#") ? nil : target.begins(with: ".") ? source : nodes[source].parent ?? source
     if parts.first == "" { parts.removeFirst() }
     while !parts.isEmpty, parts != [""] {
-      let keys = (1...min(parts.count, 8)).reversed().map { (count: $0, key: parts.prefix($0).joined(separator: ".")) }
-      let prefix = node.map { "\($0) " } ?? ""
-      guard let longest = keys.first(where: { found[prefix + $0.key] != nil }) else { return nil }
-      (node, parts) = (found[prefix + longest.key], parts.dropFirst(longest.count))
+      guard let match = longestMatch(of: parts, in: node) else { return nil }
+      node = match.node
+      parts = parts.dropFirst(match.partCount)
     }
     return node
   }
 
-  private func state(_ index: Int) -> Chart.State {
-    let node = nodes[index]
-    let (config, name) = (node.config, node.name)
-    let histories = node.children.filter { nodes[$0].isHistory }
-    chart.noteHistories(histories.count, of: name)
-    for member in Self.members(config) where !Self.read.contains(member.name) {
-      if index != 0 || !Self.settings.contains(member.name) { chart.note("\(name): \"\(member.name)\" is left out.") }
+  /// Returns the node whose key or id consists of the most leading parts, since keys and ids may contain dots too.
+  private func longestMatch(of parts: ArraySlice<String>, in parent: Int?) -> (node: Int, partCount: Int)? {
+    for partCount in (1...min(parts.count, Self.keyPartsMax)).reversed() {
+      let key = parts.prefix(partCount).joined(separator: ".")
+      if let node = indexes[Self.lookupKey(of: key, in: parent)] { return (node, partCount) }
     }
-    let states = node.children.filter { !nodes[$0].isHistory }.map { state($0) }
-    let keys: Chart.Keys = [
-      ("description", Chart.text(config["description"]?.stringValue)),
-      ("parallel", node.isParallel && !states.isEmpty ? .bool(true) : .none),
-      ("initial", Chart.text(initial(of: index))),
-      ("history", Chart.text(histories.first.map { nodes[$0].config["history"] == "deep" ? "deep" : "shallow" })),
-      ("on_enter", actions(config["entry"] ?? config["onEntry"], in: name)),
-      ("on_exit", actions(config["exit"] ?? config["onExit"], in: name)),
-    ]
-    return Chart.State(name: name, keys: keys, states: states)
+    return nil
   }
 
-  private func initial(of index: Int) -> String? {
+  // MARK: Variables
+
+  private func reserveEvents() {
+    for node in nodes {
+      for member in Self.members(node.config["on"]) { chart.reserve(event: member.name) }
+      for item in Self.list(node.config["on"]) { chart.reserve(event: item["event"]?.stringValue ?? "") }
+    }
+  }
+
+  private func declareVariables() {
+    for member in Self.members(nodes[Self.root].config["context"]) {
+      if chart.declare(member.name, value: member.value) { continue }
+      chart.note("context.\(member.name) is left out: it is not a number, a text, true or false.")
+    }
+  }
+
+  // MARK: States
+
+  /// Sets the states of the chart. The machine becomes a state around the others only if it has transitions, scripts or
+  /// other fields of its own, so the transitions must be added first.
+  private func addStates() {
+    let machine = state(Self.root)
+    let hasOwnFields = machine.fields.contains { $0.name != "initial" && $0.value != .none }
+    guard hasOwnFields || chart.hasTransition(at: machine.name) else {
+      chart.initial = machine.fields.first { $0.name == "initial" }?.value?.stringValue
+      chart.states = machine.children
+      return
+    }
+    if nodes[Self.root].children.contains(where: { nodes[$0].isFinal }) {
+      chart.note("A final state does not end the automaton, since \(machine.name) has become a state around it.")
+    }
+    chart.initial = machine.name
+    chart.states = [machine]
+  }
+
+  /// Translates a node and its descendants, without their transitions.
+  private func state(_ index: Int) -> Chart.State {
+    let node = nodes[index]
+    let config = node.config
+    let histories = node.children.filter { nodes[$0].isHistory }
+    chart.noteHistories(histories.count, of: node.name)
+    for member in Self.members(config) where !Self.supportedStateKeys.contains(member.name) {
+      let isMachineKey = index == Self.root && Self.machineKeys.contains(member.name)
+      if !isMachineKey { chart.note("\(node.name): \"\(member.name)\" is left out.") }
+    }
+    let children = node.children.filter { !nodes[$0].isHistory }.map { state($0) }
+    let historyType = histories.first.map { nodes[$0].config["history"] == "deep" ? "deep" : "shallow" }
+    let fields: Chart.Fields = [
+      ("description", Chart.text(config["description"]?.stringValue)),
+      ("parallel", node.isParallel && !children.isEmpty ? .bool(true) : .none),
+      ("initial", Chart.text(initialState(of: index))),
+      ("history", Chart.text(historyType)),
+      ("on_enter", script(of: config["entry"] ?? config["onEntry"], in: node.name)),
+      ("on_exit", script(of: config["exit"] ?? config["onExit"], in: node.name)),
+    ]
+    return Chart.State(name: node.name, fields: fields, children: children)
+  }
+
+  /// Returns the name of the child in which a node begins, or `nil` if that is the first child or the node is parallel.
+  private func initialState(of index: Int) -> String? {
     let node = nodes[index]
     guard let initial = Self.list(node.config["initial"]).first, !node.isParallel else { return nil }
-    let key = Self.shown(Self.list(initial["target"]).first ?? initial)
+    let key = Self.label(Self.list(initial["target"]).first ?? initial)
     if !Self.list(initial["actions"]).isEmpty { chart.note("\(node.name): the actions of \"initial\" are left out.") }
-    if let child = found["\(index) \(key)"], !nodes[child].isHistory { return nodes[child].name }
+    if let child = indexes[Self.lookupKey(of: key, in: index)], !nodes[child].isHistory { return nodes[child].name }
     chart.note("\(node.name) begins in its first state, instead of \(key).")
     return nil
   }
 
-  private func actions(_ value: JSON?, in place: String) -> JSON? {
-    Chart.script(Self.list(value).map { chart.leftOut("the action \(Self.shown($0))", in: place) })
+  /// Returns a script with a comment for each action, since a configuration holds only the names of actions.
+  private func script(of actions: JSON?, in place: String) -> JSON? {
+    Chart.script(Self.list(actions).map { chart.placeholder(for: "the action \(Self.label($0))", in: place) })
   }
 
   // MARK: Transitions
 
-  private func readTransitions(of index: Int) {
-    let (config, name) = (nodes[index].config, nodes[index].name)
-    func on(_ event: String, _ value: JSON) {
-      if event.isEmpty, !nodes[index].children.isEmpty { chart.noteEventless(of: name) }
-      add(event.isEmpty ? "\(name)_always" : event, value, from: index) { condition, _ in
-        Chart.trigger(event.isEmpty ? [] : [event], condition)
-      }
-    }
-    /// Version 4 also has them as lists.
-    func entries(_ key: String, by field: String) -> [JSONObject.Member] {
-      config[key]?.arrayValue?.compactMap { item in
-        item[field].map { JSONObject.Member(Self.shown($0), item.with([field: nil])) }
-      }
-        ?? Self.members(config[key])
-    }
-    if let always = config["always"], !always.isNull { on("", always) }
-    for entry in entries("on", by: "event") {
+  /// Adds all transitions of a node to the chart.
+  private func addTransitions(of index: Int) {
+    let config = nodes[index].config
+    let name = nodes[index].name
+    if let always = config["always"], !always.isNull { addTransitions(always, on: "", from: index) }
+    for entry in Self.entries(config["on"], namedBy: "event") {
       if entry.name.contains("*") {
         chart.note("\(name): \(entry.name) is not a wildcard; it waits for exactly this name.")
       }
-      on(entry.name, entry.value)
+      addTransitions(entry.value, on: entry.name, from: index)
     }
-    for entry in entries("after", by: "delay") {
-      let isNumber = entry.name.isDecimal
-      if !isNumber { chart.note("\(name): the length of the delay \(entry.name) is not in the file; it is set to 1s.") }
-      add("\(name)_after_\(entry.name)", entry.value, from: index) { condition, _ in
-        chart.timer(isNumber ? "\(entry.name)ms" : "1s", condition, in: name)
-      }
+    for entry in Self.entries(config["after"], namedBy: "delay") {
+      addTransitions(entry.value, after: entry.name, from: index)
     }
-    if let done = config["onDone"], !done.isNull {
-      let finals = nodes[index].children.filter { nodes[$0].config["type"] == "final" }.map { nodes[$0].name }
-      if finals.isEmpty || index == 0 {
-        chart.note("\(name): onDone waits for the event done.state.\(name), which is not raised by itself.")
-        on("done.state.\(name)", done)
-      } else {
-        add("\(name)_done", done, from: index) { chart.completion(finals, $0, stays: $1, in: "onDone of \(name)") }
-      }
-    }
+    if let onDone = config["onDone"], !onDone.isNull { addCompletionTransitions(onDone, from: index) }
     for service in Self.list(config["invoke"]) {
       let id = service["id"]?.stringValue ?? service["src"]?.stringValue ?? service.stringValue ?? name
       chart.note("\(name) does not invoke \(id); its results are the events done.\(id) and error.\(id).")
-      if let done = service["onDone"] { on("done.\(id)", done) }
-      if let error = service["onError"] { on("error.\(id)", error) }
+      if let onDone = service["onDone"] { addTransitions(onDone, on: "done.\(id)", from: index) }
+      if let onError = service["onError"] { addTransitions(onError, on: "error.\(id)", from: index) }
       if service["onSnapshot"] != .none { chart.note("\(name): \"onSnapshot\" is left out.") }
     }
   }
 
-  /// The outermost state around both ends of a transition that XState keeps active and an automaton leaves.
-  /// It leaves a parallel state together with its regions, and reaches a history only by entering its state.
+  /// Returns the members of `on` or `after`. XState 4 also allows a list, whose items hold their names in `field`.
+  private static func entries(_ value: JSON?, namedBy field: String) -> [JSONObject.Member] {
+    guard let items = value?.arrayValue else { return members(value) }
+    return items.compactMap { item in
+      guard let name = item[field] else { return nil }
+      return JSONObject.Member(label(name), item.with([field: nil]))
+    }
+  }
+
+  /// Adds transitions that wait for an event. If `event` is empty, they wait only for their guards.
+  private func addTransitions(_ transitions: JSON, on event: String, from source: Int) {
+    let node = nodes[source]
+    if event.isEmpty, !node.children.isEmpty { chart.noteEventless(of: node.name) }
+    let name = event.isEmpty ? "\(node.name)_always" : event
+    let events = event.isEmpty ? [] : [event]
+    addTransitions(transitions, named: name, from: source) { condition, _ in
+      Chart.trigger(events: events, condition: condition)
+    }
+  }
+
+  /// Adds transitions that wait for a delay, which is a number of milliseconds or the name of a delay defined in code.
+  private func addTransitions(_ transitions: JSON, after delay: String, from source: Int) {
+    let name = nodes[source].name
+    if !delay.isDecimal { chart.note("\(name): the length of the delay \(delay) is not in the file; it is set to 1s.") }
+    let duration = delay.isDecimal ? "\(delay)ms" : "1s"
+    addTransitions(transitions, named: "\(name)_after_\(delay)", from: source) { condition, _ in
+      chart.timer(after: duration, condition: condition, in: name)
+    }
+  }
+
+  /// Adds the transitions of `onDone`.
+  private func addCompletionTransitions(_ transitions: JSON, from source: Int) {
+    let name = nodes[source].name
+    let finalStates = nodes[source].children.filter { nodes[$0].isFinal }.map { nodes[$0].name }
+    if finalStates.isEmpty || source == Self.root {
+      chart.note("\(name): onDone waits for the event done.state.\(name), which is not raised by itself.")
+      addTransitions(transitions, on: "done.state.\(name)", from: source)
+      return
+    }
+    addTransitions(transitions, named: "\(name)_done", from: source) { condition, isTargetless in
+      chart.completion(of: finalStates, condition: condition, isTargetless: isTargetless, in: "onDone of \(name)")
+    }
+  }
+
+  /// Adds one transition, or each in a list of alternatives. A transition is an object or only the name of its target.
+  ///
+  /// - Parameter trigger: returns the fields that say when a transition is taken.
+  private func addTransitions(
+    _ transitions: JSON, named name: String, from source: Int,
+    trigger: (_ condition: String?, _ isTargetless: Bool) -> Chart.Fields
+  ) {
+    let sourceName = nodes[source].name
+    let place = "The transition \(name) of \(sourceName)"
+    for transition in transitions.arrayValue ?? [transitions] {
+      let targetNames = Self.list(transition.objectValue == nil ? transition : transition["target"]).map(Self.label)
+      let targetNode = targetNames.first.flatMap { resolve($0, from: source) }
+      // An automaton has no history states: a transition to one enters the state that contains it.
+      let target = targetNode.flatMap { nodes[$0].isHistory ? nodes[$0].parent : $0 }
+      if let targetName = targetNames.first, target == nil {
+        chart.note("\(place) is left out: there is no state \(targetName).")
+        continue
+      }
+      if targetNames.count > 1 {
+        let others = targetNames.dropFirst().joined(separator: ", ")
+        chart.note("\(place) leads only to \(targetNames[0]), not to \(others).")
+      }
+      if let target, (source..<nodes[source].descendantsEnd).contains(target) {
+        noteReentry(of: source, by: transition, in: place)
+      }
+      if let targetNode, let ancestor = restartedAncestor(of: source, target: targetNode) {
+        chart.note("\(place) leaves and enters \(nodes[ancestor].name), so all scripts and timers in it start again.")
+      }
+      for member in Self.members(transition) where !Self.supportedTransitionKeys.contains(member.name) {
+        chart.note("\(place): \"\(member.name)\" is left out.")
+      }
+      let guardName = Self.list(transition["guard"] ?? transition["cond"]).first.map(Self.label)
+      let condition = guardName.map { chart.declareInput(named: $0, forGuard: $0, in: place) }
+      var fields = trigger(condition, target == nil)
+      fields.append(("body", script(of: transition["actions"], in: place)))
+      fields.append(("description", Chart.text(transition["description"]?.stringValue)))
+      chart.addTransition(name, from: sourceName, to: target.map { nodes[$0].name }, fields)
+    }
+  }
+
+  /// Notes what differs for a transition to its own source or to a state inside it. An automaton leaves the source and
+  /// enters it again, which XState does only with `reenter`.
+  private func noteReentry(of source: Int, by transition: JSON, in place: String) {
+    let node = nodes[source]
+    let hasScriptsOrTimers = ["entry", "exit", "after"].contains { !Self.list(node.config[$0]).isEmpty }
+    if hasScriptsOrTimers, transition["reenter"] != true {
+      chart.note("\(place) leaves and enters \(node.name), so its scripts run and its timers start again.")
+    }
+    let isRegion = node.parent.map { nodes[$0].isParallel } ?? false
+    if node.isParallel || isRegion {
+      chart.note("\(place) also restarts the other parallel regions; move it into the states of its own region.")
+    }
+  }
+
+  /// Returns the outermost state around both ends of a transition that XState keeps active but an automaton leaves. An
+  /// automaton leaves a parallel state together with its regions, and reaches a history only by entering its state.
   private func restartedAncestor(of source: Int, target: Int) -> Int? {
     let historyOwner: Int? = nodes[target].isHistory ? nodes[target].parent : nil
     var restarted: Int?
     var ancestor = nodes[source].parent
     while let index = ancestor {
-      if index < target, target < nodes[index].end {
+      let containsTarget = index < target && target < nodes[index].descendantsEnd
+      if containsTarget {
         guard nodes[index].isParallel || index == historyOwner else { break }
         restarted = index
       }
       ancestor = nodes[index].parent
     }
     return restarted
-  }
-
-  /// - Parameter trigger: takes the condition.
-  private func add(_ name: String, _ value: JSON, from index: Int, trigger: (String?, _ stays: Bool) -> Chart.Keys) {
-    let node = nodes[index]
-    let place = "The transition \(name) of \(node.name)"
-    for item in value.arrayValue ?? [value] {
-      let targets = Self.list(item.objectValue == nil ? item : item["target"]).map(Self.shown)
-      let resolved = targets.first.flatMap { resolve($0, from: index) }
-      let to = resolved.flatMap { nodes[$0].isHistory ? nodes[$0].parent : $0 }
-      if let target = targets.first, to == nil {
-        chart.note("\(place) is left out: there is no state \(target).")
-        continue
-      }
-      if targets.count > 1 {
-        chart.note("\(place) leads only to \(targets[0]), not to \(targets.dropFirst().joined(separator: ", ")).")
-      }
-      if let to, (index..<node.end).contains(to), item["reenter"] != true,
-        ["entry", "exit", "after"].contains(where: { !Self.list(node.config[$0]).isEmpty })
-      {
-        chart.note("\(place) leaves and enters \(node.name), so its scripts run and its timers start again.")
-      }
-      if let to, (index..<node.end).contains(to), node.isParallel || node.parent.map({ nodes[$0].isParallel }) == true {
-        chart.note("\(place) also restarts the other parallel regions; move it into the states of its own region.")
-      }
-      if let resolved, let outer = restartedAncestor(of: index, target: resolved) {
-        chart.note("\(place) leaves and enters \(nodes[outer].name), so all scripts and timers in it start again.")
-      }
-      for member in Self.members(item) where !Self.readInTransitions.contains(member.name) {
-        chart.note("\(place): \"\(member.name)\" is left out.")
-      }
-      let condition = Self.list(item["guard"] ?? item["cond"]).first.map(Self.shown).map {
-        chart.input(named: $0, forGuard: $0, in: place)
-      }
-      let rest: Chart.Keys = [("description", Chart.text(item["description"]?.stringValue))]
-      chart.addTransition(
-        name, from: node.name, to: to.map { nodes[$0].name },
-        trigger(condition, to == nil) + [("body", actions(item["actions"], in: place))] + rest)
-    }
   }
 }

@@ -22,7 +22,8 @@ struct StatechartTests {
   }
 
   private func refusal(_ text: String) -> String? {
-    #expect(throws: ImportedStatechart.Refusal.self) { try ImportedStatechart.read(Array(text.utf8), path: "a") }?.text
+    #expect(throws: ImportedStatechart.ImportError.self) { try ImportedStatechart.read(Array(text.utf8), path: "a") }?
+      .text
   }
 
   @Test func scxml() throws {
