@@ -2,13 +2,12 @@ import AutomataHost
 import Gateway
 import HTTP
 import HTTPServer
-import JSON
 import Model
 import Node
 import NodeAPI
 
 extension AutomatonRoutes {
-  /// All retained runs, or with `previous` the one before the current run.
+  /// Responds with the log of all retained runs or, with `previous`, of the run before the current one.
   @Sendable func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let log = try LogRequest(request, hasPrevious: true)
     let automaton = try await automaton(context)
@@ -21,23 +20,27 @@ extension AutomatonRoutes {
 
   private func openLog(of automaton: Resource, isPrevious: Bool, follows: Bool) async throws -> AutomatonLog {
     let id = automaton.metadata.uid
-    let earlier = await host.traceRuns(of: id).filter { !$0.isCurrent }.map(\.number)
-    guard !isPrevious || !earlier.isEmpty else {
-      throw APIError(
-        .failedPrecondition, "automaton \(automaton.metadata.name) has no previous log: no earlier run is retained")
+    var earlierRuns = await host.traceRuns(of: id).filter { !$0.isCurrent }.map(\.number)
+    if isPrevious {
+      guard let previousRun = earlierRuns.last else {
+        throw APIError(
+          .failedPrecondition, "automaton \(automaton.metadata.name) has no previous log: no earlier run is retained")
+      }
+      earlierRuns = [previousRun]
     }
     var runs: [AutomatonLog.Run] = []
-    for number in earlier.suffix(isPrevious ? 1 : earlier.count) {
-      // Its files may have been rotated out meanwhile.
-      guard let trace = try? await host.trace(of: id, AutomatonLog.filter, run: number, follows: false) else {
+    for number in earlierRuns {
+      // The files of a run may have been rotated out since they were listed.
+      guard let trace = try? await host.trace(of: id, LoggedTraceLine.filter, run: number, follows: false) else {
         continue
       }
-      runs.append(.init(trace: trace, epoch: 0))
+      runs.append(AutomatonLog.Run(trace: trace, epoch: 0))
     }
     if isPrevious { return AutomatonLog(runs) }
     do throws(HostError) {
       let epoch = try await host.status(id).startedAt
-      runs.append(.init(trace: try await host.trace(of: id, AutomatonLog.filter, follows: follows), epoch: epoch))
+      let trace = try await host.trace(of: id, LoggedTraceLine.filter, follows: follows)
+      runs.append(AutomatonLog.Run(trace: trace, epoch: epoch))
     } catch {
       throw APIError(host: error, automaton)
     }
@@ -45,26 +48,26 @@ extension AutomatonRoutes {
   }
 }
 
-/// The lines of traces (docs/reference/automata-traces.md) that people read, in words. Errors go to standard error.
+/// Turns the traces of an automaton's runs into a log that people can read. Errors go to standard error.
 private actor AutomatonLog: LogSource {
-  static let filter = TraceFilter(kinds: [
-    TraceFilter.header, "start", "stop", "pause", "resume", "reset", "restore", "force", "fault_state", "transition",
-    "safe", "live", "silent", "log", "print", "error",
-  ])
-
   struct Run {
     let trace: TraceStream
-    /// The time at `t` = 0 in milliseconds since 1970. Each header sets it.
+    /// The time at which the run's clock is 0, in milliseconds since 1970. Each header in the trace sets it again.
     var epoch: Int64
   }
 
+  private static let lineFeed = UInt8(ascii: "\n")
+
+  /// The runs that have not been read to their end, oldest first.
   private var runs: [Run]
-  /// Of the last line.
-  private var time: WallTime = 0
+  /// The time of the last event, which is also given to a notice of dropped lines.
+  private var lastEventTime: WallTime = 0
 
   init(_ runs: [Run]) { self.runs = runs }
 
-  deinit { for run in runs { run.trace.cancel() } }
+  deinit {
+    for run in runs { run.trace.cancel() }
+  }
 
   func next() async -> [LogEntry]? {
     while let run = runs.first {
@@ -73,44 +76,35 @@ private actor AutomatonLog: LogSource {
         runs.removeFirst()
         continue
       }
-      let entries = chunk.split(separator: 0x0A).compactMap { try? JSON.parse(Array($0)) }.flatMap { take($0) }
+      // A damaged line is left out, so that the rest of the log can still be read.
+      let lines = chunk.split(separator: Self.lineFeed).compactMap { try? LoggedTraceLine($0) }
+      let entries = lines.flatMap { process($0) }
       if !entries.isEmpty { return entries }
     }
     return nil
   }
 
+  /// Stops following the current run.
   func finish() { runs.last?.trace.cancel() }
 
-  private func take(_ line: JSON) -> [LogEntry] {
-    if let epoch = line["epoch"]?.integerValue { runs[0].epoch = epoch }
-    guard let text = Self.text(of: line) else { return [] }
-    if let elapsed = line["t"]?.integerValue { time = Timestamp(milliseconds: runs[0].epoch &+ elapsed).wall }
-    let isError = line["kind"] == "error" || line["level"] == "error"
-    return text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false).map {
-      LogEntry(time: time, stream: isError ? .errors : .output, isPartial: false, bytes: Array($0))
+  /// Updates the time from the next line of the first run, and returns the log entries for that line.
+  private func process(_ line: LoggedTraceLine) -> [LogEntry] {
+    switch line {
+    case .header(let epoch):
+      runs[0].epoch = epoch
+      return []
+    case .event(let event, let time):
+      lastEventTime = Timestamp(milliseconds: runs[0].epoch &+ time).wall
+      return entries(for: event.message, isError: event.isError)
+    case .dropped(let lineCount):
+      return entries(for: "\(lineCount) lines were dropped because they were not read in time", isError: false)
     }
   }
 
-  private static func text(of line: JSON) -> String? {
-    switch line["kind"].text {
-    case "start": "started in \(line["state"].text)"
-    case "stop": line["reason"] == "asked" ? "stopped" : "stopped: \(line["reason"].text.replacing("_", with: " "))"
-    case "pause": "paused"
-    case "resume": "resumed"
-    case "reset": "reset"
-    case "restore": "restored from a snapshot"
-    case "force": "forced into \(line["state"].text)"
-    case "fault_state": "entered the fault state \(line["state"].text)"
-    case "transition": "\(line["from"].text) -> \(line["to"].text) (\(line["transition"].text))"
-    case "safe": "outputs have their safe values: \(line["reason"].text)"
-    case "live": "outputs are live again"
-    case "silent": "input \(line["name"].text) is silent"
-    case "log": "\(line["level"].text): \(line["text"].text)"
-    case "print": line["text"].text
-    case "error":
-      "error in \(line["in"].text)\(line["line"].whole > 0 ? ", line \(line["line"].whole)" : ""): \(line["message"].text)"
-    case "dropped": "\(line["lines"].whole) lines were dropped because they were not read in time"
-    default: nil
+  /// Returns one entry for each line of a message.
+  private func entries(for message: String, isError: Bool) -> [LogEntry] {
+    message.utf8.split(separator: Self.lineFeed, omittingEmptySubsequences: false).map {
+      LogEntry(time: lastEventTime, stream: isError ? .errors : .output, isPartial: false, bytes: Array($0))
     }
   }
 }

@@ -57,7 +57,10 @@ struct AppPeer: Peer {
   func watch() async throws {
     let isInbound = wire.spec.isInbound
     let now = try await wire.surroundings.store.wait(for: app) { [app] now in
-      !isInbound && ["phase", "restarts", "startedAt"].contains { now.status[$0] != app.status[$0] }
+      guard !isInbound else { return false }
+      let before = app.appStatus
+      let status = now.appStatus
+      return status.phase != before.phase || status.restarts != before.restarts || status.startedAt != before.startedAt
     }
     throw APIError(.unavailable, "app \(app.metadata.name) has \(now == nil ? "been deleted" : "started or stopped")")
   }
