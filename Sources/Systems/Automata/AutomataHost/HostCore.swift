@@ -205,6 +205,7 @@ final class HostCore {
     slots[slot] = nil
     queue.set(slot, nil)
     free.append(slot)
+    assert(places.count + free.count == slots.count, "every slot is either in use or free")
     return true
   }
 

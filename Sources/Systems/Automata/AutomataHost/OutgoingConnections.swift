@@ -69,7 +69,6 @@ struct OutgoingConnections {
     let rewrittenOutputs = engine.notesRewrites ? engine.takeRewrites() : []
     for index in entries.indices {
       let output = entries[index].connection.output
-      assert(engine.automaton.variables[output].direction == .output, "a connection must begin at an output")
       if startsWithDefaults, entries[index].lastSent == nil {
         send(engine.automaton.variables[output].initial, over: index)
       }

@@ -40,6 +40,7 @@ struct OwnerTurns {
   }
 
   mutating func leave(_ place: Int) {
+    assert(owners[place].automata > 0, "an owner leaves only as often as it has joined")
     owners[place].automata -= 1
     guard owners[place].automata == 0 else { return }
     places[owners[place].name] = nil
@@ -49,6 +50,7 @@ struct OwnerTurns {
   }
 
   mutating func add(_ slot: Int, of place: Int) {
+    assert(owners[place].automata > 0, "only an owner that has joined can wait")
     owners[place].waiting.append(slot)
     if owners[place].waiting.count == 1 { queue.set(place, max(time, owners[place].finish)) }
   }
@@ -59,6 +61,7 @@ struct OwnerTurns {
   /// Removes and returns the slot whose turn it is.
   mutating func next() -> Int? {
     guard let (begin, place) = queue.firstEntry else { return nil }
+    assert(owners[place].first < owners[place].waiting.count, "an owner is queued only while it has due slots")
     time = max(time, begin)
     let slot = owners[place].waiting[owners[place].first]
     owners[place].first += 1
@@ -75,6 +78,7 @@ struct OwnerTurns {
 
   /// Charges an owner for CPU time, in nanoseconds.
   mutating func charge(_ place: Int, _ nanoseconds: Int64) {
+    assert(owners[place].automata > 0 && nanoseconds >= 0)
     owners[place].finish = max(time, owners[place].finish) + nanoseconds
     if !owners[place].waiting.isEmpty { queue.set(place, owners[place].finish) }
   }

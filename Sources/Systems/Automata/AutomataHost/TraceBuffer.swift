@@ -46,6 +46,7 @@ struct TraceBuffer {
   /// - Parameter lines: complete lines, each with its line feed.
   /// - Parameter bytesMax: size above which the oldest lines are dropped.
   mutating func append(_ lines: ArraySlice<UInt8>, bytesMax: Int) {
+    assert(lines.isEmpty || lines.last == 10, "the buffer holds only complete lines")
     bytes += lines
     guard bytes.count > bytesMax else { return }
     // Drops half of the buffer at a time, so that lines are moved at most once on average.
@@ -53,6 +54,7 @@ struct TraceBuffer {
     while cut < bytes.count, bytes[cut - 1] != 10 { cut += 1 }
     for index in 0..<cut where bytes[index] == 10 { lostLines += 1 }
     bytes.removeFirst(cut)
+    assert(bytes.count <= bytesMax)
   }
 
   mutating func take() -> [UInt8] {
