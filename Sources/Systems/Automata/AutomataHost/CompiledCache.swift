@@ -1,10 +1,11 @@
 import Automata
 import Synchronization
 
-/// A cache of the compiled models that are in use.
+/// Shares one compiled form among all automata with the same model and semantics. The cache holds compiled forms weakly,
+/// so it keeps none that is no longer in use.
 final class CompiledCache: Sendable {
   private struct Key: Hashable {
-    var hash: [UInt8]
+    var modelHash: [UInt8]
     var semantics: Semantics
   }
 
@@ -14,23 +15,27 @@ final class CompiledCache: Sendable {
 
   private struct State {
     var entries: [Key: Entry] = [:]
-    /// The number of entries at which those that are no longer in use are removed.
-    var sweepAt = 64
+    /// The number of entries at which the unused ones are removed.
+    var sweepThreshold = CompiledCache.sweepThresholdMin
   }
+
+  private static let sweepThresholdMin = 64
 
   private let state = Mutex(State())
 
+  /// Returns the compiled form of a model, and compiles it if no automaton uses it yet.
+  ///
+  /// - Parameter semantics: the semantics to compile for, or `nil` for the model's own, which is `strict` by default.
   func compiled(
     _ automaton: Automaton, semantics: Semantics?
   ) throws(CompiledAutomaton.Failure) -> CompiledAutomaton {
-    let key = Key(
-      hash: ModelCodec.hash(automaton), semantics: semantics ?? automaton.semantics ?? .strict)
-    if let present = state.withLock({ $0.entries[key]?.automaton }) { return present }
+    let key = Key(modelHash: ModelCodec.hash(automaton), semantics: semantics ?? automaton.semantics ?? .strict)
+    if let cached = state.withLock({ $0.entries[key]?.automaton }) { return cached }
     let compiled = try CompiledAutomaton(automaton, semantics: semantics)
     state.withLock { state in
-      if state.entries.count >= state.sweepAt {
+      if state.entries.count >= state.sweepThreshold {
         state.entries = state.entries.filter { $0.value.automaton != nil }
-        state.sweepAt = 64 + 2 * state.entries.count
+        state.sweepThreshold = Self.sweepThresholdMin + 2 * state.entries.count
       }
       state.entries[key] = Entry(automaton: compiled)
     }

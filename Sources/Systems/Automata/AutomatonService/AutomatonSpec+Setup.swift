@@ -3,112 +3,160 @@ import AutomataSchema
 import DeviceProtocol
 import Model
 
-/// `spec.io` and `spec.retain`.
 extension AutomatonSpec {
+  /// Checks `spec.io` and `spec.retain` against the model, and returns them in the form that a device gets: the
+  /// hardware that variables are bound to, and the variables that keep their values across a reset of the device.
   func setup(of model: Automaton) throws(APIError) -> AutomatonSetup {
     var setup = AutomatonSetup()
-    for (index, item) in io.enumerated() {
-      let path = "spec.io[\(index)]"
-      let number = try Self.variable(item.variable, of: model, path: path + ".variable") { $0.direction != .internal }
-      let variable = model.variables[number]
-      let binding = try Self.binding(item, to: variable, number: number, path: path)
-      if let first = setup.bindings.firstIndex(where: { $0.variable == number }) {
-        throw .invalid(path + ".variable", "is already bound by spec.io[\(first)]")
+    for (position, item) in io.enumerated() {
+      let path = "spec.io[\(position)]"
+      let index = try model.variable(named: item.variable, path: path + ".variable") { $0.direction != .internal }
+      let variable = model.variables[index]
+      let binding = try item.binding(to: variable, index: index, path: path)
+      if let other = setup.bindings.firstIndex(where: { $0.variable == index }) {
+        throw .invalid(path + ".variable", "is already bound by spec.io[\(other)]")
       }
-      if let first = links.firstIndex(where: { $0.input == variable.name }) {
-        throw .invalid(path + ".variable", "is already the input of spec.connections[\(first)]")
+      if let other = links.firstIndex(where: { $0.input == variable.name }) {
+        throw .invalid(path + ".variable", "is already the input of spec.connections[\(other)]")
       }
-      if binding.isPin || binding.kind == .pulses,
-        let first = setup.bindings.firstIndex(where: { $0.sharesHardware(with: binding) })
-      {
-        throw .invalid(path + (binding.isPin ? ".pin" : ".pwm"), "is already used by spec.io[\(first)]")
+      let isExclusive = binding.isPin || binding.kind == .pulses
+      if isExclusive, let other = setup.bindings.firstIndex(where: { $0.sharesHardware(with: binding) }) {
+        throw .invalid(path + (binding.isPin ? ".pin" : ".pwm"), "is already used by spec.io[\(other)]")
       }
       setup.bindings.append(binding)
     }
     guard let retained else { return setup }
-    var variables: Set<Int> = []
-    for (index, name) in retained.enumerated() {
-      variables.insert(try Self.variable(name, of: model, path: "spec.retain[\(index)]") { _ in true })
+    var indexes: Set<Int> = []
+    for (position, name) in retained.enumerated() {
+      indexes.insert(try model.variable(named: name, path: "spec.retain[\(position)]") { _ in true })
     }
-    setup.retained = variables.sorted()
+    setup.retained = indexes.sorted()
     return setup
   }
+}
 
-  private static func variable(_ name: String, of model: Automaton, path: String, where fits: (Variable) -> Bool)
-    throws(APIError) -> Int
-  {
-    if let index = model.variable(named: Array(name.utf8)), fits(model.variables[index]) { return index }
-    let known = model.variables.filter(fits).prefix(40).map { String(decoding: $0.name, as: UTF8.self) }
-    throw .invalid(path, "is \"\(name.prefix(80))\"", accepted: known.isEmpty ? "none" : known.joined(separator: ", "))
+extension Automaton {
+  /// Returns the index of a variable that `isAllowed` accepts, or throws an error that lists those variables.
+  ///
+  /// - Parameter path: the field of the specification that holds the name.
+  fileprivate func variable(named name: String, path: String, isAllowed: (Variable) -> Bool) throws(APIError) -> Int {
+    if let index = variable(named: Array(name.utf8)), isAllowed(variables[index]) { return index }
+    let listedNamesMax = 40
+    let quotedLengthMax = 80
+    let allowed = variables.filter(isAllowed).prefix(listedNamesMax).map { String(decoding: $0.name, as: UTF8.self) }
+    let accepted = allowed.isEmpty ? "none" : allowed.joined(separator: ", ")
+    throw .invalid(path, "is \"\(name.prefix(quotedLengthMax))\"", accepted: accepted)
   }
+}
 
-  private static func binding(_ item: V1.Automaton.Spec.IoItem, to variable: Variable, number: Int, path: String)
-    throws(APIError) -> PortBinding
-  {
-    typealias Field = V1.Automaton.Spec.IoItem.Field
-    let ends = [Field.pin, .analog, .sensor, .pwm].filter(item.has)
-    guard let end = ends.first, ends.count == 1 else {
+/// In these functions, `path` is the position of the item in the specification, such as `spec.io[2]`, and `hardware` is
+/// the field that says what the variable is bound to: `pin`, `analog`, `sensor` or `pwm`.
+extension V1.Automaton.Spec.IoItem {
+  private static let pinIntervalMilliseconds: Int64 = 20
+  private static let measurementIntervalMilliseconds: Int64 = 1000
+  private static let intervalMaxMilliseconds: Int64 = 24 * 60 * 60 * 1000
+  private static let defaultFrequencyHertz: Int64 = 1000
+
+  /// Checks the item, and returns the binding that it declares for a variable.
+  fileprivate func binding(to variable: Variable, index: Int, path: String) throws(APIError) -> PortBinding {
+    let hardwareFields = [Field.pin, .analog, .sensor, .pwm].filter(has)
+    guard let hardware = hardwareFields.first, hardwareFields.count == 1 else {
       throw .invalid(path, "needs exactly one end", accepted: "pin, analog, sensor or pwm")
     }
-    let isInput = variable.direction == .input
-    let every = item.every?.inMilliseconds ?? (end == .pin ? 20 : 1000)
-    guard (1...86_400_000).contains(every) else {
-      throw .invalid(path + ".every", "is \(every)ms", accepted: "1ms to 24h")
-    }
-    var binding = PortBinding(
-      variable: number, kind: .pin, number: Int(item.pin ?? item.analog ?? item.pwm ?? 0), rate: UInt32(every))
-    binding.isInverted = item.activeLow == true
-    let fractions: [ValueType] = [.float32, .float64]
-    let needs: (fits: Bool, words: String, options: [Field])
-    switch end {
+    let interval = try samplingInterval(of: hardware, path: path)
+    var binding = PortBinding(variable: index, kind: .pin, number: Int(pin ?? analog ?? pwm ?? 0), rate: interval)
+    binding.isInverted = activeLow == true
+    switch hardware {
     case .pin:
-      binding.kind = item.pull == .up ? .pinPulledUp : item.pull == .down ? .pinPulledDown : .pin
-      needs = (variable.type == .bool, "a bool", isInput ? [.activeLow, .pull, .every] : [.activeLow])
+      if pull == .up { binding.kind = .pinPulledUp }
+      if pull == .down { binding.kind = .pinPulledDown }
     case .pwm:
       binding.kind = .pulses
-      binding.rate = UInt32(clamping: item.frequency ?? 1000)
-      needs = (!isInput && fractions.contains(variable.type), "a float or double output", [.activeLow, .frequency])
+      binding.rate = UInt32(clamping: frequency ?? Self.defaultFrequencyHertz)
+    case .analog:
+      binding.kind = .analog
     default:
-      binding.kind = end == .analog ? .analog : .sensor
-      if let sensor = item.sensor {
-        binding.number =
-          sensor == .temperature
-          ? SensorChip.temperature : sensor == .humidity ? SensorChip.humidity : SensorChip.pressure
-        binding.chip = try chip(of: item, channel: binding.number, path: path)
+      binding.kind = .sensor
+      if let channel = sensorChannel {
+        binding.number = channel
+        binding.chip = try sensorChip(measuring: channel, path: path)
       }
-      needs = (
-        isInput && (fractions + [.int32, .int64]).contains(variable.type), "a numeric input",
-        end == .sensor ? [.every, .chip, .address] : [.every]
-      )
     }
-    guard needs.fits else {
-      throw .invalid(path + ".variable", "is \"\(item.variable)\"", accepted: "\(needs.words) for \(end)")
-    }
-    for option in [Field.pull, .activeLow, .every, .frequency, .chip, .address]
-    where item.has(option) && !needs.options.contains(option) {
-      throw .invalid("\(path).\(option)", "has no effect on an \(isInput ? "input" : "output") with \(end)")
-    }
+    try checkType(of: variable, for: hardware, path: path)
+    try checkOptions(for: hardware, isInput: variable.direction == .input, path: path)
     return binding
   }
 
-  private static func chip(of item: V1.Automaton.Spec.IoItem, channel: Int, path: String) throws(APIError)
-    -> SensorChip?
-  {
+  /// Returns the time between two readings of an input, in milliseconds.
+  private func samplingInterval(of hardware: Field, path: String) throws(APIError) -> UInt32 {
+    let defaultInterval = hardware == .pin ? Self.pinIntervalMilliseconds : Self.measurementIntervalMilliseconds
+    let interval = every?.inMilliseconds ?? defaultInterval
+    guard (1...Self.intervalMaxMilliseconds).contains(interval) else {
+      throw .invalid(path + ".every", "is \(interval)ms", accepted: "1ms to 24h")
+    }
+    return UInt32(interval)
+  }
+
+  /// Throws unless the hardware can be bound to a variable of this type and direction.
+  private func checkType(of bound: Variable, for hardware: Field, path: String) throws(APIError) {
+    let isInput = bound.direction == .input
+    let isFloat = bound.type == .float32 || bound.type == .float64
+    let isInteger = bound.type == .int32 || bound.type == .int64
+    let accepted: String
+    switch hardware {
+    case .pin:
+      if bound.type == .bool { return }
+      accepted = "a bool"
+    case .pwm:
+      if !isInput, isFloat { return }
+      accepted = "a float or double output"
+    default:
+      if isInput, isFloat || isInteger { return }
+      accepted = "a numeric input"
+    }
+    throw .invalid(path + ".variable", "is \"\(variable)\"", accepted: "\(accepted) for \(hardware)")
+  }
+
+  /// Throws if the item has an option that does not apply to its hardware.
+  private func checkOptions(for hardware: Field, isInput: Bool, path: String) throws(APIError) {
+    let applicable: [Field] =
+      switch hardware {
+      case .pin: isInput ? [.activeLow, .pull, .every] : [.activeLow]
+      case .pwm: [.activeLow, .frequency]
+      case .sensor: [.every, .chip, .address]
+      default: [.every]
+      }
+    let options: [Field] = [.pull, .activeLow, .every, .frequency, .chip, .address]
+    for option in options where has(option) && !applicable.contains(option) {
+      throw .invalid("\(path).\(option)", "has no effect on an \(isInput ? "input" : "output") with \(hardware)")
+    }
+  }
+
+  /// The device protocol's number for the quantity in `sensor`, or `nil` without that field.
+  private var sensorChannel: Int? {
+    guard let sensor else { return nil }
+    if sensor == .temperature { return SensorChip.temperature }
+    if sensor == .humidity { return SensorChip.humidity }
+    return SensorChip.pressure
+  }
+
+  /// Returns the chip that the item names, or `nil` if it names none. Throws if that chip cannot measure the channel.
+  private func sensorChip(measuring channel: Int, path: String) throws(APIError) -> SensorChip? {
     let model: SensorChip.Model
-    switch item.chip {
+    switch chip {
     case .bme280?: model = .bme280
     case .sht3x?: model = .sht3x
     case .sht4x?: model = .sht4x
     case .tmp102?: model = .tmp102
     default:
-      guard item.address == nil else { throw .invalid(path + ".address", "has no effect without chip") }
+      guard address == nil else { throw .invalid(path + ".address", "has no effect without chip") }
       return nil
     }
-    let chip = SensorChip(model, address: item.address.map { UInt8(clamping: $0) })
-    guard chip.measures(channel) else {
-      let accepted = chip.measures(SensorChip.humidity) ? "temperature or humidity" : "temperature"
+    let sensorChip = SensorChip(model, address: address.map { UInt8(clamping: $0) })
+    guard sensorChip.measures(channel) else {
+      let accepted = sensorChip.measures(SensorChip.humidity) ? "temperature or humidity" : "temperature"
       throw .invalid(path + ".sensor", "is not measured by \(model)", accepted: accepted)
     }
-    return chip
+    return sensorChip
   }
 }

@@ -1,28 +1,28 @@
-/// Finds the enabled transitions of a marking without testing those that belong to its empty places.
+/// Finds the transitions that a marking enables, without testing those whose first input place is empty.
 struct EnablingIndex {
   private let net: PetriNet
-  /// By place: the transitions whose first input it is.
-  private var takers: [[Int]]
-  /// Transitions without inputs.
-  private var sources: [Int] = []
+  /// The transitions that have a place as their first input, by the index of that place.
+  private var consumers: [[Int]]
+  /// The transitions without inputs, which are always enabled.
+  private var sourceTransitions: [Int] = []
 
   init(_ net: PetriNet) {
     self.net = net
-    takers = Array(repeating: [], count: net.places.count)
+    consumers = Array(repeating: [], count: net.places.count)
     for (index, transition) in net.transitions.enumerated() {
-      if let arc = transition.takes.first(where: { $0.count > 0 }) {
-        takers[arc.place].append(index)
+      if let firstInput = transition.takes.first(where: { $0.count > 0 }) {
+        consumers[firstInput.place].append(index)
       } else {
-        sources.append(index)
+        sourceTransitions.append(index)
       }
     }
   }
 
-  /// In the order of the net.
+  /// Returns the indexes of the enabled transitions in ascending order.
   func enabled(in marking: PetriNet.Marking) -> [Int] {
-    var enabled = sources
+    var enabled = sourceTransitions
     for arc in marking.marked {
-      for transition in takers[arc.place] where net.isEnabled(transition, marking) { enabled.append(transition) }
+      for transition in consumers[arc.place] where net.isEnabled(transition, marking) { enabled.append(transition) }
     }
     enabled.sort()
     return enabled

@@ -1,7 +1,8 @@
-/// What a subscription matches (MQTT 3.1.1, section 4.7). Topics are compared as bytes.
+/// An MQTT topic filter (MQTT 3.1.1, section 4.7), or a topic, which is a filter without wildcards. Levels are compared
+/// as bytes.
 public struct MQTTFilter: Sendable, Hashable {
-  private static let one = Array("+".utf8)
-  private static let rest = Array("#".utf8)
+  private static let singleLevelWildcard = Array("+".utf8)
+  private static let multiLevelWildcard = Array("#".utf8)
 
   private let levels: [[UInt8]]
 
@@ -10,15 +11,17 @@ public struct MQTTFilter: Sendable, Hashable {
     levels = text.utf8.split(separator: UInt8(ascii: "/"), omittingEmptySubsequences: false).map(Array.init)
   }
 
-  public var hasWildcards: Bool { levels.contains { $0 == Self.one || $0 == Self.rest } }
+  public var hasWildcards: Bool { levels.contains { $0 == Self.singleLevelWildcard || $0 == Self.multiLevelWildcard } }
 
-  /// Whether some topic matches both; for a topic, whether it matches.
+  /// Returns whether some topic matches both filters. If `other` is a topic, that is whether it matches this filter.
   public func overlaps(_ other: MQTTFilter) -> Bool {
     for index in 0..<max(levels.count, other.levels.count) {
-      let own = levels.dropFirst(index).first
-      let others = other.levels.dropFirst(index).first
-      if own == Self.rest || others == Self.rest { return true }
-      guard let own, let others, own == others || own == Self.one || others == Self.one else { return false }
+      let level = levels.dropFirst(index).first
+      let otherLevel = other.levels.dropFirst(index).first
+      if level == Self.multiLevelWildcard || otherLevel == Self.multiLevelWildcard { return true }
+      guard let level, let otherLevel else { return false }
+      let hasWildcard = level == Self.singleLevelWildcard || otherLevel == Self.singleLevelWildcard
+      guard hasWildcard || level == otherLevel else { return false }
     }
     return true
   }

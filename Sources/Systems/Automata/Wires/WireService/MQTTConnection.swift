@@ -5,166 +5,205 @@ import Mosquitto
 import Synchronization
 import WireFormats
 
-/// One connection to a broker, which is not opened again.
+/// One connection to an MQTT broker, which several wires may share. It does not reconnect: once it has ended, the wires
+/// open a new one.
 final class MQTTConnection: Sendable {
   typealias Message = MosquittoClient.Message
 
-  /// The messages for one wire, in order.
+  /// One wire's subscription, with the messages that the wire has not taken yet.
   final class Subscription: Sendable {
     fileprivate let filter: String
     fileprivate let queue = Monitor(ArraySlice<Message>())
-    /// `nil` until the broker has answered.
+    /// Whether the broker has granted the subscription, or `nil` until it has answered.
     fileprivate let isGranted = Monitor<Bool?>(nil)
-    fileprivate let noteDrop: @Sendable () -> Void
+    /// The callback for each message that is dropped from the queue.
+    fileprivate let onDrop: @Sendable () -> Void
     private let connection: MQTTConnection
 
-    fileprivate init(_ filter: String, _ connection: MQTTConnection, noteDrop: @escaping @Sendable () -> Void) {
+    fileprivate init(_ filter: String, _ connection: MQTTConnection, onDrop: @escaping @Sendable () -> Void) {
       self.filter = filter
       self.connection = connection
-      self.noteDrop = noteDrop
+      self.onDrop = onDrop
     }
 
-    /// Throws if the broker refuses it.
-    func granted() async throws {
-      try await connection.wait { try await self.isGranted.wait { $0 != nil } }
+    /// Waits for the broker's answer, and throws if the broker refuses the subscription.
+    func waitUntilGranted() async throws {
+      try await connection.waitForBroker { try await self.isGranted.wait { $0 != nil } }
       guard isGranted.value == false else { return }
       throw APIError(.forbidden, "\(connection.name) refuses the subscription to \(filter); check the user's rights")
     }
 
+    /// Waits for the next message, and removes it from the queue.
     func next() async throws -> Message {
       let message = try await queue.when { $0.popFirst() }
-      connection.events.inbox.withLock { $0.bytes -= message.weight }
+      connection.state.subscriptions.withLock { $0.queuedBytes -= message.queuedSize }
       return message
     }
 
-    func cancel() { connection.end(self) }
+    func cancel() { connection.unsubscribe(self) }
   }
 
-  private struct Inbox {
-    var exact: [MQTTFilter: [Subscription]] = [:]
-    var wildcard: [MQTTFilter: [Subscription]] = [:]
-    /// In the queues of all subscriptions.
-    var bytes = 0
+  /// The subscriptions of a connection, by the topics that they receive.
+  private struct SubscriptionTable {
+    private var byTopic: [MQTTFilter: [Subscription]] = [:]
+    private var byWildcardFilter: [MQTTFilter: [Subscription]] = [:]
+    /// The size of the messages in the queues of all subscriptions.
+    var queuedBytes = 0
 
     subscript(filter: MQTTFilter) -> [Subscription] {
-      get { (filter.hasWildcards ? wildcard : exact)[filter] ?? [] }
+      get { (filter.hasWildcards ? byWildcardFilter : byTopic)[filter] ?? [] }
       set {
-        let value = newValue.isEmpty ? nil : newValue
-        if filter.hasWildcards { wildcard[filter] = value } else { exact[filter] = value }
+        let entry = newValue.isEmpty ? nil : newValue
+        if filter.hasWildcards {
+          byWildcardFilter[filter] = entry
+        } else {
+          byTopic[filter] = entry
+        }
       }
+    }
+
+    /// Returns the subscriptions that receive the messages of a topic.
+    func matching(_ topic: MQTTFilter) -> [Subscription] {
+      let wildcardMatches = byWildcardFilter.lazy.filter { $0.key.overlaps(topic) }.flatMap(\.value)
+      return (byTopic[topic] ?? []) + wildcardMatches
     }
   }
 
-  private final class Events: Sendable {
+  /// The state that the client's callback updates. It is a separate object, so that the callback does not retain the
+  /// connection.
+  private final class State: Sendable {
     let connected = Latch()
     let ended = Latch()
-    let reason = Mutex("the connection was lost")
-    /// The broker acknowledges messages of one quality in order.
-    let delivered = Monitor(0)
-    let inbox = Mutex(Inbox())
+    let endReason = Mutex("the connection was lost")
+    /// The number of published messages that were delivered. A count is enough, because the broker acknowledges
+    /// messages with the same quality of service in order.
+    let deliveredCount = Monitor(0)
+    let subscriptions = Mutex(SubscriptionTable())
 
-    func pass(_ message: Message) {
+    func handle(_ event: MosquittoClient.Event) {
+      switch event {
+      case .connected:
+        connected.open()
+      case .message(var message):
+        // One byte more than the limit is enough for the wire to refuse the message as too long.
+        message.payload = Array(message.payload.prefix(Conversion.messageBytesMax + 1))
+        enqueue(message)
+      case .delivered:
+        deliveredCount.update { $0 += 1 }
+      case .subscribed(let filter, let isGranted):
+        let candidates = subscriptions.withLock { $0[MQTTConnection.receivedTopics(of: filter)] }
+        for subscription in candidates where subscription.filter == filter {
+          subscription.isGranted.update { $0 = isGranted }
+        }
+      case .failed(let reason):
+        endReason.withLock { $0 = reason }
+        ended.open()
+      case .lost:
+        ended.open()
+      }
+    }
+
+    /// Appends a message to the queue of each subscription that matches it.
+    private func enqueue(_ message: Message) {
       let topic = MQTTFilter(message.topic)
-      inbox.withLock { inbox in
-        let matches = inbox.wildcard.lazy.filter { $0.key.overlaps(topic) }.flatMap(\.value)
-        for subscription in (inbox.exact[topic] ?? []) + matches {
-          inbox.bytes += message.weight
+      subscriptions.withLock { table in
+        for subscription in table.matching(topic) {
+          table.queuedBytes += message.queuedSize
           subscription.queue.update { queue in
             queue.append(message)
             // The latest message of a wire always arrives, so that a flood on one topic starves no other.
-            guard inbox.bytes > MQTTConnection.waitingBytesMax, queue.count > 1 else { return }
-            inbox.bytes -= queue.removeFirst().weight
-            subscription.noteDrop()
+            guard table.queuedBytes > MQTTConnection.queuedBytesMax, queue.count > 1 else { return }
+            table.queuedBytes -= queue.removeFirst().queuedSize
+            subscription.onDrop()
           }
         }
       }
     }
   }
 
-  /// Of messages that wait for their automata; beyond it, the oldest are dropped.
-  private static let waitingBytesMax = 16 << 20
+  /// The size of all queued messages beyond which a new message displaces the oldest one in its queue.
+  private static let queuedBytesMax = 16 << 20
 
   private let client: MosquittoClient
-  private let events = Events()
-  private let published = Mutex(0)
+  private let state = State()
+  private let publishedCount = Mutex(0)
+  /// The broker as error messages name it.
   private let name: String
 
-  /// Begins to connect.
+  /// Begins to connect, and returns without waiting for the broker.
+  ///
+  /// - Parameter name: the host and port of the broker, for error messages.
   init(_ options: MosquittoClient.Options, name: String) throws {
     self.name = "broker \(name)"
-    client = try MosquittoClient(options) { [events] event in
-      switch event {
-      case .connected: events.connected.open()
-      case .message(var message):
-        message.payload = Array(message.payload.prefix(Conversion.messageBytesMax + 1))
-        events.pass(message)
-      case .delivered: events.delivered.update { $0 += 1 }
-      case .subscribed(let filter, let isGranted):
-        for subscription in events.inbox.withLock({ $0[Self.pattern(filter)] }) where subscription.filter == filter {
-          subscription.isGranted.update { $0 = isGranted }
-        }
-      case .failed(let reason):
-        events.reason.withLock { $0 = reason }
-        events.ended.open()
-      case .lost: events.ended.open()
-      }
-    }
+    client = try MosquittoClient(options) { [state] event in state.handle(event) }
   }
 
-  var hasEnded: Bool { events.ended.isOpen }
+  var hasEnded: Bool { state.ended.isOpen }
 
-  func opened() async throws { try await wait(events.connected.wait) }
+  func waitUntilConnected() async throws { try await waitForBroker(state.connected.wait) }
 
+  /// Publishes a message, and waits until it has been delivered.
+  ///
+  /// - Parameter quality: the MQTT quality of service.
   func publish(_ text: String, to topic: String, quality: Int = 1, isRetained: Bool = true) async throws {
-    let number = try published.withLock { count in
+    let sequenceNumber = try publishedCount.withLock { count in
       try client.publish(Array(text.utf8), to: topic, quality: quality, isRetained: isRetained)
       count += 1
       return count
     }
-    try await wait { try await self.events.delivered.wait { $0 >= number } }
+    try await waitForBroker { try await self.state.deliveredCount.wait { $0 >= sequenceNumber } }
   }
 
-  func subscribe(_ filter: String, quality: Int, noteDrop: @escaping @Sendable () -> Void) throws -> Subscription {
-    let subscription = Subscription(filter, self, noteDrop: noteDrop)
-    // Under the lock, so that the broker gets the requests for one filter in their order.
-    try events.inbox.withLock { inbox in
+  /// Asks the broker for a subscription, and returns without waiting for the answer.
+  ///
+  /// - Parameter onDrop: is called for each message that is dropped because too many are queued.
+  func subscribe(_ filter: String, quality: Int, onDrop: @escaping @Sendable () -> Void) throws -> Subscription {
+    let subscription = Subscription(filter, self, onDrop: onDrop)
+    // The request is sent under the lock, so that the broker gets the requests for one filter in their order.
+    try state.subscriptions.withLock { table in
       try client.subscribe(filter, quality: quality)
-      inbox[Self.pattern(filter)].append(subscription)
+      table[Self.receivedTopics(of: filter)].append(subscription)
     }
     return subscription
   }
 
-  /// Makes the broker send its retained messages again. Other messages go on meanwhile.
-  func renew(_ subscription: Subscription, quality: Int) throws {
-    try events.inbox.withLock { _ in try client.subscribe(subscription.filter, quality: quality) }
+  /// Subscribes again, which makes the broker repeat its retained messages. Other messages keep arriving meanwhile.
+  func resubscribe(_ subscription: Subscription, quality: Int) throws {
+    try state.subscriptions.withLock { _ in try client.subscribe(subscription.filter, quality: quality) }
   }
 
-  private func end(_ subscription: Subscription) {
-    let pattern = Self.pattern(subscription.filter)
-    events.inbox.withLock { inbox in
-      inbox[pattern].removeAll { $0 === subscription }
-      inbox.bytes -= subscription.queue.value.reduce(0) { $0 + $1.weight }
-      if inbox[pattern].isEmpty { try? client.unsubscribe(subscription.filter) }
+  /// Removes a subscription, and tells the broker if no other one needs its messages.
+  private func unsubscribe(_ subscription: Subscription) {
+    let topics = Self.receivedTopics(of: subscription.filter)
+    state.subscriptions.withLock { table in
+      table[topics].removeAll { $0 === subscription }
+      table.queuedBytes -= subscription.queue.value.reduce(0) { $0 + $1.queuedSize }
+      if table[topics].isEmpty { try? client.unsubscribe(subscription.filter) }
     }
   }
 
-  /// The topics that a filter may bring. Brokers have their own rules for those that begin with `$`, such as `$share`.
-  static func pattern(_ filter: String) -> MQTTFilter { MQTTFilter(filter.hasPrefix("$") ? "#" : filter) }
+  /// Returns the topics that a subscription to `filter` may receive. That can be any topic if the filter begins with
+  /// `$`, because brokers have their own rules for such filters, for example for `$share`.
+  static func receivedTopics(of filter: String) -> MQTTFilter { MQTTFilter(filter.hasPrefix("$") ? "#" : filter) }
 
-  /// Throws when the connection has ended.
+  /// Waits until the connection has ended, and then throws the reason.
   @Sendable func watch() async throws {
-    try await events.ended.wait()
-    throw APIError(.unavailable, "\(name): \(events.reason.withLock { $0 })")
+    try await state.ended.wait()
+    throw APIError(.unavailable, "\(name): \(state.endReason.withLock { $0 })")
   }
 
-  /// A broker that does not answer ends the connection for all who share it.
-  private func wait(_ body: @escaping @Sendable () async throws -> Void) async throws {
-    do { try await within(MQTTPeer.timeout, name) { try await race(body, against: self.watch) } } catch {
-      if !Task.isCancelled { events.ended.open() }
+  /// Runs `wait`, which waits for an answer of the broker. If none comes in time, the connection ends for all wires that
+  /// share it.
+  private func waitForBroker(_ wait: @escaping @Sendable () async throws -> Void) async throws {
+    do {
+      try await within(MQTTPeer.timeout, name) { try await race(wait, against: self.watch) }
+    } catch {
+      if !Task.isCancelled { state.ended.open() }
       throw error
     }
   }
 
+  /// Disconnects. The client blocks while it does so, and is therefore closed on a thread of Dispatch.
   func close() async {
     await withCheckedContinuation { continuation in
       DispatchQueue.global().async {
@@ -176,6 +215,9 @@ final class MQTTConnection: Sendable {
 }
 
 extension MosquittoClient.Message {
-  /// Its memory in a queue, roughly.
-  fileprivate var weight: Int { payload.count + topic.utf8.count + 128 }
+  /// An estimate of the memory that the message takes in a queue, in bytes.
+  fileprivate var queuedSize: Int {
+    let overhead = 128
+    return payload.count + topic.utf8.count + overhead
+  }
 }

@@ -12,7 +12,7 @@ import Wiring
 struct MQTTPeer: Peer {
   private let topic: MQTTTopic
   private let wire: Wire
-  private let lease: MQTTConnections.Lease
+  private let lease: MQTTConnectionPool.Lease
   private let takesRetained: Bool
   /// On a connection of its own, since a connection has only one will.
   private var entity: (discovery: Discovery, connection: MQTTConnection)?
@@ -34,13 +34,13 @@ struct MQTTPeer: Peer {
     }
     lease = try attempt.surroundings.mqtt.lease(options, for: topic, attempt)
     do {
-      try await connection.opened()
+      try await connection.waitUntilConnected()
       guard let discovery = Discovery(wire.spec, key: wire.key, type: attempt.port.type) else { return }
       options.clientID = id + "a"
       options.will = .init(topic: discovery.availability, payload: Array("offline".utf8), isRetained: true)
       let second = try MQTTConnection(options, name: topic.broker.authority)
       entity = (discovery, second)
-      try await second.opened()
+      try await second.waitUntilConnected()
       let announcement = Announcement(discovery: discovery, options: options, broker: topic.broker.authority)
       wire.state.withLock { $0.announcement = announcement }
       try await second.publish(discovery.configuration.text(), to: discovery.topic)
@@ -83,7 +83,7 @@ struct MQTTPeer: Peer {
       wire.refuse(Misfit("a message was dropped: they arrive faster than the automaton takes them"))
     }
     defer { subscription.cancel() }
-    try await subscription.granted()
+    try await subscription.waitUntilGranted()
     wire.noteConnected()
     try await race {
       try await take(from: subscription)
@@ -91,7 +91,7 @@ struct MQTTPeer: Peer {
       var known = beginnings
       while true {
         known = try await wire.beginnings.when { [known] in $0 == known ? nil : $0 }
-        try connection.renew(subscription, quality: topic.quality)
+        try connection.resubscribe(subscription, quality: topic.quality)
       }
     }
   }
@@ -145,7 +145,7 @@ struct Announcement: Sendable {
     let connection = try MQTTConnection(options, name: broker)
     do {
       try await within(.seconds(5), "the broker") {
-        try await connection.opened()
+        try await connection.waitUntilConnected()
         for case let topic? in [discovery.topic, discovery.state, discovery.availability] {
           try await connection.publish("", to: topic)
         }

@@ -4,18 +4,21 @@ import Net
 import Synchronization
 import WireFormats
 
-/// What carries one request at a time to the units of a Modbus device or bus.
+/// A TCP connection or serial bus that carries one Modbus request at a time.
 protocol ModbusLine: Sendable {
+  /// Whether the line was closed or lost, so that a new one must be opened.
   var hasEnded: Bool { get async }
-  /// Waits until the answer comes, or the task is cancelled.
+  /// Sends a request to a unit, and waits until the answer comes or the task is cancelled. Both begin with the function
+  /// code and have no framing.
   func transact(_ request: [UInt8], unit: UInt8) async throws -> [UInt8]
   func close()
 }
 
+/// A Modbus TCP connection to a device or gateway.
 final class ModbusTCPLine: ModbusLine {
   private let address: SocketAddress
   private let stream: ByteStream
-  private let transactions = Atomic<UInt16>(0)
+  private let lastTransactionID = Atomic<UInt16>(0)
 
   init(_ address: SocketAddress, timeout: Duration, on loop: EventLoop) async throws {
     var options = ConnectOptions()
@@ -25,79 +28,121 @@ final class ModbusTCPLine: ModbusLine {
   }
 
   var hasEnded: Bool { get async { await stream.hasEnded } }
+
   func close() { stream.abort() }
 
   func transact(_ request: [UInt8], unit: UInt8) async throws -> [UInt8] {
-    let transaction = transactions.wrappingAdd(1, ordering: .relaxed).newValue
-    try await stream.write(ModbusFrame.wrap(request, transaction: transaction, unit: unit))
-    var bytes: [UInt8] = []
-    while let more = try await stream.read() {
-      bytes += more
-      if let answer = try ModbusFrame.unwrap(bytes, transaction: transaction) { return answer }
+    let transactionID = lastTransactionID.wrappingAdd(1, ordering: .relaxed).newValue
+    try await stream.write(ModbusFrame.wrap(request, transaction: transactionID, unit: unit))
+    var received: [UInt8] = []
+    while let chunk = try await stream.read() {
+      received += chunk
+      if let answer = try ModbusFrame.unwrap(received, transaction: transactionID) { return answer }
     }
     throw APIError(.unavailable, "\(address) has closed the connection")
   }
 }
 
+/// A Modbus RTU bus on a serial port.
+///
+/// Some adapters receive what they send. The answer to a write of a single coil or register equals the request, and so
+/// cannot be told from such an echo. Before the first of these writes, a read finds out whether the adapter echoes.
 final class ModbusSerialLine: ModbusLine {
+  /// The function codes that this type has to tell apart.
+  private enum Function {
+    static let readCoils: UInt8 = 1
+    static let readHoldingRegisters: UInt8 = 3
+    /// The highest code of a read.
+    static let readInputRegisters: UInt8 = 4
+    static let writeSingleCoil: UInt8 = 5
+    static let writeSingleRegister: UInt8 = 6
+  }
+
+  /// The state of the port's receiving side.
   private struct Input {
-    /// Since the last request.
+    /// The bytes that were received since the last request was sent.
     var bytes: [UInt8] = []
     var lastByteAt = ContinuousClock.now
     var hasEnded = false
-    /// Whether the adapter receives what it sends; `nil` until a read has shown it.
+    /// Whether the adapter receives what it sends, or `nil` until a read has shown that.
     var echoes: Bool?
   }
 
-  /// Several of the longest frames.
-  private static let bytesMax = 1024
+  /// The number of received bytes that are kept, which is enough for several of the longest frames.
+  private static let inputBytesMax = 1024
+  /// The silence that ends a frame lasts for 3.5 characters of 11 bits.
+  private static let frameGapBits = 3.5 * 11
+  private static let frameGapMin = Duration.milliseconds(2)
 
   private let port: SerialPort
   private let input: Monitor<Input>
-  /// The silence that ends a frame: 3.5 characters of 11 bits.
-  private let gap: Duration
+  /// The silence that ends a frame, at the baud rate of this port.
+  private let frameGap: Duration
 
   init(_ serial: ModbusPoint.Serial, on loop: EventLoop) async throws {
     var configuration = SerialConfiguration(baud: serial.baud)
-    configuration.parity = serial.parity == .even ? .even : serial.parity == .odd ? .odd : .none
+    switch serial.parity {
+    case .even: configuration.parity = .even
+    case .odd: configuration.parity = .odd
+    default: configuration.parity = .none
+    }
     configuration.stopBits = serial.stopBits
-    gap = max(.milliseconds(2), .seconds(38.5 / Double(serial.baud)))
+    frameGap = max(Self.frameGapMin, .seconds(Self.frameGapBits / Double(serial.baud)))
     let input = Monitor(Input())
     self.input = input
     port = try await SerialPort.open(path: serial.path, configuration, on: loop) { event, _ in
       guard case .received(let bytes) = event else { return input.update { $0.hasEnded = true } }
       input.update { input in
-        input.bytes = Array((input.bytes + bytes).suffix(Self.bytesMax))
+        input.bytes = Array((input.bytes + bytes).suffix(Self.inputBytesMax))
         input.lastByteAt = .now
       }
     }
   }
 
   var hasEnded: Bool { input.value.hasEnded }
+
   func close() { port.loop.execute { [port] in port.close() } }
 
-  /// The answer to a single write equals its echo.
-  private static func isSingleWrite(_ request: [UInt8]) -> Bool { request[0] == 5 || request[0] == 6 }
-
+  /// Returns whether a read must first find out if the adapter echoes.
   func needsRead(before request: [UInt8]) -> Bool { Self.isSingleWrite(request) && input.value.echoes == nil }
 
   func transact(_ request: [UInt8], unit: UInt8) async throws -> [UInt8] {
-    let isSingleWrite = Self.isSingleWrite(request)
-    if needsRead(before: request) {
-      _ = try await transact([request[0] == 5 ? 1 : 3, request[1], request[2], 0, 1], unit: unit)
-    }
+    if needsRead(before: request) { _ = try await transact(Self.readRequest(forTargetOf: request), unit: unit) }
     let frame = ModbusSerialFrame.wrap(request, unit: unit)
-    while case let quietAt = input.value.lastByteAt + gap, .now < quietAt { try await Task.sleep(until: quietAt) }
+    try await waitForFrameGap()
     await port.loop.run { [self] in
       input.update { $0.bytes = [] }
       port.write(frame)
     }
     let answer = try await input.when { input in
       guard !input.hasEnded else { throw APIError(.unavailable, "\(port.path) was disconnected") }
-      let skipped = isSingleWrite && input.echoes == true ? frame.count : 0
-      return ModbusSerialFrame.answer(to: request, unit: unit, in: Array(input.bytes.dropFirst(skipped)))
+      let echoLength = Self.isSingleWrite(request) && input.echoes == true ? frame.count : 0
+      return ModbusSerialFrame.answer(to: request, unit: unit, in: Array(input.bytes.dropFirst(echoLength)))
     }
-    if request[0] <= 4 { input.update { $0.echoes = $0.bytes.starts(with: frame) } }
+    let isRead = request[0] <= Function.readInputRegisters
+    if isRead { input.update { $0.echoes = $0.bytes.starts(with: frame) } }
     return answer
+  }
+
+  /// Waits until the bus has been silent for long enough to begin a frame.
+  private func waitForFrameGap() async throws {
+    while true {
+      let gapEnd = input.value.lastByteAt + frameGap
+      guard .now < gapEnd else { return }
+      try await Task.sleep(until: gapEnd)
+    }
+  }
+
+  private static func isSingleWrite(_ request: [UInt8]) -> Bool {
+    request[0] == Function.writeSingleCoil || request[0] == Function.writeSingleRegister
+  }
+
+  /// Returns the request that reads the coil or register which a single write changes.
+  private static func readRequest(forTargetOf write: [UInt8]) -> [UInt8] {
+    assert(isSingleWrite(write))
+    let function = write[0] == Function.writeSingleCoil ? Function.readCoils : Function.readHoldingRegisters
+    let address = Array(write[1...2])
+    let quantity: [UInt8] = [0, 1]
+    return [function] + address + quantity
   }
 }

@@ -109,7 +109,7 @@ private actor ModbusConnection {
   func ask(_ request: [UInt8], unit number: UInt8, isWrite: Bool = false) async throws -> [UInt8] {
     try await enter(isWrite: isWrite)
     // A unit may ignore one address and serve the others. If those were refused, their retries would keep step with its.
-    if let unit = units[number], .now < unit.mayAnswerUntil, unit.abandoned != request {
+    if let unit = units[number], .now < unit.mayAnswerUntil, unit.abandonedRequest != request {
       leave(afterWrite: isWrite)
       try await Task.sleep(until: unit.mayAnswerUntil)
       try await enter(isWrite: isWrite)
@@ -128,7 +128,7 @@ private actor ModbusConnection {
       start = .now
       if destination.serial != nil {
         unit.mayAnswerUntil = start + ModbusUnit.fullTimeout + .seconds(1)
-        unit.abandoned = request
+        unit.abandonedRequest = request
         units[number] = unit
       }
       let transaction: @Sendable () async throws -> [UInt8]? = {

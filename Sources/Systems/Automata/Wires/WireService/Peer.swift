@@ -47,7 +47,7 @@ final class Surroundings: Sendable {
   let loop: EventLoop
   let http: HTTPClient
   let modbus = ModbusConnections()
-  let mqtt = MQTTConnections()
+  let mqtt = MQTTConnectionPool()
   /// Set when the daemon has one, which is after the first wires have started.
   let gateway = Mutex<Gateway?>(nil)
 
