@@ -88,9 +88,10 @@ private struct XMLReader {
     guard element[name] == nil, element.attributes.count < Self.attributesMax else {
       throw malformed("\(name) is one attribute too many")
     }
+    let start = rest.startIndex
     // Tabs and line breaks in a value count as spaces (XML 1.0, section 3.3.3).
     let value = try read(until: quote).map { $0.isSpaceOrControl ? UInt8(ascii: " ") : $0 }
-    element.attributes.append((name, try decodingReferences(in: value)))
+    element.attributes.append((name, try decodingReferences(in: value, at: start)))
   }
 
   /// Reads the text and children of an element, and its end tag.
@@ -101,7 +102,7 @@ private struct XMLReader {
         element.text += String(bytes: try read(until: "]]>"))
       } else if rest.first != UInt8(ascii: "<") {
         let text = rest.prefix { $0 != UInt8(ascii: "<") }
-        element.text += try decodingReferences(in: Array(text))
+        element.text += try decodingReferences(in: Array(text), at: text.startIndex)
         rest = rest.dropFirst(text.count)
       } else if try !skipCommentOrInstruction() {
         element.children.append(try readElement(depth: depth + 1))
@@ -122,13 +123,15 @@ private struct XMLReader {
   }
 
   /// Replaces references such as `&amp;` and `&#10;` with their characters.
-  private func decodingReferences(in text: [UInt8]) throws(ImportError) -> String {
+  ///
+  /// - Parameter offset: the position at which the text begins in the document, for errors.
+  private func decodingReferences(in text: [UInt8], at offset: Int) throws(ImportError) -> String {
     let parts = text.split(separator: UInt8(ascii: "&"), omittingEmptySubsequences: false)
     var result = String(bytes: parts[0])
     for part in parts.dropFirst() {
       guard let end = part.firstIndex(of: UInt8(ascii: ";")),
         let character = Self.character(forReference: String(bytes: part[..<end]))
-      else { throw malformed("& must begin an entity, such as &amp;") }
+      else { throw malformed("& must begin an entity, such as &amp;", at: offset) }
       result += character + String(bytes: part[(end + 1)...])
     }
     return result
@@ -182,9 +185,9 @@ private struct XMLReader {
     return unread[..<end]
   }
 
-  /// Returns the error for a problem at the current position.
-  private func malformed(_ problem: String) -> ImportError {
-    let line = bytes[..<rest.startIndex].count { $0 == UInt8(ascii: "\n") } + 1
+  /// Returns the error for a problem at an offset in the document, by default at the current position.
+  private func malformed(_ problem: String, at offset: Int? = nil) -> ImportError {
+    let line = bytes[..<(offset ?? rest.startIndex)].count { $0 == UInt8(ascii: "\n") } + 1
     return ImportError("It is not well-formed XML: in line \(line), \(problem).")
   }
 }
