@@ -74,6 +74,23 @@ import Testing
     #expect(await all(outputs) == [text("abcd")])
   }
 
+  /// The edit first executes the tick that is due, in which the output changes and goes back to its value.
+  @Test func aPulseJustBeforeAnEditOfDocumentationIsDelivered() throws {
+    let pulsing = Models.stage.replacing("'y = x + 1'", with: #"'setOutput("y", 1) setOutput("y", 0)'"#)
+    var spec = try Models.spec(pulsing)
+    var edited = try Models.spec(pulsing.replacing("name: stage", with: "name: stage, description: new"), revision: "2")
+    spec.behaviour = "same"
+    edited.behaviour = "same"
+    try core.apply(spec, at: 0)
+    let link = ResolvedLink(
+      output: try spec.variable("y"), target: "elsewhere", input: 0, transform: .convert(.none), isDelayed: false)
+    core.connect(spec.id, [link], at: 0)
+    _ = core.takeOutbox()
+    try core.perform(spec.setting("x", .float64(4)), on: spec.id, at: 10)
+    try core.apply(edited, at: 100)
+    #expect(core.takeOutbox().map(\.input.value) == [.float64(1), .float64(0)])
+  }
+
   @Test func aSlowReaderGetsTheLatestValues() async throws {
     let spec = try Models.spec(Self.cutter)
     try core.apply(spec, at: 0)
