@@ -67,7 +67,7 @@ public actor AutomatonHost {
   private let chores = WorkQueue<Never>()
   private var measuredAt: Int64 = 0
   private var halting: Task<Void, Never>?
-  private var forwarding: (queue: AsyncStream<[HostedAutomaton.Delivery]>.Continuation, task: Task<Void, Never>)?
+  private var forwarding: (queue: AsyncStream<[Delivery]>.Continuation, task: Task<Void, Never>)?
   private var listeners: [Int: AsyncStream<HostReport>.Continuation] = [:]
   private var nextListener = 0
   private let cache = CompiledCache()
@@ -95,7 +95,7 @@ public actor AutomatonHost {
   /// Starts writing snapshots and sending reports.
   public func start() async {
     // One queue, so that values arrive in the order in which they were sent.
-    let (sent, queue) = AsyncStream.makeStream(of: [HostedAutomaton.Delivery].self)
+    let (sent, queue) = AsyncStream.makeStream(of: [Delivery].self)
     for shard in shards { await shard.setForward { queue.yield($0) } }
     forwarding = (queue, Task { [weak self] in for await deliveries in sent { await self?.forward(deliveries) } })
     let ages = HostCore.Ages(record: options.snapshotAge, trace: min(options.snapshotAge, options.traceAge))
@@ -309,6 +309,20 @@ public actor AutomatonHost {
     while true { if let status = try await shard.perform(nil, on: id) { return status } }
   }
 
+  /// Returns the values that a port takes from now on: each write of an input, or each change of an output. The stream
+  /// ends when the automaton is removed or the host is halted.
+  ///
+  /// - Parameter buffered: the number of unread values beyond which the oldest are dropped.
+  /// - Parameter convert: turns a value into the reader's type. It runs on the automaton's thread, and must not block.
+  public func values<Element: Sendable>(
+    ofPort name: Name, isInput: Bool, on id: String, buffered: Int,
+    convert: @escaping @Sendable (AutomatonValue) -> Element
+  ) async throws(HostError) -> AsyncStream<Element> {
+    let (values, stream) = AsyncStream.makeStream(of: Element.self, bufferingPolicy: .bufferingNewest(buffered))
+    try await shard(of: id).subscribe(PortFeed(name: name, isInput: isInput, into: stream, convert: convert), to: id)
+    return values
+  }
+
   /// The trace of an automaton: its header, the retained lines, and with `follows` all new lines.
   ///
   /// - Parameter run: number of an earlier run; `nil` for the current one.
@@ -387,8 +401,8 @@ public actor AutomatonHost {
     return shards[Int(hash % UInt64(shards.count))]
   }
 
-  private func forward(_ deliveries: [HostedAutomaton.Delivery]) async {
-    var byShard: [ObjectIdentifier: (Shard, [HostedAutomaton.Delivery])] = [:]
+  private func forward(_ deliveries: [Delivery]) async {
+    var byShard: [ObjectIdentifier: (Shard, [Delivery])] = [:]
     for delivery in deliveries where specs[delivery.target] != nil {
       let shard = shard(of: delivery.target)
       byShard[ObjectIdentifier(shard), default: (shard, [])].1.append(delivery)
@@ -413,7 +427,7 @@ public actor AutomatonHost {
   private func connect(_ source: Qualified, fresh: String? = nil) async {
     guard let id = names[source], let spec = specs[id]?.spec else { return }
     let model = spec.automaton.model
-    var outgoing: [HostedAutomaton.Outgoing] = []
+    var outgoing: [ResolvedLink] = []
     for target in (readers[source] ?? []).sorted() {
       guard let reader = specs[target]?.spec else { continue }
       for link in reader.links where link.source == source.name {
@@ -422,7 +436,7 @@ public actor AutomatonHost {
           let input = reader.automaton.model.variable(named: link.input)
         else { continue }
         outgoing.append(
-          HostedAutomaton.Outgoing(
+          ResolvedLink(
             output: output, target: target, input: input, transform: link.transform, isDelayed: link.isDelayed,
             hearsRewrites: reader.automaton.hearsWrites(to: input), inputName: link.input,
             inputType: reader.automaton.variables[input].type))
