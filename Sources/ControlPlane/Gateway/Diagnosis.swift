@@ -3,15 +3,18 @@ import Net
 
 /// One result of `aetherd doctor`.
 public struct Diagnosis: Sendable {
+  /// How serious a finding is.
   public enum Verdict: Sendable {
     case ok
-    /// Some features are missing, or trouble is ahead.
+    /// Some features are missing, or something is likely to fail later.
     case warning(fix: String)
     /// The daemon or ordinary workloads do not run.
     case failed(fix: String)
   }
 
+  /// What was checked.
   public var subject: String
+  /// What was found.
   public var message: String
   public var verdict: Verdict
 
@@ -21,6 +24,7 @@ public struct Diagnosis: Sendable {
     self.verdict = verdict
   }
 
+  /// The verdict as it is printed.
   public var status: String {
     switch verdict {
     case .ok: "ok"
@@ -29,7 +33,7 @@ public struct Diagnosis: Sendable {
     }
   }
 
-  /// A command for root's shell.
+  /// The command that root can run to fix the problem, or `nil` if there is no problem.
   public var fix: String? {
     switch verdict {
     case .ok: nil
@@ -38,8 +42,8 @@ public struct Diagnosis: Sendable {
   }
 
   public var json: JSON {
-    let known: JSON = ["subject": .string(subject), "status": .string(status), "message": .string(message)]
-    return known.with(["fix": fix.map(JSON.string)])
+    let required: JSON = ["subject": .string(subject), "status": .string(status), "message": .string(message)]
+    return required.with(["fix": fix.map(JSON.string)])
   }
 }
 
@@ -50,7 +54,7 @@ public struct ServiceListener: Sendable {
   public var address: SocketAddress
   public var isUDP: Bool
 
-  /// - Returns: `nil` without an address, or for one without a fixed port.
+  /// Returns `nil` if there is no address, or if it has no fixed port.
   public init?(_ field: String, _ address: SocketAddress?, isUDP: Bool = false) {
     guard let address, address.port != 0 else { return nil }
     self.field = field

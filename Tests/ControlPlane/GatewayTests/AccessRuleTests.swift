@@ -98,9 +98,9 @@ import Testing
   /// Every route has an entry in the table, or is refused to limited users on purpose.
   @Test func everyRouteIsListed() async throws {
     let test = try await TestGateway()
-    let routes =
-      test.gateway.serviceRoutes + test.gateway.userRoutes + test.gateway.teamRoutes + test.gateway.identityRoutes
-      + [test.gateway.watchRoute] + test.gateway.resourceRoutes
+    let gateway = test.gateway
+    let catalog = WorkloadCatalog(gateway.workloads, kinds: gateway.kinds)
+    let routes = gateway.daemonRoutes + gateway.accountRoutes + [gateway.watchRoute] + gateway.resourceRoutes(catalog)
     let missing = routes.filter { RouteAccess.of($0, test.gateway.kinds.kinds) == nil }
       .map { "\($0.method.name) \($0.pattern)" }
     // For administrators only, whom rules do not limit.

@@ -49,7 +49,7 @@ import YAML
     var hasWorkloads = false
     for file in try FileManager.default.subpathsOfDirectory(atPath: folder)
     where file.hasSuffix(".swift") && file != "ControlSocket.swift"
-      && (!file.contains("/") || file.hasPrefix("Workloads/"))
+      && (!file.contains("/") || file.hasPrefix("Workloads/") || module == "ControlPlane/Gateway")
     {
       let text = try String(contentsOfFile: "\(folder)/\(file)", encoding: .utf8)
       hasWorkloads = hasWorkloads || text.contains("Workload(")

@@ -13,8 +13,9 @@ import Testing
   }
 
   private func share(_ shares: OwnerShares, _ owner: String, _ limits: QuotaAmounts) throws(APIError) -> Share {
-    let facts = OpenRequest.Facts(id: "", account: owner, owner: owner, method: "GET", path: "/", address: .unix(""))
-    return try Share(shares, owner: owner, limits: limits, request: OpenRequest(facts) { true })
+    let summary = OpenRequest.Summary(
+      id: "", account: owner, owner: owner, method: "GET", path: "/", address: .unix(""))
+    return try Share(shares, owner: owner, limits: limits, request: OpenRequest(summary) { true })
   }
 
   @Test func requestsCountUntilNobodyHoldsThem() throws {

@@ -45,7 +45,7 @@ struct NoteService: Service {
 
   func routes(_ gateway: Gateway) -> [Route] {
     let found: HTTPHandler.Asynchronous = { _, context in
-      let note = try await gateway.find(try gateway.key(kind: "Note", context))
+      let note = try await gateway.store.get(try gateway.key(kind: "Note", context))
       return .text("\(note.metadata.owner) \(note.metadata.name)\n")
     }
     return [

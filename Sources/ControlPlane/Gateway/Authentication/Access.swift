@@ -122,7 +122,7 @@ public struct Access: Sendable {
         name, roles, "token",
         remedy: "if both are the same person, set tokens: {namesAreAccounts: true} in the daemon's configuration")
     }
-    if issuer != UserIssuer.issuerName { issuedRoles.note(roles, of: name, until: expiresAt) }
+    if issuer != UserIssuer.issuerName { issuedRoles.record(roles, of: name, until: expiresAt) }
     let id = isOwn ? try? WorkloadIdentity.client(name).spiffeID(in: certificates.trustDomain) : nil
     return Caller(user: name, expiresAt: expiresAt, roles: roles, spiffeID: id?.description)
   }

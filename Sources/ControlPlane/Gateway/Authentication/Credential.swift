@@ -1,6 +1,5 @@
 import Crypto
 import Glibc
-import HTTPServer
 import Identity
 import Model
 
@@ -53,22 +52,5 @@ extension Access {
     }
     guard caller.expiresAt > .now() else { throw APIError(.unauthenticated, "the token has expired", cause: .expired) }
     return caller
-  }
-}
-
-extension Gateway {
-  /// What the caller of a request has presented.
-  ///
-  /// - Throws: ``APIError`` `forbidden` for callers whom a service has admitted, such as sessions and workloads.
-  public func credential(of request: HTTPRequest, _ context: HTTPContext) async throws(APIError) -> Credential {
-    _ = try context.caller()
-    guard context[Admission.self] == nil else {
-      throw APIError(.forbidden, "this needs a token, a client certificate or the daemon's Unix socket")
-    }
-    if let peer = context.localAccount(request) { return .account(uid: peer.user) }
-    if context.usesCertificate(request), let certificate = context.peer.certificate {
-      return .certificate(der: certificate.der)
-    }
-    return try await access.credential(token: try bearerToken(request))
   }
 }

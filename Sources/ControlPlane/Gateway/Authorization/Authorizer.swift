@@ -1,39 +1,65 @@
 import Dialer
-import HTTPServer
+import JSON
 import Model
 
-/// Authorization of access to resources, and to the node itself.
-extension Gateway {
-  /// Refuses what ``Rights`` do not allow the caller; the same for every protocol.
+/// Decides what a caller may do with resources and with the node. It answers for every protocol, and never reads the
+/// store. Administrators may do everything.
+final class Authorizer: Sendable {
+  private let policy: NodePolicy
+  private let access: Access
+
+  init(policy: NodePolicy, access: Access) {
+    self.policy = policy
+    self.access = access
+  }
+
+  // MARK: Resources
+
+  /// Refuses an action that the caller's ``Rights`` do not allow.
   ///
-  /// - Parameters:
-  ///   - kind: such as `Cell`.
-  ///   - name: `nil`: all resources of that kind.
-  /// - Throws: ``APIError`` `forbidden` that names the rules. It does not depend on whether the resource exists.
-  public func authorize(
-    _ action: AccessAction, kind: String, name: String?, by caller: Caller
-  ) throws(APIError) {
+  /// - Parameter name: the name of the resource, or `nil` for all resources of the kind.
+  func authorize(_ action: AccessAction, kind: String, name: String?, by caller: Caller) throws(APIError) {
     try authorize(action, kind: kind, name.map { .one($0) } ?? .every, by: caller)
   }
 
-  /// The same as a question, for lists and streams, which leave out what is not allowed.
-  public func allows(_ action: AccessAction, kind: String, name: String, by caller: Caller) -> Bool {
-    caller.isAdministrator || rights(of: caller).allows(action, kind: kind, .one(name), owner: caller.user)
-  }
-
-  /// - Parameter kind: `nil`: all kinds.
-  public func authorize(
+  /// Refuses an action on a range of resources that the caller's ``Rights`` do not allow.
+  ///
+  /// - Parameter kind: the kind of the resources, or `nil` for all kinds.
+  func authorize(
     _ action: AccessAction, kind: String?, _ scope: AccessPolicy.Scope, by caller: Caller
   ) throws(APIError) {
     guard !caller.isAdministrator else { return }
     try rights(of: caller).check(action, kind: kind, scope, owner: caller.user)
   }
 
-  /// The caller as one who acts for another owner: sees that owner's resources, and creates resources of that owner.
+  /// Whether the caller may perform an action on a resource.
+  func allows(_ action: AccessAction, kind: String, name: String, by caller: Caller) -> Bool {
+    caller.isAdministrator || rights(of: caller).allows(action, kind: kind, .one(name), owner: caller.user)
+  }
+
+  /// Whether the caller may read a resource.
+  func allowsReading(_ key: ResourceKey, by caller: Caller) -> Bool {
+    allows(.get, kind: key.kind, name: key.name, by: caller)
+  }
+
+  // MARK: The node
+
+  /// Refuses a use of the node, such as a host path or a port, that the policy does not allow the caller.
   ///
-  /// - Throws: ``APIError`` `forbidden` unless the caller is an administrator or a rule gives access to the owner's
-  ///   resources. Each access is authorized separately.
-  public func caller(_ caller: Caller, actingFor owner: String) throws(APIError) -> Caller {
+  /// A caller who acts for another owner has their own permissions on the node, not those of that owner.
+  func authorize(_ request: NodeRight.Request, by caller: Caller) throws(APIError) {
+    guard !caller.isAdministrator else { return }
+    if case .port(let port) = request.right, let reason = ReservedPorts.reason(against: port) {
+      throw APIError(.forbidden, "\(request.field): \(reason)", field: request.field)
+    }
+    let policy = caller.grant?.policy ?? self.policy
+    try policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
+  }
+
+  // MARK: Other owners
+
+  /// Returns the caller acting for another owner, or refuses a caller who has no access to any resource of that owner.
+  func caller(_ caller: Caller, actingFor owner: String) throws(APIError) -> Caller {
     guard caller.isAdministrator || rights(of: caller).reaches(owner) else {
       throw APIError(
         .forbidden,
@@ -46,45 +72,51 @@ extension Gateway {
     return caller
   }
 
-  /// Rejects a resource that needs node rights which the caller does not have. Fields that are already stored may be
-  /// sent again unchanged.
-  public func authorize(
-    _ resource: Resource, _ kind: KindDefinition, previous: Resource?, by caller: Caller
-  ) throws(APIError) {
-    guard !caller.isAdministrator else { return }
-    if services.contains(where: { type(of: $0).administratorKinds.contains(kind.kind) }) {
-      try caller.requireAdministrator()
+  /// Returns the tenures of an owner and of all users who may act for that owner.
+  func tenures(reaching owner: String) -> [String] {
+    let knownUsers = access.users.users.map(\.name) + access.issuedRoles.users
+    let usersWithAccess = knownUsers.filter { name in
+      (try? caller(access.caller(owning: name), actingFor: owner)) != nil
     }
-    if let previous, kind.schema.fillingDefaults(previous.spec) == kind.schema.fillingDefaults(resource.spec) { return }
-    for access in services.flatMap({ type(of: $0).accesses(of: resource, previous: previous) }) {
-      try authorize(access.action, kind: access.kind, name: access.name, by: caller)
-    }
-    let requests = kind.rights(resource) + services.flatMap { $0.rights(of: resource) }
-    for request in requests { try authorize(request, by: caller) }
+    return Set(([owner] + usersWithAccess).compactMap { access.tenure(of: $0) }).sorted()
   }
 
-  /// Commands in a workload have its rights to the node. Who has lost a role since it was created needs them all.
-  func requireFormerRights(toEnter key: ResourceKey, by caller: Caller) async throws {
-    guard !caller.isAdministrator, let demotedAt = access.users.user(named: caller.account)?.demotedAt,
-      let kind = kinds[key.kind]
-    else { return }
-    if let resource = try await present(key), resource.metadata.createdAt < Timestamp(demotedAt) + .seconds(1) {
-      do throws(APIError) { for request in kind.rights(resource) { try authorize(request, by: caller) } } catch {
-        throw APIError(
-          .forbidden, "\(kind.singular) \(key.name) is from before \(caller.account) lost a role: \(error.message)")
-      }
+  // MARK: Rules
+
+  /// Returns the rules that apply to the caller.
+  ///
+  /// They are looked up by name for each decision, so that a change applies at once, also to work that was proposed
+  /// earlier.
+  func rights(of caller: Caller) -> Rights {
+    let grant = grant(of: caller)
+    var rights = Rights(
+      requester: caller.requester, configured: grant.policy.access, team: grant.team, isViewer: grant.isViewer)
+    guard !grant.rules.isEmpty else { return rights }
+    // A rule that this version cannot read allows nothing.
+    let readableRules = grant.rules.map { rule -> JSON in
+      let isReadable = (try? AccessPolicy(stored: [rule])) != nil
+      return isReadable ? rule : ["actions": []]
     }
-    guard kind.parentKind != nil, let parent = kind.container(of: key) else { return }
-    try await requireFormerRights(toEnter: parent, by: caller)
+    if let stored = try? AccessPolicy(stored: readableRules) { rights.stored = stored }
+    return rights
   }
 
-  /// Who acts for another owner has their own rights to the node, not those of that owner.
-  public func authorize(_ request: NodeRight.Request, by caller: Caller) throws(APIError) {
-    guard !caller.isAdministrator else { return }
-    if case .port(let port) = request.right, let reason = ReservedPorts.reason(against: port) {
-      throw APIError(.forbidden, "\(request.field): \(reason)", field: request.field)
+  /// Returns everything that decides the caller's permissions. For a relayed caller it comes from the other daemon.
+  func grant(of caller: Caller) -> Grant {
+    if let grant = caller.grant { return grant }
+    let user = access.users.user(named: caller.account)
+    var grant = Grant(policy: policy, team: user?.team, rules: user?.access ?? [])
+    grant.isViewer = isViewer(caller.roles) || isViewer(user?.roles ?? [])
+    // The team's account may have become an administrator after the user joined.
+    if let team = user?.team, team.isExactly(caller.user), access.accounts.isAdministrator(named: team) {
+      grant.isViewer = true
     }
-    let policy = caller.grant?.policy ?? configuration.policy
-    try policy.check(request, user: caller.account, roles: caller.roles, look: HostPath.init(at:))
+    return grant
+  }
+
+  /// Whether the roles include the built-in role `viewer`. A configuration that defines a role of that name keeps its
+  /// own meaning.
+  func isViewer(_ roles: some Collection<String>) -> Bool {
+    roles.contains(Rights.viewer) && !policy.access.defines(role: Rights.viewer)
   }
 }

@@ -77,35 +77,3 @@ extension AccessPolicy {
     limits(Requester(user: "", roles: [role]), owner: "") && !limits(Requester(user: ""), owner: "")
   }
 }
-
-extension Gateway {
-  /// Looked up by name for each decision, so that a change applies at once, also to work that was proposed earlier.
-  func rights(of caller: Caller) -> Rights {
-    let grant = grant(of: caller)
-    var rights = Rights(
-      requester: caller.requester, configured: grant.policy.access, team: grant.team, isViewer: grant.isViewer)
-    if case let rules = grant.rules, !rules.isEmpty {
-      // A rule that this version cannot read allows nothing.
-      let readable = rules.map { (try? AccessPolicy(stored: [$0])) == nil ? ["actions": []] : $0 }
-      rights.stored = (try? AccessPolicy(stored: readable)) ?? rights.stored
-    }
-    return rights
-  }
-
-  func grant(of caller: Caller) -> Grant {
-    if let grant = caller.grant { return grant }
-    let user = access.users.user(named: caller.account)
-    var grant = Grant(policy: configuration.policy, team: user?.team, rules: user?.access ?? [])
-    grant.isViewer = isViewer(caller.roles) || isViewer(user?.roles ?? [])
-    // The account may have become an administrator after the user joined.
-    if let team = user?.team, team.isExactly(caller.user), access.accounts.isAdministrator(named: team) {
-      grant.isViewer = true
-    }
-    return grant
-  }
-
-  /// A configuration that defines a role of that name keeps its own meaning.
-  func isViewer(_ roles: some Collection<String>) -> Bool {
-    roles.contains(Rights.viewer) && !configuration.policy.access.defines(role: Rights.viewer)
-  }
-}

@@ -124,14 +124,6 @@ final class Share: Sendable {
   }
 }
 
-extension Gateway {
-  /// In a handler: runs a computation whose length the request's size does not tell, in the owner's turn and outside of
-  /// the event loop.
-  public static func compute<Value: Sendable>(_ body: @Sendable () throws -> Value) async throws -> Value {
-    try await Share.work(on: .max) { try body() }
-  }
-}
-
 /// Threads for long computations, which must not block event loops or actors.
 private final class LongWork: TaskExecutor {
   static let executor = LongWork()

@@ -2,16 +2,17 @@ import Model
 import Net
 import Synchronization
 
-/// A request with its response, or with the connection that it was upgraded to.
+/// A request that is still being answered, or whose connection was upgraded and is still open.
 final class OpenRequest: Sendable {
-  struct Facts: Sendable {
+  /// What `GET /v1/connections` shows of a request, and when its credential expires.
+  struct Summary: Sendable {
     var id: String
     var account: String
     var owner: String
     var method: String
     var path: String
     var address: SocketAddress
-    /// Of the caller's token or certificate.
+    /// When the caller's token or certificate expires.
     var expiresAt: Timestamp?
     var startedAt = Timestamp.now()
   }
@@ -25,40 +26,51 @@ final class OpenRequest: Sendable {
     var waiters: [AsyncStream<Never>.Continuation] = []
   }
 
-  let facts: Facts
+  /// The time that a WebSocket has to tell its peer why it is closed.
+  private static let closeGracePeriod = Duration.milliseconds(500)
+
+  let summary: Summary
+  /// Returns whether the caller still has the permissions with which the request was accepted.
   private let check: @Sendable () async -> Bool
-  /// Seconds between two checks.
-  fileprivate let interval: Int
-  fileprivate let since = MonotonicInstant.now
+  fileprivate let checkIntervalSeconds: Int
+  fileprivate let openedAt = MonotonicInstant.now
   fileprivate let isBeingChecked = Atomic(false)
   private let state = Mutex(State())
 
-  init(_ facts: Facts, interval: Int = 1, check: @escaping @Sendable () async -> Bool) {
-    self.facts = facts
-    self.interval = interval
+  init(_ summary: Summary, checkIntervalSeconds: Int = 1, check: @escaping @Sendable () async -> Bool) {
+    self.summary = summary
+    self.checkIntervalSeconds = checkIntervalSeconds
     self.check = check
   }
 
   var isEnded: Bool { state.withLock(\.isEnded) }
-  func isAdmitted() async -> Bool { isEnded ? false : await check() }
 
+  /// Whether the request has not been ended and its caller may continue it.
+  func mayContinue() async -> Bool { isEnded ? false : await check() }
+
+  /// The connection, once the request has been upgraded.
   var connection: Connection? {
     get { state.withLock(\.connection) }
     set { state.withLock { $0.connection = newValue } }
   }
 
   /// Runs a handler, which is cancelled if the request is ended meanwhile.
-  func handling<Value>(_ body: () async throws -> Value) async rethrows -> Value {
+  func runCancellably<Value>(_ body: () async throws -> Value) async rethrows -> Value {
     state.withLock { state in withUnsafeCurrentTask { state.handler = $0 } }
     defer { state.withLock { $0.handler = nil } }
     return try await body()
   }
 
+  /// Whether the request must be ended now because its credential has expired.
   fileprivate var hasExpired: Bool {
-    state.withLock { $0.endsAtExpiry && !$0.isEnded } && facts.expiresAt.map { $0 <= .now() } == true
+    guard state.withLock({ $0.endsAtExpiry && !$0.isEnded }), let expiresAt = summary.expiresAt else { return false }
+    return expiresAt <= .now()
   }
 
-  /// - Parameter atExpiry: for what a client can open again with a new token. Commands and transfers outlive theirs.
+  /// Waits until the request is ended.
+  ///
+  /// - Parameter atExpiry: whether the request also ends when its credential expires. That suits what a client can open
+  ///   again with a new token. Commands and transfers outlive their token.
   func untilEnded(atExpiry: Bool) async throws {
     if atExpiry { state.withLock { $0.endsAtExpiry = true } }
     let (signal, waiter) = AsyncStream.makeStream(of: Never.self)
@@ -67,7 +79,7 @@ final class OpenRequest: Sendable {
     try Task.checkCancellation()
   }
 
-  /// A WebSocket that waits for this has a moment to say why it closes.
+  /// Cancels the handler and wakes those who wait for the end. An upgraded connection is closed after a grace period.
   func end() {
     let (waiters, connection) = state.withLock { state in
       state.isEnded = true
@@ -77,13 +89,13 @@ final class OpenRequest: Sendable {
     for waiter in waiters { waiter.finish() }
     guard let connection else { return }
     Task {
-      try await Task.sleep(for: .milliseconds(500))
+      try await Task.sleep(for: Self.closeGracePeriod)
       await connection.loop.run { connection.abort() }
     }
   }
 }
 
-/// Checks every request that lasts against the present rights of its caller, whatever its route does.
+/// Holds all open requests, and periodically ends those whose callers have lost access, whatever their routes do.
 final class OpenRequests: Sendable {
   private let state = Mutex((all: [ObjectIdentifier: OpenRequest](), isWatching: false))
 
@@ -99,34 +111,34 @@ final class OpenRequests: Sendable {
 
   func remove(_ request: OpenRequest) { _ = state.withLock { $0.all.removeValue(forKey: ObjectIdentifier(request)) } }
 
-  /// Until none is left.
+  /// Checks the requests once per second, until none is left.
   private func watch() async {
     for second in 1... {
       try? await Task.sleep(for: .seconds(1))
       for request in all where request.hasExpired { request.end() }
-      // A request that revokes its own token gets its answer.
       let now = MonotonicInstant.now
-      for request in all
-      where second % request.interval == 0 && now - request.since > .seconds(1)
-        && !request.isBeingChecked.exchange(true, ordering: .relaxed)
-      {
-        // One that waits for its issuer must not hold up the others.
-        Task { await review(request) }
+      for request in all {
+        // A new request is not checked yet, so that one which revokes its own token gets its answer.
+        let isDue = second % request.checkIntervalSeconds == 0 && now - request.openedAt > .seconds(1)
+        guard isDue, !request.isBeingChecked.exchange(true, ordering: .relaxed) else { continue }
+        // A check that waits for an issuer must not hold up the others.
+        Task { await check(request) }
       }
-      let goesOn = state.withLock { state in
+      let hasRequests = state.withLock { state in
         state.isWatching = !state.all.isEmpty
         return state.isWatching
       }
-      guard goesOn else { return }
+      guard hasRequests else { return }
     }
   }
 
-  private func review(_ request: OpenRequest) async {
+  /// Forgets a request whose connection has closed, and ends one whose caller may not continue it.
+  private func check(_ request: OpenRequest) async {
     defer { request.isBeingChecked.store(false, ordering: .relaxed) }
     if let connection = request.connection, await !connection.loop.run({ connection.isOpen }) {
       request.connection = nil
       return remove(request)
     }
-    if await !request.isAdmitted() { request.end() }
+    if await !request.mayContinue() { request.end() }
   }
 }

@@ -10,66 +10,61 @@ struct CallKey: HTTPContextKey, Sendable {
   var ownerForAdministrators: String?
 }
 
-extension Gateway {
-  /// Runs a call of another protocol, such as gRPC, with everything that requests of the REST API get: identification
-  /// of the caller, rate limit, the owner's quota, metrics, and the audit entry. Administrators have no rate limit
-  /// here, since the clients of other systems do not expect one.
-  ///
-  /// What the call does with resources is for `body` to authorize: ``authorize(_:kind:name:by:)``.
-  ///
-  /// - Parameters:
-  ///   - name: such as `/aurae.cells.v0.CellService/Allocate`, for the audit log.
-  ///   - authorization: the metadata `authorization`; a token takes precedence over the peer's certificate.
-  ///   - owner: the metadata `aether-owner`, percent-encoded.
-  ///   - ownerForAdministrators: for whom they act without `owner`; `nil`: for themselves.
-  ///   - admission: that of the request whose connection carries the call.
-  ///   - isStream: whether it may take long: it then ends when the caller is no longer authenticated.
-  /// - Throws: ``APIError``, whose code gives the status (`grpcStatus`).
-  public func call<Value: Sendable>(
-    _ name: String, from peer: HTTPPeer, authorization: String? = nil, owner: String? = nil,
-    ownerForAdministrators: String? = nil, admission: Admission? = nil, isStream: Bool = false,
-    _ body: @escaping @Sendable (Caller) async throws -> Value
+/// Runs calls of other protocols, such as gRPC, through the middleware of the REST API.
+struct ProtocolCalls {
+  let observer: RequestObserver
+  let authenticator: Authenticator
+  let tracker: RequestTracker
+
+  /// Runs `body` for the authenticated caller. The parameters are described with `Gateway.call`.
+  func call<Value: Sendable>(
+    _ name: String, from peer: HTTPPeer, authorization: String?, owner: String?, ownerForAdministrators: String?,
+    admission: Admission?, isStream: Bool, _ body: @escaping @Sendable (Caller) async throws -> Value
   ) async throws(APIError) -> Value {
     var headers = HTTPHeaders()
     if let authorization { headers.add("authorization", authorization) }
     if let owner { headers.add("aether-owner", owner) }
+    let request = HTTPRequest(head: HTTPRequestHead(method: .post, path: name, headers: headers))
     var context = HTTPContext(peer: peer)
     context[CallKey.self] = CallKey(ownerForAdministrators: ownerForAdministrators)
     context[Admission.self] = admission
+
+    // The middleware passes only HTTP responses, so the value or the error takes this way around it.
     let outcome = CallOutcome<Value>()
     let handler = HTTPHandler { _, context in
       let caller = try context.caller()
-      outcome.set(
-        .success(isStream ? try await Gateway.whileAdmitted { try await body(caller) } : try await body(caller))
-      )
+      if isStream {
+        outcome.set(.success(try await Self.whileCallerIsValid { try await body(caller) }))
+      } else {
+        outcome.set(.success(try await body(caller)))
+      }
       return HTTPResponse()
     }
-    let observed = handler.wrapped(by: share).wrapped(by: authenticate).wrapped { request, context, next in
-      do { return try await next(request, context) } catch {
+    let authenticated = handler.wrapped(by: tracker.track).wrapped(by: authenticator.authenticate)
+    let recordingErrors = authenticated.wrapped { request, context, next in
+      do {
+        return try await next(request, context)
+      } catch {
         outcome.set(.failure(APIError(wrapping: error)))
         throw error
       }
     }
-    do {
-      _ = try await observe(
-        HTTPRequest(head: HTTPRequestHead(method: .post, path: name, headers: headers)), context,
-        observed)
-    } catch { throw APIError(wrapping: error) }
+    do { _ = try await observer.observe(request, context, recordingErrors) } catch { throw APIError(wrapping: error) }
     guard let result = outcome.get() else {
       throw APIError(.rateLimited, "too many calls without credentials from this address", retryAfterSeconds: 1)
     }
     return try result.get()
   }
 
-  /// Ends the work when the caller's token or certificate expires or is revoked.
-  private static func whileAdmitted<Value: Sendable>(
+  /// Runs `body`, and cancels it when the caller's token or certificate expires or is revoked.
+  private static func whileCallerIsValid<Value: Sendable>(
     _ body: @escaping @Sendable () async throws -> Value
   ) async throws -> Value {
     try await withThrowingTaskGroup(of: Value?.self) { group in
       group.addTask { try await body() }
       group.addTask {
-        // When the call is cancelled, `body` says how it ends.
-        do { try await Gateway.untilCallerIsRefused() } catch { return nil }
+        // When the call is cancelled, `body` decides how it ends.
+        do { try await Share.untilCallerIsRefused() } catch { return nil }
         throw APIError(.unauthenticated, "the token or certificate is no longer valid")
       }
       defer { group.cancelAll() }

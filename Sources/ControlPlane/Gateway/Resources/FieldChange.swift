@@ -1,4 +1,3 @@
-import CommonSchema
 import JSON
 import Model
 
@@ -34,7 +33,7 @@ struct FieldChange: Equatable {
     return between(old.map(declared) ?? [:], declared(new), at: "metadata") + spec
   }
 
-  fileprivate static func between(_ old: JSON?, _ new: JSON?, at path: String) -> [FieldChange] {
+  static func between(_ old: JSON?, _ new: JSON?, at path: String) -> [FieldChange] {
     // By their bytes, as the store compares them.
     if old == new, old?.bytes(.canonical) == new?.bytes(.canonical) { return [] }
     if let before = (old ?? [:]).objectValue, let after = (new ?? [:]).objectValue, !before.isEmpty || !after.isEmpty {
@@ -49,27 +48,5 @@ struct FieldChange: Equatable {
       return before.indices.flatMap { between(before[$0], after[$0], at: "\(path)[\($0)]") }
     }
     return [FieldChange(path: path, old: old, new: new)]
-  }
-}
-
-extension Gateway {
-  /// Between two specifications.
-  public static func changes(from old: JSON, to new: JSON) -> [V1.ApplyResults.Result.Change] {
-    FieldChange.between(old, new, at: "spec").map { .init($0.json) }
-  }
-
-  /// What writing a resource would change. A caller who may not read the stored one learns only which fields.
-  public func changes(to resource: Resource, by caller: Caller) async throws -> [V1.ApplyResults.Result.Change] {
-    let previous = try await present(resource.key)
-    let isConfidential = try kinds.require(resource.kind).isConfidential
-    // The URLs of an approver may hold keys.
-    let isPrivate = kinds[resource.kind]?.approves == true
-    let mayRead =
-      previous == nil || !isPrivate && allows(.get, kind: resource.kind, name: resource.metadata.name, by: caller)
-    return FieldChange.between(previous, resource, isConfidential: isConfidential).map { change in
-      var change = change
-      change.hidesValues = change.hidesValues || !mayRead
-      return .init(change.json)
-    }
   }
 }

@@ -1,102 +1,67 @@
 import Logging
 import Model
-import Store
 
-/// Decides the ``PathLimit`` that is stored with a resource.
-extension Gateway {
-  /// Exempt paths that the specification no longer has, for the revision that a failed rollout returns to.
+/// Decides the ``PathLimit`` that is stored with a resource, which bounds the host paths that the resource may reach.
+final class PathLimiter: Sendable {
+  /// The number of paths that stay exempt after they have left the spec. A failed rollout returns to a revision that
+  /// still has them.
   private static let formerPathsMax = 32
 
-  /// - Parameter resource: it has been authorized.
-  func pathLimit(of resource: Resource, _ kind: KindDefinition, previous: Resource?, by caller: Caller) -> PathLimit? {
-    let earlier = previous?.metadata.pathLimit
+  private let policy: NodePolicy
+  private let access: Access
+
+  init(policy: NodePolicy, access: Access) {
+    self.policy = policy
+    self.access = access
+  }
+
+  /// Returns the limit for a resource that has been authorized, or `nil` if it needs none.
+  func limit(of resource: Resource, _ kind: KindDefinition, previous: Resource?, by caller: Caller) -> PathLimit? {
+    let storedLimit = previous?.metadata.pathLimit
     let paths = kind.hostPaths(of: resource).map(\.path)
-    guard !paths.isEmpty || earlier != nil else { return nil }
+    guard !paths.isEmpty || storedLimit != nil else { return nil }
     let owner = resource.metadata.owner
-    let isOwn = caller.isAdministrator && owner.isExactly(caller.account)
-    if isOwn || earlier == nil && caller.isAdministrator && access.caller(owning: owner).isAdministrator {
-      // The next start could not tell an administrator of another issuer from a user.
+    if isUnrestricted(owner: owner, hasStoredLimit: storedLimit != nil, caller: caller) {
+      // An administrator of another issuer gets an explicit limit, since the next start would take them for a user.
       return access.isListedAdministrator(owner) ? nil : .everything
     }
-    let isSame = previous.map { kind.schema.fillingDefaults($0.spec) == kind.schema.fillingDefaults(resource.spec) }
-    if isSame == true, let earlier { return earlier }
-    if isSame == true || caller.isAdministrator { return administeredLimit(of: resource, kind, previous: previous) }
-    let policy = caller.grant?.policy ?? configuration.policy
+    let isUnchanged = previous.map { kind.haveSameSpec($0, resource) } ?? false
+    if isUnchanged, let storedLimit { return storedLimit }
+    if isUnchanged || caller.isAdministrator { return limitByAdministrator(of: resource, kind, previous: previous) }
+    let policy = caller.grant?.policy ?? self.policy
     var limit = policy.pathLimit(of: caller.account, roles: caller.roles)
-    let exempt = earlier?.exempt ?? kind.hostPaths(of: previous).map(\.path)
+    let exempt = storedLimit?.exempt ?? kind.hostPaths(of: previous).map(\.path)
     limit.exempt = exempt.filter { !paths.contains($0) }
     return limit
   }
 
-  /// The paths that an administrator adds for a user are exempt.
-  private func administeredLimit(of resource: Resource, _ kind: KindDefinition, previous: Resource?) -> PathLimit {
-    let earlier = previous?.metadata.pathLimit
-    let now = kind.hostPaths(of: resource)
-    let before = kind.hostPaths(of: previous)
+  /// Returns the limit for a user's resource that an administrator declares. The paths that they add are exempt.
+  func limitByAdministrator(of resource: Resource, _ kind: KindDefinition, previous: Resource?) -> PathLimit {
+    let storedLimit = previous?.metadata.pathLimit
+    let current = kind.hostPaths(of: resource)
+    let former = kind.hostPaths(of: previous)
     let owner = access.caller(owning: resource.metadata.owner)
-    var limit = earlier ?? configuration.policy.pathLimit(of: owner.account, roles: owner.roles)
-    let added = earlier == nil ? now + before : now.filter { !before.contains($0) }
+    var limit = storedLimit ?? policy.pathLimit(of: owner.account, roles: owner.roles)
+    let added = storedLimit == nil ? current + former : current.filter { !former.contains($0) }
     var seen: Set<String> = []
     let exempt = (added.map(\.path) + limit.exempt).filter { seen.insert($0).inserted }
-    let paths = now.map(\.path)
-    limit.exempt =
-      exempt.filter { paths.contains($0) } + exempt.filter { !paths.contains($0) }.prefix(Self.formerPathsMax)
+    let currentPaths = current.map(\.path)
+    let stillDeclared = exempt.filter { currentPaths.contains($0) }
+    let noLongerDeclared = exempt.filter { !currentPaths.contains($0) }
+    limit.exempt = stillDeclared + noLongerDeclared.prefix(Self.formerPathsMax)
     return limit
   }
 
-  /// Gives a limit to users' resources that an earlier version has stored. Who has declared them is unknown, so they
-  /// count as declared by an administrator.
-  public func limitStoredPaths() async {
-    guard await membership.leadership(), !access.users.users.isEmpty || access.hasOtherIssuers else { return }
-    for kind in kinds.kinds where kind.fixedOwner == nil {
-      do throws(StoreError) {
-        var next: String?
-        repeat {
-          let page = try await store.list(kind: kind.kind, limit: Int(Self.pageSizeMax), continue: next)
-          let owners = Set(page.items.map(\.metadata.owner)).filter { !access.caller(owning: $0).isAdministrator }
-          for resource in page.items where owners.contains(resource.metadata.owner) {
-            try await limitPaths(of: resource, kind)
-          }
-          next = page.continue
-        } while next != nil
-      } catch {
-        logger.error("cannot limit host paths", ["kind": .string(kind.kind), "error": .init(error)])
-      }
-    }
-  }
-
-  private func limitPaths(of listed: Resource, _ kind: KindDefinition) async throws(StoreError) {
-    var stored: Resource? = listed
-    while var resource = stored, resource.metadata.pathLimit == nil, !resource.isDeleting {
-      let paths = kind.hostPaths(of: resource)
-      guard !paths.isEmpty else { return }
-      let limit = administeredLimit(of: resource, kind, previous: nil)
-      noteWritable(paths, by: resource.metadata.owner, within: limit)
-      resource.metadata.pathLimit = limit
-      do throws(StoreError) {
-        _ = try await store.update(resource, expected: resource.metadata.revision)
-        return
-      } catch {
-        stored = try await store.find(resource.key)
-        // Otherwise it was written or removed meanwhile.
-        if stored?.metadata.revision == resource.metadata.revision { throw error }
-      }
-    }
-  }
-
-  /// The cells of an earlier version run already.
-  private func noteWritable(_ paths: [DeclaredPath], by owner: String, within limit: PathLimit) {
-    for declared in paths where !declared.isModest {
-      guard let real = try? userFolders.resolve(declared.path, isModest: false, within: limit) else { continue }
-      do { try userFolders.note(real, writableBy: owner, within: limit) } catch {
-        logger.error("cannot record a directory of a user", ["path": .string(real), "error": .init(error)])
-      }
-    }
+  /// Whether an administrator declares their own resource, or another administrator's that has no limit yet.
+  private func isUnrestricted(owner: String, hasStoredLimit: Bool, caller: Caller) -> Bool {
+    guard caller.isAdministrator else { return false }
+    if owner.isExactly(caller.account) { return true }
+    return !hasStoredLimit && access.caller(owning: owner).isAdministrator
   }
 }
 
 extension NodePolicy {
-  /// With the links in `hostPaths` resolved, as far as no user can have made them.
+  /// Returns the policy with the symbolic links in `hostPaths` resolved, except those that a user can have made.
   func resolved(among folders: UserFolders) -> NodePolicy {
     var policy = self
     policy.resolvePaths { path in
@@ -112,14 +77,18 @@ extension NodePolicy {
   }
 }
 
-private struct DeclaredPath: Equatable {
+/// A host path in the spec of a resource.
+struct DeclaredPath: Equatable {
   var path: String
+  /// Whether it is mounted read-only, with the access of an unprivileged account.
   var isModest: Bool
 }
 
 extension KindDefinition {
-  fileprivate func hostPaths(of resource: Resource?) -> [DeclaredPath] {
-    (resource.map(rights) ?? []).compactMap { request in
+  /// Returns the host paths that a resource of this kind declares.
+  func hostPaths(of resource: Resource?) -> [DeclaredPath] {
+    guard let resource else { return [] }
+    return rights(resource).compactMap { request in
       guard case .path(let path, let isModest) = request.right else { return nil }
       return DeclaredPath(path: path, isModest: isModest)
     }

@@ -3,63 +3,77 @@ import JSON
 import Model
 import Store
 
-extension Gateway {
-  private static let conflictsMax = 10
+/// Declares a resource again whose data a node still has under its uid, with the checks of a creation.
+final class ResourceRestorer: Sendable {
+  private let store: ResourceStore
+  private let kinds: KindRegistry
+  private let authorizer: Authorizer
+  private let specAuthorizer: SpecAuthorizer
+  private let approvals: ApprovalGate
+  private let quotas: OwnerQuotas
+  private let pathLimiter: PathLimiter
+  private let writer: ResourceWriter
 
-  /// Changes a stored resource, with the checks of `PUT`. A change of its status in between is no conflict.
-  public func change(_ key: ResourceKey, by caller: Caller, _ edit: (inout Resource) -> Void) async throws -> Resource {
-    var conflicts = 0
-    while true {
-      let previous = try await find(key)
-      var resource = previous
-      edit(&resource)
-      do {
-        return try await replace(previous, with: resource, by: caller)
-      } catch StoreError.conflict where conflicts < Gateway.conflictsMax {
-        conflicts += 1
-      }
-    }
+  init(
+    store: ResourceStore, kinds: KindRegistry, authorizer: Authorizer, specAuthorizer: SpecAuthorizer,
+    approvals: ApprovalGate, quotas: OwnerQuotas, pathLimiter: PathLimiter, writer: ResourceWriter
+  ) {
+    self.store = store
+    self.kinds = kinds
+    self.authorizer = authorizer
+    self.specAuthorizer = specAuthorizer
+    self.approvals = approvals
+    self.quotas = quotas
+    self.pathLimiter = pathLimiter
+    self.writer = writer
   }
 
-  /// Declares a resource whose data a node already has under its uid, with the checks of a creation.
+  /// Stores the original resource under a name, which may be a new one.
   ///
-  /// - Parameter node: `nil` on a single machine.
-  public func redeclare(_ earlier: Resource, as name: String, on node: String?, by caller: Caller) async throws
-    -> Resource
-  {
-    let kind = try kinds.require(earlier.kind)
-    var resource = earlier
+  /// - Parameter node: the node that has the data, or `nil` outside a cluster.
+  func redeclare(_ original: Resource, as name: String, on node: String?, by caller: Caller) async throws -> Resource {
+    let kind = try kinds.require(original.kind)
+    var resource = original
     resource.metadata.name = name
     resource.metadata.deletedAt = nil
     resource.metadata.finalizers = kind.finalizers
     resource.metadata.node = node
     resource.status = .object([DataLocation.statusField: DataLocation(placing: resource.metadata).json])
-    try authorize(.apply, kind: kind.kind, name: name, by: caller)
-    // Under another name, other rules would decide who reads it.
-    if resource.key != earlier.key { try authorize(.exec, kind: kind.kind, name: earlier.metadata.name, by: caller) }
+
+    try authorizer.authorize(.apply, kind: kind.kind, name: name, by: caller)
+    if resource.key != original.key {
+      // Other rules decide who reads the data under its new name, so the caller must be allowed to read it now.
+      try authorizer.authorize(.exec, kind: kind.kind, name: original.metadata.name, by: caller)
+    }
     try kind.check(resource, previous: nil)
     guard kind.hasData(resource) else { throw APIError(.failedPrecondition, "\(kind.singular) \(name) has no data") }
-    try requireDeclaredLimits(resource, kind)
-    try authorize(resource, kind, previous: nil, by: caller)
-    resource.metadata.pathLimit = pathLimit(
-      of: resource, kind, previous: caller.isAdministrator ? earlier : nil, by: caller)
-    if kind.approves { try await checkApproval(of: withoutApproval(resource), kind, previous: nil, by: caller) }
-    try await requireApproval(toRedeclare: resource, from: earlier.key, by: caller)
-    if let twin = try await store.all(kind: kind.kind).first(where: { $0.metadata.uid == resource.metadata.uid }) {
-      let state = twin.isDeleting ? "is still being deleted" : "is already restored"
-      throw APIError(.conflict, "\(kind.singular) \(earlier.metadata.name) \(state)")
+    try quotas.requireDeclaredLimits(resource, kind)
+    try specAuthorizer.authorize(resource, kind, previous: nil, by: caller)
+    resource.metadata.pathLimit = pathLimiter.limit(
+      of: resource, kind, previous: caller.isAdministrator ? original : nil, by: caller)
+    if kind.approves {
+      // An approver may name itself as its approver, and it does not exist yet.
+      var withoutApproval = resource
+      withoutApproval.metadata.approval = nil
+      try await approvals.validateApprover(of: withoutApproval, kind, previous: nil, by: caller)
     }
-    guard try await present(resource.key) == nil else {
-      throw APIError(.alreadyExists, "another \(kind.singular) is called \(name); delete it, or use --as NAME")
-    }
-    return try await commit([.require(resource.key, revision: 0), .mirror(resource)], by: caller).last?.resource
-      ?? resource
+    try await approvals.requireApproval(toRedeclare: resource, from: original.key, by: caller)
+    try await requireUnusedUIDAndName(of: resource, kind, originalName: original.metadata.name)
+
+    let outcomes = try await writer.commit([.require(resource.key, revision: 0), .mirror(resource)], by: caller)
+    return outcomes.last?.resource ?? resource
   }
 
-  /// An approver may name itself, and does not exist yet.
-  private func withoutApproval(_ resource: Resource) -> Resource {
-    var resource = resource
-    resource.metadata.approval = nil
-    return resource
+  private func requireUnusedUIDAndName(of resource: Resource, _ kind: KindDefinition, originalName: String) async throws
+  {
+    let stored = try await store.all(kind: kind.kind)
+    if let duplicate = stored.first(where: { $0.metadata.uid == resource.metadata.uid }) {
+      let state = duplicate.isDeleting ? "is still being deleted" : "is already restored"
+      throw APIError(.conflict, "\(kind.singular) \(originalName) \(state)")
+    }
+    guard try await store.find(resource.key) == nil else {
+      throw APIError(
+        .alreadyExists, "another \(kind.singular) is called \(resource.metadata.name); delete it, or use --as NAME")
+    }
   }
 }

@@ -7,8 +7,11 @@ import JSON
 import Model
 
 /// Routes for client certificates, and for those of the daemon itself.
-extension Gateway {
-  var identityRoutes: [Route] {
+struct IdentityRoutes: Sendable {
+  let access: Access
+  let validator: UserValidator
+
+  var all: [Route] {
     [
       Route(.get, "/v1/identities/certificates", listCertificates),
       Route(.post, "/v1/identities/certificates", issueCertificate),
@@ -21,24 +24,24 @@ extension Gateway {
 
   private enum HolderKind: String, CaseIterable { case client, node }
 
-  private func told<Value>(
+  private func withAPIError<Value>(
     _ body: () async throws(IdentityError) -> Value
   ) async throws(APIError) -> Value {
     do { return try await body() } catch { throw APIError(error) }
   }
 
   @Sendable private func listCertificates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try requireAdministrator(request, context)
+    try request.checkAdministrative(context)
     return try .json(text: (["items": .array(access.certificates.issued.map(\.json))] as JSON).bytes())
   }
 
-  /// The key was made by the client and stays there; only the signing request comes.
+  /// Signs a client's request. The private key stays with the client.
   @Sendable private func issueCertificate(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    try requireAdministrator(request, context)
+    try request.checkAdministrative(context)
     var reader = try FieldReader(try await request.document(), path: "")
     let name = try reader.string("name")
-    let kind = try Gateway.choice(&reader, "kind", HolderKind.self) ?? .client
-    let form = try Gateway.choice(&reader, "form", CertificateAuthority.Form.self) ?? .aether
+    let kind = try Self.choice(&reader, "kind", HolderKind.self) ?? .client
+    let form = try Self.choice(&reader, "form", CertificateAuthority.Form.self) ?? .aether
     let lifetime = try reader.optionalInteger("lifetimeSeconds")
     let hosts = try reader.stringArray("hosts")
     let signing = try reader.string("request")
@@ -49,12 +52,12 @@ extension Gateway {
       throw APIError.invalid(
         "name", "is \"\(name.prefix(80))\"", accepted: "1 to 64 of a-z, A-Z, 0-9, -, _ and ., not starting with -")
     }
-    if kind == .client { try check(name, access.users.roles(named: name), field: "name") }
-    if let lifetime, !(1...Gateway.lifetimeSecondsMax).contains(lifetime) {
-      throw APIError.invalid("lifetimeSeconds", "is \(lifetime)", accepted: "1 to \(Gateway.lifetimeSecondsMax)")
+    if kind == .client { try validator.validate(name: name, roles: access.users.roles(named: name), field: "name") }
+    if let lifetime, !(1...UserRoutes.lifetimeSecondsMax).contains(lifetime) {
+      throw APIError.invalid("lifetimeSeconds", "is \(lifetime)", accepted: "1 to \(UserRoutes.lifetimeSecondsMax)")
     }
-    let names = try Gateway.hosts(hosts, kind)
-    let certificate = try await told { () throws(IdentityError) in
+    let names = try Self.hosts(hosts, kind)
+    let certificate = try await withAPIError { () throws(IdentityError) in
       let parsed: CertificateRequest
       do throws(CryptoError) { parsed = try CertificateRequest(pem: signing) } catch {
         throw .crypto(.invalidRequest(error.description))
@@ -97,7 +100,7 @@ extension Gateway {
     return names
   }
 
-  /// For everybody: whoever knows the serial number has the certificate.
+  /// Tells any caller whether a certificate is revoked. Whoever knows the serial number has the certificate.
   @Sendable private func certificateStatus(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse
   {
     try request.checkQuery([])
@@ -115,13 +118,13 @@ extension Gateway {
 
   @Sendable private func revokeCertificates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse
   {
-    try requireAdministrator(request, context)
+    try request.checkAdministrative(context)
     let name = context.parameter("name")
     let valid = access.certificates.issued
-    let count = try await told { () throws(IdentityError) in try await access.certificates.revoke(name) }
+    let count = try await withAPIError { () throws(IdentityError) in try await access.certificates.revoke(name) }
     let holders = Set(valid.filter { access.certificates.revocation(of: $0.serial) != nil }.map(\.holder))
     if !holders.isEmpty {
-      try await change(access.users) { (list) throws(IdentityError) in
+      try await access.users.update { (list) throws(IdentityError) in
         for holder in holders { list.endTenure(of: holder) }
       }
     }
@@ -139,7 +142,7 @@ extension Gateway {
 
   @Sendable private func rotateCertificates(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse
   {
-    try requireAdministrator(request, context)
+    try request.checkAdministrative(context)
     var reader = try FieldReader(try await request.document(), path: "")
     let replacesAuthority = try reader.optionalBool("authority") ?? false
     try reader.refuseUnknown()

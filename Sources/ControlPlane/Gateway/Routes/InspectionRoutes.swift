@@ -4,14 +4,20 @@ import JSON
 import Model
 
 /// Routes that show what the caller may do, what was done, and how the daemon is configured.
-extension Gateway {
-  var inspectionRoutes: [Route] {
+struct InspectionRoutes: Sendable {
+  let kinds: KindRegistry
+  let authorizer: Authorizer
+  let audit: AuditLog
+  /// The daemon's configuration.
+  let settings: JSON
+
+  var all: [Route] {
     [
       Route(.get, "/v1/caller/rights", listRights),
       Route(.get, "/v1/audit", searchAudit),
-      Route(.get, "/v1/settings") { [self] request, context in
-        try requireAdministrator(request, context)
-        return .json(Gateway.withoutSecrets(configuration.settings))
+      Route(.get, "/v1/settings") { request, context in
+        try request.checkAdministrative(context)
+        return .json(Self.withoutSecrets(settings))
       },
     ]
   }
@@ -21,7 +27,7 @@ extension Gateway {
     try request.requireAccept("application/json")
     let caller = try context.caller()
     let scope: AccessPolicy.Scope = try request.queryText("name", bytesMax: 2048).map { .one($0) } ?? .some
-    let rights = rights(of: caller)
+    let rights = authorizer.rights(of: caller)
     var answer: JSONObject = [:]
     for kind in kinds.kinds.map(\.kind) {
       let allowed = AccessAction.allCases.filter {
@@ -43,7 +49,7 @@ extension Gateway {
       return position
     }
     let search = AuditSearch(
-      limit: Int(try request.queryInteger("limit", 1...Gateway.pageSizeMax) ?? 100), before: before,
+      limit: Int(try request.queryInteger("limit", 1...ResourceLister.pageSizeMax) ?? 100), before: before,
       user: try request.queryText("user", bytesMax: 512),
       contains: try request.queryText("contains", bytesMax: 256) ?? "")
     let ofStrangers = try request.queryFlag("strangers")
@@ -55,7 +61,7 @@ extension Gateway {
   }
 
   /// Settings name files and secrets instead of holding passwords, but a URL can have one before its host or as a query.
-  static func withoutSecrets(_ value: JSON) -> JSON {
+  private static func withoutSecrets(_ value: JSON) -> JSON {
     switch value {
     case .object(let object):
       return .object(JSONObject(uniqueMembers: object.members.map { .init($0.name, withoutSecrets($0.value)) }))

@@ -6,8 +6,13 @@ import JSON
 import Model
 
 /// Routes to manage the users to whom the daemon issues tokens.
-extension Gateway {
-  var userRoutes: [Route] {
+struct UserRoutes: Sendable {
+  let access: Access
+  let validator: UserValidator
+
+  private var users: UserIssuer { access.users }
+
+  var all: [Route] {
     [
       Route(.get, "/v1/users", listUsers),
       Route(.post, "/v1/users", addUser),
@@ -19,47 +24,23 @@ extension Gateway {
     ]
   }
 
+  /// The longest lifetime of a token or a client certificate.
   static let lifetimeSecondsMax: Int64 = 365 * 86_400
 
-  private func administered(_ request: HTTPRequest, _ context: HTTPContext) throws(APIError) -> UserIssuer {
-    try requireAdministrator(request, context)
-    return access.users
-  }
-
-  /// For routes without parameters that answer with JSON.
-  func requireAdministrator(_ request: HTTPRequest, _ context: HTTPContext) throws(APIError) {
-    try request.checkQuery([])
-    try request.requireAccept("application/json")
-    try context.caller().requireAdministrator()
-  }
-
-  func change<Value: Sendable>(
-    _ users: UserIssuer, _ body: @escaping @Sendable (inout UserList) throws(IdentityError) -> Value
-  ) async throws(APIError) -> Value {
-    do { return try await users.change(body) } catch { throw APIError(error) }
-  }
-
-  /// A user with the name of a local administrator would own that account's resources, and so needs the same rights.
-  func check(_ name: String, _ roles: some Collection<String>, field: String = "roles") throws(APIError) {
-    guard !roles.contains(Caller.administrator), access.accounts.isAdministrator(named: name) else { return }
-    throw APIError(
-      .failedPrecondition,
-      "\(name) is an account that administers this host's daemon; a user with this name owns its "
-        + "resources, and so needs the role \(Caller.administrator)", field: field)
-  }
-
   @Sendable private func listUsers(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    .json(["items": .array(try administered(request, context).users.map(\.json))])
+    try request.checkAdministrative(context)
+    return .json(["items": .array(users.users.map(\.json))])
   }
 
   @Sendable private func addUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let users = try administered(request, context)
+    try request.checkAdministrative(context)
     var reader = try FieldReader(try await request.document(), path: "")
-    let (name, team) = (try reader.string("name"), try reader.optionalString("team"))
-    let roles = try Gateway.roles(&reader)
-    try check(name, roles)
-    try check(team: team, roles)
-    let user = try await change(users) { (list) throws(IdentityError) in
+    let name = try reader.string("name")
+    let team = try reader.optionalString("team")
+    let roles = try Self.roles(&reader)
+    try validator.validate(name: name, roles: roles)
+    try validator.validate(team: team, roles: roles)
+    let user = try await users.update { (list) throws(IdentityError) in
       try list.add(name, roles: roles, now: .now())
       try list.setTeam(team, of: name)
       return try list.user(name)
@@ -68,13 +49,13 @@ extension Gateway {
   }
 
   @Sendable private func changeUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let users = try administered(request, context)
+    try request.checkAdministrative(context)
     var reader = try FieldReader(try await request.document(), path: "")
-    let roles = try Gateway.roles(&reader)
+    let roles = try Self.roles(&reader)
     let name = context.parameter("name")
-    try check(name, roles)
-    try check(team: users.user(named: name)?.team, roles)
-    let user = try await change(users) { (list) throws(IdentityError) in
+    try validator.validate(name: name, roles: roles)
+    try validator.validate(team: users.user(named: name)?.team, roles: roles)
+    let user = try await users.update { (list) throws(IdentityError) in
       try list.setRoles(roles, of: name)
       return try list.user(name)
     }
@@ -96,24 +77,25 @@ extension Gateway {
 
   @Sendable private func removeUser(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let name = context.parameter("name")
-    let users = try administered(request, context)
+    try request.checkAdministrative(context)
     // Somebody who gets the name later must not inherit what the certificates gave access to.
     if users.users.contains(where: { $0.name == name }) {
       do { _ = try await access.certificates.revoke(holder: name) } catch { throw APIError(error) }
     }
-    try await change(users) { (list) throws(IdentityError) in try list.remove(name) }
+    try await users.update { (list) throws(IdentityError) in try list.remove(name) }
     return .json(["name": .string(name)])
   }
 
   @Sendable private func issueToken(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let users = try administered(request, context)
+    try request.checkAdministrative(context)
     var reader = try FieldReader(try await request.document(), path: "")
     let lifetime = try reader.optionalInteger("lifetimeSeconds") ?? 30 * 86_400
     try reader.refuseUnknown()
-    guard (1...Gateway.lifetimeSecondsMax).contains(lifetime) else {
-      throw APIError.invalid("lifetimeSeconds", "is \(lifetime)", accepted: "1 to \(Gateway.lifetimeSecondsMax)")
+    guard (1...Self.lifetimeSecondsMax).contains(lifetime) else {
+      throw APIError.invalid("lifetimeSeconds", "is \(lifetime)", accepted: "1 to \(Self.lifetimeSecondsMax)")
     }
-    let (token, entry): (String, UserList.Token)
+    let token: String
+    let entry: UserList.Token
     do {
       (token, entry) = try await users.issue(to: context.parameter("name"), lifetime: .seconds(lifetime))
     } catch { throw APIError(error) }
@@ -128,9 +110,9 @@ extension Gateway {
   @Sendable private func revokeTokens(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let id = context.parameter("id")
     let name = context.parameter("name")
-    let users = try administered(request, context)
+    try request.checkAdministrative(context)
     let isOfOtherIssuer = id.isEmpty && access.hasOtherIssuers && users.user(named: name) == nil
-    let count = try await change(users) { (list) throws(IdentityError) -> Int in
+    let count = try await users.update { (list) throws(IdentityError) -> Int in
       guard isOfOtherIssuer else { return try list.revoke(id.isEmpty ? nil : id, of: name) }
       list.endTenure(of: name)
       return 0

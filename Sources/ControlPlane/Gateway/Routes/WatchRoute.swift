@@ -12,15 +12,18 @@ import WebSocket
 /// Without `since`, the existing resources come first, each as `created`, then `synced`, then every change. With
 /// `since`, every change after that revision comes exactly once. Every event carries the revision to resume from. When
 /// the changes since then are no longer kept, the connection ends with an `error` event with the code `COMPACTED`.
-extension Gateway {
-  var watchRoute: Route { Route(.get, "/v1/watch", watch) }
+struct WatchRoute: Sendable {
+  let store: ResourceStore
+  let kinds: KindRegistry
+
+  var route: Route { Route(.get, "/v1/watch", watch) }
 
   @Sendable private func watch(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let caller = try context.caller()
     try request.checkQuery(["kinds", "selector", "since"])
     var chosen: Set<String> = []
     for plural in request.query("kinds").first?.split(separator: ",") ?? [] {
-      guard let kind = kinds.kinds.first(where: { $0.plural == plural }) else {
+      guard let kind = kinds[plural: String(plural)] else {
         throw APIError.invalid(
           "kinds", "has \"\(plural.prefix(80))\"", accepted: kinds.kinds.map(\.plural).joined(separator: ","))
       }
@@ -35,15 +38,15 @@ extension Gateway {
     let names = wanted.isEmpty ? kinds.kinds.map(\.kind) : kinds.kinds.map(\.kind).filter(wanted.contains)
     // An invalid `since` is reported as a response to the request, not as an event.
     if let since { _ = try store.changes(since: since, filter: filter) }
-    return try WebSocketUpgrade.response(to: request) { [self] socket in
+    return try WebSocketUpgrade.response(to: request) { socket in
       do {
-        try await withExpiry(of: caller, socket) { [self] in
+        try await socket.run(whileValid: caller) {
           var position = since ?? 0
-          if since == nil { position = try await sendPresent(names, owner, selector, socket) }
+          if since == nil { position = try await sendExisting(names, owner, selector, socket) }
           var feed = try store.changes(since: position, filter: filter).makeAsyncIterator()
           while case let batch = try await feed.nextBatch(), !batch.isEmpty {
             let changes = batch.filter { wanted.isEmpty || wanted.contains($0.resource.kind) }
-            try await socket.send(eventsOf: changes) { $0.event(shown($0.resource)) }
+            try await socket.send(eventsOf: changes) { $0.event(kinds.withImpliedStatus($0.resource)) }
           }
         }
       } catch let error as StoreError {
@@ -57,7 +60,7 @@ extension Gateway {
   /// Sends the existing resources.
   ///
   /// - Returns: the revision from which changes continue without a gap.
-  private func sendPresent(
+  private func sendExisting(
     _ names: [String], _ owner: String, _ selector: LabelSelector?, _ socket: WebSocket
   ) async throws -> Int64 {
     // The revision of the first page: a change during the listing is sent twice rather than missed.
@@ -66,10 +69,10 @@ extension Gateway {
       var next: String?
       repeat {
         let page = try await store.list(
-          kind: kind, owner: owner, selector: selector, limit: Int(Gateway.pageSizeMax), continue: next)
+          kind: kind, owner: owner, selector: selector, limit: Int(ResourceLister.pageSizeMax), continue: next)
         revision = revision ?? page.revision
         try await socket.send(eventsOf: page.items) {
-          ["type": "created", "revision": .integer($0.metadata.revision), "resource": shown($0).json]
+          ["type": "created", "revision": .integer($0.metadata.revision), "resource": kinds.withImpliedStatus($0).json]
         }
         next = page.continue
       } while next != nil
@@ -78,28 +81,26 @@ extension Gateway {
     try await socket.send((["type": "synced", "revision": .integer(position)] as JSON).text())
     return position
   }
+}
 
-  /// Runs `body` until it ends, the peer disconnects, or the token expires or is revoked.
-  public func withExpiry(
-    of caller: Caller, _ socket: WebSocket, _ body: @escaping @Sendable () async throws -> Void
-  ) async throws {
+extension WebSocket {
+  /// Runs `body` until it ends, the peer disconnects, or the caller's token expires or is revoked.
+  func run(whileValid caller: Caller, _ body: @escaping @Sendable () async throws -> Void) async throws {
     try await race([
       { try await body() },
       {
         // The only message expected from the peer is its close.
-        while try await socket.receive() != nil {}
+        while try await self.receive() != nil {}
       },
       {
-        try await Gateway.untilCallerIsRefused()
+        try await Share.untilCallerIsRefused()
         let hasExpired = caller.expiresAt <= .now()
-        await socket.close(
+        await self.close(
           .policyViolation, reason: hasExpired ? "the token has expired" : "the token is no longer valid")
       },
     ])
   }
-}
 
-extension WebSocket {
   /// About as much is encoded ahead of a watcher that does not read.
   private static let groupBytes = 128 << 10
 

@@ -1,69 +1,81 @@
 import CommonSchema
+import Control
 import HTTP
 import HTTPServer
 import JSON
 import Model
+import Store
 
-/// The verbs of the kinds that have no handler for them. A caller needs the right to read the workload; what else is
-/// needed, the routes of its parts decide, as if they had been called directly.
+/// Answers the verbs for which a kind has no handler, by forwarding them to the parts of the workload.
+///
+/// The caller must be allowed to read the workload. The routes of the parts make all further checks, as if they had
+/// been called directly.
 struct PartRoutes: Sendable {
-  let gateway: Gateway
-  /// The routes of kinds with handlers, with their checks and without middleware.
-  let inner: Router
+  let store: ResourceStore
+  let kinds: KindRegistry
+  let controller: Controller
+  let authorizer: Authorizer
+  let catalog: WorkloadCatalog
+  /// The routes of the kinds that have handlers, with their checks but without middleware.
+  let partRouter: Router
 
   var all: [Route] {
     [
-      Route(.get, "/v1/{kinds}/{name}/logs") { try await pass(.logs, $0, $1) },
-      Route(.get, "/v1/{kinds}/{name}/exec") { try await pass(.exec, $0, $1) },
-      Route(.post, "/v1/{kinds}/{name}/exec") { try await pass(.exec, $0, $1) },
-      Route(.get, "/v1/{kinds}/{name}/files") { try await pass(.copy, $0, $1) },
-      Route(.put, "/v1/{kinds}/{name}/files") { try await pass(.copy, $0, $1) },
-      Route(.get, "/v1/{kinds}/{name}/port-forward") { try await pass(.ports, $0, $1) },
+      Route(.get, "/v1/{kinds}/{name}/logs") { try await forward(.logs, $0, $1) },
+      Route(.get, "/v1/{kinds}/{name}/exec") { try await forward(.exec, $0, $1) },
+      Route(.post, "/v1/{kinds}/{name}/exec") { try await forward(.exec, $0, $1) },
+      Route(.get, "/v1/{kinds}/{name}/files") { try await forward(.copy, $0, $1) },
+      Route(.put, "/v1/{kinds}/{name}/files") { try await forward(.copy, $0, $1) },
+      Route(.get, "/v1/{kinds}/{name}/port-forward") { try await forward(.ports, $0, $1) },
       Route(.post, "/v1/{kinds}/{name}/control", control),
-      Route(.post, "/v1/{kinds}/{name}/scale") { try await pass(.scale, $0, $1) },
+      Route(.post, "/v1/{kinds}/{name}/scale") { try await forward(.scale, $0, $1) },
       Route(.get, "/v1/{kinds}/{name}/usage", usage),
     ]
   }
 
-  private func pass(_ verb: Verb, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
-    let (resource, parts) = try await find(verb, request, context)
+  /// Forwards a request to the only part, or merges the logs of several parts.
+  private func forward(_ verb: Verb, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
+    let (resource, parts) = try await findParts(verb, request, context)
     switch parts {
     case .one(let part): return try await send(request, verb, to: part, context)
-    case .all(let first):
-      let log = MergedLog(request: request, store: gateway.store, whole: resource) {
-        try await find(verb, request, context).parts.resources
-      } open: { part, request in
+    case .all(let initialParts):
+      let log = MergedLog(request: request, store: store, workload: resource) {
+        try await findParts(verb, request, context).parts.resources
+      } openLog: { part, request in
         try await send(request, verb, to: part, context)
       }
-      return try await log.response(beginningWith: first)
+      return try await log.response(beginningWith: initialParts)
     }
   }
 
+  /// Sends an action to each part in turn, once the caller is authorized for all. It stops at the first failure.
   @Sendable private func control(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let document = try await request.document()
-    // Further actions, such as reload, go to the same parts.
+    // Further actions, such as reload, go to the same parts as a restart.
     let verb = [Verb.start, .stop].first { $0.rawValue == document["action"].text } ?? .restart
-    let (resource, parts) = try await find(verb, request, context)
+    let (resource, parts) = try await findParts(verb, request, context)
     for part in parts.resources {
-      try gateway.authorize(verb.action, kind: part.kind, name: part.metadata.name, by: context.caller())
+      try authorizer.authorize(verb.action, kind: part.kind, name: part.metadata.name, by: context.caller())
     }
+    let content = document.bytes()
     var head = request.head
     head.headers.set("content-type", "application/json")
-    head.headers.set("content-length", String(document.bytes().count))
+    head.headers.set("content-length", String(content.count))
     for part in parts.resources {
-      let copy = HTTPRequest(head: head, body: HTTPRequestBody(content: document.bytes()))
+      let copy = HTTPRequest(head: head, body: HTTPRequestBody(content: content))
       let response = try await send(copy, verb, to: part, context)
       guard response.status.isSuccess else { return response }
     }
     return .resource(resource)
   }
 
+  /// Responds with the sum of the CPU and memory usage of the parts.
   @Sendable private func usage(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["container"])
     try request.requireAccept("application/json")
-    let (resource, parts) = try await find(.usage, request, context)
+    let (resource, parts) = try await findParts(.usage, request, context)
     let keys = Set(parts.resources.map(\.key))
-    let samples = await gateway.controller.usage(owner: resource.metadata.owner).filter { keys.contains($0.key) }
+    let samples = await controller.usage(owner: resource.metadata.owner).filter { keys.contains($0.key) }
     return .json(
       V1.WorkloadUsage(
         cpuMillicores: samples.reduce(0) { $0 + ($1.cpuMillicores ?? 0) },
@@ -72,30 +84,33 @@ struct PartRoutes: Sendable {
       ).json)
   }
 
-  private func find(_ verb: Verb, _ request: HTTPRequest, _ context: HTTPContext) async throws -> (
+  /// Returns the workload that the path names, and its parts for a verb.
+  private func findParts(_ verb: Verb, _ request: HTTPRequest, _ context: HTTPContext) async throws -> (
     resource: Resource, parts: Workload.Parts
   ) {
-    let kind = try gateway.kind(context)
-    let workload = try gateway.workload(kind, for: verb)
-    let key = try gateway.key(kind: kind.kind, context)
-    try gateway.authorize(.get, kind: key.kind, name: key.name, by: context.caller())
-    let resource = try await gateway.find(key)
+    let kind = try kinds.kind(in: context)
+    let workload = try catalog.require(verb, of: kind)
+    let key = try kinds.key(kind: kind.kind, in: context)
+    try authorizer.authorize(.get, kind: key.kind, name: key.name, by: context.caller())
+    let resource = try await store.get(key)
     let container = request.query("container").first
     guard container == nil || workload.hasContainers, let parts = try await workload.parts(resource, verb, container)
     else { throw APIError.invalid("container", "is not a container of \(kind.singular) \(key.name)") }
     return (resource, parts)
   }
 
+  /// Sends a request to a part's own route for the verb.
   private func send(_ request: HTTPRequest, _ verb: Verb, to part: Resource, _ context: HTTPContext) async throws
     -> HTTPResponse
   {
     var request = request.without(["container"])
-    request.head.path = try gateway.route(of: verb, part)
-    return try await inner.respond(to: request, within: context)
+    request.head.path = try catalog.path(of: verb, for: part)
+    return try await partRouter.respond(to: request, within: context)
   }
 }
 
 extension HTTPRequest {
+  /// Returns the request without these query parameters.
   func without(_ parameters: Set<String>) -> HTTPRequest {
     var request = self
     let kept = head.query?.split(separator: "&").filter { pair in

@@ -2,17 +2,19 @@ import HTTP
 import HTTPServer
 import Model
 
-/// The parameter `previous` of the log routes.
+/// Passes the query parameter `previous` of the log routes on to the services.
 public enum PreviousLog {
-  /// True while ``Workload/parts`` is asked for the parts that have a previous log. Those need not exist any more.
+  /// Whether ``Workload/parts`` is being asked for the parts that have a previous log, which need not exist any more.
   @TaskLocal public static var isWanted = false
 }
 
 extension HTTPRequest {
-  /// The same request for the log as it is now, without `previous` and `follow`.
+  /// This request without `previous` and `follow`, so that it asks for the current contents of the log.
   public var forCurrentLog: HTTPRequest { without(["previous", "follow"]) }
 
-  /// Checks the parameters of a log that has one stream for all runs.
+  /// Validates the query of a request for a log that has a single stream for all runs.
+  ///
+  /// - Parameter further: the parameters that the route accepts besides the common ones.
   public func checkSingleLogQuery(further: Set<String>) throws {
     try checkQuery(further.union(["follow", "tail", "since", "timestamps", "stream", "previous"]))
     guard try !queryFlag("previous") else { throw APIError.noPreviousLog }

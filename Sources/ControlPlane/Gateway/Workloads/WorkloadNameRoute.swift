@@ -2,14 +2,28 @@ import CommonSchema
 import HTTP
 import HTTPServer
 import Model
+import Store
 
-/// Finds what a user means by `NAME`, `KIND/NAME` or `POD/CONTAINER`, among the kinds that have a verb.
-extension Gateway {
+/// Answers `GET /v1/workloads/{name}`: finds what a user means by `NAME`, `KIND/NAME` or `POD/CONTAINER`, among the
+/// kinds that have a verb.
+struct WorkloadNameRoute: Sendable {
+  /// The number of similar names that an error suggests.
+  private static let suggestionsMax = 3
+
+  /// One way to understand what the user typed: as this name of a resource of one of these kinds.
+  private struct Interpretation {
+    var name: String
+    var candidates: [Workload]
+  }
+
   private typealias Match = (workload: Workload, resource: Resource)
 
-  var workloadNameRoutes: [Route] {
-    [Route(.get, "/v1/workloads", listWorkloads), Route(.get, "/v1/workloads/{name}", resolve)]
-  }
+  let store: ResourceStore
+  let kinds: KindRegistry
+  let authorizer: Authorizer
+  let catalog: WorkloadCatalog
+
+  var route: Route { Route(.get, "/v1/workloads/{name}", resolve) }
 
   @Sendable private func resolve(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["verb", "kind"])
@@ -17,124 +31,163 @@ extension Gateway {
     guard let verb = try request.queryChoice("verb", Verb.self) else {
       throw APIError.invalid("verb", "is missing", accepted: Verb.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    let (word, caller) = (context.parameter("name"), try context.caller())
-    guard ResourceName.isValid(word, allowsUnderscores: true) else {
-      throw APIError.invalid("name", "is \"\(word.prefix(80))\"", accepted: ResourceName.accepted)
+    let input = context.parameter("name")
+    let caller = try context.caller()
+    guard ResourceName.isValid(input, allowsUnderscores: true) else {
+      throw APIError.invalid("name", "is \"\(input.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    let workloads = self.workloads
-    // The other kinds have only events, and come last: `db` is the pod, even if there is a volume `db`.
-    let others = kinds.kinds.filter { kind in !workloads.contains { $0.kind == kind.kind } }.map { Workload($0.kind) }
-    var readings = [(name: word, workloads: workloads), (name: word, workloads: others)]
-    var meant = readings[0]
-    if let given = request.query("kind").first {
-      let kind = try kinds.require(given)
-      if verb != .events { _ = try workload(kind, for: verb) }
-      meant.workloads = (workloads + others).filter { $0.kind == kind.kind }
-      readings = [meant]
-    } else if let slash = word.firstIndex(of: "/"), let kind = kinds[String(word[..<slash])] {
-      meant = (String(word[slash...].dropFirst()), (workloads + others).filter { $0.kind == kind.kind })
-      // `app/main` is a process of the cell `app` if there is one; `pod/main` is a pod, or for commands first a cell.
-      readings.insert(meant, at: meant.workloads.contains(where: \.isPreferred) ? 0 : 1)
-      if verb.action == .exec {
-        readings.insert((word, workloads.filter { $0.isPreferred && $0.answersItself(verb) }), at: 0)
-      }
-    }
+    let (interpretations, likeliest) = try interpret(input, kind: request.query("kind").first, verb)
 
-    var unable: Resource?
-    for (name, candidates) in readings {
-      let found = try await matches(name, among: candidates, verb, caller)
-      if let match = try choose(found.filter { $0.workload.verbs.contains(verb) }, verb),
-        // Events are always its own.
-        let parts = verb == .events ? .one(match.resource) : try await match.workload.parts(match.resource, verb, nil)
+    var firstFound: Resource?
+    for interpretation in interpretations {
+      let found = try await matches(interpretation.name, among: interpretation.candidates, verb, caller)
+      if let match = try choose(from: found.filter { $0.workload.verbs.contains(verb) }, verb),
+        let parts = try await parts(of: match, verb)
       {
-        return try answer(match.resource, parts, verb, caller)
+        return try response(for: match.resource, parts, verb, caller)
       }
-      if let outer = ResourceName.parent(name),
-        let match = try await matches(outer, among: candidates.filter(\.hasContainers), verb, caller).first,
-        let parts = try await match.workload.parts(match.resource, verb, ResourceName.leaf(name))
-      {
-        return try answer(match.resource, parts, verb, caller)
+      if let container = try await findContainer(interpretation, verb, caller) {
+        return try response(for: container.pod, container.parts, verb, caller)
       }
-      unable = unable ?? found.first?.resource
+      if firstFound == nil { firstFound = found.first?.resource }
     }
-    if let unable { _ = try workload(kinds.require(unable.kind), for: verb) }
-    throw try await absence(of: meant, word: word, verb, caller)
+    // If the name exists but its kind lacks the verb, the error says so.
+    if let firstFound { try catalog.require(verb, of: kinds.require(firstFound.kind)) }
+    throw try await notFoundError(for: likeliest, input: input, verb, caller)
   }
 
-  /// What the caller may neither read nor use is passed over.
+  /// Returns the interpretations of a name in the order in which they are tried, and the one that errors refer to.
+  ///
+  /// - Parameter givenKind: the kind that the user has named separately.
+  private func interpret(_ input: String, kind givenKind: String?, _ verb: Verb) throws(APIError) -> (
+    all: [Interpretation], likeliest: Interpretation
+  ) {
+    let workloads = catalog.workloads
+    // The other kinds have only events, and come last: `db` is the pod, even if there is a volume `db`.
+    let others = kinds.kinds.filter { kind in !workloads.contains { $0.kind == kind.kind } }.map { Workload($0.kind) }
+    func interpretation(_ name: String, as kind: KindDefinition) -> Interpretation {
+      Interpretation(name: name, candidates: (workloads + others).filter { $0.kind == kind.kind })
+    }
+    if let givenKind {
+      let kind = try kinds.require(givenKind)
+      if verb != .events { try catalog.require(verb, of: kind) }
+      let only = interpretation(input, as: kind)
+      return ([only], only)
+    }
+    let plain = Interpretation(name: input, candidates: workloads)
+    var all = [plain, Interpretation(name: input, candidates: others)]
+    guard let slash = input.firstIndex(of: "/"), let kind = kinds[String(input[..<slash])] else { return (all, plain) }
+    let qualified = interpretation(String(input[slash...].dropFirst()), as: kind)
+    // `app/main` is a process of the cell `app` if there is one. `pod/main` is a pod, but commands first try a cell.
+    all.insert(qualified, at: qualified.candidates.contains(where: \.isPreferred) ? 0 : 1)
+    if verb.action == .exec {
+      let preferred = workloads.filter { $0.isPreferred && $0.answersItself(verb) }
+      all.insert(Interpretation(name: input, candidates: preferred), at: 0)
+    }
+    return (all, qualified)
+  }
+
+  /// Returns the resources with a name among some kinds, except those that are hidden from the caller.
   private func matches(_ name: String, among candidates: [Workload], _ verb: Verb, _ caller: Caller) async throws
     -> [Match]
   {
     var found: [Match] = []
-    for workload in candidates where knows(workload.kind, name, verb, caller) {
+    for workload in candidates where isVisible(workload.kind, name, verb, caller) {
       let kind = try kinds.require(workload.kind)
       guard kind.fixedOwner == nil || caller.isAdministrator else { continue }
       let key = ResourceKey(owner: caller.owner(of: kind), kind: kind.kind, name: name)
-      if let resource = try await present(key) { found.append((workload, resource)) }
+      if let resource = try await store.find(key) { found.append((workload, resource)) }
     }
     return found
   }
 
-  private func knows(_ kind: String, _ name: String, _ verb: Verb, _ caller: Caller) -> Bool {
-    [.get, verb.action].contains { allows($0, kind: kind, name: name, by: caller) }
+  /// Whether the caller may read a resource or use the verb on it.
+  private func isVisible(_ kind: String, _ name: String, _ verb: Verb, _ caller: Caller) -> Bool {
+    [.get, verb.action].contains { authorizer.allows($0, kind: kind, name: name, by: caller) }
   }
 
-  private func choose(_ matches: [Match], _ verb: Verb) throws(APIError) -> Match? {
+  /// Returns the match of a preferred kind, or else the only match. Several others are refused as ambiguous.
+  private func choose(from matches: [Match], _ verb: Verb) throws(APIError) -> Match? {
     let preferred = matches.filter(\.workload.isPreferred)
-    guard matches.count > 1, preferred.isEmpty else {
-      return preferred.first { $0.workload.answersItself(verb) } ?? preferred.first ?? matches.first
-    }
+    if let first = preferred.first { return preferred.first { $0.workload.answersItself(verb) } ?? first }
+    guard matches.count > 1 else { return matches.first }
     let names = matches.map { "\($0.resource.kind.lowercased())/\($0.resource.metadata.name)" }
     throw .invalid("name", "is ambiguous", accepted: names.joined(separator: ", "))
   }
 
-  private func answer(_ resource: Resource, _ parts: Workload.Parts, _ verb: Verb, _ caller: Caller) throws
+  private func parts(of match: Match, _ verb: Verb) async throws -> Workload.Parts? {
+    // Every resource has its own events.
+    guard verb != .events else { return .one(match.resource) }
+    return try await match.workload.parts(match.resource, verb, nil)
+  }
+
+  /// Reads a name as `POD/CONTAINER`, and returns the pod with the parts that belong to that container.
+  private func findContainer(_ interpretation: Interpretation, _ verb: Verb, _ caller: Caller) async throws -> (
+    pod: Resource, parts: Workload.Parts
+  )? {
+    guard let podName = ResourceName.parent(interpretation.name) else { return nil }
+    let candidates = interpretation.candidates.filter(\.hasContainers)
+    guard let match = try await matches(podName, among: candidates, verb, caller).first,
+      let parts = try await match.workload.parts(match.resource, verb, ResourceName.leaf(interpretation.name))
+    else { return nil }
+    return (match.resource, parts)
+  }
+
+  /// Describes a workload and its parts. Of several parts, those hidden from the caller are left out, and the caller is
+  /// refused if all are hidden.
+  private func response(for resource: Resource, _ parts: Workload.Parts, _ verb: Verb, _ caller: Caller) throws
     -> HTTPResponse
   {
     var match = V1.WorkloadMatch(kind: resource.kind, name: resource.metadata.name, several: false, parts: [])
     var resources = parts.resources
     if case .all = parts {
       match.several = true
-      resources.removeAll { !knows($0.kind, $0.metadata.name, verb, caller) }
+      resources.removeAll { !isVisible($0.kind, $0.metadata.name, verb, caller) }
       if resources.isEmpty, let hidden = parts.resources.first {
-        try authorize(verb.action, kind: hidden.kind, name: hidden.metadata.name, by: caller)
+        try authorizer.authorize(verb.action, kind: hidden.kind, name: hidden.metadata.name, by: caller)
       }
     }
     match.parts = try resources.map { part in
       V1.WorkloadPart(
         kind: part.kind, name: part.metadata.name,
         path: try kinds.require(part.kind).path + "/" + PercentCoding.encode(part.metadata.name),
-        route: try route(of: verb, part))
+        route: try catalog.path(of: verb, for: part))
     }
     return .json(match.json)
   }
 
-  /// A caller whose rules hide the name learns that, whether or not it exists.
-  private func absence(of reading: (name: String, workloads: [Workload]), word: String, _ verb: Verb, _ caller: Caller)
+  /// Returns the error for a name that matches nothing.
+  ///
+  /// - Throws: `forbidden` if the caller's rules hide the name, whether or not such a resource exists.
+  private func notFoundError(for interpretation: Interpretation, input: String, _ verb: Verb, _ caller: Caller)
     async throws -> APIError
   {
-    let able = reading.workloads.filter { $0.verbs.contains(verb) }
-    if let own = able.first(where: { $0.answersItself(verb) }), !knows(own.kind, reading.name, verb, caller) {
-      try authorize(verb.action, kind: own.kind, name: reading.name, by: caller)
+    let name = interpretation.name
+    let supporting = interpretation.candidates.filter { $0.verbs.contains(verb) }
+    if let workload = supporting.first(where: { $0.answersItself(verb) }), !isVisible(workload.kind, name, verb, caller)
+    {
+      try authorizer.authorize(verb.action, kind: workload.kind, name: name, by: caller)
     }
-    if verb == .events, able.count > 1 { return APIError(.notFound, "there is no resource named \(word)") }
-    let singulars = able.compactMap { kinds[$0.kind]?.singular }
-    guard let last = singulars.last else { return APIError(.notFound, "there is no workload \(word)") }
+    if verb == .events, supporting.count > 1 { return APIError(.notFound, "there is no resource named \(input)") }
+    let singulars = supporting.compactMap { kinds[$0.kind]?.singular }
+    guard let last = singulars.last else { return APIError(.notFound, "there is no workload \(input)") }
     let others = singulars.dropLast().joined(separator: ", ")
-    let message = "there is no \(others.isEmpty ? last : "\(others) or \(last)") \(reading.name)"
-    let meant = try await longerNames(for: reading.name, among: able, caller).prefix(3)
-    return APIError(.notFound, message + (meant.isEmpty ? "" : "; did you mean \(meant.joined(separator: " or "))?"))
+    let kindList = others.isEmpty ? last : "\(others) or \(last)"
+    var message = "there is no \(kindList) \(name)"
+    let suggestions = try await names(endingIn: name, among: supporting, caller).prefix(Self.suggestionsMax)
+    if !suggestions.isEmpty { message += "; did you mean \(suggestions.joined(separator: " or "))?" }
+    return APIError(.notFound, message)
   }
 
-  /// The service `web` of a project `shop` is the pod `shop-web`. Kinds without replicas can be too many to list.
-  private func longerNames(for name: String, among candidates: [Workload], _ caller: Caller) async throws
-    -> [String]
-  {
+  /// Returns the names that a Compose service can have: the service `web` of the project `shop` is the pod `shop-web`.
+  ///
+  /// Only kinds that can be scaled are searched, since the others can have too many resources to list.
+  private func names(endingIn name: String, among candidates: [Workload], _ caller: Caller) async throws -> [String] {
     let suffix = "-" + name.replacing("_", with: "-")
     var names: [String] = []
     for workload in candidates where workload.verbs.contains(.scale) {
       names += try await store.all(kind: workload.kind, owner: caller.user).map(\.metadata.name).filter {
-        $0.hasSuffix(suffix) && allows(.get, kind: workload.kind, name: $0, by: caller)
+        $0.hasSuffix(suffix) && authorizer.allows(.get, kind: workload.kind, name: $0, by: caller)
       }
     }
     return names

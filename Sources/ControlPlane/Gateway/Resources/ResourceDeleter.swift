@@ -1,0 +1,96 @@
+import Model
+import Store
+import System
+
+/// Deletes a resource together with the resources inside it, behind the approval gate.
+final class ResourceDeleter: Sendable {
+  private let store: ResourceStore
+  private let kinds: KindRegistry
+  private let approvals: ApprovalGate
+
+  init(store: ResourceStore, kinds: KindRegistry, approvals: ApprovalGate) {
+    self.store = store
+    self.kinds = kinds
+    self.approvals = approvals
+  }
+
+  /// Deletes a resource. The caller must have been authorized.
+  ///
+  /// - Parameters:
+  ///   - expected: the revision that the resource must have; `nil` and 0 accept any.
+  ///   - purges: whether its data is erased instead of moved to the trash.
+  /// - Throws: ``StoreError`` `notFound`.
+  @discardableResult
+  func delete(_ key: ResourceKey, expected: Int64? = nil, purges: Bool = false, by caller: Caller) async throws
+    -> WriteOutcome
+  {
+    let kind = try kinds.require(key.kind)
+    try await approvals.requireApproval(toDelete: key, purges: purges, by: caller)
+    while true {
+      do {
+        return try await deleteWithContents(key, kind, expected: expected == 0 ? nil : expected, purges: purges)
+      } catch StoreError.notFound(let missing) where missing != key {
+        // A resource inside it has been removed in the meantime.
+        continue
+      }
+    }
+  }
+
+  private func deleteWithContents(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool)
+    async throws -> WriteOutcome
+  {
+    var (nested, sparedNames) = try await nestedResources(of: key, kind)
+    let ownWriteCount = purges ? 2 : 1
+    let contentsMax = StoreLimits.batchWritesMax - ownWriteCount
+    while nested.count > contentsMax {
+      _ = try await store.transaction(nested.suffix(contentsMax).map { .delete($0) })
+      nested.removeLast(contentsMax)
+    }
+    var children: [ResourceKey] = []
+    for childKind in kinds.kinds where childKind.parentKind == kind.kind {
+      children += try await store.keys(of: childKind.kind, inside: key)
+    }
+    children.removeAll { ResourceName.parent($0.name).map(sparedNames.contains) ?? false }
+    // The control loop deletes the children that exceed the limit, since their parent is being deleted.
+    var writes: [Write] = (nested.reversed() + children).prefix(contentsMax).map { .delete($0) }
+    writes += try await ownWrites(toDelete: key, kind, expected: expected, purges: purges)
+    let outcome = try await store.transaction(writes).last
+    guard let outcome, outcome.resource != nil else { throw StoreError.notFound(key) }
+    return outcome
+  }
+
+  /// Returns the resources of the same kind with names below this one.
+  ///
+  /// Those that another resource has made are not really inside this one, so they are spared.
+  private func nestedResources(of key: ResourceKey, _ kind: KindDefinition) async throws -> (
+    toDelete: [ResourceKey], sparedNames: Set<String>
+  ) {
+    guard kind.parentKind == nil else { return ([], []) }
+    var toDelete: [ResourceKey] = []
+    var sparedNames: Set<String> = []
+    for inner in try await store.keys(of: kind.kind, inside: key) {
+      if try await store.find(inner)?.metadata.annotations[Metadata.madeBy] == nil {
+        toDelete.append(inner)
+      } else {
+        sparedNames.insert(inner.name)
+      }
+    }
+    return (toDelete, sparedNames)
+  }
+
+  /// Returns the deletion of the resource itself and, for a purge, the write that marks its data to be erased.
+  private func ownWrites(toDelete key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool)
+    async throws -> [Write]
+  {
+    guard purges, var marked = try await store.find(key), kind.hasData(marked) else {
+      return [.delete(key, expected: expected)]
+    }
+    marked.metadata.skipsTrash = true
+    // The control loop sees the two writes one after the other, so the mark normally comes first. A full store may
+    // accept it only after the deletion, but then the trash keeps nothing anyway.
+    if !marked.metadata.finalizers.isEmpty, DiskSpace(at: store.path)?.isFull == true {
+      return [.delete(key, expected: expected), .update(marked)]
+    }
+    return [.update(marked, expected: expected), .delete(key)]
+  }
+}
