@@ -39,7 +39,8 @@ final class ResourceDeleter: Sendable {
   private func deleteWithContents(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool)
     async throws -> WriteOutcome
   {
-    var (nested, sparedNames) = try await nestedResources(of: key, kind)
+    var nested = try await nestedResources(of: key, kind)
+    let containers = Set([key] + nested)
     let ownWriteCount = purges ? 2 : 1
     let contentsMax = StoreLimits.batchWritesMax - ownWriteCount
     while nested.count > contentsMax {
@@ -50,7 +51,7 @@ final class ResourceDeleter: Sendable {
     for childKind in kinds.kinds where childKind.parentKind == kind.kind {
       children += try await store.keys(of: childKind.kind, inside: key)
     }
-    children.removeAll { ResourceName.parent($0.name).map(sparedNames.contains) ?? false }
+    children.removeAll { kinds.container(of: $0).map(containers.contains) != true }
     // The control loop deletes the children that exceed the limit, since their parent is being deleted.
     var writes: [Write] = (nested.reversed() + children).prefix(contentsMax).map { .delete($0) }
     writes += try await ownWrites(toDelete: key, kind, expected: expected, purges: purges)
@@ -59,23 +60,22 @@ final class ResourceDeleter: Sendable {
     return outcome
   }
 
-  /// Returns the resources of the same kind with names below this one.
+  /// Returns the resources of the same kind that are deleted with this one, each before those inside it.
   ///
-  /// Those that another resource has made are not really inside this one, so they are spared.
-  private func nestedResources(of key: ResourceKey, _ kind: KindDefinition) async throws -> (
-    toDelete: [ResourceKey], sparedNames: Set<String>
-  ) {
-    guard kind.parentKind == nil else { return ([], []) }
-    var toDelete: [ResourceKey] = []
-    var sparedNames: Set<String> = []
+  /// A longer name alone does not put a resource inside this one: each cell in between must exist, and be deleted too.
+  private func nestedResources(of key: ResourceKey, _ kind: KindDefinition) async throws -> [ResourceKey] {
+    guard kind.nests else { return [] }
+    var nested: [ResourceKey] = []
+    var containers: Set<ResourceKey> = [key]
+    // The keys are in order, so a cell comes before those inside it.
     for inner in try await store.keys(of: kind.kind, inside: key) {
-      if try await store.find(inner)?.metadata.annotations[Metadata.madeBy] == nil {
-        toDelete.append(inner)
-      } else {
-        sparedNames.insert(inner.name)
-      }
+      guard kinds.container(of: inner).map(containers.contains) == true else { continue }
+      // The parts of a replica are deleted by the pod or deployment that has made them.
+      guard try await store.find(inner).flatMap(kinds.maker) == nil else { continue }
+      nested.append(inner)
+      containers.insert(inner)
     }
-    return (toDelete, sparedNames)
+    return nested
   }
 
   /// Returns the deletion of the resource itself and, for a purge, the write that marks its data to be erased.
