@@ -136,8 +136,3 @@ extension GuardedChange {
     }
   }
 }
-
-extension ResourceKey {
-  /// The kind and the name as messages show them, such as `cell shop`.
-  var label: String { "\(kind.lowercased()) \(name)" }
-}
