@@ -27,7 +27,7 @@ struct SwarmRecord: Sendable {
   var seats: [Seat]
   /// For warrants.
   var secret = Secret.random(32)
-  /// With whose rights agents are created, by the digest of their template. Others get the plain ones of the owner.
+  /// The permissions with which agents are created, by the digest of their template. Other agents get the owner's.
   var agentRights: [String: ProposerRights] = [:]
   /// How many discoveries each proposer has been shown.
   var discoveriesShown: [String: UInt64] = [:]
