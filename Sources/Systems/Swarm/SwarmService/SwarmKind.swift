@@ -28,7 +28,7 @@ package enum SwarmKind {
 
   /// Returns what the templates of a swarm's agents use. A pool may have no agent at present, and needs them later.
   private static func referencesOfAgents(in swarm: Resource) -> [ResourceReference] {
-    AgentManifest.all(of: swarm).enumerated().flatMap { index, manifest in
+    AgentManifest.samples(of: swarm).enumerated().flatMap { index, manifest in
       V1.Agent.schema.references(in: manifest.resource).map { reference in
         var moved = reference
         moved.field = "spec.agents[\(index)].template" + reference.field.trimmingPrefix("spec")
