@@ -1143,7 +1143,16 @@ components:
             type: object
             required: [kind, name, field]
             properties: {kind: {type: string}, name: {type: string}, field: {type: string, description: "The field that names it"}}
-        usedBy: {type: array, description: "The resources that name it. A pod, deployment or job stands for its replicas and runs.", items: {$ref: "#/components/schemas/Reference"}}
+        usedBy:
+          type: array
+          description: "The resources that name it. A pod, deployment or job stands for its replicas and runs."
+          items:
+            type: object
+            required: [kind, name, fields]
+            properties:
+              kind: {type: string}
+              name: {type: string}
+              fields: {type: array, description: "The fields that name it; empty if only replicas of an earlier revision do", items: {type: string}}
         hiddenUsers: {type: integer, format: int64, description: "The number of further users, which the caller may not read"}
     WatchEvent:
       type: object

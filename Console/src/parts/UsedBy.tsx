@@ -1,53 +1,45 @@
-import type { Resource } from "aether";
+import type { Resource, Schemas } from "aether";
+import { useFetch } from "@/data/fetch";
 import { hrefOf } from "@/data/route";
-import { session } from "@/data/session";
+import { kindOf, session } from "@/data/session";
 import { useSignal } from "@/data/signal";
-import { changes, resourcesOf } from "@/data/store";
+import { changes, resourceOf, resourcesOf } from "@/data/store";
 import { type Column, Empty, Phase, Section, Table } from "@/ui";
 
-interface Use {
-  user: Resource;
-  /** `secret` or `config`. */
-  field: string;
-  name: string;
-  path: string;
+type User = Schemas["Relations"]["usedBy"][number];
+
+function UserPhase({ user }: { user: User }) {
+  const resource = resourceOf(user.kind, user.name);
+  return resource ? <Phase resource={resource} /> : null;
 }
 
-/** Members with the user's own content, where a key `secret` means nothing. */
-const opaque = ["data", "binary", "source", "manifest", "headers", "inputs"];
-
-function usesIn(user: Resource, value: unknown, path: string): Use[] {
-  if (Array.isArray(value)) return value.flatMap((item, index) => usesIn(user, item, `${path}[${index}]`));
-  if (typeof value !== "object" || value === null) return [];
-  const isEnvironment = path.endsWith(".environment");
-  return Object.entries(value).flatMap(([field, name]) => {
-    if (typeof name !== "string") {
-      return opaque.includes(field) && !isEnvironment ? [] : usesIn(user, name, `${path}.${field}`);
-    }
-    return ["secret", "config"].includes(field) && !isEnvironment ? [{ user, field, name, path }] : [];
-  });
-}
-
-const known = new WeakMap<Resource, Use[]>();
-function usesOf(user: Resource): Use[] {
-  const uses = known.get(user) ?? usesIn(user, user.spec, "spec");
-  known.set(user, uses);
-  return uses;
-}
-
-const columns: Column<Use>[] = [
-  { title: "Name", cell: ({ user }) => <a href={hrefOf(user)}>{user.metadata.name}</a> },
-  { title: "Kind", width: 110, cell: ({ user }) => user.kind },
-  { title: "Phase", width: 120, from: 500, cell: ({ user }) => <Phase resource={user} /> },
-  { title: "Field", from: 640, cell: ({ path }) => <code>{path}</code> },
+const columns: Column<User>[] = [
+  { title: "Name", cell: ({ kind, name }) => <a href={hrefOf({ kind, metadata: { name } })}>{name}</a> },
+  { title: "Kind", width: 110, cell: ({ kind }) => kind },
+  { title: "Phase", width: 120, from: 500, cell: (user) => <UserPhase user={user} /> },
+  { title: "Field", from: 640, cell: ({ fields }) => <code>{fields.join(", ")}</code> },
 ];
 
-/** The resources that name a secret or config. */
+/** Returns a text that changes when a resource is created, deleted or edited, but not when only a status changes. */
+function versionOfSpecs(): string {
+  let count = 0;
+  let generations = 0;
+  let newestCreation = "";
+  for (const { metadata } of session.kinds.flatMap(({ kind }) => resourcesOf(kind))) {
+    count += 1;
+    generations += metadata.generation;
+    if (metadata.createdAt > newestCreation) newestCreation = metadata.createdAt;
+  }
+  return `${count} ${generations} ${newestCreation}`;
+}
+
+/** Lists the resources that use a secret or config. */
 export function UsedBy({ resource }: { resource: Resource }) {
   useSignal(changes);
+  const path = `/v1/${kindOf(resource.kind)?.plural}/${encodeURIComponent(resource.metadata.name)}/relations`;
+  const { data } = useFetch<Schemas["Relations"]>(path, { version: versionOfSpecs() });
+  if (!data) return null;
   const field = resource.kind.toLowerCase();
-  const uses = session.kinds.flatMap(({ kind }) => resourcesOf(kind).flatMap(usesOf))
-    .filter((use) => use.field === field && use.name === resource.metadata.name);
   const empty = (
     <Empty title="No resource that you can see uses it">
       <p>
@@ -58,7 +50,14 @@ export function UsedBy({ resource }: { resource: Resource }) {
   );
   return (
     <Section title="Used by">
-      <Table label="Used by" columns={columns} rows={uses} rowKey={(_, index) => index} rowsMax={10} empty={empty} />
+      <Table
+        label="Used by"
+        columns={columns}
+        rows={data.usedBy}
+        rowKey={({ kind, name }) => `${kind}/${name}`}
+        rowsMax={10}
+        empty={empty}
+      />
     </Section>
   );
 }

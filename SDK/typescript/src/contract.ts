@@ -24,7 +24,7 @@ export type AgentSpec = {
     /** For openai: chat completions or the Responses API. Default: chat, unless the model asks for responses. */ api?: "chat" | "responses";
     /** The system prompt. */ instructions?: string;
     /** Maximum number of tokens in one answer. Default: 8192 for anthropic, otherwise the provider's default. */ maxTokens?: number;
-    /** Size at which the conversation is summarised even if it fits the window, up to 8Mi. Default: 256Ki, or 2Mi with window. */ context?: string | number;
+    /** Size at which the conversation is summarized even if it fits the window, up to 8Mi. Default: 256Ki, or 2Mi with window. */ context?: string | number;
     /** The model's context window in tokens. Default: learned from the model's refusals. */ window?: number;
     /** How long a request is retried while the provider is unreachable, loading or rate limiting, up to 24h. Default: 5m. */ retryFor?: string | number;
     /** Limits of one turn, checked before each model step. */ budget?: {
@@ -273,7 +273,7 @@ export type App = Resource<AppSpec, Schemas["AppResourceStatus"]>;
 /** A state machine that runs on a node or on devices. */
 export type AutomatonSpec = {
   /** The automaton: the text of its document, the document itself, or an object with text or artifact (the output of aether automaton compile, in Base64), and file, the file name for error messages. With file alone, aether apply sends the contents of that file, relative to the manifest. onChange says what an edit keeps. */ source: string | Record<string, unknown>;
-  /** What the running automaton keeps when an edit changes its behaviour. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs. */ onChange?: "keep" | "restart" | "reset";
+  /** What the running automaton keeps when an edit changes its behavior. keep: states, timers and variables, where they still exist. restart: variables; it starts again in its initial state. reset: only its inputs. */ onChange?: "keep" | "restart" | "reset";
   /** Ticks in lockstep with other lockstep automata that have the same tick length, and every connection to it takes exactly one tick. Set for the automata of a system. */ lockstep?: boolean;
   /** Initial values of inputs, by name. */ inputs?: Record<string, boolean | number | string>;
   /** Execution semantics. Default: those of the document, or strict. */ semantics?: "strict" | "compat";
@@ -528,7 +528,7 @@ export type DeploymentSpec = {
     /** Size of each volume, at least 16Mi. Raising it grows the existing volumes. Default: no limit. */ size?: string | number;
   }>;
   /** Stops all replicas. Set by aether stop and aether start. */ stopped?: boolean;
-  /** The specification of each replica's cell. */ cell?: {
+  /** The spec of each replica's cell. */ cell?: {
     /** Limits for all processes of the cell together. Default: no limits. */ limits?: {
       /** CPU time in cores, such as 0.5 or 500m. */ cpu?: string | number;
       /** CPU time in microseconds per cpuPeriod, as in cpu.max; instead of cpu. */ cpuQuota?: number;
@@ -667,7 +667,7 @@ export type DeploymentSpec = {
     /** namespaces (the default) shares the node's kernel; machine runs the cell in its own virtual machine. */ isolation?: "namespaces" | "machine";
     /** Alias of root.image. */ image?: string;
   };
-  /** The specification of each replica's process. */ process?: {
+  /** The spec of each replica's process. */ process?: {
     /** Program and arguments. A program without a slash is looked up in PATH. Default: the entry point of the cell's image. */ command?: Array<string>;
     /** Additional arguments. Without command, they replace the image's default arguments. */ args?: Array<string>;
     /** Environment variables, in addition to those of the image. PATH, HOME and TERM have defaults. */ environment?: Record<string, string | {
@@ -1571,7 +1571,7 @@ export type RolloutSpec = {
   /** Time for a device to receive, start and confirm the firmware. A device that has not responded by then counts as failed. */ deadline?: string | number;
   /** How long a device must stay online and healthy after the update, without a reset. */ soak?: string | number;
   /** Maximum number of devices that download or install at a time. */ concurrency?: number;
-  /** Also updates devices that are enrolled or labelled after the start, unless they have a newer version. It applies if the last stage is 100%. Default: true. */ laterDevices?: boolean;
+  /** Also updates devices that are enrolled or labeled after the start, unless they have a newer version. It applies if the last stage is 100%. Default: true. */ laterDevices?: boolean;
   /** Pauses the rollout, so that no more devices start updating. */ paused?: boolean;
   /** Withdraws the rollout. Cannot be undone. */ aborted?: boolean;
 };
@@ -1692,7 +1692,7 @@ export type SwarmSpec = {
   };
   /** Deposits and penalties. */ stake?: {
     /** Locked from the proposer's stake while an initiative is open, and lost if validators reject it. */ deposit?: number;
-    /** Percentage of its stake that a member loses for proven misbehaviour. */ penalty?: number;
+    /** Percentage of its stake that a member loses for proven misbehavior. */ penalty?: number;
     /** Allows a member to hold a third of the stake or more, which makes the swarm depend on it. */ allowDominant?: boolean;
   };
   /** Selects the timeouts: a primary is suspected after 0.5 s with lan, or 4 s with wan. */ network?: "lan" | "wan";
@@ -1710,7 +1710,7 @@ export type Swarm = Resource<SwarmSpec, Schemas["SwarmResourceStatus"]>;
 /** A directory that outlives the cells that mount it. */
 export type VolumeSpec = {
   /** Size of a dedicated file system, at least 16Mi; it can be increased later. Needs a daemon that runs as root. Without it, the volume shares the disk of the daemon's state directory. */ size?: string | number;
-  /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes from version 0.1.0 are shared unless this is false. */ shared?: boolean;
+  /** Whether several workloads may mount it for writing at once. Otherwise the second one waits. Volumes that were created before this field existed are shared unless it is false. */ shared?: boolean;
 };
 export type Volume = Resource<VolumeSpec, Schemas["VolumeResourceStatus"]>;
 
@@ -2018,7 +2018,7 @@ export interface Schemas {
   ResourceList: { items: Array<Resource>; revision: number; continue?: string };
   ApplyResults: { approvals?: Array<string>; results: Array<{ action: "created" | "updated" | "unchanged"; notice?: string; planned?: "created" | "updated" | "unchanged"; changes?: Array<{ path: string; type: "added" | "changed" | "removed"; old?: unknown; new?: unknown }>; restarts?: Array<Schemas["Reference"]>; usedBy?: Array<Schemas["Reference"]>; resource: Resource }>; pruned?: Array<{ kind: string; name: string; uid?: string; action: "pruned" | "kept"; notice?: string; error?: Record<string, unknown> }> };
   Reference: { kind: string; name: string };
-  Relations: { partOf: Array<Schemas["Reference"]>; uses: Array<{ kind: string; name: string; field: string }>; usedBy: Array<Schemas["Reference"]>; hiddenUsers: number };
+  Relations: { partOf: Array<Schemas["Reference"]>; uses: Array<{ kind: string; name: string; field: string }>; usedBy: Array<{ kind: string; name: string; fields: Array<string> }>; hiddenUsers: number };
   WatchEvent: { type: "created" | "updated" | "deleted" | "synced" | "error"; revision?: number; resource?: Resource; error?: Record<string, unknown> };
   KindList: { items: Array<Record<string, unknown>> };
   StatsList: { items: Array<{ kind: string; name: string; cpuMillicores?: number; cpuNanoseconds?: number; memoryBytes?: number; memoryLimitBytes?: number; processes?: number }> };

@@ -25,7 +25,7 @@ extension V1.Relations {
 
   /// The first users by name, and the number of the others.
   var usersSummary: String {
-    var parts = usedBy.prefix(Self.namedUsersMax).map(\.label)
+    var parts = usedBy.prefix(Self.namedUsersMax).map { V1.Reference(kind: $0.kind, name: $0.name).label }
     if usedBy.count > parts.count { parts.append("\(usedBy.count - parts.count) more") }
     if hiddenUsers > 0 { parts.append("\(hiddenUsers) that you may not read") }
     return parts.joined(separator: ", ")

@@ -32,7 +32,7 @@ extension HostProgram {
     HostProgram(
       name: "git", folders: ["/usr/local/sbin", localFolder] + systemFolders, package: "git",
       purpose: "builds from repositories", minimum: ProgramVersion(2, 31),
-      reason: "older versions ignore settings in the environment, among them the proxy"),
+      reason: "older versions ignore settings in the environment, including the proxy"),
     HostProgram(
       name: "setpriv", package: "util-linux", purpose: "backups and agents in cells", minimum: ProgramVersion(2, 33),
       reason: "older versions lack --pdeathsig"),

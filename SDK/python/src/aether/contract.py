@@ -335,7 +335,8 @@ ApplyResultsResultsItem = TypedDict("ApplyResultsResultsItem", {"action": Requir
 ApplyResultsPrunedItem = TypedDict("ApplyResultsPrunedItem", {"kind": Required[str], "name": Required[str], "uid": str, "action": Required[Literal["pruned", "kept"]], "notice": str, "error": dict[str, Any]}, total=False)
 ApplyResults = TypedDict("ApplyResults", {"approvals": list[str], "results": Required[list[ApplyResultsResultsItem]], "pruned": list[ApplyResultsPrunedItem]}, total=False)
 RelationsUsesItem = TypedDict("RelationsUsesItem", {"kind": Required[str], "name": Required[str], "field": Required[str]}, total=False)
-Relations = TypedDict("Relations", {"partOf": Required[list[Reference]], "uses": Required[list[RelationsUsesItem]], "usedBy": Required[list[Reference]], "hiddenUsers": Required[int]}, total=False)
+RelationsUsedByItem = TypedDict("RelationsUsedByItem", {"kind": Required[str], "name": Required[str], "fields": Required[list[str]]}, total=False)
+Relations = TypedDict("Relations", {"partOf": Required[list[Reference]], "uses": Required[list[RelationsUsesItem]], "usedBy": Required[list[RelationsUsedByItem]], "hiddenUsers": Required[int]}, total=False)
 WatchEvent = TypedDict("WatchEvent", {"type": Required[Literal["created", "updated", "deleted", "synced", "error"]], "revision": int, "resource": Resource, "error": dict[str, Any]}, total=False)
 KindList: TypeAlias = AppAuditList
 StatsListItemsItem = TypedDict("StatsListItemsItem", {"kind": Required[str], "name": Required[str], "cpuMillicores": int, "cpuNanoseconds": int, "memoryBytes": int, "memoryLimitBytes": int, "processes": int}, total=False)

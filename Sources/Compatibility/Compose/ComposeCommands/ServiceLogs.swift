@@ -13,7 +13,7 @@ import NodeClient
 struct ServiceLogs: Sendable {
   static let styleOptions: [Option] = [
     .flag("no-log-prefix", nil, "Print the lines without the name of their service"),
-    .flag("no-color", nil, "Accepted for compatibility; the names of services are never coloured"),
+    .flag("no-color", nil, "Accepted for compatibility; the names of services are never colored"),
   ]
 
   static let command = Command(

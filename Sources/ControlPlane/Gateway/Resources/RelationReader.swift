@@ -23,10 +23,16 @@ final class RelationReader: Sendable {
     let ancestors = try await store.ancestors(of: key)
     let users = try await store.declaredUsers(of: key)
     let visibleUsers = readable(users, by: caller)
+    var usedBy: [V1.Relations.UsedByItem] = []
+    for user in visibleUsers {
+      let references = try await store.find(user).map(kinds.references) ?? []
+      usedBy.append(
+        .init(kind: user.kind, name: user.name, fields: references.filter { $0.target == key }.map(\.field)))
+    }
     return V1.Relations(
       partOf: readable(ancestors, by: caller).map { V1.Reference(kind: $0.kind, name: $0.name) },
       uses: kinds.references(of: resource).map { .init(kind: $0.target.kind, name: $0.target.name, field: $0.field) },
-      usedBy: visibleUsers.map { V1.Reference(kind: $0.kind, name: $0.name) },
+      usedBy: usedBy,
       hiddenUsers: Int64(users.count - visibleUsers.count))
   }
 

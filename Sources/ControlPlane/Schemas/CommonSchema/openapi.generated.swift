@@ -575,7 +575,7 @@ extension V1 {
   public struct Relations: Fields {
     public var object: JSONObject
     public init(object: JSONObject) { self.object = object }
-    public init(partOf: [V1.Reference], uses: [V1.Relations.Use], usedBy: [V1.Reference], hiddenUsers: Int64) {
+    public init(partOf: [V1.Reference], uses: [V1.Relations.Use], usedBy: [V1.Relations.UsedByItem], hiddenUsers: Int64) {
       object = [:]
       object.add("partOf", partOf)
       object.add("uses", uses)
@@ -588,7 +588,7 @@ extension V1 {
     /// The resources that it names, whether they exist or not
     public var uses: [V1.Relations.Use] { get { object.value("uses", or: nil) } set { object.set("uses", newValue) } }
     /// The resources that name it. A pod, deployment or job stands for its replicas and runs.
-    public var usedBy: [V1.Reference] { get { object.value("usedBy", or: nil) } set { object.set("usedBy", newValue) } }
+    public var usedBy: [V1.Relations.UsedByItem] { get { object.value("usedBy", or: nil) } set { object.set("usedBy", newValue) } }
     /// The number of further users, which the caller may not read
     public var hiddenUsers: Int64 { get { object.value("hiddenUsers", or: nil) } set { object.set("hiddenUsers", newValue) } }
     public struct Use: Fields {
@@ -605,6 +605,21 @@ extension V1 {
       public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
       /// The field that names it
       public var field: String { get { object.value("field", or: nil) } set { object.set("field", newValue) } }
+    }
+    public struct UsedByItem: Fields {
+      public var object: JSONObject
+      public init(object: JSONObject) { self.object = object }
+      public init(kind: String, name: String, fields: [String]) {
+        object = [:]
+        object.add("kind", kind)
+        object.add("name", name)
+        object.add("fields", fields)
+      }
+      public enum Field: String, CaseIterable, Sendable { case kind, name, fields }
+      public var kind: String { get { object.value("kind", or: nil) } set { object.set("kind", newValue) } }
+      public var name: String { get { object.value("name", or: nil) } set { object.set("name", newValue) } }
+      /// The fields that name it; empty if only replicas of an earlier revision do
+      public var fields: [String] { get { object.value("fields", or: nil) } set { object.set("fields", newValue) } }
     }
   }
   public struct WatchEvent: Fields {

@@ -157,7 +157,7 @@ enum AppOnlineCommands {
   static let restart = control("restart", "Restart an app, or start it if it is stopped")
   static let rollback = control(
     "rollback", "Return to the previous version",
-    "A second rollback undoes the first. The declared specification stays; changing it installs the app again.")
+    "A second rollback undoes the first. The declared spec stays; changing it installs the app again.")
 
   static let send = Command(
     "send", "Send a command to a running app and print its answer",

@@ -98,7 +98,7 @@ enum AutomatonLiveCommands {
   static let trace = Command(
     "trace", "Print the trace of a running automaton, one JSON object per line",
     discussion: """
-      Prints the trace since the last start of the automaton, as far as its specification retains it (spec.trace), and
+      Prints the trace since the last start of the automaton, as far as its spec retains it (spec.trace), and
       with --follow all new lines. "aether automaton replay" runs it again and compares every byte.
       examples:
         aether automaton trace thermostat > t.jsonl

@@ -18,12 +18,12 @@ enum MeshCommands {
   private static let options: [Option] = [
     .value("udp", nil, "ADDRESS", "Listen on this UDP address, such as 127.0.0.1:7001"),
     .value(
-      "peer", nil, "ADDRESS", "UDP address of a neighbour; except on loopback, frames from other addresses are ignored",
+      "peer", nil, "ADDRESS", "UDP address of a neighbor; except on loopback, frames from other addresses are ignored",
       isRepeatable: true),
-    .value("serial", nil, "TTY", "Serial port that connects to a neighbour", isRepeatable: true, completion: .files),
+    .value("serial", nil, "TTY", "Serial port that connects to a neighbor", isRepeatable: true, completion: .files),
     .value("baud", nil, "N", "Baud rate of the serial ports", default: "115200"),
     .value("key", nil, "FILE", "The node's Ed25519 key, created if missing [default: a new key]", completion: .files),
-    .value("name", nil, "NAME", "Name that the node announces to its neighbours"),
+    .value("name", nil, "NAME", "Name that the node announces to its neighbors"),
     .value(
       "trust", nil, "KEY", "Exchange messages only with nodes that have this public key, which they print",
       isRepeatable: true),

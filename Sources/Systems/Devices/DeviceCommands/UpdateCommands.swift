@@ -37,7 +37,7 @@ enum UpdateCommands {
       .value("soak", nil, "TIME", "How long a device must stay healthy after the update [default: 1m]"),
       .value("max-failures", nil, "AMOUNT", "Number of failures to tolerate, such as 3 or 1% [default: 5%]"),
       .value("concurrency", nil, "N", "Number of devices to update at a time [default: 100]"),
-      .flag("no-later-devices", nil, "Leave out devices that are enrolled or labelled after the start"),
+      .flag("no-later-devices", nil, "Leave out devices that are enrolled or labeled after the start"),
       .flag("wait", nil, "Follow the rollout; fail if it is withdrawn"), .json,
     ] + commonOptions, operands: [file]
   ) { arguments in

@@ -10,7 +10,7 @@ enum Administration {
   private static let overrideMilliseconds: ClosedRange<Int64> = 1000...14_400_000
 
   static let override = Command(
-    "override", "In an emergency, make guarded changes without this swarm's approval; for administrators",
+    "override", "In an emergency, change protected resources without this swarm's approval; for administrators",
     discussion: """
       It works without a quorum, and only for your account on this node. The override and each change are in
       `aether audit`, alerts fire, and the swarm records the override once it has a quorum.

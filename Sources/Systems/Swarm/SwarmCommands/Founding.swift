@@ -118,7 +118,7 @@ package enum Founding {
         })
     }
     if !keyed.isEmpty {
-      Output.error("new keys of \(keyed.joined(separator: ", ")) are in \(Keyring.folder); give each to its person")
+      Output.error("new keys of \(keyed.joined(separator: ", ")) are in \(Keyring.folder); give each key to its owner")
     }
     let name = arguments.operand("SWARM").map { JSON.string($0) } ?? swarm["metadata"]?["name"]
     return swarm.with(["metadata": (swarm["metadata"] ?? [:]).with(["name": name]), "spec": .object(spec)])

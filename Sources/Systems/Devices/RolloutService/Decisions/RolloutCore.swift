@@ -131,7 +131,7 @@ struct RolloutCore: Sendable {
     if let index = indexes[device] { due.insert(index) }
   }
 
-  /// Takes in a device that was enrolled or labelled after the start, if the rollout is for all that match.
+  /// Takes in a device that was enrolled or labeled after the start, if the rollout is for all that match.
   ///
   /// - Returns: whether this rollout decides about the device, so that no earlier one should.
   mutating func offer(_ device: String, _ view: DeviceView, _ surroundings: some Surroundings, at now: Timestamp)
