@@ -12,15 +12,15 @@ public struct CellPortRecord: Sendable {
   /// For ports of a resource whose status has no time.
   private var createdAt: Timestamp?
 
-  public init(_ resource: Resource) {
-    // Pods, deployments and machines have the same field.
-    claims = resource.cellStatus.ports.map { claim in
+  /// - Parameter stored: `status.ports` of a cell, pod, deployment or machine.
+  public init(_ stored: [V1.PortClaim], createdAt: Timestamp) {
+    claims = stored.map { claim in
       let port = HostPort(
         address: claim.hostAddress, port: UInt16(clamping: claim.hostPort),
         transport: claim.protocol == .udp ? .udp : .tcp)
       return PortClaim(port: port, declaredAt: claim.declaredAt)
     }
-    createdAt = claims.isEmpty ? resource.metadata.createdAt : nil
+    self.createdAt = claims.isEmpty ? createdAt : nil
   }
 
   public mutating func declare(_ ports: [HostPort], group: ResourceKey? = nil, at now: Timestamp) {

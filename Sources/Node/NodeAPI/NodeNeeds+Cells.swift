@@ -7,7 +7,7 @@ extension NodeNeeds {
   /// Of the fields that cells, machines and agents have in common: volumes, networks and ports.
   public init(cellOrMachine resource: Resource) {
     self.init()
-    let spec = resource.cellSpec
+    let spec = V1.Cell.Spec(resource.spec).only(.mounts, .network, .ports, .isolation)
     for mount in spec.mounts { tie(resource, to: V1.Volume.kind, mount.volume) }
     writesToHost = spec.mounts.contains { $0.source != nil && $0.mode == .readWrite }
     for name in spec.network?.names ?? [] { tie(resource, to: V1.Network.kind, name) }

@@ -10,7 +10,7 @@ public struct ProcessRunMark: Equatable, Sendable {
   private let pod: String?
 
   public init(_ process: V1.Resource) {
-    times = process.processStatus.only(.startedAt, .finishedAt)
+    times = Fetched<V1.Process>(answer: process).status.only(.startedAt, .finishedAt)
     pod = process.commonStatus.kubernetes?.uid
   }
 }

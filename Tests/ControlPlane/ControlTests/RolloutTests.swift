@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 import Testing
@@ -45,7 +46,8 @@ import Testing
       switch command.step {
       case .create(let new):
         for resources in new {
-          var replica = Replica(resources[0], cells: [:], processes: [resources[1].metadata.name: resources[1]])
+          let process = Typed<V1.Process>(expecting: resources[1])
+          var replica = Replica(Typed(expecting: resources[0]), cells: [:], processes: [process.metadata.name: process])
           (replica.uid, replica.createdAt) = ("\(replica.key.name) \(now)", now)
           replica.node = resources[0].metadata.homeNode
           #expect(!replicas.contains { $0.replica.key == replica.key })

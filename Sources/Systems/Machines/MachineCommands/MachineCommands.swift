@@ -24,6 +24,10 @@ public enum MachineCommands {
     "/v1/machines/" + APIClient.segment(arguments.operand("MACHINE") ?? "")
   }
 
+  private static func machine(at path: String, _ client: APIClient) async throws -> Fetched<V1.Machine> {
+    Fetched(answer: try await client.resource(path))
+  }
+
   /// Waits until the specification of a machine or a snapshot is in effect, and says on a terminal what takes long.
   ///
   /// - Throws: why it is not.
@@ -36,7 +40,8 @@ public enum MachineCommands {
       let message = status.message ?? ""
       if status.phase == "Terminating" { throw APIError(.notFound, "it is being deleted") }
       if status.conditions[type: "Updated"]?.isTrue == true { return }
-      if ["Failed", "Degraded", "BackOff"].contains(status.phase) || resource.machineStatus.lacksDependency {
+      let lacksDependency = Fetched<V1.Machine>(resource)?.status.lacksDependency == true
+      if ["Failed", "Degraded", "BackOff"].contains(status.phase) || lacksDependency {
         throw APIError(.failedPrecondition, message)
       }
       if message != shown, isatty(STDERR_FILENO) == 1 { Output.error(message) }
@@ -90,17 +95,17 @@ public enum MachineCommands {
     ) { arguments in
       let client = try APIClient(arguments)
       let paths = arguments.allOperands("MACHINE").map { "/v1/machines/" + APIClient.segment($0) }
-      var losses: [String: JSON] = [:]
+      var losses: [String: V1.Machine.Status.LastLoss] = [:]
       for path in paths {
-        if action == "wake" { losses[path] = try await client.resource(path).machineStatus[.lastLoss] ?? .null }
+        if action == "wake" { losses[path] = try await machine(at: path, client).status.lastLoss ?? .empty }
         _ = try await client.call("POST", path + "/control", body: ["action": .string(action)])
       }
       for (name, path) in zip(arguments.allOperands("MACHINE"), paths) {
         try await settle(path, client)
-        guard let earlier = losses[path], let loss = try await client.resource(path).machineStatus[.lastLoss] else {
+        guard let earlier = losses[path], let loss = try await machine(at: path, client).status.lastLoss else {
           continue
         }
-        if loss != earlier { Output.error("machine \(name): \(loss["message"].text)") }
+        if loss != earlier { Output.error("machine \(name): \(loss.message)") }
       }
       return 0
     }
@@ -142,8 +147,8 @@ public enum MachineCommands {
   ) { arguments in
     let (client, size) = (try APIClient(arguments), try MachineRun.size(arguments))
     guard size != .empty else { throw UsageError("--memory or --cpu is needed", path: arguments.path) }
-    var machine = try await client.resource(path(arguments))
-    let booted = machine.machineStatus.booted
+    var machine = try await Self.machine(at: path(arguments), client)
+    let booted = machine.status.booted
     for (field, wanted, most) in [
       (V1.Machine.Spec.Field.memory, size.memory, booted?.memory), (.cpus, size.cpus, booted?.cpus),
     ]
@@ -154,9 +159,9 @@ public enum MachineCommands {
           "--\(field == .cpus ? "cpu" : "memory") is more than the machine booted with; add --reboot, which loses what it has in memory"
         )
       }
-      machine.machineSpec[field] = size[field]
+      machine.spec[field] = size[field]
     }
-    _ = try await client.call("PUT", path(arguments), body: machine.json)
+    _ = try await client.call("PUT", path(arguments), body: machine.untyped.json)
     try await settle(path(arguments), client)
     return 0
   }

@@ -20,7 +20,8 @@ struct MachineCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    ports = CellPortRecord(resource)
+    let machine = Typed<V1.Machine>(expecting: resource)
+    ports = CellPortRecord(machine.status.ports, createdAt: machine.metadata.createdAt)
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }

@@ -75,7 +75,7 @@ struct MachineDriver: Driver {
     case .free: try await fleet.remove(id)
     case .snapshot(let key):
       // One that was declared together with its snapshot starts first.
-      let settled = try await store.wait(for: find(key)) { $0.isSettled }
+      let settled = try await store.wait(for: find(V1.Machine.self, key).untyped) { $0.isSettled }
       guard let source = settled.flatMap({ fleet.machine($0.metadata.uid) }) else {
         throw MachineError("machine \(key.name) is not running")
       }
@@ -84,23 +84,23 @@ struct MachineDriver: Driver {
     }
   }
 
-  private func find(_ key: ResourceKey) async throws(APIError) -> Resource {
-    do { return try await store.get(key) } catch { throw error.apiError }
+  private func find<Kind>(_ kind: Kind.Type, _ key: ResourceKey) async throws(APIError) -> Typed<Kind> {
+    do { return try await store.get(kind, key) } catch { throw error.apiError }
   }
 
   /// What clones inherit from a snapshot, on whichever node that is.
   func legacy(ofSnapshot name: String, owner: String) async throws(APIError) -> V1.MachineSnapshot.Status.Clones {
-    let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))
-    if let reported = resource.machineSnapshotStatus.clones { return reported }
+    let resource = try await find(V1.MachineSnapshot.self, V1.MachineSnapshot.key(owner: owner, name: name))
+    if let reported = resource.status.clones { return reported }
     return try await snapshot(name, owner: owner).legacy
   }
 
   /// The snapshot of that name, if it is ready.
   func snapshot(_ name: String, owner: String) async throws(APIError) -> Wire.Record {
-    let resource = try await find(ResourceKey(owner: owner, kind: SnapshotCore.definition.kind, name: name))
+    let resource = try await find(V1.MachineSnapshot.self, V1.MachineSnapshot.key(owner: owner, name: name))
     guard let record = await fleet.snapshots.record(resource.metadata.uid) else {
       throw APIError(
-        .failedPrecondition, "spec.from: snapshot \(name) is not ready: \(resource.commonStatus.message ?? "")",
+        .failedPrecondition, "spec.from: snapshot \(name) is not ready: \(resource.status.message ?? "")",
         field: "spec.from")
     }
     return record

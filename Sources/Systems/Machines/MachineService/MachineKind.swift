@@ -21,10 +21,15 @@ enum MachineKind {
         PrinterColumn("AGE", "metadata.createdAt", .age),
         PrinterColumn("ADDRESSES", "status.addresses", .list, isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], validate: validate, rights: rights, consequence: consequence)
+      ], 
+      validate: { (machine, previous) throws(APIError) in
+        try validate(Typed(expecting: machine), previous.map(Typed.init(expecting:)))
+      },
+      rights: { rights(Typed(expecting: $0)) },
+      consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
     definition.site = .node { resource in
       var needs = NodeNeeds(cellOrMachine: resource)
-      needs.tie(resource, to: SnapshotCore.definition.kind, resource.machineSpec.from)
+      needs.tie(resource, to: SnapshotCore.definition.kind, Typed<V1.Machine>(expecting: resource).spec.from)
       needs.keepsData = true
       return needs
     }
@@ -42,9 +47,9 @@ enum MachineKind {
     (.from, [.image, .kernel, .disk, .driver]), (.kernel, [.image, .disk, .process, .mounts, .ports]),
   ]
 
-  @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let declared = resource.machineSpec
-    let spec = try MachineSpec(resource.spec)
+  @Sendable static func validate(_ resource: Typed<V1.Machine>, _ previous: Typed<V1.Machine>?) throws(APIError) {
+    let declared = resource.spec
+    let spec = try MachineSpec(resource.untyped.spec)
     for (field, others) in exclusions where declared.has(field) {
       if let other = others.first(where: { declared[$0] ?? [] != [] }) {
         throw .invalid("spec.\(other)", "cannot be combined with spec.\(field)", accepted: "one of them")
@@ -67,9 +72,9 @@ enum MachineKind {
     try Dependencies.check(mounts: declared[.mounts])
     try checkFiles(spec, declared)
     try PublishedPort.check(spec.ports)
-    guard let previous, let old = try? MachineSpec(previous.spec) else { return }
+    guard let previous, let old = try? MachineSpec(previous.untyped.spec) else { return }
     let changes =
-      [V1.Machine.Spec.Field.image, .from, .driver].map { ($0.rawValue, declared[$0] != previous.machineSpec[$0]) } + [
+      [V1.Machine.Spec.Field.image, .from, .driver].map { ($0.rawValue, declared[$0] != previous.spec[$0]) } + [
         ("kernel", (spec.origin == .kernel) != (old.origin == .kernel))
       ]
     if let (field, _) = changes.first(where: \.1) {
@@ -80,7 +85,7 @@ enum MachineKind {
     if spec.diskBytes < old.diskBytes {
       throw .invalid("spec.disk", "cannot shrink", accepted: "\(old.diskBytes >> 20)Mi or more")
     }
-    if spec.diskBytes > old.diskBytes, let driver = previous.machineStatus.driver ?? spec.driver, driver != "qemu" {
+    if spec.diskBytes > old.diskBytes, let driver = previous.status.driver ?? spec.driver, driver != "qemu" {
       throw .invalid("spec.disk", "cannot grow with the driver \(driver)", accepted: "\(old.diskBytes >> 20)Mi")
     }
   }
@@ -127,8 +132,8 @@ enum MachineKind {
     }
   }
 
-  @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    let spec = resource.machineSpec
+  @Sendable static func rights(_ resource: Typed<V1.Machine>) -> [NodeRight.Request] {
+    let spec = resource.spec
     let files =
       [("kernel.path", spec.kernel?.path), ("kernel.initrd", spec.kernel?.initrd)]
       + spec.disks.enumerated().map { ("disks[\($0)].source", $1.source) }
@@ -136,9 +141,9 @@ enum MachineKind {
       + files.compactMap { field, path in path.map { .init("spec." + field, .path($0, isModest: false)) } }
   }
 
-  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    guard let new = try? MachineSpec(resource.spec), let old = try? MachineSpec(previous.spec),
-      let booted = previous.machineStatus.booted,
+  @Sendable static func consequence(_ resource: Typed<V1.Machine>, _ previous: Typed<V1.Machine>) -> String? {
+    guard let new = try? MachineSpec(resource.untyped.spec), let old = try? MachineSpec(previous.untyped.spec),
+      let booted = previous.status.booted,
       new.labels[MachineSpec.Label.devices] != old.labels[MachineSpec.Label.devices]
         || new.boot.memoryBytes > booted.memory || new.boot.cpuCount > booted.cpus
         || new.diskBytes > old.diskBytes

@@ -40,14 +40,15 @@ struct MachineRoutes: Sendable {
       V1.Machine.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
       control: .fromStore(control), usage: .parts)
     workload.alternatives[.scale] = "change a machine's size with aether machine resize"
-    workload.describe = { row, machine, _ in
-      row.images = [machine.machineSpec.image].compactMap(\.self)
-      row.ports = machine.machineSpec.ports.map {
+    workload.describe = { row, resource, _ in
+      let machine = Typed<V1.Machine>(expecting: resource)
+      row.images = [machine.spec.image].compactMap(\.self)
+      row.ports = machine.spec.ports.map {
         V1.WorkloadRow.port($0.port, $0.protocol.rawValue, at: $0.hostAddress, $0.hostPort)
       }
-      row.restarts = machine.machineStatus.restarts
+      row.restarts = machine.status.restarts
       // A machine keeps running when its program has exited.
-      guard machine.phase == "Running", let process = machine.machineStatus.process, process.finishedAt != nil else {
+      guard machine.phase == "Running", let process = machine.status.process, process.finishedAt != nil else {
         return
       }
       if process.exitCode != 0 { row.setState("Degraded", message: "its program failed: \(process.message ?? "")") }
@@ -55,11 +56,11 @@ struct MachineRoutes: Sendable {
     return workload
   }
 
-  private func find(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(gateway.key(kind: V1.Machine.kind, context))
+  private func find(_ context: HTTPContext) async throws -> Typed<V1.Machine> {
+    try await gateway.store.get(V1.Machine.self, gateway.key(kind: V1.Machine.kind, context))
   }
 
-  private func use<Value>(_ resource: Resource, _ body: (Machine) async throws -> Value) async throws -> Value {
+  private func use<Value>(_ resource: Typed<V1.Machine>, _ body: (Machine) async throws -> Value) async throws -> Value {
     guard let machine = fleet.machine(resource.metadata.uid) else {
       throw APIError(.failedPrecondition, "machine \(resource.metadata.name) has not been created yet")
     }
@@ -80,25 +81,25 @@ struct MachineRoutes: Sendable {
     var attempts = 10
     while true {
       var machine = try await find(context)
-      if action == "restart", machine.machineSpec.state == .running {
-        if try await !gateway.relay(action: action, of: machine, context) {
+      if action == "restart", machine.spec.state == .running {
+        if try await !gateway.relay(action: action, of: machine.untyped, context) {
           await gateway.controller.restart(machine.metadata.uid)
         }
-        return .resource(machine)
+        return .resource(machine.untyped)
       }
-      if action == "restart", machine.machineSpec.state != .stopped {
+      if action == "restart", machine.spec.state != .stopped {
         throw APIError(
           .failedPrecondition,
-          "machine \(machine.metadata.name) is \(machine.machineSpec.state); start it or stop it first")
+          "machine \(machine.metadata.name) is \(machine.spec.state); start it or stop it first")
       }
-      if machine.machineSpec.state == .stopped, !["start", "stop", "restart"].contains(action) {
+      if machine.spec.state == .stopped, !["start", "stop", "restart"].contains(action) {
         throw APIError(
           .failedPrecondition, "machine \(machine.metadata.name) is stopped; aether machine start boots it")
       }
-      machine.machineSpec[.state] = .string(state)
+      machine.spec[.state] = .string(state)
       attempts -= 1
       do {
-        return .resource(try await gateway.declare(machine, expected: machine.metadata.revision, isControl: true))
+        return .resource(try await gateway.declare(machine.untyped, expected: machine.metadata.revision, isControl: true))
       } catch StoreError.conflict where attempts > 0 {}
     }
   }
@@ -126,12 +127,12 @@ struct MachineRoutes: Sendable {
       }
       return log.response(lines) {}
     }
-    let isConsole = wantsConsole || resource.machineSpec.process == nil
+    let isConsole = wantsConsole || resource.spec.process == nil
     let lines = try await use(resource) {
       isConsole ? try await $0.readConsole(log.query) : try await $0.readLog(process: MachineSpec.processID, log.query)
     }
     return log.response(lines) {
-      try await gateway.store.wait(for: resource) { !isConsole && $0.machineStatus.process?.finishedAt != nil }
+      try await gateway.store.wait(for: resource.untyped) { !isConsole && Typed<V1.Machine>(expecting: $0).status.process?.finishedAt != nil }
     }
   }
 
@@ -166,7 +167,7 @@ struct MachineRoutes: Sendable {
     let (hasInput, removes) = (try ExecConnection.hasInput(request), try request.queryFlag("remove"))
     let resource = try await find(context)
     if removes {
-      try gateway.authorize(.delete, kind: resource.kind, name: resource.metadata.name, by: context.caller())
+      try gateway.authorize(.delete, kind: V1.Machine.kind, name: resource.metadata.name, by: context.caller())
       try await gateway.requireApproval(toDelete: resource.key, by: context.caller())
     }
     return try await ExecConnection.response(to: request) { client in
@@ -185,15 +186,15 @@ struct MachineRoutes: Sendable {
         try await Task {
           do { _ = try await gateway.store.delete(resource.key, uid: resource.metadata.uid) } catch StoreError.notFound
           {}
-          try await gateway.store.wait(for: resource)
+          try await gateway.store.wait(for: resource.untyped)
         }.value
       }
       return exit
     }
   }
 
-  private func untilStarted(_ resource: Resource, _ client: any ExecClient, showsProgress: Bool) async throws {
-    var (now, shown) = (try await settling(resource), "")
+  private func untilStarted(_ resource: Typed<V1.Machine>, _ client: any ExecClient, showsProgress: Bool) async throws {
+    var (now, shown) = (try await settling(resource.untyped), "")
     while !now.isSettled {
       try await client.requirePresence()
       if showsProgress, now.commonStatus.message ?? "" != shown {
@@ -202,8 +203,9 @@ struct MachineRoutes: Sendable {
       }
       now = try await settling(now)
     }
-    if now.phase == "Failed" || now.phase == "BackOff" || now.machineStatus.lacksDependency {
-      throw APIError(.failedPrecondition, now.commonStatus.message ?? "")
+    let status = Typed<V1.Machine>(expecting: now).status
+    if now.phase == "Failed" || now.phase == "BackOff" || status.lacksDependency {
+      throw APIError(.failedPrecondition, status.message ?? "")
     }
   }
 }

@@ -6,8 +6,11 @@ import Model
 
 extension MachineService: DataKeeper {
   public func checkArrival(of resource: Resource) throws {
-    let spec = resource.machineSpec
     let options = machines.fleet.options
+    guard let machine = Typed<V1.Machine>(resource) else {
+      return try options.check(driver: Typed<V1.MachineSnapshot>(resource)?.status.driver ?? options.driver)
+    }
+    let spec = machine.spec
     let uses = [
       ("kernel", spec.kernel != nil), ("disks", !spec.disks.isEmpty),
       ("mounts", spec.mounts.contains { $0.source != nil }),
@@ -15,7 +18,7 @@ extension MachineService: DataKeeper {
     if let (field, _) = uses.first(where: \.1) {
       throw APIError(.failedPrecondition, "spec.\(field) names files of its node; copy them, and declare it again")
     }
-    try options.check(driver: resource.machineStatus.driver ?? options.driver)
+    try options.check(driver: machine.status.driver ?? options.driver)
   }
 
   public func halt(_ resources: [Resource]) async throws -> [String: [String: String]] {

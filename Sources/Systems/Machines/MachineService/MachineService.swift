@@ -93,10 +93,12 @@ public struct MachineService: Service {
 
   /// A clone's specification gets what it inherits, so that quotas count it and it outlasts the snapshot.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    var spec = resource.machineSpec
-    try CellNetworkSpec.checkNames(in: spec[.network], previous: previous?.machineSpec[.network])
+    guard var machine = Typed<V1.Machine>(resource) else { return resource }
+    let previous = previous.map(Typed<V1.Machine>.init(expecting:))
+    var spec = machine.spec
+    try CellNetworkSpec.checkNames(in: spec[.network], previous: previous?.spec[.network])
     guard let name = spec.from else { return resource }
-    var inherited = previous?.machineSpec ?? .empty
+    var inherited = previous?.spec ?? .empty
     if previous == nil {
       let legacy = try await machines.legacy(ofSnapshot: name, owner: resource.metadata.owner)
       let wanted = try MachineSpec(resource.spec)
@@ -118,22 +120,22 @@ public struct MachineService: Service {
     // Only those in memory.
     let mounts = inherited.mounts.filter { $0.has(.tmpfs) || $0.has(.secret) || $0.has(.config) }
     if !spec.has(.mounts), !mounts.isEmpty { spec.mounts = mounts }
-    var resource = resource
-    resource.machineSpec = spec
+    machine.spec = spec
     // Another node may have reported what it inherits.
-    if previous == nil { _ = try MachineSpec(resource.spec) }
-    return resource
+    if previous == nil { _ = try MachineSpec(machine.untyped.spec) }
+    return machine.untyped
   }
 
   /// A snapshot has everything that can be seen in its machine.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    if resource.kind == V1.MachineSnapshot.kind {
-      return [(.exec, V1.Machine.kind, resource.machineSnapshotSpec.machine)]
+    if let snapshot = Typed<V1.MachineSnapshot>(resource) {
+      return [(.exec, V1.Machine.kind, snapshot.spec.machine)]
     }
-    guard resource.kind == V1.Machine.kind else { return [] }
-    var accesses = resource.machineSpec.dependencies.accesses
-    if previous == nil, let name = resource.machineSpec.from { accesses.append((.exec, V1.MachineSnapshot.kind, name)) }
-    if resource.machineSpec.autoRemove == true, previous?.machineSpec.autoRemove != true {
+    guard let machine = Typed<V1.Machine>(resource) else { return [] }
+    let previous = previous.flatMap(Typed<V1.Machine>.init(_:))
+    var accesses = machine.spec.dependencies.accesses
+    if previous == nil, let name = machine.spec.from { accesses.append((.exec, V1.MachineSnapshot.kind, name)) }
+    if machine.spec.autoRemove == true, previous?.spec.autoRemove != true {
       accesses.append((.delete, V1.Machine.kind, resource.metadata.name))
     }
     return accesses

@@ -27,7 +27,7 @@ struct SnapshotCore: WorkloadCore {
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      needs.tie(resource, to: V1.Machine.kind, resource.machineSnapshotSpec.machine)
+      needs.tie(resource, to: V1.Machine.kind, Typed<V1.MachineSnapshot>(expecting: resource).spec.machine)
       (needs.keepsData, needs.features) = (true, [NodeNeeds.machines])
       return needs
     })

@@ -59,11 +59,11 @@ enum ControlCommands {
           let isNew = action == "restart" || (action == "start" && hasEnded)
           try await RolloutCommands.follow(target, after: isNew ? before : nil, client, deadline)
         } else if waits, target.kind == V1.Process.kind {
-          try await wait(for: action, target, before, client, deadline)
+          try await wait(for: action, target, Fetched(answer: before), client, deadline)
         } else if waits, target.kind == V1.Job.kind {
           // A run may take hours; aether wait is for that.
           try await Waiting.poll(deadline) {
-            let last = try await client.resource(target.path).jobStatus.runs.last
+            let last = Fetched<V1.Job>(answer: try await client.resource(target.path)).status.runs.last
             return (action != "stop" || last?.phase != .running, "\(target) is still running")
           }
         } else if waits {
@@ -110,12 +110,12 @@ enum ControlCommands {
       let name = String(word.trimmingPrefix("cell/"))
       let path = "/v1/cells/" + APIClient.segment(name)
       // A container of a pod has the name of its cell.
-      guard !name.contains("/"), var cell = try? await client.resource(path), cell.cellSpec.stopped == true else {
+      guard !name.contains("/"), var cell = try? await Fetched<V1.Cell>(answer: client.resource(path)), cell.spec.stopped == true else {
         others.append(word)
         continue
       }
-      cell.cellSpec.stopped = nil
-      _ = try await client.call("PUT", path, body: cell.without(.status).json)
+      cell.spec.stopped = nil
+      _ = try await client.call("PUT", path, body: cell.untyped.without(.status).json)
       if let deadline {
         try await Waiting.poll(deadline) {
           let now = try await client.resource(path)
@@ -130,11 +130,11 @@ enum ControlCommands {
   }
 
   private static func wait(
-    for action: String, _ process: V1.WorkloadPart, _ before: V1.Resource, _ client: APIClient,
+    for action: String, _ process: V1.WorkloadPart, _ before: Fetched<V1.Process>, _ client: APIClient,
     _ deadline: ContinuousClock.Instant
   ) async throws {
     // Kubernetes reports no pid.
-    let wasRunning = before.processStatus.pid != nil || ["Running", "Unready"].contains(before.commonStatus.phase)
+    let wasRunning = before.status.pid != nil || ["Running", "Unready"].contains(before.status.phase)
     let keepsRun = action == "start" && wasRunning
     try await Waiting.poll(deadline) {
       let now = try await client.resource(process.path)
@@ -142,7 +142,7 @@ enum ControlCommands {
       let state = "process \(process.name) is \(phase)" + (now.commonStatus.message.map { ": \($0)" } ?? "")
       guard now.isObserved else { return (false, state) }
       if action == "stop" { return (phase == "Stopped", state) }
-      guard keepsRun || ProcessRunMark(now) != ProcessRunMark(before) else { return (false, state) }
+      guard keepsRun || ProcessRunMark(now) != ProcessRunMark(before.untyped) else { return (false, state) }
       if phase == "Failed" || phase == "BackOff" { throw APIError(.failedPrecondition, state) }
       return (phase == "Running" || phase == "Completed", state)
     }

@@ -15,7 +15,7 @@ enum RolloutCommands {
     "NAME", "a deployment or pod, such as web", completion: .dynamic("workloads:scale"))
 
   /// The fields of a specification that stay when it returns to an earlier revision.
-  private static let keptFields: [V1.Deployment.Spec.Field] = [.replicas, .everyNode, .stopped, .rollout]
+  private static let keptFields = [V1.Deployment.Spec.Field.replicas, .everyNode, .stopped, .rollout].map(\.rawValue)
 
   private static func target(_ arguments: ParsedArguments) async throws -> (V1.WorkloadPart, APIClient) {
     let client = try APIClient(arguments)
@@ -45,7 +45,7 @@ enum RolloutCommands {
   private static let history = Command("history", "List recent revisions", options: [.json], operands: [operand]) {
     arguments in
     let (target, client) = try await Self.target(arguments)
-    let status = try await client.resource(target.path).deploymentStatus
+    let status = try await client.resource(target.path).replicatedStatus
     var table = Table(["REVISION", "CREATED", "OUTCOME", "CAUSE"])
     for revision in status.history {
       table.add([
@@ -54,7 +54,7 @@ enum RolloutCommands {
       ])
     }
     try Output.write(
-      JSON.null.with(["revision": status[.revision], "items": status.history.json]), arguments, or: table.text)
+      JSON.null.with(["revision": status.revision.map(JSON.integer), "items": status.history.json]), arguments, or: table.text)
     return 0
   }
 
@@ -68,15 +68,16 @@ enum RolloutCommands {
     let deadline = try Waiting.deadline(arguments)
     let (target, client) = try await Self.target(arguments)
     var resource = try await client.resource(target.path)
-    let spec = resource.deploymentSpec
-    let revisions = resource.deploymentStatus.history.map { revision in
+    let current = resource.spec.objectValue ?? [:]
+    let revisions = resource.replicatedStatus.history.map { revision in
       (
         number: "\(revision.revision)", isComplete: revision.outcome == .complete,
-        template: resource.deploymentStatus.templates[revision.template] ?? [:]
+        template: resource.replicatedStatus.templates[revision.template] ?? [:]
       )
     }
-    var declared = spec.without(keptFields).object
-    if target.kind == V1.Deployment.kind {
+    var declared = current
+    for field in keptFields { declared[field] = nil }
+    if let spec = Fetched<V1.Deployment>(resource)?.spec {
       declared = V1.Deployment.Spec(cell: spec.cell ?? .empty, process: spec.process ?? .empty).object
       declared["replicaVolumes"] = spec[.replicaVolumes]
     }
@@ -91,8 +92,9 @@ enum RolloutCommands {
         "\(target) has no " + (wanted.map { "revision \($0)" } ?? "earlier revision that differs")
           + "; it has \(revisions.map(\.number).joined(separator: ", "))")
     }
-    resource.spec = chosen.template
-    for field in keptFields { resource.deploymentSpec[field] = spec[field] }
+    var restored = chosen.template.objectValue ?? [:]
+    for field in keptFields { restored[field] = current[field] }
+    resource.spec = .object(restored)
     _ = try await client.call("PUT", target.path, body: resource.without(.status).json)
     try Output.write("\(target) returns to revision \(chosen.number)\n")
     if !arguments.flag("no-wait") { try Output.write(try await follow(target, after: nil, client, deadline) + "\n") }
@@ -107,19 +109,20 @@ enum RolloutCommands {
   static func follow(
     _ deployment: V1.WorkloadPart, after earlier: V1.Resource?, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws -> String {
-    func latest(_ resource: V1.Resource) -> Int64? { resource.deploymentStatus.history.last?.revision }
+    func latest(_ resource: V1.Resource) -> Int64? { resource.replicatedStatus.history.last?.revision }
     var (shown, result) = ("", "")
     try await Waiting.poll(deadline) {
       let now = try await client.resource(deployment.path)
-      let status = now.deploymentStatus
+      let status = now.commonStatus
+      let revision = now.replicatedStatus.revision ?? 0
       let message = "\(deployment): " + Readable.whole(status.message ?? "pending")
       let isStarted = earlier?.isObserved == false
       guard now.isObserved, isStarted || earlier.map({ latest($0) != latest(now) }) ?? true else {
         return (false, message)
       }
       switch status.phase {
-      case "Running": result = "runs revision \(status.revision ?? 0)"
-      case "Completed": result = "has completed revision \(status.revision ?? 0)"
+      case "Running": result = "runs revision \(revision)"
+      case "Completed": result = "has completed revision \(revision)"
       case "Stopped": result = "is stopped"
       case _ where status.reason == "RolledBack" || status.phase == "Failed":
         throw APIError(.failedPrecondition, message)
@@ -129,6 +132,14 @@ enum RolloutCommands {
       return (!result.isEmpty, message)
     }
     return "\(deployment) \(result)"
+  }
+}
+
+extension V1.Resource {
+  /// The status of a deployment or pod.
+  fileprivate var replicatedStatus: any ReplicatedStatus {
+    if let pod = Fetched<V1.Pod>(self) { return pod.status }
+    return Fetched<V1.Deployment>(answer: self).status
   }
 }
 

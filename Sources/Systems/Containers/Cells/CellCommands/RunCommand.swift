@@ -83,15 +83,15 @@ package enum RunCommand {
     }
     do {
       var notice: String?
-      try await wait(path, client) { cell in
-        guard cell.cellStatus.readyAt != nil else { return false }
-        notice = cell.commonStatus.notice
+      try await wait(for: V1.Cell.self, path, client) { cell in
+        guard cell.status.readyAt != nil else { return false }
+        notice = cell.untyped.commonStatus.notice
         return true
       }
       if let notice { Output.error(notice) }
       _ = try await client.call(
         "POST", "/v1/processes", body: manifest(V1.Process.kind, process, processSpec.json))
-      try await wait("/v1/processes/" + APIClient.segment(process), client) { $0.processStatus.startedAt != nil }
+      try await wait(for: V1.Process.self, "/v1/processes/" + APIClient.segment(process), client) { $0.status.startedAt != nil }
       if spec != cellSpec {
         _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, cellSpec.json))
       }
@@ -107,10 +107,10 @@ package enum RunCommand {
   }
 
   /// Waits until a resource has started, or says why it will not.
-  private static func wait(_ path: String, _ client: APIClient, hasStarted: (V1.Resource) -> Bool) async throws {
+  private static func wait<Kind>(for kind: Kind.Type, _ path: String, _ client: APIClient, hasStarted: (Fetched<Kind>) -> Bool) async throws {
     try await Waiting.poll(.now + .seconds(300)) {
-      let resource = try await client.resource(path)
-      let status = resource.commonStatus
+      let resource = Fetched<Kind>(answer: try await client.resource(path))
+      let status = resource.untyped.commonStatus
       let message = status.message ?? "it has not started"
       // In a cluster it is also pending, without a reason, on the way to its node.
       if !hasStarted(resource), status.observedGeneration != nil || status.reason != nil,

@@ -40,8 +40,9 @@ struct CellCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    ports = CellPortRecord(resource)
-    layer = resource.cellStatus.layer
+    let cell = Typed<V1.Cell>(expecting: resource)
+    ports = CellPortRecord(cell.status.ports, createdAt: cell.metadata.createdAt)
+    layer = cell.status.layer
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -182,7 +183,7 @@ struct CellCore: WorkloadCore {
     }
     var spec = spec
     spec.hadFiles = layer.map { _ in view.resource.replicated == nil ? .own : .ofReplica }
-    spec.pinnedImage = view.resource.pinnedImage
+    spec.pinnedImage = Typed<V1.Cell>(expecting: view.resource).pinnedImage
     spec.pathLimit = view.resource.metadata.pathLimit
     switch spec.references.version(in: view) {
     case .known(let version): spec.filesVersion = version

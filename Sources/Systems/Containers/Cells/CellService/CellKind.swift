@@ -11,10 +11,10 @@ enum CellKind {
   static let definition = {
     var definition = embedded
     definition.nests = true
-    definition.hasOwnFiles = hasOwnFiles
+    definition.hasOwnFiles = { hasOwnFiles(Typed(expecting: $0)) }
     definition.site = .node { cell in
       var needs = NodeNeeds(cellOrMachine: cell)
-      if writesToRootDirectory(cell) { needs.writesToHost = true }
+      if writesToRootDirectory(Typed(expecting: cell)) { needs.writesToHost = true }
       return needs
     }
     definition.peers = PodCell.containerRule
@@ -44,24 +44,28 @@ enum CellKind {
       PrinterColumn("AGE", "metadata.createdAt", .age),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    validate: validate, rights: rights, consequence: consequence)
+    validate: { (cell, previous) throws(APIError) in
+      try validate(Typed(expecting: cell), previous.map(Typed.init(expecting:)))
+    },
+    rights: { rights(Typed(expecting: $0)) },
+    consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
 
-  @Sendable static func hasOwnFiles(_ cell: Resource) -> Bool {
-    let spec = cell.cellSpec
+  @Sendable static func hasOwnFiles(_ cell: Typed<V1.Cell>) -> Bool {
+    let spec = cell.spec
     return spec.root.image != nil && spec.root.mode != .readOnly && spec.autoRemove != true
   }
 
   /// Whether its root is a directory of the node, which it changes.
-  static func writesToRootDirectory(_ cell: Resource) -> Bool {
-    cell.cellSpec.root.image == nil && cell.cellSpec.root.mode == .readWrite
+  static func writesToRootDirectory(_ cell: Typed<V1.Cell>) -> Bool {
+    cell.spec.root.image == nil && cell.spec.root.mode == .readWrite
   }
 
   static let lossOfFiles = "; its writable layer moves to the trash"
 
   /// No field is immutable: limits, ports and `paused` change in place, everything else by recreating the cell, which
   /// its status announces.
-  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    guard let new = try? CellSpec(resource.spec), let old = try? CellSpec(previous.spec),
+  @Sendable static func consequence(_ resource: Typed<V1.Cell>, _ previous: Typed<V1.Cell>) -> String? {
+    guard let new = try? CellSpec(resource.untyped.spec), let old = try? CellSpec(previous.untyped.spec),
       new.fingerprint != old.fingerprint
     else { return nil }
     return "the cell is recreated: its processes restart and lose what they keep in memory"
@@ -86,9 +90,9 @@ enum CellKind {
     }
   }
 
-  @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let spec = try CellSpec(resource.spec)
-    let declared = resource.cellSpec
+  @Sendable static func validate(_ resource: Typed<V1.Cell>, _ previous: Typed<V1.Cell>?) throws(APIError) {
+    let spec = try CellSpec(resource.untyped.spec)
+    let declared = resource.spec
     try spec.limits.check(path: "spec.limits")
     let root = declared.root
     if root.image != nil, root.path != nil {
@@ -137,7 +141,7 @@ enum CellKind {
         "spec.ports", "cannot be published without {}", otherFields: ["spec.namespaces.network"],
         accepted: "no ports: servers in this cell listen directly on the node")
     }
-    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.cellSpec.limits != declared.limits {
+    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.spec.limits != declared.limits {
       throw .invalid(
         "spec.limits.memory", "is \(bytes) bytes, too little for any program to start",
         accepted: "1Mi or more, such as 128Mi")

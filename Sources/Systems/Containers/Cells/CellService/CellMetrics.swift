@@ -31,15 +31,15 @@ final class CellMetrics: Sendable {
       add(kind, "ready", "1 in the phase Running, else 0.") { $0.resource.phase == "Running" ? 1 : 0 }
     }
     add(V1.Process.kind, "restarts_total", "Restarts since its specification changed.") {
-      Double($0.resource.processStatus.restarts)
+      Typed<V1.Process>($0.resource).map { Double($0.status.restarts) }
     }
     add(V1.Process.kind, "oom_kills_total", "Runs that were killed for lack of memory.") {
-      Double($0.resource.processStatus.outOfMemoryKills)
+      Typed<V1.Process>($0.resource).map { Double($0.status.outOfMemoryKills) }
     }
     for field in [V1.ReplicaCounts.Field.wanted, .ready, .updated] {
       for kind in [V1.Deployment.kind, V1.Pod.kind] {
         add(kind, "replicas_\(field)", "Replicas that are \(field).") {
-          $0.resource.deploymentStatus.replicas?[field]?.doubleValue
+          ReplicatedWorkload($0.resource)?.status.replicas?[field]?.doubleValue
         }
       }
     }

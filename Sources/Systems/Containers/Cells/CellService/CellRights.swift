@@ -7,8 +7,8 @@ import NodeAPI
 
 extension CellKind {
   /// The node rights that a cell needs, by field. Only declared fields count: defaults need no rights.
-  @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    let spec = resource.cellSpec
+  @Sendable static func rights(_ cell: Typed<V1.Cell>) -> [NodeRight.Request] {
+    let spec = cell.spec
     var requests: [NodeRight.Request] = []
     if spec.privileged == true { requests.append(.init("spec.privileged", .privileged)) }
     for name in spec.namespaces.shared { requests.append(.init("spec.namespaces.\(name)", .namespace(name))) }
@@ -29,12 +29,15 @@ extension CellKind {
 
 extension CellService {
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard kinds.contains(where: { $0.definition.kind == resource.kind }) else { return [] }
-    let spec = resource.cellSpec
-    let name = resource.metadata.name
-    let values =
-      spec.mounts.compactMap(ValueReference.init)
-      + resource.processSpec.environment.compactMap { ValueReference($0.value) }
+    if let cell = Typed<V1.Cell>(resource) { return accesses(ofCell: cell, previous: previous.flatMap(Typed.init(_:))) }
+    guard let process = Typed<V1.Process>(resource) else { return [] }
+    return process.spec.environment.compactMap { ValueReference($0.value) }.map { (.get, $0.kind.name, $0.name) }
+  }
+
+  private static func accesses(ofCell cell: Typed<V1.Cell>, previous: Typed<V1.Cell>?) -> [ResourceAccess] {
+    let spec = cell.spec
+    let name = cell.metadata.name
+    let values = spec.mounts.compactMap(ValueReference.init)
     var accesses: [ResourceAccess] = values.map { (.get, $0.kind.name, $0.name) }
     // It reads and writes the files, as a backup and a restore do.
     accesses += spec.mounts.compactMap(\.volume).map { (.exec, VolumeMount.kind, $0) }
@@ -45,9 +48,9 @@ extension CellService {
     }
     // It reads and writes the files of the other containers.
     if spec.mounts.contains(where: { $0.emptyDir != nil }) { accesses.append((.exec, V1.Cell.kind, parent)) }
-    func commands(_ cell: Resource?) -> [[String]] { cell?.cellSpec.services.compactMap(\.check.exec.nonEmpty) ?? [] }
-    if !commands(resource).allSatisfy(commands(previous).contains) { accesses.append((.exec, V1.Cell.kind, name)) }
-    if spec.autoRemove == true, previous?.cellSpec.autoRemove != true { accesses.append((.delete, V1.Cell.kind, name)) }
+    func commands(_ cell: Typed<V1.Cell>?) -> [[String]] { cell?.spec.services.compactMap(\.check.exec.nonEmpty) ?? [] }
+    if !commands(cell).allSatisfy(commands(previous).contains) { accesses.append((.exec, V1.Cell.kind, name)) }
+    if spec.autoRemove == true, previous?.spec.autoRemove != true { accesses.append((.delete, V1.Cell.kind, name)) }
     return accesses
   }
 }

@@ -63,8 +63,8 @@ public struct CellService: Service, NodeProvider {
     supplies.pins = context.service((any ImageLibrary).self).map { ImagePins($0.store, kind: V1.Cell.kind) }
     supplies.logs = KeptLogs(context)
     let running = await node.list().map(\.configuration)
-    let declared = try await store.all(kind: V1.Cell.kind).filter {
-      !$0.isDeleting && $0.cellSpec.autoRemove != true && ($0.metadata.node == nil || context.membership.hosts($0))
+    let declared = try await store.all(V1.Cell.self).filter {
+      !$0.isDeleting && $0.spec.autoRemove != true && ($0.metadata.node == nil || context.membership.hosts($0.untyped))
     }
     await supplies.layers?.record(running: running, declared: declared)
     let uids = Set(declared.map(\.metadata.uid))
@@ -89,10 +89,11 @@ public struct CellService: Service, NodeProvider {
   public var driver: (any Driver)? { cells }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    guard resource.kind == V1.Cell.kind else { return resource }
+    guard let cell = Typed<V1.Cell>(resource) else { return resource }
     if previous == nil { try await store.refuse(resource, ifNamedLike: [V1.Deployment.kind, V1.Pod.kind]) }
-    try await store.refuse(ifForeignReplica: resource)
-    try CellNetworkSpec.checkNames(in: resource.cellSpec[.network], previous: previous?.cellSpec[.network])
+    try await store.refuse(ifForeignReplica: cell)
+    let earlier = previous.flatMap(Typed<V1.Cell>.init(_:))
+    try CellNetworkSpec.checkNames(in: cell.spec[.network], previous: earlier?.spec[.network])
     return resource
   }
 

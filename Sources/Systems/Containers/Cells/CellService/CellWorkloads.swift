@@ -13,8 +13,8 @@ extension CellRoutes {
       var workload = Workload(
         kind, logs: .parts, exec: .parts, copy: .parts, ports: .parts, control: control(kind),
         scale: .fromStore { try await scale(kind, $0, $1) }, usage: .parts)
-      workload.describe = WorkloadRows.replicated
-      workload.parts = parts(ofReplicated:for:container:)
+      workload.describe = { WorkloadRows.replicated(&$0, ReplicatedWorkload(expecting: $1), inside: $2) }
+      workload.parts = { try await parts(ofReplicated: ReplicatedWorkload(expecting: $0), for: $1, container: $2) }
       workload.hasContainers = kind == V1.Pod.kind
       return workload
     }
@@ -26,13 +26,13 @@ extension CellRoutes {
       guard verb.action == .exec, let cell = ResourceName.parent(process.metadata.name) else { return .one(process) }
       return .one(try await gateway.find(ResourceKey(owner: process.metadata.owner, kind: V1.Cell.kind, name: cell)))
     }
-    process.describe = WorkloadRows.process
+    process.describe = { row, process, _ in WorkloadRows.process(&row, Typed(expecting: process)) }
     process.alternatives[.scale] = "declare a deployment to run replicas of a process"
     var cell = Workload(
       V1.Cell.kind, logs: .parts, exec: .own(exec), copy: .own(copy), ports: .own(forwardPort), control: .parts,
       usage: .parts)
-    cell.parts = { cell, verb, _ in try await parts(ofCell: cell, for: verb) }
-    cell.describe = WorkloadRows.cell
+    cell.parts = { cell, verb, _ in try await parts(ofCell: Typed(expecting: cell), for: verb) }
+    cell.describe = { WorkloadRows.cell(&$0, Typed(expecting: $1), inside: $2) }
     // A cell with a single process named `main`, as `aether run` declares it, is shown as one workload.
     cell.includes = { $0.count == 1 && $0[0].kind == V1.Process.kind && ResourceName.leaf($0[0].key.name) == "main" }
     cell.alternatives[.scale] = "declare a deployment or pod to run replicas of a cell"
@@ -44,36 +44,34 @@ extension CellRoutes {
   }
 
   /// Returns the resources that a verb on a cell acts on.
-  private func parts(ofCell cell: Resource, for verb: Verb) async throws -> Workload.Parts {
+  private func parts(ofCell cell: Typed<V1.Cell>, for verb: Verb) async throws -> Workload.Parts {
     let name = cell.metadata.name
     switch verb.action {
     case .exec:
-      guard let first = cell.cellSpec.containers.first else { return .one(cell) }
-      return .one(try await gateway.find(ResourceKey(owner: cell.key.owner, kind: cell.kind, name: "\(name)/\(first)")))
+      guard let first = cell.spec.containers.first else { return .one(cell.untyped) }
+      return .one(try await gateway.find(ResourceKey(owner: cell.key.owner, kind: V1.Cell.kind, name: "\(name)/\(first)")))
     case .logs, .control:
-      if verb == .start, cell.cellSpec.stopped == true, ResourceName.parent(name) == nil {
+      if verb == .start, cell.spec.stopped == true, ResourceName.parent(name) == nil {
         throw APIError(.failedPrecondition, "cell \(name) is stopped; remove spec.stopped, as aether start does")
       }
       func isOwn(_ process: Resource) -> Bool { ResourceName.parent(process.metadata.name) == name }
-      var processes = try await processes(in: cell)
+      var processes = try await processes(in: cell.key)
       // The runs of jobs must not be started again.
       if verb != .logs { processes.removeAll { !isOwn($0) || $0.metadata.labels["aether/job"] != nil } }
       guard let first = processes.first else { throw APIError(.notFound, "cell \(name) has no processes") }
       return processes.count == 1 && isOwn(first) ? .one(first) : .all(processes)
-    default: return .one(cell)
+    default: return .one(cell.untyped)
     }
   }
 
   /// Returns the resources that a verb on a deployment or pod acts on, or `nil` if `container` names one of its
   /// replicas.
-  @Sendable private func parts(ofReplicated workload: Resource, for verb: Verb, container: String?) async throws
+  private func parts(ofReplicated workload: ReplicatedWorkload, for verb: Verb, container: String?) async throws
     -> Workload.Parts?
   {
     let name = workload.metadata.name
-    let replicas = workload.deploymentStatus.replicas?.cells ?? []
-    let containers =
-      workload.kind == V1.Pod.kind
-      ? workload.podSpec.containers.map(\.name) + workload.podSpec.initContainers.map(\.name) : []
+    let replicas = workload.status.replicas?.cells ?? []
+    let containers = workload.containerNames
     if let container, !containers.contains(container) {
       if replicas.contains("\(name)/\(container)") { return nil }
       throw APIError(
@@ -81,7 +79,7 @@ extension CellRoutes {
     }
     func cells(_ container: String?) async throws -> [Resource] {
       // The replicas of the current revision come first, because they stay longest.
-      let current = "\(name)/v\(workload.deploymentStatus.revision ?? 0)-"
+      let current = "\(name)/v\(workload.status.revision ?? 0)-"
       var cells: [Resource] = []
       for replica in replicas.filter({ $0.hasPrefix(current) }) + replicas.filter({ !$0.hasPrefix(current) }) {
         let key = ResourceKey(
@@ -91,15 +89,15 @@ extension CellRoutes {
       return cells
     }
     let noReplicaError = APIError(
-      .failedPrecondition, "\(workload.kind.lowercased()) \(name) has no replica; it is \(workload.phase ?? "Pending")")
+      .failedPrecondition, "\(workload.key.kind.lowercased()) \(name) has no replica; it is \(workload.phase ?? "Pending")")
     switch verb.action {
     case .exec:
       guard let cell = try await preferredCell(of: cells(container ?? containers.first)) else { throw noReplicaError }
       return .one(cell)
-    case .control where container == nil, .apply where container == nil: return .one(workload)
+    case .control where container == nil, .apply where container == nil: return .one(workload.untyped)
     case .apply: throw APIError(.failedPrecondition, "containers have no replicas of their own; scale pod \(name)")
     case .logs, .control:
-      let processes = try await processes(in: workload).filter {
+      let processes = try await processes(in: workload.key).filter {
         container == nil || $0.metadata.labels["aether/container"] == container
       }
       guard verb == .logs || !processes.isEmpty else { throw noReplicaError }
@@ -108,8 +106,8 @@ extension CellRoutes {
     }
   }
 
-  private func processes(in outer: Resource) async throws -> [Resource] {
-    try await gateway.store.all(kind: V1.Process.kind, inside: outer.key)
+  private func processes(in outer: ResourceKey) async throws -> [Resource] {
+    try await gateway.store.all(kind: V1.Process.kind, inside: outer)
   }
 
   /// Returns the first cell whose main process is running, or else the first whose process is not being deleted.

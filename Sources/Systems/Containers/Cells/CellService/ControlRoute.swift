@@ -41,13 +41,13 @@ extension CellRoutes {
         .failedPrecondition,
         "process \(key.name) is a replica; stop \(whole.kind.lowercased()) \(whole.name), or lower its replicas")
     }
-    // Deployments and pods have the same field.
-    let wasStopped = resource.processSpec.stopped == true
+    let process = Typed<V1.Process>(resource)
+    let wasStopped = (process?.spec.stopped ?? ReplicatedWorkload(resource)?.spec.stopped) == true
     if action == .reload {
       try await reload(resource, signal: signal, context)
     } else if wasStopped != (action == .stop) {
       return .resource(try await setStopped(action == .stop, resource, graceSeconds: grace))
-    } else if grace == 0, resource.processStatus.pid != nil {
+    } else if grace == 0, process?.status.pid != nil {
       // Cuts short the grace period of an earlier stop. It fails if the process has just ended.
       try? await reload(resource, signal: "SIGKILL", context)
     } else if action == .restart || (action == .start && ["Completed", "Failed", "BackOff"].contains(resource.phase)) {
@@ -61,38 +61,37 @@ extension CellRoutes {
 
   /// The grace period is stored together with `stopped`, so that it reaches the node and outlasts the daemon.
   private func setStopped(_ isStopped: Bool, _ given: Resource, graceSeconds: Int64?) async throws -> Resource {
-    guard graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil else {
+    guard var process = Typed<V1.Process>(given), graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil else {
       return try await gateway.setStopped(isStopped, given)
     }
-    var process = given
     for attempt in 1... {
       process.metadata.annotations[StopRule.graceAnnotation] = graceSeconds.map { String($0) }
-      process.processSpec.stopped = isStopped ? true : nil
+      process.spec.stopped = isStopped ? true : nil
       do {
-        return try await gateway.declare(process, expected: process.metadata.revision, isControl: true)
+        return try await gateway.declare(process.untyped, expected: process.metadata.revision, isControl: true)
       } catch StoreError.conflict where attempt < 10 {
-        process = try await gateway.find(process.key)
+        process = try await gateway.store.get(V1.Process.self, process.key)
       }
     }
-    return process
+    return process.untyped
   }
 
   /// - Parameter name: of a signal, instead of `reload.signal`.
   private func reload(_ resource: Resource, signal name: String?, _ context: HTTPContext) async throws {
-    var processes = [resource]
+    var processes = [resource].compactMap(Typed<V1.Process>.init(_:))
     if resource.kind != V1.Process.kind {
       let replicas = try await DeploymentDriver(gateway.store).observe(resource.key)?.replicas ?? []
       processes = replicas.filter { !$0.isDeleting }.flatMap(\.containers).filter { !$0.isInit }.compactMap(\.process)
     }
     // A node without a daemon reports no pid.
-    processes.removeAll { $0.processStatus.pid == nil && ($0.phase != "Running" || gateway.backend(of: $0) == nil) }
+    processes.removeAll { $0.status.pid == nil && ($0.phase != "Running" || gateway.backend(of: $0.untyped) == nil) }
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }
-    for process in processes where try await !gateway.relay(action: "reload", signal: name, of: process, context) {
+    for process in processes where try await !gateway.relay(action: "reload", signal: name, of: process.untyped, context) {
       let uid = process.metadata.uid
       let signal = PosixSignal(
-        rawValue: try name.flatMap { SignalName.number($0) } ?? ProcessSpec(process.spec).reloadSignal)
+        rawValue: try name.flatMap { SignalName.number($0) } ?? ProcessSpec(process.untyped.spec).reloadSignal)
       guard let cell = await gateway.controller.host(of: uid) else { continue }
       do { try await node.host(of: cell).signal(cell: cell, process: uid, signal) } catch {
         throw APIError(node: error)

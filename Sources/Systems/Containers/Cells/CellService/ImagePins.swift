@@ -1,3 +1,4 @@
+import ContainersSchema
 import Images
 import Logging
 import Model
@@ -79,17 +80,17 @@ final class ImagePins: Sendable {
   }
 }
 
-extension Resource {
+extension Typed<V1.Cell> {
   /// The name of the cell's image, or `nil` if it has none or names it by digest.
   var imageTag: String? {
-    cellSpec.root.image.flatMap {
+    spec.root.image.flatMap {
       $0.contains("@") || $0.hasPrefix("sha256:") || $0.allSatisfy(\.isHexDigit) ? nil : $0
     }
   }
 
   /// The digest of the image that a replica's cell was given by its revision.
   var pinnedImage: String? {
-    guard let pin = metadata.annotations[ImagePins.annotation], replicated != nil, let tag = imageTag,
+    guard let pin = metadata.annotations[ImagePins.annotation], untyped.replicated != nil, let tag = imageTag,
       pin.hasPrefix(tag + "@sha256:")
     else { return nil }
     return String(pin.dropFirst(tag.count + 1))

@@ -25,7 +25,7 @@ struct ProcessCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    history = ProcessHistory(resource.processStatus)
+    history = ProcessHistory(Typed<V1.Process>(expecting: resource).status)
     // An earlier daemon may have ended while it waited for the clients of a deleted one.
     if ["Running", "Terminating"].contains(resource.phase) { readyRun = history.current }
   }

@@ -153,7 +153,7 @@ extension ProcessHistory {
       let page = try await store.list(kind: V1.Process.kind, limit: StoreLimits.batchWritesMax, continue: next)
       let writes = page.items.compactMap { resource -> Write? in
         guard resource.metadata.node == nil || own.contains(resource.metadata.uid) else { return nil }
-        var status = resource.processStatus
+        var status = Typed<V1.Process>(expecting: resource).status
         var history = ProcessHistory(status)
         guard history.current != nil else { return nil }
         history.isStopping = true

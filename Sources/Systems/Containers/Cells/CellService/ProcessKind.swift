@@ -37,10 +37,15 @@ enum ProcessKind {
       PrinterColumn("COMMAND", "spec.command", .list, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    parentKind: V1.Cell.kind, validate: validate, rights: rights, consequence: consequence)
+    parentKind: V1.Cell.kind, 
+    validate: { (process, previous) throws(APIError) in
+      try validate(Typed(expecting: process), previous.map(Typed.init(expecting:)))
+    },
+    rights: { rights(Typed(expecting: $0)) },
+    consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
 
-  @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
-    guard let new = try? ProcessSpec(resource.spec), let old = try? ProcessSpec(previous.spec) else { return nil }
+  @Sendable static func consequence(_ resource: Typed<V1.Process>, _ previous: Typed<V1.Process>) -> String? {
+    guard let new = try? ProcessSpec(resource.untyped.spec), let old = try? ProcessSpec(previous.untyped.spec) else { return nil }
     if new.isStopped != old.isStopped { return new.isStopped ? "the process stops" : "the process starts" }
     return new.isStopped || new.fingerprint == old.fingerprint ? nil : "the process restarts"
   }
@@ -53,8 +58,8 @@ enum ProcessKind {
   }
 
   /// No field is immutable: those that say when and how it starts and ends take effect at once, others by a restart.
-  @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let spec = try ProcessSpec(resource.spec)
+  @Sendable static func validate(_ resource: Typed<V1.Process>, _ previous: Typed<V1.Process>?) throws(APIError) {
+    let spec = try ProcessSpec(resource.untyped.spec)
     if spec.command.first?.isEmpty == true { throw .invalid("spec.command[0]", "is empty", accepted: "a program") }
     if spec.userName != nil, spec.group != nil {
       throw .invalid(
@@ -72,7 +77,7 @@ enum ProcessKind {
     guard spec.restart.backoff.first <= spec.restart.backoff.last else {
       throw .invalid("spec.restart.backoffMin", "is greater than {}", otherFields: ["spec.restart.backoffMax"])
     }
-    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.processSpec.limits != resource.processSpec.limits {
+    if let bytes = spec.limits.memory, bytes < 1 << 20, previous?.spec.limits != resource.spec.limits {
       throw .invalid(
         "spec.limits.memory", "is \(bytes) bytes, too little for any program to start",
         accepted: "1Mi or more, such as 128Mi")

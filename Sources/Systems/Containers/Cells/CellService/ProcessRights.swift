@@ -5,8 +5,8 @@ import Model
 
 extension ProcessKind {
   /// The node rights that a process needs, by field. What its cell shares with the node was authorized with the cell.
-  @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    let spec = resource.processSpec
+  @Sendable static func rights(_ process: Typed<V1.Process>) -> [NodeRight.Request] {
+    let spec = process.spec
     var requests: [NodeRight.Request] = []
     for (index, name) in spec.capabilities.enumerated() {
       requests.append(.init("spec.capabilities[\(index)]", .capability(name)))

@@ -101,7 +101,7 @@ extension CellRoutes {
       throw APIError.invalid("process.\(field)", "is for declared processes only")
     }
     try gateway.authorize(.exec, kind: V1.Cell.kind, name: name, by: caller)
-    try ProcessKind.validate(process, nil)
+    try ProcessKind.validate(Typed(expecting: process), nil)
     try gateway.authorize(process, ProcessKind.definition, previous: nil, by: caller)
     try await gateway.refuseGuardedSecrets(in: cell)
     try await gateway.requireApproval(toSupply: process, by: caller)
@@ -146,14 +146,14 @@ extension CellRoutes {
   /// - Returns: `nil` if it is gone.
   @discardableResult
   private func finishRun(in cell: Resource, hasFailed: Bool) async throws -> Resource? {
-    while var now = try await gateway.present(cell.key), now.metadata.uid == cell.metadata.uid {
+    while var now = try await gateway.store.find(V1.Cell.self, cell.key), now.metadata.uid == cell.metadata.uid {
       do {
-        if hasFailed || now.isDeleting || now.cellSpec.autoRemove == true {
+        if hasFailed || now.isDeleting || now.spec.autoRemove == true {
           return try await gateway.store.delete(now.key, uid: now.metadata.uid).resource
         }
-        now.cellSpec[.ports] = nil
+        now.spec[.ports] = nil
         now.metadata.annotations[CellRoutes.runAnnotation] = nil
-        return try await gateway.store.update(now, expected: now.metadata.revision)
+        return try await gateway.store.update(now.untyped, expected: now.metadata.revision)
       } catch {
         switch error {
         case .conflict, .notFound, .replaced, .deleting: continue

@@ -7,18 +7,18 @@ import Model
 enum WorkloadRows {
   private typealias Health = V1.WorkloadRow.Health
 
-  @Sendable static func process(_ row: inout V1.WorkloadRow, _ process: Resource, inside: [Resource]) {
-    row.restarts = process.processStatus.restarts
+  static func process(_ row: inout V1.WorkloadRow, _ process: Typed<V1.Process>) {
+    row.restarts = process.status.restarts
   }
 
   /// Fills in the row of a cell. A cell keeps running when its processes have ended, so they determine its state.
-  @Sendable static func cell(_ row: inout V1.WorkloadRow, _ cell: Resource, inside: [Resource]) {
-    row.images = [cell.cellSpec.root.image].compactMap(\.self)
-    row.ports = cell.cellSpec.ports.map(text)
-    row.restarts = cell.cellStatus.restarts
-    let initProcessNames = cell.cellSpec.initContainers.map { "\(cell.key.name)/\($0)/\(Replica.processName)" }
-    let processes = inside.filter {
-      $0.kind == V1.Process.kind && !(initProcessNames.contains($0.key.name) && $0.phase == "Completed")
+  static func cell(_ row: inout V1.WorkloadRow, _ cell: Typed<V1.Cell>, inside: [Resource]) {
+    row.images = [cell.spec.root.image].compactMap(\.self)
+    row.ports = cell.spec.ports.map(text)
+    row.restarts = cell.status.restarts
+    let initProcessNames = cell.spec.initContainers.map { "\(cell.key.name)/\($0)/\(Replica.processName)" }
+    let processes = inside.compactMap(Typed<V1.Process>.init(_:)).filter {
+      !(initProcessNames.contains($0.key.name) && $0.phase == "Completed")
     }
     guard !processes.isEmpty else { return }
     let running = processes.count { health(of: $0) == .healthy }
@@ -29,35 +29,36 @@ enum WorkloadRows {
       processes.first { health(of: $0) == wanted }
     }.first
     if running == 0 {
-      row.takeState(of: worstProcess ?? processes[0])
+      row.takeState(of: (worstProcess ?? processes[0]).untyped)
     } else if let worstProcess, health(of: worstProcess) != .pending {
       row.setState("Degraded", message: "process \(worstProcess.key.name) is \(worstProcess.phase ?? "Pending")")
     }
   }
 
-  @Sendable static func replicated(_ row: inout V1.WorkloadRow, _ workload: Resource, inside: [Resource]) {
-    if workload.kind == V1.Pod.kind {
-      let images = workload.podSpec.containers.compactMap(\.image)
+  static func replicated(_ row: inout V1.WorkloadRow, _ workload: ReplicatedWorkload, inside: [Resource]) {
+    switch workload {
+    case .pod(let pod):
+      let images = pod.spec.containers.compactMap(\.image)
       row.images = images.reduce(into: []) { if !$0.contains($1) { $0.append($1) } }
-      row.ports = workload.podSpec.ports.map(text)
-    } else {
-      let cell = V1.Cell.Spec(workload.deploymentSpec.cell?.json)
+      row.ports = pod.spec.ports.map(text)
+    case .deployment(let deployment):
+      let cell = V1.Cell.Spec(deployment.spec.cell?.json)
       row.images = [cell.root.image].compactMap(\.self)
       row.ports = cell.ports.map(text)
     }
-    let processes = inside.filter { $0.kind == V1.Process.kind && !$0.isDeleting }
-    row.ready = workload.deploymentStatus.replicas?.ready
-    row.desired = workload.deploymentStatus.replicas?.wanted
-    row.restarts = processes.reduce(0) { $0 + $1.processStatus.restarts }
+    let processes = inside.compactMap(Typed<V1.Process>.init(_:)).filter { !$0.isDeleting }
+    row.ready = workload.status.replicas?.ready
+    row.desired = workload.status.replicas?.wanted
+    row.restarts = processes.reduce(0) { $0 + $1.status.restarts }
     // A crash loop is not progress.
     if row.ready == 0, ["Progressing", "Degraded"].contains(workload.phase),
       let failed = processes.first(where: { health(of: $0) == .failed })
     {
-      row.takeState(of: failed)
+      row.takeState(of: failed.untyped)
     }
   }
 
-  private static func health(of process: Resource) -> Health { Health(phase: process.phase ?? "Pending") }
+  private static func health(of process: Typed<V1.Process>) -> Health { Health(phase: process.phase ?? "Pending") }
 
   private static func text(_ port: V1.Cell.Spec.Port) -> String {
     V1.WorkloadRow.port(port.port, port.protocol.rawValue, at: port.hostAddress, port.hostPort)

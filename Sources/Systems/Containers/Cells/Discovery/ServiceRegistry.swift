@@ -40,27 +40,27 @@ actor ServiceRegistry {
   /// Follows the cells of this node until the task is cancelled.
   func follow(_ store: ResourceStore, _ membership: Membership, on loop: EventLoop) async {
     await store.follow(ChangeFilter(kind: V1.Cell.kind), logger: logger) {
-      let all = try await store.all(kind: V1.Cell.kind).filter(membership.hosts)
+      let all = try await store.all(V1.Cell.self).filter { membership.hosts($0.untyped) }
       for uid in Set(cells.keys).subtracting(all.map(\.metadata.uid)) { take(nil, uid, loop) }
       for cell in all { take(cell, cell.metadata.uid, loop) }
     } take: { changes in
       for change in changes {
         let isHere = change.type != .deleted && membership.hosts(change.resource)
-        take(isHere ? change.resource : nil, change.resource.metadata.uid, loop)
+        take(isHere ? Typed(change.resource) : nil, change.resource.metadata.uid, loop)
       }
     }
     for uid in cells.keys { take(nil, uid, loop) }
   }
 
   /// Services keep their health, also when their check changes.
-  private func take(_ resource: Resource?, _ uid: String, _ loop: EventLoop) {
-    guard cells[uid] != nil || resource?.cellSpec.has(.services) == true else { return }
+  private func take(_ resource: Typed<V1.Cell>?, _ uid: String, _ loop: EventLoop) {
+    guard cells[uid] != nil || resource?.spec.has(.services) == true else { return }
     var earlier = cells.removeValue(forKey: uid)?.instances ?? [:]
     defer {
       for instance in earlier.values { instance.checks?.cancel() }
       announce(uid)
     }
-    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.spec), !spec.services.isEmpty else {
+    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.untyped.spec), !spec.services.isEmpty else {
       return
     }
     var cell = Cell(key: resource.key, spec: spec)

@@ -30,15 +30,15 @@ public enum JobCommands {
   ) { arguments in
     let (client, name) = (try APIClient(arguments), arguments.operand("NAME") ?? "")
     let deadline = try Waiting.deadline(arguments)
-    let job = V1.Resource(try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
-    var run = job.jobStatus.lastRun ?? .empty
+    let job = Fetched<V1.Job>(answer: try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
+    var run = job.status.lastRun ?? .empty
     if run.phase == .running, !arguments.wantsJSON { try Output.write("job \(name): run \(run.number) started\n") }
     if arguments.flag("wait") {
       try await Waiting.poll(deadline) {
         do {
-          let now = try await client.resource(path(arguments))
+          let now = Fetched<V1.Job>(answer: try await client.resource(path(arguments)))
           guard now.metadata.uid == job.metadata.uid,
-            let latest = now.jobStatus.runs.last(where: { $0.first == run.first })
+            let latest = now.status.runs.last(where: { $0.first == run.first })
           else { throw APIError(.notFound, "run \(run.number) of job \(name) is no longer kept") }
           run = latest
         } catch let error as HTTPClientError {
@@ -61,7 +61,7 @@ public enum JobCommands {
     options: [.json],
     operands: [name]
   ) { arguments in
-    let runs = try await APIClient(arguments).resource(path(arguments)).jobStatus.runs
+    let runs = Fetched<V1.Job>(answer: try await APIClient(arguments).resource(path(arguments))).status.runs
     var table = Table(["RUN", "TRIGGER", "ATTEMPT", "STARTED", "DURATION", "PHASE", "MESSAGE"])
     for run in runs {
       let duration = run.startedAt.map { Readable.age((run.finishedAt ?? .now()) - $0) }
@@ -83,7 +83,7 @@ public enum JobCommands {
   ) { arguments in
     try await LogOutput.run(arguments) { client in
       let (name, wanted) = (arguments.operand("NAME") ?? "", arguments.value("run"))
-      let runs = try await client.resource(path(arguments)).jobStatus.runs
+      let runs = Fetched<V1.Job>(answer: try await client.resource(path(arguments))).status.runs
       guard let run = runs.last(where: { wanted == nil || wanted == String($0.number) }) else {
         let kept = runs.map { String($0.number) }.joined(separator: ", ")
         throw APIError(

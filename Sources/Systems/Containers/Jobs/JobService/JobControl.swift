@@ -29,47 +29,49 @@ struct JobControl: Sendable {
       throw APIError.invalid(
         "action", "is \"\(actionName.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    return .resource(try await perform(action, on: gateway.find(key)))
+    return .resource(try await perform(action, on: gateway.store.get(V1.Job.self, key)).untyped)
   }
 
   /// Carries out an action. A run starts before the job is resumed, since resuming a changed job would start one as
   /// well.
-  private func perform(_ action: Action, on job: Resource) async throws -> Resource {
+  private func perform(_ action: Action, on job: Typed<V1.Job>) async throws -> Typed<V1.Job> {
     switch action {
     case .run: return try await submit(.run, job.key)
     case .start:
-      if job.jobSpec.schedule == nil, job.jobStatus.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
+      if job.spec.schedule == nil, job.status.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
       return try await setSuspended(false, job.key)
     case .stop:
       _ = try await setSuspended(true, job.key)
       return try await submit(.cancel, job.key)
     case .restart:
-      let cancelled = try await submit(.cancel, job.key).jobStatus.runs.last { $0.reason == "Cancelled" }?.number
+      let cancelled = try await submit(.cancel, job.key).status.runs.last { $0.reason == "Cancelled" }?.number
       let store = gateway.store
       let next = try await within(Self.stopTimeout) {
-        try await store.wait(for: job) { !$0.jobStatus.runs.contains { $0.number == cancelled && $0.isActive } }
+        try await store.wait(for: job.untyped) { current in
+          !Typed<V1.Job>(expecting: current).status.runs.contains { $0.number == cancelled && $0.isActive }
+        }.map(Typed<V1.Job>.init(expecting:))
       }
       // The schedule may have started a run already.
-      if next?.jobStatus.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
+      if next?.status.runs.last?.isActive != true { _ = try await submit(.run, job.key) }
       return try await setSuspended(false, job.key)
     }
   }
 
   /// Reconciles the job with a request, and returns the updated job.
-  private func submit(_ request: JobCore.Request, _ key: ResourceKey) async throws -> Resource {
+  private func submit(_ request: JobCore.Request, _ key: ResourceKey) async throws -> Typed<V1.Job> {
     guard let job = try await writer.reconcile(key, request: request).job else { throw StoreError.notFound(key) }
     return job
   }
 
   /// Sets or removes `spec.suspend`, retrying after conflicts.
-  private func setSuspended(_ isSuspended: Bool, _ key: ResourceKey) async throws -> Resource {
+  private func setSuspended(_ isSuspended: Bool, _ key: ResourceKey) async throws -> Typed<V1.Job> {
     var conflicts = 0
     while true {
-      var job = try await gateway.find(key)
-      guard job.jobSpec.suspend != isSuspended else { return job }
-      job.jobSpec = isSuspended ? job.jobSpec.with([.suspend: true]) : job.jobSpec.without(.suspend)
+      var job = try await gateway.store.get(V1.Job.self, key)
+      guard job.spec.suspend != isSuspended else { return job }
+      job.spec = isSuspended ? job.spec.with([.suspend: true]) : job.spec.without(.suspend)
       do {
-        return try await gateway.declare(job, expected: job.metadata.revision, isControl: true)
+        return Typed(expecting: try await gateway.declare(job.untyped, expected: job.metadata.revision, isControl: true))
       } catch StoreError.conflict where conflicts < Self.conflictsMax {
         conflicts += 1
       }

@@ -26,7 +26,7 @@ struct JobCore: Sendable {
     var wakeAt: Timestamp?
   }
 
-  private let job: Resource
+  private let job: Typed<V1.Job>
   private let spec: JobSpec
   /// Oldest first.
   private(set) var runs: [Run]
@@ -41,9 +41,9 @@ struct JobCore: Sendable {
   /// Why the process of the present run has not started, or is out of reach.
   private var obstacle: (reason: String, message: String)?
 
-  init(_ job: Resource, _ spec: JobSpec) {
+  init(_ job: Typed<V1.Job>, _ spec: JobSpec) {
     (self.job, self.spec) = (job, spec)
-    let status = job.jobStatus
+    let status = job.status
     runs = status.runs
     handledUntil = status.position?.handledUntil ?? job.metadata.createdAt
     timing = status.position?.timing ?? spec.timing
@@ -58,7 +58,7 @@ struct JobCore: Sendable {
   /// - Parameters:
   ///   - process: that of the last run; `nil` if there is none.
   ///   - number: for a new run.
-  mutating func plan(process: Resource?, number: Int64, request: Request? = nil, at now: Timestamp) -> Step {
+  mutating func plan(process: Typed<V1.Process>?, number: Int64, request: Request? = nil, at now: Timestamp) -> Step {
     // A new or resumed schedule counts from now: it has missed nothing.
     if timing != spec.timing { (timing, handledUntil) = (spec.timing, max(handledUntil, now)) }
     if handledUntil - now > JobCore.clockCorrection { handledUntil = now }
@@ -94,14 +94,14 @@ struct JobCore: Sendable {
     return [deadline, timeout].compactMap(\.self).min { $0.0 < $1.0 }
   }
 
-  private mutating func follow(_ process: Resource?, _ step: inout Step, at now: Timestamp) {
+  private mutating func follow(_ process: Typed<V1.Process>?, _ step: inout Step, at now: Timestamp) {
     let index = runs.count - 1
     let stopping = runs[index].reason.map { ($0, runs[index].message ?? "") }
     guard let process else {
       let (reason, message) = stopping ?? ("Cancelled", "its process was deleted")
       return end(reason, message, at: now)
     }
-    let status = process.processStatus
+    let status = process.status
     let exit = status.lastExit
     runs[index].startedAt = status.startedAt ?? runs[index].startedAt
     if process.observedGeneration == process.metadata.generation,
@@ -249,8 +249,8 @@ struct JobCore: Sendable {
   }
 
   /// The status of a job that cannot be planned, such as one whose time zone has gone from the node.
-  static func status(of job: Resource, _ progress: Progress, at now: Timestamp) -> JSON {
-    var status = job.jobStatus.without(.nextRunAt, .nextRun)
+  static func status(of job: Typed<V1.Job>, _ progress: Progress, at now: Timestamp) -> JSON {
+    var status = job.status.without(.nextRunAt, .nextRun)
     status.phase = progress.phase
     status.observedGeneration = job.metadata.generation
     status.reason = progress.reason

@@ -38,8 +38,8 @@ final class JobFigures: Sendable {
   }
 
   /// - Parameter job: `nil`: it is gone.
-  func note(_ job: Resource?, _ key: ResourceKey) {
-    let read = job.map { job in JobFigures.all.map { $0.read(job.jobStatus) } }
+  func note(_ job: Typed<V1.Job>?, _ key: ResourceKey) {
+    let read = job.map { job in JobFigures.all.map { $0.read(job.status) } }
     values.withLock { $0[key] = read }
   }
 

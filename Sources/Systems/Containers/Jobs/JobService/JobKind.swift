@@ -25,11 +25,13 @@ enum JobKind {
         PrinterColumn("MESSAGE", "status.message", isWide: true),
       ],
       parentKind: process.parentKind,
-      validate: { (job, _) throws(APIError) in
+      validate: { (resource, _) throws(APIError) in
+        let job = Typed<V1.Job>(expecting: resource)
         try validate(job)
-        try process.check(sampleProcess(of: job), previous: nil)
+        try process.check(sampleProcess(of: job).untyped, previous: nil)
       },
-      rights: { process.rights(sampleProcess(of: $0)) }, consequence: consequence)
+      rights: { process.rights(sampleProcess(of: Typed(expecting: $0)).untyped) },
+      consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
     definition.quotaFields = process.quotaFields
     definition.validateInParent = { (spec, cell) throws(APIError) in
       guard V1.Cell.Spec(cell).autoRemove != true else {
@@ -41,27 +43,27 @@ enum JobKind {
     return definition
   }
 
-  static func sampleProcess(of job: Resource) -> Resource {
+  static func sampleProcess(of job: Typed<V1.Job>) -> Typed<V1.Process> {
     let time = Timestamp(milliseconds: 0)
     return Run(number: 1, of: job.key, .apply, dueAt: time, at: time).process(of: job)
   }
 
-  private static func validate(_ job: Resource) throws(APIError) {
+  private static func validate(_ job: Typed<V1.Job>) throws(APIError) {
     let length = ResourceName.leaf(job.metadata.name).count
     guard length <= nameLengthMax else {
       throw .invalid(
         "metadata.name", "has \(length) characters after the last /",
         accepted: "up to \(nameLengthMax), since the number of each run is appended")
     }
-    _ = try JobSpec(job.spec)
-    for field in job.jobSpec.only(.timeZone, .catchUp, .overlap).object.names where job.jobSpec.schedule == nil {
+    _ = try JobSpec(job.untyped.spec)
+    for field in job.spec.only(.timeZone, .catchUp, .overlap).object.names where job.spec.schedule == nil {
       throw .invalid("spec.\(field)", "needs spec.schedule")
     }
   }
 
-  @Sendable private static func consequence(_ job: Resource, _ previous: Resource) -> String? {
-    guard let spec = try? JobSpec(job.spec), spec.schedule == nil, !spec.isSuspended,
-      spec.work != previous.jobStatus.position?.work
+  @Sendable private static func consequence(_ job: Typed<V1.Job>, _ previous: Typed<V1.Job>) -> String? {
+    guard let spec = try? JobSpec(job.untyped.spec), spec.schedule == nil, !spec.isSuspended,
+      spec.work != previous.status.position?.work
     else { return nil }
     return "the job runs"
   }

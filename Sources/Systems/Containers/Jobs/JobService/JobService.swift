@@ -34,10 +34,10 @@ public final class JobService<Processes: Service>: Service {
   public init(_ settings: JobSettings, _ context: ServiceContext) async throws { figures = JobFigures(context.metrics) }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == V1.Job.kind else { return [] }
+    guard let job = Typed<V1.Job>(resource) else { return [] }
     // Only a pattern that covers every number matches the star.
     return [(.apply, V1.Process.kind, Run.key("*", of: resource.key).name)]
-      + Processes.accesses(of: JobKind.sampleProcess(of: resource), previous: nil)
+      + Processes.accesses(of: JobKind.sampleProcess(of: job).untyped, previous: nil)
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
@@ -50,18 +50,20 @@ public final class JobService<Processes: Service>: Service {
     var job = Workload(
       V1.Job.kind, logs: .parts, control: .fromStore(JobControl(gateway: gateway).respond), usage: .parts)
     for verb in [Verb.exec, .copy, .ports] { job.alternatives[verb] = "use the cell that the job runs in" }
-    job.describe = { row, job, _ in
-      let last = job.jobStatus.runs.last
+    job.describe = { row, resource, _ in
+      let job = Typed<V1.Job>(expecting: resource)
+      let last = job.status.runs.last
       guard last?.isActive != true else { return }
-      if job.jobSpec.suspend {
+      if job.spec.suspend {
         row.setState("Suspended")
       } else if job.phase == "Scheduled", let last, last.phase == .failed, last.reason != "Cancelled" {
         row.setState("Degraded", message: "run \(last.number) failed: \(last.message ?? "")")
       }
     }
-    job.parts = { job, verb, _ in
-      if verb.action == .control { return .one(job) }
-      let latest = job.jobStatus.runs.last.map {
+    job.parts = { resource, verb, _ in
+      if verb.action == .control { return .one(resource) }
+      let job = Typed<V1.Job>(expecting: resource)
+      let latest = job.status.runs.last.map {
         ResourceKey(owner: job.key.owner, kind: V1.Process.kind, name: $0.process)
       }
       if let latest, let process = try await gateway.present(latest) { return .one(process) }

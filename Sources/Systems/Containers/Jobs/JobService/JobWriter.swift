@@ -18,10 +18,10 @@ struct JobWriter: Sendable {
 
   /// - Returns: the job afterwards, `nil` if it is gone; and when to call again at the latest.
   func reconcile(_ key: ResourceKey, request: JobCore.Request? = nil) async throws -> (
-    job: Resource?, wakeAt: Timestamp?
+    job: Typed<V1.Job>?, wakeAt: Timestamp?
   ) {
     for _ in 0..<JobWriter.conflictsMax {
-      guard let job = try await store.find(key) else { break }
+      guard let job = try await store.find(V1.Job.self, key) else { break }
       do {
         return try await reconcile(job, request: request)
       } catch let error as StoreError {
@@ -35,7 +35,7 @@ struct JobWriter: Sendable {
     return (nil, nil)
   }
 
-  private func reconcile(_ job: Resource, request: JobCore.Request?) async throws -> (Resource?, Timestamp?) {
+  private func reconcile(_ job: Typed<V1.Job>, request: JobCore.Request?) async throws -> (Typed<V1.Job>?, Timestamp?) {
     let cell = try await store.find(
       ResourceKey(owner: job.metadata.owner, kind: V1.Cell.kind, name: ResourceName.parent(job.metadata.name) ?? ""))
     let now = Timestamp.now()
@@ -44,7 +44,7 @@ struct JobWriter: Sendable {
       return (try await remove(job, at: now), nil)
     }
     let spec: JobSpec
-    do throws(APIError) { spec = try JobSpec(job.spec) } catch {
+    do throws(APIError) { spec = try JobSpec(job.untyped.spec) } catch {
       if request == .run { throw APIError(.failedPrecondition, error.message) }
       let progress = Progress(phase: "Failed", reason: "InvalidSpec", message: error.message)
       return (try await write(job, JobCore.status(of: job, progress, at: now), []), now + .seconds(60))
@@ -59,8 +59,8 @@ struct JobWriter: Sendable {
     }
     var writes = try await deletions(step.discard, job)
     if var process = try await process(of: step.stop, job) {
-      process.processSpec.stopped = true
-      writes.append(.update(process, expected: process.metadata.revision))
+      process.spec.stopped = true
+      writes.append(.update(process.untyped, expected: process.metadata.revision))
     }
     guard let run = step.start else { return (try await write(job, core.status(at: now), writes), step.wakeAt) }
     let refusal: String
@@ -80,28 +80,28 @@ struct JobWriter: Sendable {
   }
 
   /// With the checks of every declared process. Rights and approval were checked when the job was declared.
-  private func checked(_ process: Resource, _ job: Resource) async throws -> Resource {
+  private func checked(_ process: Typed<V1.Process>, _ job: Typed<V1.Job>) async throws -> Resource {
     try JobKind.requireGuard(of: process.key, on: job.key, gateway.configuration.policy.approvals)
     let caller = Caller(user: job.metadata.owner, expiresAt: .now(), roles: [Caller.administrator])
-    var run = try await gateway.checked([process.json], by: caller).resources[0]
+    var run = try await gateway.checked([process.untyped.json], by: caller).resources[0]
     // The gateway ignores this annotation in a document, because clients must not set it.
     run.metadata.annotations[Gateway.madeBy] = process.metadata.annotations[Gateway.madeBy]
     return run
   }
 
-  private func write(_ job: Resource, _ status: JSON, _ others: [Write], isLimited: Bool = false) async throws
-    -> Resource?
+  private func write(_ job: Typed<V1.Job>, _ status: JSON, _ others: [Write], isLimited: Bool = false) async throws
+    -> Typed<V1.Job>?
   {
-    if status == job.status, others.isEmpty { return job }
+    if status == job.untyped.status, others.isEmpty { return job }
     let update = Write.updateStatus(job.key, uid: job.metadata.uid, expected: job.metadata.revision, status: status)
     let quota = isLimited ? gateway.storeQuota(of: job.metadata.owner) : nil
-    return try await store.transaction([update] + others, within: quota).first?.resource
+    return try await store.transaction([update] + others, within: quota).first?.resource.map(Typed.init(expecting:))
   }
 
   /// The job stays until its processes are gone, so that a new job of its name cannot overlap with them.
-  private func remove(_ job: Resource, at now: Timestamp) async throws -> Resource? {
-    guard job.isDeleting else { return try await store.delete(job.key, uid: job.metadata.uid).resource }
-    let writes = try await deletions(job.jobStatus.runs, job)
+  private func remove(_ job: Typed<V1.Job>, at now: Timestamp) async throws -> Typed<V1.Job>? {
+    guard job.isDeleting else { return try await store.delete(job.key, uid: job.metadata.uid).resource.map(Typed.init(expecting:)) }
+    let writes = try await deletions(job.status.runs, job)
     guard writes.isEmpty else {
       return try await write(
         job, JobCore.status(of: job, Progress(phase: "Terminating", reason: "Deleted"), at: now), writes)
@@ -110,7 +110,7 @@ struct JobWriter: Sendable {
     return nil
   }
 
-  private func deletions(_ runs: [Run], _ job: Resource) async throws -> [Write] {
+  private func deletions(_ runs: [Run], _ job: Typed<V1.Job>) async throws -> [Write] {
     var writes: [Write] = []
     for run in runs {
       if let process = try await process(of: run, job) {
@@ -121,14 +121,14 @@ struct JobWriter: Sendable {
   }
 
   /// `nil` also when somebody has declared another process of its name.
-  private func process(of run: Run?, _ job: Resource) async throws -> Resource? {
-    guard let run, let process = try await store.find(run.key(of: job.key)),
+  private func process(of run: Run?, _ job: Typed<V1.Job>) async throws -> Typed<V1.Process>? {
+    guard let run, let process = try await store.find(V1.Process.self, run.key(of: job.key)),
       process.metadata.annotations[Run.annotation] == job.metadata.uid
     else { return nil }
     return process
   }
 
-  private func freeNumber(after last: Int64, _ job: Resource) async throws -> Int64 {
+  private func freeNumber(after last: Int64, _ job: Typed<V1.Job>) async throws -> Int64 {
     for number in last + 1...last + JobWriter.takenNamesMax
     where try await store.find(Run.key(String(number), of: job.key)) == nil {
       return number

@@ -29,8 +29,8 @@ extension Run {
   func key(of job: ResourceKey) -> ResourceKey { Run.key(String(number), of: job) }
 
   /// Its process, as a client would declare it.
-  func process(of job: Resource) -> Resource {
-    var spec = job.jobSpec.process
+  func process(of job: Typed<V1.Job>) -> Typed<V1.Process> {
+    var spec = job.spec.process
     spec.environment["AETHER_JOB_RUN"] = .text(String(number))
     spec.environment["AETHER_JOB_ATTEMPT"] = .text(String(attempt))
     spec.environment["AETHER_JOB_DUE_AT"] = .text(dueAt.description)
@@ -39,6 +39,6 @@ extension Run {
       name: key(of: job.key).name, owner: job.metadata.owner,
       labels: [Run.label: ResourceName.leaf(job.metadata.name)],
       annotations: [Run.annotation: job.metadata.uid, Gateway.madeBy: "job/\(job.metadata.name)"])
-    return Resource(kind: V1.Process.kind, metadata: metadata, spec: spec.json)
+    return Typed(metadata: metadata, spec: spec)
   }
 }

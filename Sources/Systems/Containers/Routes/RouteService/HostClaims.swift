@@ -12,9 +12,9 @@ struct HostClaims {
     var since: Timestamp
 
     /// `nil` for a route that is being deleted.
-    init?(_ route: Resource) {
+    init?(_ route: Typed<V1.Route>) {
       guard !route.isDeleting else { return nil }
-      host = route.routeSpec.host
+      host = route.spec.host
       since = route.metadata.annotations[HostClaims.since].flatMap(Timestamp.init) ?? route.metadata.createdAt
     }
   }

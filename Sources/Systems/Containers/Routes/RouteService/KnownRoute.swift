@@ -30,7 +30,7 @@ final class KnownRoute {
   /// The number of ready cells behind each endpoint, as last written to the report.
   private var replicas: [Int?]?
 
-  init(_ route: Resource) { report = RouteReport(route) }
+  init(_ route: Typed<V1.Route>) { report = RouteReport(route) }
 
   /// Returns whether the route's state can change in this period without a write to the store.
   func needsPolling(from now: Timestamp, to later: Timestamp) -> Bool {

@@ -144,7 +144,7 @@ actor RouteKeeper {
 
   /// The routes that have to be read again.
   private func stale(
-    _ routes: [ResourceKey: Resource], _ claims: HostClaims, edited: Set<ResourceKey>, sources: Set<ResourceKey>
+    _ routes: [ResourceKey: Typed<V1.Route>], _ claims: HostClaims, edited: Set<ResourceKey>, sources: Set<ResourceKey>
   ) -> Set<ResourceKey> {
     let earlier = exchange(&losers, with: claims.losers)
     guard .now < nextReview else {
@@ -177,7 +177,7 @@ actor RouteKeeper {
     metrics.setRoute(site, of: uid)
   }
 
-  private func read(_ route: Resource, rival: ResourceKey?, _ targets: inout [ResourceKey: [Resource]?])
+  private func read(_ route: Typed<V1.Route>, rival: ResourceKey?, _ targets: inout [ResourceKey: [Resource]?])
     async throws(StoreError) -> KnownRoute
   {
     let result = KnownRoute(route)
@@ -204,20 +204,20 @@ actor RouteKeeper {
     return result
   }
 
-  private func site(of route: Resource, rival: ResourceKey?, _ report: inout RouteReport) -> ServedRoute? {
+  private func site(of route: Typed<V1.Route>, rival: ResourceKey?, _ report: inout RouteReport) -> ServedRoute? {
     if let rival {
-      let host = route.routeSpec.host
+      let host = route.spec.host
       report.refusal = ("HostTaken", HostClaims.refusal(of: host, heldBy: rival, to: route.metadata.owner))
       return nil
     }
     let earlier = known[route.key]?.site.flatMap { $0.plan.uid == route.metadata.uid ? $0 : nil }
     if let earlier, earlier.generation == route.metadata.generation { return earlier }
     do throws(APIError) {
-      let spec = try RouteSpec(route.spec)
+      let spec = try RouteSpec(route.untyped.spec)
       // The configuration may have changed since the route was declared.
       try settings.check(spec)
       var site = ServedRoute(
-        key: route.key, generation: route.metadata.generation, declared: route.spec,
+        key: route.key, generation: route.metadata.generation, declared: route.untyped.spec,
         plan: SitePlan(uid: route.metadata.uid, spec: spec))
       if earlier?.spec.host == spec.host, spec.certificate != nil { site.certificate = earlier?.certificate }
       return site
@@ -242,13 +242,13 @@ actor RouteKeeper {
     guard [V1.Pod.kind, V1.Deployment.kind].contains(key.kind) else { return [resource] }
     var cells: [Resource] = []
     for name in try await store.keys(of: V1.Cell.kind, inside: key) where ResourceName.parent(name.name) == key.name {
-      if let cell = try await store.find(name), cell.cellSpec.replica == true { cells.append(cell) }
+      if let cell = try await store.find(V1.Cell.self, name), cell.spec.replica == true { cells.append(cell.untyped) }
     }
     return cells
   }
 
   /// After the link has the targets, since it tells of their readiness only from then on.
-  private func save(_ found: ListenerProblems, releasing deleted: [Resource]) async throws(StoreError) {
+  private func save(_ found: ListenerProblems, releasing deleted: [Typed<V1.Route>]) async throws(StoreError) {
     let concernsAll = exchange(&problems, with: found) != found
     let reports = known.values.filter { $0.updateReplicaCounts(serving: link.isServing) || concernsAll }.map(\.report)
     for route in deleted {
@@ -258,7 +258,7 @@ actor RouteKeeper {
     }
     for report in reports.sorted(by: { $0.route.key < $1.route.key }) {
       let (route, status) = (report.route, report.status(problems, at: .now()))
-      guard status != route.status else { continue }
+      guard status != route.untyped.status else { continue }
       try await unlessGone { () async throws(StoreError) in
         _ = try await store.updateStatus(route.key, uid: route.metadata.uid, status: status)
       }

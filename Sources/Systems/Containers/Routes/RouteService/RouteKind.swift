@@ -25,7 +25,7 @@ enum RouteKind {
     ],
     validate: { (resource, _) throws(APIError) in _ = try RouteSpec(resource.spec) },
     rights: { resource in
-      let spec = resource.routeSpec
+      let spec = Typed<V1.Route>(expecting: resource).spec
       let files = (spec.tls?.files?.object.members ?? []).map {
         NodeRight.Request("spec.tls.files.\($0.name)", .path($0.value.stringValue ?? "", isModest: false))
       }

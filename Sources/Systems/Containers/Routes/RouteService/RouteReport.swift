@@ -5,7 +5,7 @@ import Model
 
 /// What was found out about a route, and the status that follows from it. A value without I/O.
 struct RouteReport {
-  let route: Resource
+  let route: Typed<V1.Route>
   /// Why it is not served at all.
   var refusal: (reason: String, message: String)?
   var url: String?
@@ -19,12 +19,12 @@ struct RouteReport {
   var unreachable: Set<RouteSpec.Target> = []
   var certificate: CertificateState?
 
-  init(_ route: Resource) { self.route = route }
+  init(_ route: Typed<V1.Route>) { self.route = route }
 
   func status(_ problems: ListenerProblems, at now: Timestamp) -> JSON {
     let (phase, reason, message) = verdict(problems, at: now)
     let isReady = phase == "Ready"
-    let since = route.commonStatus.conditions.first { $0.isTrue == isReady }?.since ?? now
+    let since = route.untyped.commonStatus.conditions.first { $0.isTrue == isReady }?.since ?? now
     var status = V1.Route.Status(phase: phase, observedGeneration: route.metadata.generation, message: message)
     status.conditions.set("Ready", isReady, reason: reason, message: message, at: since)
     guard refusal == nil else { return status.json }

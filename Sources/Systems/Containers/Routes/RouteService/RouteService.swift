@@ -70,7 +70,8 @@ public struct RouteService: Service {
     let spec = try RouteSpec(resource.spec)
     try settings.check(spec)
     var resource = resource
-    if let previous, previous.routeSpec.host == resource.routeSpec.host {
+    let route = Typed<V1.Route>(expecting: resource)
+    if let previous = previous.map(Typed<V1.Route>.init(expecting:)), previous.spec.host == route.spec.host {
       resource.metadata.annotations[HostClaims.since] = previous.metadata.annotations[HostClaims.since]
       return resource
     }

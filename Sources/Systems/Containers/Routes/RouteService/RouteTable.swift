@@ -6,7 +6,7 @@ import Store
 actor RouteTable {
   private let store: ResourceStore
   private var position: StorePosition?
-  private var routes: [ResourceKey: Resource] = [:]
+  private var routes: [ResourceKey: Typed<V1.Route>] = [:]
   private var declared: [ResourceKey: HostClaims.Claim] = [:]
   /// The resolved claims. A change that may affect other routes resets them to `nil`.
   private var claims: HostClaims?
@@ -16,15 +16,15 @@ actor RouteTable {
   init(_ store: ResourceStore) { self.store = store }
 
   /// Returns the routes and their claims, including every write that the store has acknowledged.
-  func current() async throws(StoreError) -> (routes: [ResourceKey: Resource], claims: HostClaims) {
+  func current() async throws(StoreError) -> (routes: [ResourceKey: Typed<V1.Route>], claims: HostClaims) {
     if var next = position, let changes = store.recentChanges(after: &next) {
       position = next
       for change in changes where change.resource.kind == V1.Route.kind {
-        put(change.type == .deleted ? nil : change.resource, at: change.resource.key)
+        put(change.type == .deleted ? nil : Typed(change.resource), at: change.resource.key)
       }
     } else {
       let before = store.position
-      let listed = try await store.all(kind: V1.Route.kind)
+      let listed = try await store.all(V1.Route.self)
       changed?.formUnion(routes.keys)
       position = before
       routes = [:]
@@ -40,14 +40,14 @@ actor RouteTable {
   /// Returns the same as ``current()``, and the keys of the routes that have changed or been deleted since the last
   /// call.
   func takeChanges() async throws(StoreError) -> (
-    routes: [ResourceKey: Resource], claims: HostClaims, changed: Set<ResourceKey>
+    routes: [ResourceKey: Typed<V1.Route>], claims: HostClaims, changed: Set<ResourceKey>
   ) {
     let (routes, claims) = try await current()
     return (routes, claims, exchange(&changed, with: []) ?? Set(routes.keys))
   }
 
   /// Stores a route, or removes it if `route` is `nil`, and updates its claim.
-  private func put(_ route: Resource?, at key: ResourceKey) {
+  private func put(_ route: Typed<V1.Route>?, at key: ResourceKey) {
     routes[key] = route
     changed?.insert(key)
     let old = declared[key]

@@ -32,7 +32,10 @@ enum VolumeKind {
         PrinterColumn("SIZE", "status.size", .bytes), PrinterColumn("USED", "status.used", .bytes),
         PrinterColumn("USERS", "status.users", .list), PrinterColumn("AGE", "metadata.createdAt", .age),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], validate: validate)
+      ], 
+      validate: { (volume, previous) throws(APIError) in
+        try validate(Typed(expecting: volume), previous.map(Typed.init(expecting:)))
+      })
     definition.holdsData = true
     definition.quotaFields = [(.volumes, "size")]
     definition.servesWorkloads = true
@@ -49,16 +52,16 @@ enum VolumeKind {
     return definition
   }()
 
-  @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let size = resource.volumeSpec.size
+  @Sendable private static func validate(_ resource: Typed<V1.Volume>, _ previous: Typed<V1.Volume>?) throws(APIError) {
+    let size = resource.spec.size
     if let size, !(SizedDirectory.bytesMin...sizeMax).contains(size) {
       throw .invalid("spec.size", "is \(size) bytes", accepted: "16Mi to 15Ti")
     }
     guard let previous else { return }
     // A size that the node has failed to provide can be taken back.
-    if previous.commonStatus.reason == VolumeCore.notCreated { return }
+    if previous.status.reason == VolumeCore.notCreated { return }
     let isDegraded = previous.phase == "Degraded"
-    let present = isDegraded ? previous.volumeStatus.size : previous.volumeSpec.size
+    let present = isDegraded ? previous.status.size : previous.spec.size
     if let problem = obstacle(toChange: present, to: size) { throw .invalid("spec.size", problem) }
   }
 

@@ -13,7 +13,7 @@ extension VolumeService: DataKeeper {
   public var staging: String { Self.directory(folders) + "/" + VolumeDriver.stagingName }
 
   public func checkArrival(of resource: Resource) throws {
-    guard resource.volumeSpec.size != nil, let obstacle = SizedDirectory.obstacle else { return }
+    guard Typed<V1.Volume>(resource)?.spec.size != nil, let obstacle = SizedDirectory.obstacle else { return }
     throw APIError(.failedPrecondition, "spec.size cannot be enforced there: \(obstacle)")
   }
 

@@ -45,7 +45,9 @@ public struct VolumeService: Service {
   public func routes(_ gateway: Gateway) -> [Route] { VolumeRoutes(driver: volumes, gateway: gateway).all }
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
-    if resource.volumeSpec.size != nil, previous?.volumeSpec.size == nil, let obstacle = SizedDirectory.obstacle {
+    let volume = Typed<V1.Volume>(expecting: resource)
+    let earlier = previous.map(Typed<V1.Volume>.init(expecting:))
+    if volume.spec.size != nil, earlier?.spec.size == nil, let obstacle = SizedDirectory.obstacle {
       throw .invalid("spec.size", "cannot be enforced: \(obstacle)", accepted: "no size")
     }
     return resource

@@ -1,3 +1,4 @@
+import ContainersSchema
 import JSON
 import Model
 import Schedules
@@ -23,11 +24,12 @@ private struct Bench {
   /// - Returns: the due time of the run that starts.
   @discardableResult
   mutating func at(_ minute: Int) -> Int? {
-    var core = JobCore(job, try! JobSpec(job.spec))
+    var core = JobCore(Typed(expecting: job), try! JobSpec(job.spec))
+    let process = self.process.map(Typed<V1.Process>.init(expecting:))
     let step = core.plan(process: process, number: last["number"].whole + 1, at: Bench.time(minute))
     job.status = core.status(at: Bench.time(minute))
     if step.stop != nil { stops += 1 }
-    if let run = step.start { process = run.process(of: job) }
+    if let run = step.start { self.process = run.process(of: Typed(expecting: job)).untyped }
     return step.start.map { Int(($0.dueAt - Bench.time(0)) / .seconds(60)) }
   }
 

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Foundation
 import HTTP
 import JSON
@@ -71,9 +72,9 @@ import Testing
     ]
     let routes = claims.enumerated().map { index, claim in
       let since = [HostClaims.since: Timestamp(milliseconds: Int64(index)).description]
-      return Resource(
-        kind: "Route", metadata: Metadata(name: "r\(index)", owner: claim.0, annotations: since),
-        spec: ["host": .string(claim.1)])
+      return Typed<V1.Route>(
+        metadata: Metadata(name: "r\(index)", owner: claim.0, annotations: since),
+        spec: V1.Route.Spec(host: claim.1))
     }
     let declared = Dictionary(uniqueKeysWithValues: routes.map { ($0.key, $0) }).compactMapValues(HostClaims.Claim.init)
     #expect(HostClaims(declared).losers == [routes[2].key: routes[1].key, routes[4].key: routes[1].key])
@@ -85,10 +86,9 @@ import Testing
     var claims = HostClaims(declared)
     for step in 0..<500 {
       let since = [HostClaims.since: Timestamp(milliseconds: Int64(step - step * 7 % 5)).description]
-      let route = Resource(
-        kind: "Route",
+      let route = Typed<V1.Route>(
         metadata: Metadata(name: "r\(step % 2)", owner: step % 5 < 3 ? "ada" : "bob", annotations: since),
-        spec: ["host": .string(hosts[step * step % 11 % hosts.count])])
+        spec: V1.Route.Spec(host: hosts[step * step % 11 % hosts.count]))
       let new = step % 3 == 0 ? nil : HostClaims.Claim(route)
       if !claims.replace(exchange(&declared[route.key], with: new), with: new, of: route.key) {
         claims = HostClaims(declared)

@@ -37,11 +37,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
-    revisions = Revisions(resource.deploymentStatus)
-    restartCount = resource.deploymentStatus.restartCount
-    homes = resource.deploymentStatus.homes.dictionary
-    numbers = Set(resource.deploymentStatus.numbers.map { Int($0) })
-    ports = CellPortRecord(resource)
+    let status = Typed<Template.Kind>(expecting: resource).status
+    revisions = Revisions(status)
+    restartCount = status.restartCount
+    homes = status.homes.dictionary
+    numbers = Set(status.numbers.map { Int($0) })
+    ports = CellPortRecord(status.ports, createdAt: resource.metadata.createdAt)
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }
@@ -345,10 +346,12 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     var parts = target.template.ownParts(metadata).map(\.resource)
     parts[0].metadata.onlyNode = node
     parts[0].metadata.homeNode = ReplicaSlot(cell: replica).flatMap { homes["\($0.number)"] }
-    for index in parts.indices where !target.hasContainers && parts[index].kind == V1.Cell.kind {
-      parts[index].cellSpec.container = nil
+    for index in parts.indices where !target.hasContainers {
+      guard var cell = Typed<V1.Cell>(parts[index]) else { continue }
+      cell.spec.container = nil
+      parts[index] = cell.untyped
     }
-    return target.template.volumes(of: metadata) + parts
+    return target.template.volumes(of: metadata).map(\.untyped) + parts
   }
 
   private func command(_ step: DeploymentCommand.Step) -> DeploymentCommand {

@@ -68,7 +68,7 @@ final class DeploymentDriver: Driver {
       for resources in replicas { try await create(pinned(resources, command), after: [], of: command.key) }
     case .start(let replicas):
       for (replica, processes) in replicas {
-        guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": .none]) }) else { continue }
+        guard let change = try await change(replica, { $0.spec.stopped = nil }) else { continue }
         try await create(processes, after: [change], of: command.key)
       }
     case .grow(let volumes):
@@ -84,9 +84,11 @@ final class DeploymentDriver: Driver {
 
   private func pinned(_ parts: [Resource], _ command: DeploymentCommand) -> [Resource] {
     guard let pins = pins[command.key.kind], let time = command.imageTime else { return parts }
-    var parts = parts
-    for index in parts.indices { pins.assign(to: &parts[index], of: command.workload, resolvedAt: time) }
-    return parts
+    return parts.map { part in
+      guard var cell = Typed<V1.Cell>(part) else { return part }
+      pins.assign(to: &cell, of: command.workload, resolvedAt: time)
+      return cell.untyped
+    }
   }
 
   private func servingGateway() async throws(StoreError) -> Gateway {
@@ -98,7 +100,7 @@ final class DeploymentDriver: Driver {
   private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
     let gateway = try await servingGateway()
     // A replica that was scaled away has missed changes of their sizes.
-    let resizes = try await resizing(of: parts.filter { $0.kind == V1.Volume.kind })
+    let resizes = try await resizing(of: parts.compactMap(Typed<V1.Volume>.init(_:)))
     var parts = parts
     for volume in parts where volume.kind == V1.Volume.kind {
       guard let present = try await store.find(volume.key) else {
@@ -116,25 +118,25 @@ final class DeploymentDriver: Driver {
   }
 
   /// Gives their sizes to those of the volumes that exist. Only a size that the node has failed to provide is lowered.
-  private func resizing(of volumes: [Resource]) async throws(StoreError) -> [Write] {
+  private func resizing(of volumes: [Typed<V1.Volume>]) async throws(StoreError) -> [Write] {
     var writes: [Write] = []
     for volume in volumes {
-      let wanted = volume.volumeSpec.size
-      guard var stored = try await store.find(volume.key), !stored.isDeleting, stored.volumeSpec.size != wanted else {
+      let wanted = volume.spec.size
+      guard var stored = try await store.find(V1.Volume.self, volume.key), !stored.isDeleting, stored.spec.size != wanted else {
         continue
       }
-      let grows = (stored.volumeSpec.size ?? .max) < (wanted ?? 0)
-      if !grows, try await objection(of: volume.key, toSize: volume.volumeSpec[.size]) != nil { continue }
-      stored.volumeSpec[.size] = volume.volumeSpec[.size]
-      writes.append(.update(stored, expected: stored.metadata.revision))
+      let grows = (stored.spec.size ?? .max) < (wanted ?? 0)
+      if !grows, try await objection(of: volume.key, toSize: volume.spec[.size]) != nil { continue }
+      stored.spec[.size] = volume.spec[.size]
+      writes.append(.update(stored.untyped, expected: stored.metadata.revision))
     }
     return writes
   }
 
   /// Refuses a new size in `replicaVolumes` that one of the existing volumes would refuse.
-  func checkVolumeSizes(of resource: Resource, previous: Resource?) async throws(APIError) {
-    for (index, volume) in resource.deploymentSpec.replicaVolumes.enumerated() {
-      let earlier = previous?.deploymentSpec.replicaVolumes.first { $0.name == volume.name }
+  func checkVolumeSizes(of resource: ReplicatedWorkload, previous: ReplicatedWorkload?) async throws(APIError) {
+    for (index, volume) in resource.spec.replicaVolumes.enumerated() {
+      let earlier = previous?.spec.replicaVolumes.first { $0.name == volume.name }
       guard volume.size != earlier?.size else { continue }
       for number in 1...Self.replicasMax {
         let name = DeploymentTemplate.volumeName(volume.name, of: resource.metadata.name, number)
@@ -151,21 +153,21 @@ final class DeploymentDriver: Driver {
   }
 
   private func objection(of key: ResourceKey, toSize size: JSON?) async throws(StoreError) -> String? {
-    guard let present = try await store.find(key), !present.isDeleting else { return nil }
+    guard let present = try await store.find(V1.Volume.self, key), !present.isDeleting else { return nil }
     let kind = try await servingGateway().kinds[key.kind]
     var changed = present
-    changed.volumeSpec[.size] = size
-    do throws(APIError) { try kind?.check(changed, previous: present) } catch { return error.message }
+    changed.spec[.size] = size
+    do throws(APIError) { try kind?.check(changed.untyped, previous: present.untyped) } catch { return error.message }
     return nil
   }
 
   /// `nil` if it is gone, or about to be.
-  private func change(_ replica: Replica, _ edit: (inout Resource) -> Void) async throws(StoreError) -> Write? {
-    guard var cell = try await store.find(replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting else {
+  private func change(_ replica: Replica, _ edit: (inout Typed<V1.Cell>) -> Void) async throws(StoreError) -> Write? {
+    guard var cell = try await store.find(V1.Cell.self, replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting else {
       return nil
     }
     edit(&cell)
-    return .update(cell)
+    return .update(cell.untyped)
   }
 
   private func stop(_ replica: Replica) async throws(StoreError) {
@@ -173,7 +175,7 @@ final class DeploymentDriver: Driver {
     guard replica.hasFiles, let cell = try await store.find(replica.key),
       try await servingGateway().backend(of: cell) == nil
     else { return try await remove(replica, purges: false) }
-    guard let change = try await change(replica, { $0.spec = $0.spec.with(["stopped": true]) }) else { return }
+    guard let change = try await change(replica, { $0.spec.stopped = true }) else { return }
     let processes = try await store.keys(of: V1.Process.kind, inside: replica.key)
     _ = try await store.transaction([change] + processes.map { .delete($0) })
   }
@@ -215,7 +217,7 @@ final class DeploymentDriver: Driver {
     var known: [ResourceKey: (uid: String, nodes: EveryNode?)] = [:]
     func refresh(_ keys: some Sequence<ResourceKey>) async throws(StoreError) {
       for key in keys {
-        guard let resource = try await store.find(key), let nodes = try await nodes(for: resource) else {
+        guard let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:)), let nodes = try await nodes(for: resource) else {
           known[key] = nil
           continue
         }
@@ -228,19 +230,20 @@ final class DeploymentDriver: Driver {
     }
     await store.follow(logger: Logger("deployments")) {
       for kind in kinds {
-        try await refresh(store.all(kind: kind).filter { $0.deploymentSpec.everyNode == true }.map(\.key))
+        let all = try await store.all(kind: kind).compactMap(ReplicatedWorkload.init(_:))
+        try await refresh(all.filter { $0.spec.everyNode == true }.map(\.key))
       }
     } take: { changes in
-      let own = changes.map(\.resource).filter {
-        kinds.contains($0.kind) && ($0.deploymentSpec.everyNode == true || known[$0.key] != nil)
+      let own = changes.compactMap { ReplicatedWorkload($0.resource) }.filter {
+        $0.spec.everyNode == true || known[$0.key] != nil
       }
       try await refresh(
         Set(own.map(\.key)).union(changes.contains { $0.resource.kind == NodeRecord.kind } ? Array(known.keys) : []))
     }
   }
 
-  private func nodes(for resource: Resource) async throws(StoreError) -> EveryNode? {
-    guard resource.deploymentSpec.everyNode == true else { return nil }
+  private func nodes(for resource: ReplicatedWorkload) async throws(StoreError) -> EveryNode? {
+    guard resource.spec.everyNode == true else { return nil }
     let all = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).map(NodeRecord.init)
     // The gateway has validated it.
     let placement = (try? resource.metadata.placement()) ?? Placement()
@@ -281,14 +284,14 @@ final class DeploymentDriver: Driver {
   /// - Returns: `nil` if there is no such deployment or pod.
   func observe(_ key: ResourceKey) async throws(StoreError) -> DeploymentObservation? {
     let revision = store.revision
-    guard ResourceName.isValid(key.name), let resource = try await store.find(key) else { return nil }
-    func byName(_ all: [Resource]) -> [String: Resource] { all.reduce(into: [:]) { $0[$1.metadata.name] = $1 } }
+    guard ResourceName.isValid(key.name), let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:)) else { return nil }
+    func byName<Kind>(_ all: [Typed<Kind>]) -> [String: Typed<Kind>] { all.reduce(into: [:]) { $0[$1.metadata.name] = $1 } }
     // Cells first: they are created together with their processes.
-    let all = try await store.all(kind: V1.Cell.kind, inside: key)
-    let (cells, processes) = (byName(all), byName(try await store.all(kind: V1.Process.kind, inside: key)))
-    var replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.replicated == key }
+    let all = try await store.all(V1.Cell.self, inside: key)
+    let (cells, processes) = (byName(all), byName(try await store.all(V1.Process.self, inside: key)))
+    var replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.untyped.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
-    if !resource.deploymentSpec.replicaVolumes.isEmpty {
+    if !resource.spec.replicaVolumes.isEmpty {
       for index in replicas.indices { replicas[index] = try await withVolumes(replicas[index], cells: cells) }
     }
     pins[key.kind]?.adopt(from: all, of: resource)
@@ -300,17 +303,17 @@ final class DeploymentDriver: Driver {
   }
 
   /// - Parameter cells: by name. They were read first, so a volume that was created with them is found.
-  private func withVolumes(_ replica: Replica, cells: [String: Resource]) async throws(StoreError) -> Replica {
+  private func withVolumes(_ replica: Replica, cells: [String: Typed<V1.Cell>]) async throws(StoreError) -> Replica {
     let key = replica.key
     let paths: [String] = [key.name] + replica.containers.map { "\(key.name)/\($0.name)" }
-    let mounts = paths.compactMap { cells[$0] }.flatMap { $0.cellSpec.mounts }
+    let mounts = paths.compactMap { cells[$0] }.flatMap { $0.spec.mounts }
     var replica = replica
     for name in Set(mounts.compactMap(\.volume)) {
-      guard let volume = try await store.find(ResourceKey(owner: key.owner, kind: V1.Volume.kind, name: name)) else {
+      guard let volume = try await store.find(V1.Volume.self, V1.Volume.key(owner: key.owner, name: name)) else {
         replica.missingVolumes.insert(name)
         continue
       }
-      if !volume.isDeleting { replica.volumeSizes[name] = volume.volumeSpec.size }
+      if !volume.isDeleting { replica.volumeSizes[name] = volume.spec.size }
     }
     return replica
   }

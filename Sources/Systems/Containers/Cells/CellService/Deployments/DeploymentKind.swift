@@ -28,12 +28,15 @@ enum DeploymentKind {
 
   @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     try DeploymentTemplate.validate(resource, previous)
-    try PodCell.check(mounts: resource.deploymentSpec.cell?.mounts ?? [], path: "spec.cell.mounts", of: nil)
+    let deployment = Typed<V1.Deployment>(expecting: resource)
+    try PodCell.check(mounts: deployment.spec.cell?.mounts ?? [], path: "spec.cell.mounts", of: nil)
   }
 }
 
 /// `cell` and `process` of a deployment, as they were declared.
 struct DeploymentTemplate: ReplicaTemplate {
+  typealias Kind = V1.Deployment
+
   static var definition: KindDefinition { DeploymentKind.definition }
   static let cellPath = "spec.cell"
 

@@ -37,25 +37,29 @@ public struct DeploymentService: Service {
     if previous == nil {
       try await replicas.store.refuse(resource, ifNamedLike: [V1.Cell.kind, V1.Deployment.kind, V1.Pod.kind])
     }
-    if let index = resource.deploymentSpec.replicaVolumes.firstIndex(where: { $0.size != nil }),
+    let workload = ReplicatedWorkload(expecting: resource)
+    if let index = workload.spec.replicaVolumes.firstIndex(where: { $0.size != nil }),
       let obstacle = SizedDirectory.obstacle
     {
       throw .invalid("spec.replicaVolumes[\(index)].size", "cannot be enforced: \(obstacle)", accepted: "no size")
     }
-    try await replicas.checkVolumeSizes(of: resource, previous: previous)
-    if resource.kind == V1.Pod.kind {
-      try CellNetworkSpec.checkNames(in: resource.podSpec[.network], previous: previous?.podSpec[.network])
-    } else {
+    try await replicas.checkVolumeSizes(of: workload, previous: previous.flatMap(ReplicatedWorkload.init(_:)))
+    switch workload {
+    case .pod(let pod):
+      let earlier = previous.flatMap(Typed<V1.Pod>.init(_:))
+      try CellNetworkSpec.checkNames(in: pod.spec[.network], previous: earlier?.spec[.network])
+    case .deployment(let deployment):
+      let earlier = previous.flatMap(Typed<V1.Deployment>.init(_:))
       try CellNetworkSpec.checkNames(
-        in: resource.deploymentSpec.cell?[.network], previous: previous?.deploymentSpec.cell?[.network],
+        in: deployment.spec.cell?[.network], previous: earlier?.spec.cell?[.network],
         path: "spec.cell.network")
     }
     return resource
   }
 
   public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool {
-    guard let pins = replicas.pins[resource.kind] else { return false }
-    do { return try await pins.areOutdated(for: resource, previous: previous, in: replicas.store) } catch {
+    guard let pins = replicas.pins[resource.kind], let workload = ReplicatedWorkload(resource), let previous = ReplicatedWorkload(previous) else { return false }
+    do { return try await pins.areOutdated(for: workload, previous: previous, in: replicas.store) } catch {
       throw error.apiError
     }
   }
@@ -67,7 +71,7 @@ public struct DeploymentService: Service {
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     replicas.gateway.update { $0 = gateway }
     let releases = replicas.pins.values.map { pins in
-      Task { await pins.follow(replicas.store, needs: ImagePins.revisionsNeed) }
+      Task { await pins.follow(replicas.store, needs: { ImagePins.revisionsNeed(ReplicatedWorkload(expecting: $0), $1) }) }
     }
     return { for task in releases { task.cancel() } }
   }
@@ -88,9 +92,9 @@ extension ResourceStore {
   }
 
   /// The right to add a replica is checked for the kind that its form suggests, so it must not join the other.
-  func refuse(ifForeignReplica cell: Resource) async throws(APIError) {
-    guard cell.cellSpec.replica == true, let name = ResourceName.parent(cell.metadata.name) else { return }
-    let kind = cell.cellSpec.pod == true ? V1.Deployment.kind : V1.Pod.kind
+  func refuse(ifForeignReplica cell: Typed<V1.Cell>) async throws(APIError) {
+    guard cell.spec.replica == true, let name = ResourceName.parent(cell.metadata.name) else { return }
+    let kind = cell.spec.pod == true ? V1.Deployment.kind : V1.Pod.kind
     guard try await has(ResourceKey(owner: cell.metadata.owner, kind: kind, name: name)) else { return }
     throw .invalid("spec.pod", "differs from that of the other replicas of \(kind.lowercased()) \(name)")
   }

@@ -28,22 +28,21 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
 
   init(_ json: JSON) throws(APIError) {
     try Template.definition.schema.validate(json, path: "spec")
-    // A pod has the same fields.
-    let spec = V1.Deployment.Spec(json)
+    let spec = Template.Kind.Spec(json)
     replicas = Int(spec.replicas)
     isOnEveryNode = spec.everyNode == true
     isStopped = spec.stopped == true
     template = Template(json)
     let parts = template.parts(Metadata(name: "replica", owner: ""))
-    ports = (parts.first?.resource.cellSpec.ports ?? []).map(PublishedPort.init(spec:))
+    ports = (parts.first?.cell?.spec.ports ?? []).map(PublishedPort.init(spec:))
     references = parts.flatMap(\.references)
     let rollout = spec.rollout
     // Two versions of a database on the same files destroy them.
-    sharesFiles = parts.flatMap { $0.resource.cellSpec.mounts }.contains { mount in
+    sharesFiles = parts.compactMap(\.cell).flatMap(\.spec.mounts).contains { mount in
       VolumeMount(mount)?.isWritable ?? (mount.source != nil && mount.mode == .readWrite)
     }
-    if let cell = parts.first?.resource, CellKind.writesToRootDirectory(cell) { sharesFiles = true }
-    surge = Int(rollout.surge ?? (sharesFiles || spec.has(.replicaVolumes) ? 0 : 1))
+    if let cell = parts.first?.cell, CellKind.writesToRootDirectory(cell) { sharesFiles = true }
+    surge = Int(rollout.surge ?? (sharesFiles || json["replicaVolumes"] != nil ? 0 : 1))
     minReady = rollout.minReady
     timeout = rollout.timeout
     rollsBack = rollout.onFailure == .rollback && !template.mayEnd
@@ -54,12 +53,12 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
 extension ReplicaTemplate {
   @Sendable static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
     let spec = try DeploymentSpec<Self>(resource.spec)
-    try checkVolumes(resource)
+    try checkVolumes(Typed(expecting: resource))
     guard !spec.isOnEveryNode || spec.replicas == 1 else {
       throw .invalid("spec.replicas", "is not possible with spec.everyNode", accepted: "one of them")
     }
     if spec.isOnEveryNode,
-      parts(of: resource).contains(where: { $0.resource.cellSpec.mounts.contains { $0.volume != nil } })
+      parts(of: resource).compactMap(\.cell).contains(where: { $0.spec.mounts.contains { $0.volume != nil } })
     {
       throw .invalid(
         "spec.everyNode", "is not possible with a volume, which is on one node", accepted: "a directory of the node")
@@ -70,11 +69,11 @@ extension ReplicaTemplate {
         part.resource.metadata.name.utf8.count <= StoreLimits.keyComponentBytesMax
       else { throw .invalid("metadata.name", "is too long for the names of its replicas", accepted: "a shorter name") }
       do throws(APIError) {
-        if part.resource.kind == V1.Cell.kind {
-          try CellKind.validate(part.resource, nil)
+        if let partCell = part.cell {
+          try CellKind.validate(partCell, nil)
           cell = part.resource.spec
-        } else {
-          try ProcessKind.validate(part.resource, nil)
+        } else if let process = part.process {
+          try ProcessKind.validate(process, nil)
           try ProcessKind.requireProgram(part.resource.spec, cell: cell)
         }
       } catch { throw error.movingFields(part.pathInTemplate) }
@@ -100,8 +99,7 @@ extension ReplicaTemplate {
 
   @Sendable static func rights(_ resource: Resource) -> [NodeRight.Request] {
     parts(of: resource).flatMap { part in
-      let requests =
-        part.resource.kind == V1.Cell.kind ? CellKind.rights(part.resource) : ProcessKind.rights(part.resource)
+      let requests = part.cell.map(CellKind.rights) ?? part.process.map(ProcessKind.rights) ?? []
       // Containers have the namespaces of their pod.
       return requests.filter { part.path == cellPath || !$0.field.hasPrefix("spec.namespaces") }
         .map { NodeRight.Request(part.pathInTemplate(of: $0.field), $0.right) }
@@ -111,10 +109,11 @@ extension ReplicaTemplate {
   /// What its replicas use beyond themselves, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
     let template = Self(resource.spec)
-    let count = template.replicaVolumes.isEmpty ? 1 : max(1, min(resource.deploymentSpec.replicas, 100))
+    let spec = Typed<Kind>(expecting: resource).spec
+    let count = template.replicaVolumes.isEmpty ? 1 : max(1, min(spec.replicas, 100))
     return (1...count).flatMap { number in
       let replica = Metadata(name: "\(resource.metadata.name)/v1-\(number)", owner: resource.metadata.owner)
-      let volumes: [ResourceAccess] = template.volumes(of: replica).map { (.apply, $0.kind, $0.metadata.name) }
+      let volumes: [ResourceAccess] = template.volumes(of: replica).map { (.apply, V1.Volume.kind, $0.metadata.name) }
       return volumes + template.ownParts(replica).flatMap { CellService.accesses(of: $0.resource, previous: nil) }
     }.filter { $0.kind != V1.Cell.kind && $0.kind != definition.kind }
   }
@@ -129,7 +128,7 @@ extension ReplicaTemplate {
   }
 
   @Sendable static func hasOwnFiles(_ resource: Resource) -> Bool {
-    parts(of: resource).contains { CellKind.hasOwnFiles($0.resource) }
+    parts(of: resource).compactMap(\.cell).contains(where: CellKind.hasOwnFiles)
   }
 
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {

@@ -18,7 +18,7 @@ struct Replica: Sendable {
     var name: String
     var isInit = false
     /// `nil` if somebody has deleted it.
-    var process: Resource?
+    var process: Typed<V1.Process>?
     /// `nil`: it is not ready.
     var readySince: Timestamp?
     /// Why it is not ready.
@@ -27,14 +27,14 @@ struct Replica: Sendable {
     var phase: String { process?.phase ?? "Pending" }
     var hasEnded: Bool { phase == "Completed" || phase == "Failed" }
 
-    init(_ name: String, cell: Resource?, process: Resource?) {
+    init(_ name: String, cell: Typed<V1.Cell>?, process: Typed<V1.Process>?) {
       self.name = name
       self.process = process?.isDeleting == false ? process : nil
-      let ready = process?.commonStatus.conditions.first { $0.type == "Ready" && $0.isTrue }
+      let ready = process?.untyped.commonStatus.conditions.first { $0.type == "Ready" && $0.isTrue }
       let isCellReady = cell?.isRunningCell == true
       readySince = self.process != nil && isCellReady ? ready?.since : nil
-      let exit = process?.processStatus.lastExit?.message
-      let message = (isCellReady ? process : cell)?.commonStatus.message ?? ""
+      let exit = process?.status.lastExit?.message
+      let message = (isCellReady ? process?.status.message : cell?.status.message) ?? ""
       problem = exit.map { $0 == message || message.isEmpty ? $0 : "\(message) (last run: \($0))" } ?? message
     }
   }
@@ -78,23 +78,23 @@ struct Replica: Sendable {
   /// - Parameters:
   ///   - cells: by name; those inside `cell` are among them.
   ///   - processes: likewise.
-  init(_ cell: Resource, cells: [String: Resource], processes: [String: Resource]) {
+  init(_ cell: Typed<V1.Cell>, cells: [String: Typed<V1.Cell>], processes: [String: Typed<V1.Process>]) {
     (key, uid, createdAt, isDeleting) = (cell.key, cell.metadata.uid, cell.metadata.createdAt, cell.isDeleting)
     version = cell.metadata.labels[Replica.versionLabel]
-    addresses = cell.cellStatus.addresses
+    addresses = cell.status.addresses
     isLeaving = cell.metadata.isLeaving
     onlyNode = cell.metadata.onlyNode
-    let reason = cell.cellStatus.reason
+    let reason = cell.status.reason
     nodeProblem = reason == "Unschedulable" || cell.phase == "Unknown" ? reason : nil
     node = nodeProblem == nil ? cell.metadata.node : nil
-    let names = ContainerOrder(cell.cellSpec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
+    let names = ContainerOrder(cell.spec)?.all.map { "\(cell.metadata.name)/\($0)" } ?? [cell.metadata.name]
     hasFiles = names.contains { cells[$0].map(CellKind.hasOwnFiles) == true }
     hasAllCells = names.allSatisfy { cells[$0]?.isDeleting == false }
-    isStopped = cell.cellSpec.stopped == true
+    isStopped = cell.spec.stopped == true
     isAtRest =
       isStopped && !isDeleting && (["Stopped", "Failed"].contains(cell.phase) || nodeProblem != nil)
       && names.allSatisfy { processes["\($0)/\(Replica.processName)"] == nil }
-    guard let order = ContainerOrder(cell.cellSpec) else {
+    guard let order = ContainerOrder(cell.spec) else {
       let only = Container("", cell: cell, process: processes["\(cell.metadata.name)/\(Replica.processName)"])
       (containers, readySince, hasFailed, problem) = ([only], only.readySince, only.hasEnded, only.problem)
       return
@@ -115,7 +115,7 @@ struct Replica: Sendable {
     problem =
       cell.isRunningCell
       ? cause.map { "container \($0.name)" + ($0.problem.isEmpty ? " is \($0.phase)" : ": \($0.problem)") } ?? ""
-      : cell.cellStatus.message ?? ""
+      : cell.status.message ?? ""
   }
 
   /// The `2` of `web/v7-2`.
@@ -127,7 +127,7 @@ struct Replica: Sendable {
   /// One of its processes has failed, restarted or been stopped.
   var hasSetback: Bool {
     containers.contains {
-      ["BackOff", "Failed", "Stopped"].contains($0.phase) || $0.process?.processStatus.restarts ?? 0 > 0
+      ["BackOff", "Failed", "Stopped"].contains($0.phase) || $0.process?.status.restarts ?? 0 > 0
     }
   }
 
@@ -137,9 +137,11 @@ struct Replica: Sendable {
   }
 }
 
-extension Resource {
+extension Typed<V1.Cell> {
   fileprivate var isRunningCell: Bool { phase == "Running" || phase == "Degraded" }
+}
 
+extension Resource {
   /// The deployment or pod of whose replicas this is a part.
   var replicated: ResourceKey? {
     for template in DeploymentDriver.templates {
@@ -173,7 +175,7 @@ struct DeploymentCommand: NodeCommand {
     /// Each with its new processes.
     case start([(Replica, [Resource])])
     /// Volumes of replicas, with their new sizes.
-    case grow([Resource])
+    case grow([Typed<V1.Volume>])
   }
 
   var workload: WorkloadID

@@ -8,6 +8,8 @@ import NodeAPI
 ///
 /// Kinds with a template share everything else: replicas, rollouts, history and ports.
 protocol ReplicaTemplate: Sendable, Equatable {
+  associatedtype Kind: ResourceKind where Kind.Spec: ReplicatedSpec, Kind.Status: ReplicatedStatus
+
   static var definition: KindDefinition { get }
   /// The place of the fields of a replica's cell in the specification, such as `spec.cell`.
   static var cellPath: String { get }
@@ -34,6 +36,11 @@ struct ReplicaPart {
   var path: String
   /// The secrets and configs whose changes make a new revision.
   var references: [ValueReference] = []
+
+  /// The part as a cell, or `nil` if it is a process.
+  var cell: Typed<V1.Cell>? { Typed(resource) }
+  /// The part as a process, or `nil` if it is a cell.
+  var process: Typed<V1.Process>? { Typed(resource) }
 
   /// A cell and the process in it. They are replaced with their replica when a value changes, instead of restarted.
   static func pair(

@@ -5,7 +5,7 @@ import Node
 
 /// Per-replica volumes. Each replica gets its own by its number, and with them a host name that no rollout changes.
 extension ReplicaTemplate {
-  var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { V1.Deployment.Spec(json).replicaVolumes }
+  var replicaVolumes: [V1.Deployment.Spec.ReplicaVolume] { Kind.Spec(json).replicaVolumes }
 
   /// Returns the name of one replica's volume, such as `db-data-2`.
   static func volumeName(_ volume: String, of workloadName: String, _ number: Int) -> String {
@@ -13,7 +13,7 @@ extension ReplicaTemplate {
   }
 
   /// Returns the volumes of a replica, whether they exist or not.
-  func volumes(of replica: Metadata) -> [Resource] {
+  func volumes(of replica: Metadata) -> [Typed<V1.Volume>] {
     guard let number = ReplicaSlot(cell: replica.name)?.number, let workloadName = ResourceName.parent(replica.name)
     else {
       return []
@@ -22,15 +22,14 @@ extension ReplicaTemplate {
       let name = Self.volumeName(volume.name, of: workloadName, number)
       var metadata = Metadata(name: name, owner: replica.owner, finalizers: [KindDefinition.nodeFinalizer])
       metadata.approval = replica.approval
-      let spec = JSON.object(["shared": false]).with(["size": volume[.size]])
-      return Resource(kind: V1.Volume.kind, metadata: metadata, spec: spec)
+      return Typed(metadata: metadata, spec: V1.Volume.Spec(fields: [.shared: false, .size: volume[.size]]))
     }
   }
 
   /// Returns the replica's volumes that are smaller than declared, with their new sizes.
-  func outgrownVolumes(of replica: Replica) -> [Resource] {
+  func outgrownVolumes(of replica: Replica) -> [Typed<V1.Volume>] {
     volumes(of: Metadata(name: replica.key.name, owner: replica.key.owner)).filter { volume in
-      guard let present = replica.volumeSizes[volume.metadata.name], let wanted = volume.volumeSpec.size else {
+      guard let present = replica.volumeSizes[volume.metadata.name], let wanted = volume.spec.size else {
         return false
       }
       return present < wanted
@@ -51,11 +50,11 @@ extension ReplicaTemplate {
     let names = Dictionary(zip(replicaVolumes.map(\.name), volumes(of: replica).map(\.metadata.name))) { $1 }
     guard !names.isEmpty, let number = ReplicaSlot(cell: replica.name)?.number else { return parts }
     for index in parts.indices {
-      guard parts[index].resource.kind == V1.Cell.kind else {
-        parts[index].resource.processSpec.environment["AETHER_REPLICA"] = .text(String(number))
-        continue
+      if var process = parts[index].process {
+        process.spec.environment["AETHER_REPLICA"] = .text(String(number))
+        parts[index].resource = process.untyped
       }
-      var cell = parts[index].resource.cellSpec
+      guard var cell = parts[index].cell?.spec else { continue }
       for (mountIndex, mount) in cell.mounts.enumerated() {
         if let name = mount.volume.flatMap({ names[$0] }) { cell.mounts[mountIndex].volume = name }
       }
@@ -64,7 +63,7 @@ extension ReplicaTemplate {
       {
         cell.hostname = "\(ResourceName.leaf(ResourceName.parent(replica.name) ?? "").prefix(48))-\(number)"
       }
-      parts[index].resource.cellSpec = cell
+      parts[index].resource.spec = cell.json
     }
     return parts
   }
@@ -73,7 +72,7 @@ extension ReplicaTemplate {
   @Sendable static func resolveReferences(of resource: Resource, _ references: [ResourceReference])
     -> [ResourceReference]
   {
-    let spec = resource.deploymentSpec
+    let spec = Typed<Kind>(expecting: resource).spec
     let placeholders = Set(spec.replicaVolumes.map(\.name))
     return references.flatMap { reference -> [ResourceReference] in
       guard reference.target.kind == V1.Volume.kind, placeholders.contains(reference.target.name) else {
@@ -87,9 +86,9 @@ extension ReplicaTemplate {
     }
   }
 
-  static func checkVolumes(_ resource: Resource) throws(APIError) {
-    let spec = resource.deploymentSpec
-    let mounts = Self(resource.spec).parts(resource.metadata).flatMap { $0.resource.cellSpec.mounts }
+  static func checkVolumes(_ resource: Typed<Kind>) throws(APIError) {
+    let spec = resource.spec
+    let mounts = Self(resource.untyped.spec).parts(resource.metadata).compactMap(\.cell).flatMap(\.spec.mounts)
     let mountedVolumes = mounts.compactMap(\.volume)
     for (index, volume) in spec.replicaVolumes.enumerated() {
       let field = "spec.replicaVolumes[\(index)]"

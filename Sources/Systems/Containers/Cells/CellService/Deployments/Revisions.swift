@@ -66,7 +66,7 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   }
 
   /// - Parameter status: of a deployment or a pod.
-  init(_ status: V1.Deployment.Status) {
+  init(_ status: some ReplicatedStatus) {
     all = status.history.compactMap { saved in
       status.templates[saved.template].map {
         Revision(

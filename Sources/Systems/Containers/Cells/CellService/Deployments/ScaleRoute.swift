@@ -2,6 +2,7 @@ import ContainersSchema
 import Gateway
 import HTTP
 import HTTPServer
+import JSON
 import Model
 
 extension CellRoutes {
@@ -14,6 +15,6 @@ extension CellRoutes {
     let replicas = try reader.required("replicas")
     try reader.refuseUnknown()
     return .resource(
-      try await gateway.change(key, by: try context.caller()) { $0.deploymentSpec[.replicas] = replicas })
+      try await gateway.change(key, by: try context.caller()) { $0.spec = $0.spec.with(["replicas": replicas]) })
   }
 }

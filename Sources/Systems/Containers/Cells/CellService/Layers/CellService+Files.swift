@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Control
 import Model
 
@@ -21,12 +22,13 @@ extension CellService: DataOwner, BackupParticipant {
     return ["\(state)/node/cells/\(uid)/emptyDirs"] + (layer.isKept ? [] : [layer.path])
   }
 
-  public func copy(of resource: Resource) -> Resource { resource.bareCell }
+  public func copy(of resource: Resource) -> Resource { Typed<V1.Cell>(resource)?.bareCell.untyped ?? resource }
   /// Does nothing, because ``adopt(_:from:)`` rewrites the layer's record.
   public func reassign(_ folder: String, to resource: Resource) {}
 
   public func adopt(_ resource: Resource, from folder: String) async throws {
-    try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: resource)
+    guard let cell = Typed<V1.Cell>(resource) else { return }
+    try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: cell)
   }
 
   /// Does nothing, because a cell looks for its layer when it is created.

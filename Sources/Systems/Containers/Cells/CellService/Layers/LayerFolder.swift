@@ -10,7 +10,7 @@ import System
 /// The folder with a cell's writable layer, and a record of the cell and its processes. All functions block.
 public struct LayerFolder: Sendable {
   struct Record: Sendable, Equatable {
-    var cell: Resource
+    var cell: Typed<V1.Cell>
     /// The digest of the image below the layer. The files fit no other image.
     var image: String
     /// The fingerprint of the spec that the cell was created from.
@@ -28,25 +28,21 @@ public struct LayerFolder: Sendable {
   /// Returns the record, or `nil` if the layer is not kept.
   func read() throws -> Record? {
     guard isKept else { return nil }
-    guard let json = try? JSON.parse(Files.read(recordFile, limit: .max)), json["format"] == 1 else {
+    guard let json = try? JSON.parse(Files.read(recordFile, limit: .max)), let record = try Record(json) else {
       throw APIError(.failedPrecondition, "\(recordFile) is unreadable, or of a later version")
     }
-    return Record(
-      cell: try Resource(json: json["cell"] ?? .null), image: json["image"].text, fingerprint: json["fingerprint"].text)
+    return record
   }
 
   func write(_ record: Record) throws {
-    let json: JSON = [
-      "format": 1, "cell": record.cell.json, "image": .string(record.image), "fingerprint": .string(record.fingerprint),
-    ]
-    try Files.replace(recordFile, with: json.bytes(), mode: 0o600, durable: true)
+    try Files.replace(recordFile, with: record.json.bytes(), mode: 0o600, durable: true)
   }
 
   /// Records a process of the cell, or removes its record if `process` is `nil`.
-  func note(_ process: Resource?, uid: String) throws {
+  func note(_ process: Typed<V1.Process>?, uid: String) throws {
     guard let process else { return try Files.removeTree("\(processesFolder)/\(uid)") }
     try Files.makeDirectory(processesFolder, mode: 0o700)
-    try Files.replace("\(processesFolder)/\(uid)", with: process.json.bytes(), mode: 0o600, durable: false)
+    try Files.replace("\(processesFolder)/\(uid)", with: process.untyped.json.bytes(), mode: 0o600, durable: false)
   }
 
   /// Returns the recorded processes, with names relative to the cell's. Those that do not always restart are marked as
@@ -55,17 +51,17 @@ public struct LayerFolder: Sendable {
     let uids = ((try? Files.names(in: processesFolder)) ?? []).filter { !$0.hasSuffix(".new") }
     // These files are not synced, so a power cut may have damaged one.
     let found = uids.compactMap { try? Resource(json: JSON.parse(Files.read("\(processesFolder)/\($0)", limit: .max))) }
-    let latest = Dictionary(found.map { (ResourceName.leaf($0.metadata.name), $0) }) {
+    let latest = Dictionary(found.compactMap(Typed<V1.Process>.init(_:)).map { (ResourceName.leaf($0.metadata.name), $0) }) {
       $0.metadata.createdAt > $1.metadata.createdAt ? $0 : $1
     }
     return latest.map { name, process in
-      let alwaysRestarts = process.processSpec.restart.policy == .always
+      let alwaysRestarts = process.spec.restart.policy == .always
       let metadata = Metadata(
         name: name, owner: process.metadata.owner, labels: process.metadata.labels,
         finalizers: process.metadata.finalizers)
-      var spec = process.processSpec
+      var spec = process.spec
       if !alwaysRestarts { spec.stopped = true }
-      return Resource(kind: process.kind, metadata: metadata, spec: spec.json)
+      return Typed<V1.Process>(metadata: metadata, spec: spec).untyped
     }
   }
 
@@ -94,19 +90,33 @@ extension LayerFolder {
   public init(ofCell uid: String, state: String) { path = ImageStore.snapshot(of: uid, in: state + "/images") }
 }
 
-extension Resource {
+extension LayerFolder.Record {
+  /// Returns `nil` if a field is missing or the format is unknown.
+  fileprivate init?(_ json: JSON) throws {
+    guard json["format"] == 1, let image = json["image"]?.stringValue, let fingerprint = json["fingerprint"]?.stringValue,
+      let cell = Typed<V1.Cell>(try Resource(json: json["cell"] ?? .null))
+    else { return nil }
+    self.init(cell: cell, image: image, fingerprint: fingerprint)
+  }
+
+  fileprivate var json: JSON {
+    ["format": 1, "cell": cell.untyped.json, "image": .string(image), "fingerprint": .string(fingerprint)]
+  }
+}
+
+extension Typed<V1.Cell> {
   /// Whether this cell is a part of a pod or deployment.
-  public var isPartOfReplica: Bool { replicated != nil || cellSpec.mounts.contains { $0.emptyDir != nil } }
+  public var isPartOfReplica: Bool { untyped.replicated != nil || spec.mounts.contains { $0.emptyDir != nil } }
 
   /// A cell that has only the root, isolation and limits of this one, so that it can exist beside its successor.
-  public var bareCell: Resource {
+  public var bareCell: Typed<V1.Cell> {
     var bareMetadata = Metadata(
       name: metadata.name, owner: metadata.owner, uid: metadata.uid, generation: 1, createdAt: metadata.createdAt,
       finalizers: CellKind.definition.finalizers)
     bareMetadata.approval = metadata.approval
-    var bareSpec = cellSpec.only(.root, .isolation, .limits)
-    if cellSpec.has(.namespaces) { bareSpec.namespaces = cellSpec.namespaces.only(.user) }
-    return Resource(kind: kind, metadata: bareMetadata, spec: bareSpec.json)
+    var bareSpec = spec.only(.root, .isolation, .limits)
+    if spec.has(.namespaces) { bareSpec.namespaces = spec.namespaces.only(.user) }
+    return Typed(metadata: bareMetadata, spec: bareSpec)
   }
 
   /// The name for ``bareCell``. For example, `db/v1-1/main` becomes `db-v1-1-main-files`.

@@ -25,7 +25,7 @@ final class WritableLayers: Sendable {
   private let membership: Membership
   private let logger = Logger("cells")
   /// The last state of removed cells that still have a layer.
-  private let removed = Mutex<[WorkloadID: Resource]>([:])
+  private let removed = Mutex<[WorkloadID: Typed<V1.Cell>]>([:])
   /// The cells whose layers are being worked on.
   private let busy = Monitor<Set<WorkloadID>>([])
 
@@ -47,7 +47,7 @@ final class WritableLayers: Sendable {
   func reopen(_ cell: CellConfiguration, _ spec: CellSpec) async throws -> StoredImage? {
     try await exclusively(cell.id) {
       if !folder(cell.id).isKept, Files.exists(folder(cell.id).path),
-        let stored = try await store.find(ResourceKey(owner: cell.owner, kind: V1.Cell.kind, name: cell.name))
+        let stored = try await store.find(V1.Cell.self, V1.Cell.key(owner: cell.owner, name: cell.name))
       {
         try await recover(stored)
       }
@@ -79,15 +79,15 @@ final class WritableLayers: Sendable {
     else { return }
     let earlier = try folder(cell.id).read()
     guard earlier?.fingerprint != fingerprint || earlier?.cell.metadata.name != cell.name,
-      var resource = try await store.find(ResourceKey(owner: cell.owner, kind: V1.Cell.kind, name: cell.name)),
-      resource.metadata.uid == cell.id, resource.cellSpec.autoRemove != true
+      var resource = try await store.find(V1.Cell.self, V1.Cell.key(owner: cell.owner, name: cell.name)),
+      resource.metadata.uid == cell.id, resource.spec.autoRemove != true
     else { return }
-    resource.status = [:]
+    resource.status = .empty
     try await write(LayerFolder.Record(cell: resource, image: image, fingerprint: fingerprint), to: folder(cell.id))
   }
 
   /// Writes missing records when the daemon starts, for layers of earlier versions and layers that have lost theirs.
-  func record(running: [CellConfiguration], declared: [Resource]) async {
+  func record(running: [CellConfiguration], declared: [Typed<V1.Cell>]) async {
     for cell in running {
       await attempt("the files of cell \(cell.name) will not survive a reboot") { try await keep(cell) }
     }
@@ -97,14 +97,14 @@ final class WritableLayers: Sendable {
   }
 
   /// Recreates the record of a layer from the stored cell.
-  private func recover(_ cell: Resource) async throws {
+  private func recover(_ cell: Typed<V1.Cell>) async throws {
     let folder = folder(cell.metadata.uid)
     guard !folder.isKept, Files.exists(folder.path), try !Files.names(in: folder.path).isEmpty,
-      let image = images.heldImage(of: cell.metadata.uid), cell.cellSpec.autoRemove != true
+      let image = images.heldImage(of: cell.metadata.uid), cell.spec.autoRemove != true
     else { return }
-    let spec = try CellSpec(cell.spec)
+    let spec = try CellSpec(cell.untyped.spec)
     var record = LayerFolder.Record(cell: cell, image: image, fingerprint: "")
-    record.cell.status = [:]
+    record.cell.status = .empty
     // Without a fingerprint the layer goes to the trash, since it may be from another spec.
     if case .image(let name, _) = spec.root, (try? images.image(name, owner: cell.metadata.owner))?.digest == image {
       record.fingerprint = spec.fingerprint.text
@@ -126,7 +126,7 @@ final class WritableLayers: Sendable {
     await attempt("cannot record a process beside the files of its cell") {
       guard let record = try folder(cell).read(), !record.cell.isPartOfReplica else { return }
       if let key {
-        guard let process = try await store.find(key), process.metadata.annotations["aether/job-uid"] == nil else {
+        guard let process = try await store.find(V1.Process.self, key), process.metadata.annotations["aether/job-uid"] == nil else {
           return
         }
         try folder(cell).note(process, uid: uid)
@@ -137,10 +137,10 @@ final class WritableLayers: Sendable {
   }
 
   /// Moves a layer from the trash or a backup into place. It does nothing if the layer has already been moved.
-  func adopt(_ source: LayerFolder, for cell: Resource) async throws {
+  func adopt(_ source: LayerFolder, for cell: Typed<V1.Cell>) async throws {
     guard var record = try source.read() else { return }
     record.cell = cell
-    record.fingerprint = try CellSpec(cell.spec).fingerprint.text
+    record.fingerprint = try CellSpec(cell.untyped.spec).fingerprint.text
     _ = try hold(record, by: cell.metadata.uid)
     try await write(record, to: source)
     try Files.move(source.path, over: folder(cell.metadata.uid).path)
@@ -154,23 +154,23 @@ final class WritableLayers: Sendable {
     await attempt("the files of a cell that is gone are kept") {
       try await exclusively(id) {
         guard let record = try folder(id).read() else { return }
-        let stored = try await store.find(record.cell.key).flatMap { $0.metadata.uid == id ? $0 : nil }
+        let stored = try await store.find(V1.Cell.self, record.cell.key).flatMap { $0.metadata.uid == id ? $0 : nil }
         let removal = removed.withLock { $0.removeValue(forKey: id) }
         guard let last = stored ?? removal, stored == nil || last.isDeleting || isElsewhere(last) else { return }
         // A layer that was missing when its cell was deleted is kept, since its disk has only now come back.
-        guard last.commonStatus.reason ?? "" != DataLocation.missingReason || last.metadata.skipsTrash else { return }
+        guard last.status.reason ?? "" != DataLocation.missingReason || last.metadata.skipsTrash else { return }
         try await discard(id, record, deleted: last.isDeleting ? last : nil, purges: isPurged(last))
       }
     }
   }
 
-  private func isElsewhere(_ cell: Resource) -> Bool { cell.metadata.node != nil && !membership.hosts(cell) }
+  private func isElsewhere(_ cell: Typed<V1.Cell>) -> Bool { cell.metadata.node != nil && !membership.hosts(cell.untyped) }
 
   /// Returns whether the layer is erased instead of trashed, because the cell or one around it asks for that.
-  private func isPurged(_ cell: Resource) async throws -> Bool {
-    if cell.metadata.skipsTrash || cell.cellSpec.autoRemove == true { return true }
+  private func isPurged(_ cell: Typed<V1.Cell>) async throws -> Bool {
+    if cell.metadata.skipsTrash || cell.spec.autoRemove == true { return true }
     guard let name = ResourceName.parent(cell.metadata.name),
-      let outer = try await store.find(ResourceKey(owner: cell.metadata.owner, kind: cell.kind, name: name))
+      let outer = try await store.find(V1.Cell.self, V1.Cell.key(owner: cell.metadata.owner, name: name))
     else { return false }
     return try await isPurged(outer)
   }
@@ -178,12 +178,12 @@ final class WritableLayers: Sendable {
   /// Moves a layer to the trash unless it is blank or purged, and releases its image.
   ///
   /// - Parameter deleted: The deleted cell, or `nil` if the cell continues without this layer.
-  private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Resource?, purges: Bool) async throws {
+  private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Typed<V1.Cell>?, purges: Bool) async throws {
     let folder = folder(id)
     if !purges, await !Thread.run(name: "layer", { folder.isBlank }) {
-      var item = TrashItem(record.cell.bareCell)
+      var item = TrashItem(record.cell.bareCell.untyped)
       if let deleted, !deleted.isPartOfReplica, deleted.bareCell.spec == record.cell.bareCell.spec {
-        item.resource = deleted
+        item.resource = deleted.untyped
         item.parts = folder.parts()
       } else {
         item.name = record.cell.bareName
@@ -203,13 +203,14 @@ final class WritableLayers: Sendable {
       let kept = images.holders.filter { folder($0).isKept }
       let unknown = try await kept.subtracting(store.all(kind: V1.Cell.kind).map(\.metadata.uid))
       let removals = unknown.isEmpty ? [:] : try await store.lastRemovals(of: unknown)
-      removed.withLock { $0.merge(removals) { $1 } }
+      removed.withLock { $0.merge(removals.compactMapValues(Typed<V1.Cell>.init(_:))) { $1 } }
       for id in kept { await review(id) }
     } take: { changes in
-      for change in changes where change.type == .deleted || isElsewhere(change.resource) {
-        let id = change.resource.metadata.uid
+      for change in changes {
+        guard let cell = Typed<V1.Cell>(change.resource), change.type == .deleted || isElsewhere(cell) else { continue }
+        let id = cell.metadata.uid
         guard folder(id).isKept else { continue }
-        if change.type == .deleted { removed.withLock { $0[id] = change.resource } }
+        if change.type == .deleted { removed.withLock { $0[id] = cell } }
         await review(id)
       }
     }

@@ -20,22 +20,22 @@ extension CellRoutes {
     async throws -> HTTPResponse
   {
     let workload = try await replicated(around: key)
-    guard let named = try await gateway.present(key) else {
-      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload), since: nil, log) { return kept }
+    guard let named = try await gateway.store.find(V1.Process.self, key) else {
+      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload.untyped), since: nil, log) { return kept }
       throw StoreError.notFound(key).apiError
     }
     if workload?.hasRolledBack(key.name) == true {
       let request = request.forCurrentLog
-      return try await currentLog(of: named, LogRequest(request), request, context)
+      return try await currentLog(of: named.untyped, LogRequest(request), request, context)
     }
     let process = try await named.job == nil ? named : run(before: named, context)
-    let exit = process.processStatus.lastExit
-    if let holder = try await driver.supplies.logs?.holder(of: process),
+    let exit = process.status.lastExit
+    if let holder = try await driver.supplies.logs?.holder(of: process.untyped),
       let kept = try await keptLog(of: process.metadata.name, holder, since: exit?.startedAt, log)
     {
       return kept
     }
-    if let response = try await relayLog(of: named, request, context) { return response }
+    if let response = try await relayLog(of: named.untyped, request, context) { return response }
     guard let exit, let start = exit.startedAt else {
       let reason = exit == nil ? "no run of it has ended" : "its last run failed to start"
       throw APIError(.failedPrecondition, "process \(process.metadata.name) has no previous log: \(reason)")
@@ -43,7 +43,7 @@ extension CellRoutes {
     let query = LogQuery(since: max(start.wall, log.query.since))
     // Statuses have whole milliseconds.
     let lines = try await SelectedLog.open(log.query, before: (exit.finishedAt + .milliseconds(1)).wall) { _ in
-      try await readLog(of: process, query)
+      try await readLog(of: process.untyped, query)
     }
     return log.response(lines) {}
   }
@@ -63,29 +63,29 @@ extension CellRoutes {
   }
 
   /// Returns the deployment or pod whose replicas have a process of that name.
-  private func replicated(around process: ResourceKey) async throws -> Resource? {
+  private func replicated(around process: ResourceKey) async throws -> ReplicatedWorkload? {
     for (kind, depth) in [(V1.Deployment.kind, 2), (V1.Pod.kind, 3)] {
       let name = process.name.split(separator: "/").dropLast(depth).joined(separator: "/")
       guard !name.isEmpty else { continue }
       if let workload = try await gateway.present(ResourceKey(owner: process.owner, kind: kind, name: name)) {
-        return workload
+        return ReplicatedWorkload(workload)
       }
     }
     return nil
   }
 
   /// Returns the previous run of a job. Each run is a process of its own.
-  private func run(before run: Resource, _ context: HTTPContext) async throws -> Resource {
+  private func run(before run: Typed<V1.Process>, _ context: HTTPContext) async throws -> Typed<V1.Process> {
     let cell = ResourceKey(owner: run.key.owner, kind: V1.Cell.kind, name: ResourceName.parent(run.key.name) ?? "")
-    func number(_ run: Resource) -> Int { run.key.name.split(separator: "-").last.flatMap { Int($0) } ?? 0 }
-    let earlier = try await gateway.store.all(kind: V1.Process.kind, inside: cell).filter {
+    func number(_ run: Typed<V1.Process>) -> Int { run.key.name.split(separator: "-").last.flatMap { Int($0) } ?? 0 }
+    let earlier = try await gateway.store.all(V1.Process.self, inside: cell).filter {
       $0.job == run.job && number($0) < number(run)
     }
     guard let previous = earlier.max(by: { number($0) < number($1) }) else {
       throw APIError(
         .failedPrecondition, "run \(run.key.name) has no previous log: no earlier run of its job is retained")
     }
-    try gateway.authorize(.logs, kind: previous.kind, name: previous.key.name, by: context.caller())
+    try gateway.authorize(.logs, kind: V1.Process.kind, name: previous.key.name, by: context.caller())
     return previous
   }
 
@@ -96,27 +96,28 @@ extension CellRoutes {
     var extended = workload
     extended.parts = { resource, verb, container in
       let parts = try await workload.parts(resource, verb, container)
-      guard PreviousLog.isWanted, case .all(let processes)? = parts else { return parts }
-      if resource.kind == V1.Cell.kind { return .all(processes.filter { $0.job == nil }) }
-      return .all(try await previousProcesses(of: resource, present: processes, container))
+      guard PreviousLog.isWanted, case .all(let resources)? = parts else { return parts }
+      let processes = resources.compactMap(Typed<V1.Process>.init(_:))
+      guard let replicated = ReplicatedWorkload(resource) else { return .all(processes.filter { $0.job == nil }.map(\.untyped)) }
+      return .all(try await previousProcesses(of: replicated, present: processes, container))
     }
     return extended
   }
 
   /// Returns the processes that have a previous log, from the revision in which a run ended last. They may no longer
   /// exist.
-  private func previousProcesses(of workload: Resource, present: [Resource], _ container: String?) async throws
+  private func previousProcesses(of workload: ReplicatedWorkload, present: [Typed<V1.Process>], _ container: String?) async throws
     -> [Resource]
   {
     let leaving = present.filter { workload.hasRolledBack($0.metadata.name) }
-    try await atMost(Self.removalTimeout) { for process in leaving { try await gateway.store.wait(for: process) } }
-    let found = try await driver.supplies.logs?.calls.find(LogHolder(workload), gateway)
+    try await atMost(Self.removalTimeout) { for process in leaving { try await gateway.store.wait(for: process.untyped) } }
+    let found = try await driver.supplies.logs?.calls.find(LogHolder(workload.untyped), gateway)
     var ends = (found?.logs ?? []).map { (name: $0.log.process, at: $0.log.keptAt) }
     if let container { ends.removeAll { !$0.name.hasSuffix("/\(container)/\(Replica.processName)") } }
     ends += leaving.map { (name: $0.metadata.name, at: .now()) }
     // The run of a container that has done its work, such as an init container, is its current log.
     for process in present where process.phase != "Completed" {
-      guard let exit = process.processStatus.lastExit, exit.startedAt != nil else { continue }
+      guard let exit = process.status.lastExit, exit.startedAt != nil else { continue }
       ends.append((process.metadata.name, exit.finishedAt))
     }
     // Nodes are not trusted to name only processes of this workload.
@@ -131,10 +132,12 @@ extension CellRoutes {
   }
 }
 
-extension Resource {
+extension Typed<V1.Process> {
   /// The uid of the job whose run this process is.
   fileprivate var job: String? { metadata.annotations["aether/job-uid"] }
+}
 
+extension ReplicatedWorkload {
   /// Returns the revision of this deployment or pod in the name of a process, such as 2 for `web/v2-1/main`.
   fileprivate func revision(of process: String) -> Int64? {
     let prefix = metadata.name + "/v"
@@ -143,7 +146,7 @@ extension Resource {
 
   /// Returns whether the process belongs to the latest revision, and that revision was rolled back.
   fileprivate func hasRolledBack(_ process: String) -> Bool {
-    guard let latest = deploymentStatus.history.last else { return false }
+    guard let latest = status.history.last else { return false }
     return latest.outcome == .rolledBack && latest.revision == revision(of: process)
   }
 }

@@ -28,10 +28,10 @@ enum NetworkKind {
         guard !name.contains("/"), name.utf8.count <= 63 else {
           throw .invalid("metadata.name", "is \"\(name.prefix(80))\"", accepted: "up to 63 characters, without /")
         }
-        _ = try NetworkDefinition(resource)
+        _ = try NetworkDefinition(Typed(expecting: resource))
       },
       rights: { resource in
-        resource.networkSpec.only(.range, .range6).object.names.map { .init("spec.\($0)", .networkRange) }
+        Typed<V1.Network>(expecting: resource).spec.only(.range, .range6).object.names.map { .init("spec.\($0)", .networkRange) }
       }
     ).at(.withUsers)
     definition.keepsUsersTogether = { !NetworkDefinition.spansNodes($0.spec) }
@@ -43,10 +43,10 @@ enum NetworkKind {
 }
 
 extension NetworkDefinition {
-  init(_ resource: Resource) throws(APIError) {
-    let bandwidth = try Bandwidth(spec: resource.networkSpec.bandwidth.map { .init($0.json) }, path: "spec.bandwidth")
+  init(_ resource: Typed<V1.Network>) throws(APIError) {
+    let bandwidth = try Bandwidth(spec: resource.spec.bandwidth.map { .init($0.json) }, path: "spec.bandwidth")
     do throws(NodeError) {
-      try self.init(NetworkKey(resource.key), spec: resource.spec.with(["bandwidth": bandwidth.json]))
+      try self.init(NetworkKey(resource.key), spec: resource.untyped.spec.with(["bandwidth": bandwidth.json]))
     } catch { throw APIError(invalid: error) }
   }
 }

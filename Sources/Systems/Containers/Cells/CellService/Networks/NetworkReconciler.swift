@@ -101,8 +101,8 @@ actor NetworkReconciler: NetworkSource {
   }
 
   /// - Returns: the resource, and why the node does not have it as it is; `nil`: there is none.
-  private func declare(_ key: NetworkKey) async throws -> (resource: Resource, problem: String?)? {
-    guard let resource = try await store.find(key.resource) else { return nil }
+  private func declare(_ key: NetworkKey) async throws -> (resource: Typed<V1.Network>, problem: String?)? {
+    guard let resource = try await store.find(V1.Network.self, key.resource) else { return nil }
     do {
       try networks.declare(NetworkDefinition(resource), pool: pool)
       return (resource, nil)
@@ -131,10 +131,10 @@ actor NetworkReconciler: NetworkSource {
     var status = V1.Network.Status(local?.json)
     status.phase = phase
     status.message = message.nonEmpty
-    status.conditions = resource.commonStatus.conditions
+    status.conditions = resource.untyped.commonStatus.conditions
     status.conditions.set("Ready", phase == "Ready", reason: phase, message: message, at: .now())
     status.observedGeneration = resource.metadata.generation
-    if status != resource.networkStatus {
+    if status != resource.status {
       try await store.updateStatus(key.resource, uid: resource.metadata.uid, status: status.json)
     }
     return phase == "Ready"

@@ -1,3 +1,4 @@
+import ContainersSchema
 import Control
 import Dialer
 import Gateway
@@ -42,7 +43,7 @@ public struct NetworkService: Service {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> Resource {
-    let definition = try NetworkDefinition(resource)
+    let definition = try NetworkDefinition(Typed(expecting: resource))
     do throws(NodeError) { try reconciler.networks.check(definition, pool: reconciler.pool) } catch {
       throw APIError(invalid: error)
     }

@@ -65,7 +65,7 @@ actor Certificates {
   /// Reads or issues what is at hand; does not wait for ACME.
   ///
   /// - Returns: `nil` for a route without `tls`.
-  func state(of route: Resource, _ spec: RouteSpec) async -> CertificateState? {
+  func state(of route: Typed<V1.Route>, _ spec: RouteSpec) async -> CertificateState? {
     let uid = route.metadata.uid
     guard let source = spec.certificate else { return nil }
     if entries[uid]?.state.host != spec.host || entries[uid]?.state.source != source {
@@ -84,12 +84,12 @@ actor Certificates {
     return entry.state
   }
 
-  private func entry(of route: Resource, _ state: CertificateState) async -> Entry {
+  private func entry(of route: Typed<V1.Route>, _ state: CertificateState) async -> Entry {
     var entry = Entry(state: state, owner: route.metadata.owner, generation: route.metadata.generation)
     guard state.source == .acme else { return entry }
     entry.state.served = await acme?.stored(state.host)
     // A daemon that starts again and again must not ask each time.
-    if route.observedGeneration == route.metadata.generation, let earlier = route.routeStatus.certificate {
+    if route.observedGeneration == route.metadata.generation, let earlier = route.status.certificate {
       entry.state.failure = earlier.message
       entry.state.failures = Int(earlier.failures)
       entry.state.retryAt = earlier.retryAt

@@ -95,7 +95,7 @@ actor RouteMirror {
   /// Keeps ``publishedPorts`` up to date with the cells and machines in the store.
   private func followPorts() async {
     func record(_ resource: Resource, isGone: Bool) {
-      let ports = isGone ? [] : resource.cellSpec.ports.filter { $0.protocol != .udp }.map(\.hostPort)
+      let ports = isGone ? [] : Self.tcpHostPorts(of: resource)
       if exchange(&publishedPorts[resource.key], with: ports.nonEmpty) != ports.nonEmpty { steps.wake() }
     }
     await store.follow(logger: logger) {
@@ -109,6 +109,13 @@ actor RouteMirror {
         record(change.resource, isGone: change.type == .deleted)
       }
     }
+  }
+
+  /// Returns the TCP ports of the host that a cell or machine publishes.
+  private static func tcpHostPorts(of resource: Resource) -> [Int64] {
+    if let cell = Typed<V1.Cell>(resource) { return cell.spec.ports.filter { $0.protocol != .udp }.map(\.hostPort) }
+    guard let machine = Typed<V1.Machine>(resource) else { return [] }
+    return machine.spec.ports.filter { $0.protocol != .udp }.map(\.hostPort)
   }
 
   /// Saves the plan and applies it to the proxy whenever something changes, until the task is cancelled.

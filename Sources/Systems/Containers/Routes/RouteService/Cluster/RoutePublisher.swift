@@ -101,7 +101,7 @@ actor RoutePublisher {
   /// - Parameter cells: The targets of the routes.
   /// - Returns: The peer plan of the leader itself.
   func publish(_ routes: [String: ServedRoute], cells: [Resource]) async throws(StoreError) -> PeerPlan {
-    let nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }
+    let nodes = try await store.all(V1.Node.self, owner: NodeRecord.owner).filter { !$0.isDeleting }
     let nodeOfCell = Dictionary(cells.map { ($0.metadata.uid, $0.metadata.node ?? "") }) { $1 }
     let targets = Dictionary(grouping: Set(routes.values.flatMap(\.plan.targets))) { nodeOfCell[$0.cell] ?? "" }
     let serving = Set(nodeOfCell.keys.filter(link.isServing))
@@ -112,29 +112,29 @@ actor RoutePublisher {
     }
     let endpoints = routes.isEmpty ? [:] : relayEndpoints(of: nodes, logins: logins)
     var plans: [String: NodePlan] = [:]
-    for node in nodes.map(NodeRecord.init) where node.name == name || subscribers[node.name] != nil {
+    for node in nodes where node.key.name == name || subscribers[node.key.name] != nil {
       var plan = NodePlan()
-      if let token = endpoints[node.name]?.token {
-        plan.peers.own = Set(targets[node.name] ?? [])
+      if let token = endpoints[node.key.name]?.token {
+        plan.peers.own = Set(targets[node.key.name] ?? [])
         plan.peers.token = token
         plan.peers.origins = Set(
-          allowed.filter { $0.metadata.name != node.name }.compactMap { endpoints[$0.metadata.name]?.address })
+          allowed.filter { $0.metadata.name != node.key.name }.compactMap { endpoints[$0.metadata.name]?.address })
       }
       // A worker on the leader's own host would take the leader's ports.
       let inherits =
-        inherited != nil && IPNetwork(address: node.resource.nodeStatus.address ?? "")?.isAssignedToHost == false
-      let isAllowed = allowed.contains { $0.metadata.name == node.name }
-      let hasAddresses = subscribers[node.name] != false || inherits
+        inherited != nil && IPNetwork(address: node.status.address ?? "")?.isAssignedToHost == false
+      let isAllowed = allowed.contains { $0.metadata.name == node.key.name }
+      let hasAddresses = subscribers[node.key.name] != false || inherits
       if isAllowed, hasAddresses {
         plan.routes = routes
         plan.settings = inherited
-        plan.serving = serving.filter { nodeOfCell[$0] != node.name }
+        plan.serving = serving.filter { nodeOfCell[$0] != node.key.name }
         plan.peers.nodes = endpoints.sorted { $0.key < $1.key }.compactMap { other, endpoint in
-          guard other != node.name, let cells = targets[other]?.map(\.cell) else { return nil }
+          guard other != node.key.name, let cells = targets[other]?.map(\.cell) else { return nil }
           return PeerPlan.Node(index: endpoint.index, token: endpoint.token, cells: Set(cells).sorted())
         }
       }
-      plans[node.name] = plan
+      plans[node.key.name] = plan
     }
     let documents = plans.filter { $0.key != name || saved != nil }.mapValues(\.json)
     published.update {
@@ -151,9 +151,9 @@ actor RoutePublisher {
 
   /// Returns the endpoints of the nodes that can have tunnels, by node name. Without the relay key there are none, and
   /// all traffic goes through the leader.
-  private func relayEndpoints(of nodes: [Resource], logins: [UInt8]) -> [String: RelayEndpoint] {
-    let nodeRanges = nodes.filter { $0.nodeStatus.overlay?.publicKey != nil }.compactMap { node in
-      node.nodeStatus.overlay?.range.flatMap { IPNetwork($0) }.map { (node, $0) }
+  private func relayEndpoints(of nodes: [Typed<V1.Node>], logins: [UInt8]) -> [String: RelayEndpoint] {
+    let nodeRanges = nodes.filter { $0.status.overlay?.publicKey != nil }.compactMap { node in
+      node.status.overlay?.range.flatMap { IPNetwork($0) }.map { (node, $0) }
     }
     guard nodeRanges.count > 1 else { return [:] }
     let key: Crypto.Secret
