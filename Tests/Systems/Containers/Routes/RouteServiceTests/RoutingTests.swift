@@ -74,7 +74,7 @@ import Testing
       let since = [HostClaims.since: Timestamp(milliseconds: Int64(index)).description]
       return Typed<V1.Route>(
         metadata: Metadata(name: "r\(index)", owner: claim.0, annotations: since),
-        spec: V1.Route.Spec(host: claim.1))
+        spec: V1.Route.Spec(host: claim.1, paths: []))
     }
     let declared = Dictionary(uniqueKeysWithValues: routes.map { ($0.key, $0) }).compactMapValues(HostClaims.Claim.init)
     #expect(HostClaims(declared).losers == [routes[2].key: routes[1].key, routes[4].key: routes[1].key])
@@ -88,7 +88,7 @@ import Testing
       let since = [HostClaims.since: Timestamp(milliseconds: Int64(step - step * 7 % 5)).description]
       let route = Typed<V1.Route>(
         metadata: Metadata(name: "r\(step % 2)", owner: step % 5 < 3 ? "ada" : "bob", annotations: since),
-        spec: V1.Route.Spec(host: hosts[step * step % 11 % hosts.count]))
+        spec: V1.Route.Spec(host: hosts[step * step % 11 % hosts.count], paths: []))
       let new = step % 3 == 0 ? nil : HostClaims.Claim(route)
       if !claims.replace(exchange(&declared[route.key], with: new), with: new, of: route.key) {
         claims = HostClaims(declared)
