@@ -16,6 +16,52 @@ public struct SharedImage: Sendable {
   public var isForThisMachine: Bool { ["", Platform.current.architecture].contains(json["architecture"].text) }
 }
 
+extension SharedImage {
+  /// The decoded description of an image.
+  fileprivate struct Contents {
+    let digest: String
+    /// The source of the image by its name. It is empty if the image was asked for by digest.
+    let names: [String: String]
+    let configuration: [UInt8]
+    let layers: [Layer]
+    let createdAt: Timestamp
+
+    /// Returns `nil` if a field is missing or not valid.
+    init?(_ json: JSON) {
+      guard let digest = json["digest"]?.stringValue, ImageReference.isDigest(digest),
+        let encoded = json["configuration"]?.stringValue, let configuration = try? Base64.decode(encoded.utf8),
+        let layers = json["layers"]?.arrayValue, let createdAt = json["createdAt"]?.integerValue
+      else { return nil }
+      self.digest = digest
+      self.configuration = configuration
+      self.createdAt = Timestamp(milliseconds: createdAt)
+      self.layers = layers.compactMap(Layer.init)
+      guard self.layers.count == layers.count else { return nil }
+      if let name = json["name"]?.stringValue {
+        guard let source = json["source"]?.stringValue else { return nil }
+        names = [name: source]
+      } else {
+        names = [:]
+      }
+    }
+  }
+
+  /// The decoded description of one layer.
+  fileprivate struct Layer {
+    let name: String
+    let contents: LayerContents
+
+    /// Returns `nil` if a field is missing, or if the name is not that of a layer's folder.
+    init?(_ json: JSON) {
+      guard let name = json["name"]?.stringValue, ImageReference.isDigest("sha256:" + name.trimmingPrefix("folders-")),
+        let entries = json["entries"]?.integerValue, let bytes = json["bytes"]?.integerValue
+      else { return nil }
+      self.name = name
+      contents = LayerContents(entryCount: Int(entries), byteCount: Int(bytes), hidesLower: json["hidesLower"] == true)
+    }
+  }
+}
+
 /// Where a node of a cluster looks for an image before it asks a registry.
 public protocol ImageOrigin: Sendable {
   /// - Returns: the image, which is in this node's store now; else the owner's login for its registry, if there is one.
@@ -73,19 +119,20 @@ extension ImageStore {
 
   /// Adds an image of a store that is trusted. Imports of the same layer share the work.
   public func add(_ shared: SharedImage, layers source: LayerSource) async throws(ImageError) -> StoredImage {
-    let (json, owner) = (shared.json, ExactString(shared.owner))
-    let names = json["name"]?.stringValue.map { [$0: json["source"].text] } ?? [:]
+    let owner = ExactString(shared.owner)
+    guard let contents = SharedImage.Contents(shared.json) else {
+      throw ImageError(.refused, "the description of the image is not valid")
+    }
+    let names = contents.names
     if let known = try? image(shared.digest, owner: shared.owner), names.keys.allSatisfy(known.names.contains) {
       return known
     }
-    let layers = json["layers"].items
-    guard ImageReference.isDigest(shared.digest), let bytes = try? Base64.decode(json["configuration"].text.utf8),
-      layers.allSatisfy({ ImageReference.isDigest("sha256:" + $0["name"].text.trimmingPrefix("folders-")) })
-    else { throw ImageError(.refused, "the description of the image is not valid") }
+    let layers = contents.layers
+    let bytes = contents.configuration
     let entry = ImageCatalog.Image(
-      digest: shared.digest, names: names, configurationDigest: JSON.digest(bytes),
+      digest: contents.digest, names: names, configurationDigest: JSON.digest(bytes),
       configuration: try ImageConfiguration(image: JSON.document(bytes, "configuration", sizeMax: bytes.count)),
-      layers: layers.map { $0["name"].text }, createdAt: Timestamp(milliseconds: json["createdAt"].whole))
+      layers: layers.map(\.name), createdAt: contents.createdAt)
     return try await importing(shared.owner) { id throws(ImageError) in
       for layer in layers { try await self.obtain(layer, id, from: source) }
       try await Thread.run(name: "image-sync") { [folder = store.folder] in
@@ -96,8 +143,8 @@ extension ImageStore {
     }
   }
 
-  private func obtain(_ layer: JSON, _ id: Int, from source: LayerSource) async throws(ImageError) {
-    let name = layer["name"].text
+  private func obtain(_ layer: SharedImage.Layer, _ id: Int, from source: LayerSource) async throws(ImageError) {
+    let name = layer.name
     while true {
       if Task.isCancelled { throw .cancelled }
       switch store.state.withLock({ $0.claim(name, id) }) {
@@ -107,12 +154,9 @@ extension ImageStore {
       case .unpack:
         defer { store.state.withLock { $0.finish(name) } }
         let folder = try withDisk { () throws(SystemError) in try store.folder.makeTemporary() }
-        let contents = LayerContents(
-          entryCount: Int(layer["entries"].whole), byteCount: Int(layer["bytes"].whole),
-          hidesLower: layer["hidesLower"] == true)
         do {
           try await source(name, folder)
-          return try await writer.adopt(folder, as: name, contents, id)
+          return try await writer.adopt(folder, as: name, layer.contents, id)
         } catch {
           await delete([folder])
           throw error as? ImageError ?? ImageError(.unavailable, (error as? APIError)?.message ?? "\(error)")

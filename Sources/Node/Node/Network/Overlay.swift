@@ -143,9 +143,10 @@ public struct NetworkMember: Sendable, Equatable {
     addresses = json["addresses"].texts.compactMapValues { IPNetwork(address: $0) }
     serves = json["serves"] == true
     services = json["services"].items.compactMap { service in
-      UInt16(exactly: service["port"].whole).map {
-        AnnouncedService(name: service["name"].text, port: $0, transport: service["protocol"] == "udp" ? .udp : .tcp)
-      }
+      guard let name = service["name"]?.stringValue,
+        let port = service["port"]?.integerValue.flatMap(UInt16.init(exactly:))
+      else { return nil }
+      return AnnouncedService(name: name, port: port, transport: service["protocol"] == "udp" ? .udp : .tcp)
     }
   }
 }

@@ -21,7 +21,7 @@ enum MachineKind {
         PrinterColumn("AGE", "metadata.createdAt", .age),
         PrinterColumn("ADDRESSES", "status.addresses", .list, isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], 
+      ],
       validate: { (machine, previous) throws(APIError) in
         try validate(Typed(expecting: machine), previous.map(Typed.init(expecting:)))
       },

@@ -60,7 +60,8 @@ struct MachineRoutes: Sendable {
     try await gateway.store.get(V1.Machine.self, gateway.key(kind: V1.Machine.kind, context))
   }
 
-  private func use<Value>(_ resource: Typed<V1.Machine>, _ body: (Machine) async throws -> Value) async throws -> Value {
+  private func use<Value>(_ resource: Typed<V1.Machine>, _ body: (Machine) async throws -> Value) async throws -> Value
+  {
     guard let machine = fleet.machine(resource.metadata.uid) else {
       throw APIError(.failedPrecondition, "machine \(resource.metadata.name) has not been created yet")
     }
@@ -99,7 +100,8 @@ struct MachineRoutes: Sendable {
       machine.spec[.state] = .string(state)
       attempts -= 1
       do {
-        return .resource(try await gateway.declare(machine.untyped, expected: machine.metadata.revision, isControl: true))
+        return .resource(
+          try await gateway.declare(machine.untyped, expected: machine.metadata.revision, isControl: true))
       } catch StoreError.conflict where attempts > 0 {}
     }
   }
@@ -132,7 +134,9 @@ struct MachineRoutes: Sendable {
       isConsole ? try await $0.readConsole(log.query) : try await $0.readLog(process: MachineSpec.processID, log.query)
     }
     return log.response(lines) {
-      try await gateway.store.wait(for: resource.untyped) { !isConsole && Typed<V1.Machine>(expecting: $0).status.process?.finishedAt != nil }
+      try await gateway.store.wait(for: resource.untyped) {
+        !isConsole && Typed<V1.Machine>(expecting: $0).status.process?.finishedAt != nil
+      }
     }
   }
 

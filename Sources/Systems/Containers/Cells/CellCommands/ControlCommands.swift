@@ -110,7 +110,9 @@ enum ControlCommands {
       let name = String(word.trimmingPrefix("cell/"))
       let path = "/v1/cells/" + APIClient.segment(name)
       // A container of a pod has the name of its cell.
-      guard !name.contains("/"), var cell = try? await Fetched<V1.Cell>(answer: client.resource(path)), cell.spec.stopped == true else {
+      guard !name.contains("/"), var cell = try? await Fetched<V1.Cell>(answer: client.resource(path)),
+        cell.spec.stopped == true
+      else {
         others.append(word)
         continue
       }

@@ -54,7 +54,8 @@ enum RolloutCommands {
       ])
     }
     try Output.write(
-      JSON.null.with(["revision": status.revision.map(JSON.integer), "items": status.history.json]), arguments, or: table.text)
+      JSON.null.with(["revision": status.revision.map(JSON.integer), "items": status.history.json]), arguments,
+      or: table.text)
     return 0
   }
 

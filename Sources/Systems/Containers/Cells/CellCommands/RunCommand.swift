@@ -91,7 +91,9 @@ package enum RunCommand {
       if let notice { Output.error(notice) }
       _ = try await client.call(
         "POST", "/v1/processes", body: manifest(V1.Process.kind, process, processSpec.json))
-      try await wait(for: V1.Process.self, "/v1/processes/" + APIClient.segment(process), client) { $0.status.startedAt != nil }
+      try await wait(for: V1.Process.self, "/v1/processes/" + APIClient.segment(process), client) {
+        $0.status.startedAt != nil
+      }
       if spec != cellSpec {
         _ = try await client.call("PUT", path, body: manifest(V1.Cell.kind, cell, cellSpec.json))
       }
@@ -107,7 +109,9 @@ package enum RunCommand {
   }
 
   /// Waits until a resource has started, or says why it will not.
-  private static func wait<Kind>(for kind: Kind.Type, _ path: String, _ client: APIClient, hasStarted: (Fetched<Kind>) -> Bool) async throws {
+  private static func wait<Kind>(
+    for kind: Kind.Type, _ path: String, _ client: APIClient, hasStarted: (Fetched<Kind>) -> Bool
+  ) async throws {
     try await Waiting.poll(.now + .seconds(300)) {
       let resource = Fetched<Kind>(answer: try await client.resource(path))
       let status = resource.untyped.commonStatus

@@ -104,6 +104,7 @@ struct CellCore: WorkloadCore {
     problem = hosting == .notYet && hasProblem ? progress.message : ""
     plan.wantsDeletion =
       declared.spec?.removesItself == true && !view.children.isEmpty && view.children.allSatisfy(\.hasEnded)
+    assert(!plan.isReleased || (declared.isDeleting && plan.command == nil), "only a deleted cell is released")
     plan.status = status(progress, cell, view)
     return plan
   }

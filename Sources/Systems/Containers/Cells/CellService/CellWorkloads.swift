@@ -49,7 +49,8 @@ extension CellRoutes {
     switch verb.action {
     case .exec:
       guard let first = cell.spec.containers.first else { return .one(cell.untyped) }
-      return .one(try await gateway.find(ResourceKey(owner: cell.key.owner, kind: V1.Cell.kind, name: "\(name)/\(first)")))
+      return .one(
+        try await gateway.find(ResourceKey(owner: cell.key.owner, kind: V1.Cell.kind, name: "\(name)/\(first)")))
     case .logs, .control:
       if verb == .start, cell.spec.stopped == true, ResourceName.parent(name) == nil {
         throw APIError(.failedPrecondition, "cell \(name) is stopped; remove spec.stopped, as aether start does")
@@ -89,7 +90,8 @@ extension CellRoutes {
       return cells
     }
     let noReplicaError = APIError(
-      .failedPrecondition, "\(workload.key.kind.lowercased()) \(name) has no replica; it is \(workload.phase ?? "Pending")")
+      .failedPrecondition,
+      "\(workload.key.kind.lowercased()) \(name) has no replica; it is \(workload.phase ?? "Pending")")
     switch verb.action {
     case .exec:
       guard let cell = try await preferredCell(of: cells(container ?? containers.first)) else { throw noReplicaError }

@@ -61,7 +61,9 @@ extension CellRoutes {
 
   /// The grace period is stored together with `stopped`, so that it reaches the node and outlasts the daemon.
   private func setStopped(_ isStopped: Bool, _ given: Resource, graceSeconds: Int64?) async throws -> Resource {
-    guard var process = Typed<V1.Process>(given), graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil else {
+    guard var process = Typed<V1.Process>(given),
+      graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil
+    else {
       return try await gateway.setStopped(isStopped, given)
     }
     for attempt in 1... {
@@ -88,7 +90,8 @@ extension CellRoutes {
     guard !processes.isEmpty else {
       throw APIError(.failedPrecondition, "\(resource.kind.lowercased()) \(resource.metadata.name) is not running")
     }
-    for process in processes where try await !gateway.relay(action: "reload", signal: name, of: process.untyped, context) {
+    for process in processes
+    where try await !gateway.relay(action: "reload", signal: name, of: process.untyped, context) {
       let uid = process.metadata.uid
       let signal = PosixSignal(
         rawValue: try name.flatMap { SignalName.number($0) } ?? ProcessSpec(process.untyped.spec).reloadSignal)

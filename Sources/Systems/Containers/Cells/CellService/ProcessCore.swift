@@ -80,6 +80,7 @@ struct ProcessCore: WorkloadCore {
     case .startProcess: isRunning = true
     default: break
     }
+    assert(!plan.isReleased || (declared.isDeleting && plan.command == nil), "only a deleted process is released")
     plan.status = status(progress, process, view)
     return plan
   }

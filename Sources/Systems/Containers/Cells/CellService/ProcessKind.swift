@@ -37,7 +37,7 @@ enum ProcessKind {
       PrinterColumn("COMMAND", "spec.command", .list, isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    parentKind: V1.Cell.kind, 
+    parentKind: V1.Cell.kind,
     validate: { (process, previous) throws(APIError) in
       try validate(Typed(expecting: process), previous.map(Typed.init(expecting:)))
     },
@@ -45,7 +45,9 @@ enum ProcessKind {
     consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
 
   @Sendable static func consequence(_ resource: Typed<V1.Process>, _ previous: Typed<V1.Process>) -> String? {
-    guard let new = try? ProcessSpec(resource.untyped.spec), let old = try? ProcessSpec(previous.untyped.spec) else { return nil }
+    guard let new = try? ProcessSpec(resource.untyped.spec), let old = try? ProcessSpec(previous.untyped.spec) else {
+      return nil
+    }
     if new.isStopped != old.isStopped { return new.isStopped ? "the process stops" : "the process starts" }
     return new.isStopped || new.fingerprint == old.fingerprint ? nil : "the process restarts"
   }

@@ -8,6 +8,37 @@ import Node
 import NodeAPI
 import WebSocket
 
+/// The first message of a run that a gateway relays to the node of its cell.
+private struct RelayedRun {
+  /// The name of the cell.
+  var cell: String
+  /// The spec of the process.
+  var process: JSON
+  /// The values of the variables that come from secrets and configs.
+  var secrets: [String: String]
+
+  var json: JSON {
+    [
+      "name": .string(cell), "process": process,
+      "secrets": .object(JSONObject(secrets.map { ($0.key, .string($0.value)) })),
+    ]
+  }
+}
+
+extension RelayedRun {
+  /// Returns `nil` if a field is missing or has the wrong type.
+  init?(_ json: JSON) {
+    guard let cell = json["name"]?.stringValue, let process = json["process"],
+      let secrets = json["secrets"]?.objectValue
+    else { return nil }
+    self.init(cell: cell, process: process, secrets: [:])
+    for secret in secrets.members {
+      guard let value = secret.value.stringValue else { return nil }
+      self.secrets[secret.name] = value
+    }
+  }
+}
+
 /// A run whose cell is on another node. The client's gateway creates and deletes the cell, and the node runs the command.
 extension CellRoutes {
   /// - Returns: the last message, and whether the command could not be run.
@@ -21,11 +52,8 @@ extension CellRoutes {
     }
     let node = try await WebSocket.client(of: response, on: client.loop)
     // The process is not stored, so that the node has none of its secrets.
-    let first: JSON = [
-      "name": .string(cell.metadata.name), "process": process.spec,
-      "secrets": .object(JSONObject(secrets.map { ($0.key, .string($0.value)) })),
-    ]
-    try await node.send(first.text())
+    let command = RelayedRun(cell: cell.metadata.name, process: process.spec, secrets: secrets)
+    try await node.send(command.json.text())
     let end = await withTaskGroup(of: (exit: JSON?, wasReady: Bool)?.self) { group in
       group.addTask {
         // A command that has ended takes no input, and its last message is still to be read.
@@ -64,12 +92,11 @@ extension CellRoutes {
   )
     async throws -> JSON
   {
-    let cell = try await gateway.find(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: json["name"].text))
+    guard let relayed = RelayedRun(json) else { throw APIError(.invalid, "the relayed run is not valid") }
+    let cell = try await gateway.find(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: relayed.cell))
     let process = ResourceKey(owner: caller.user, kind: V1.Process.kind, name: cell.metadata.name + "/main")
-    var command = try driver.configuration("run", process, ProcessSpec(json["process"] ?? [:]))
-    for secret in json["secrets"]?.objectValue?.members ?? [] {
-      command.secrets[secret.name] = secret.value.stringValue
-    }
+    var command = try driver.configuration("run", process, ProcessSpec(relayed.process))
+    command.secrets.merge(relayed.secrets) { $1 }
     return try await run(command, in: cell, terminal: terminal, hasInput: hasInput, socket)
   }
 }

@@ -60,7 +60,8 @@ actor ServiceRegistry {
       for instance in earlier.values { instance.checks?.cancel() }
       announce(uid)
     }
-    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.untyped.spec), !spec.services.isEmpty else {
+    guard let resource, !resource.isDeleting, let spec = try? CellSpec(resource.untyped.spec), !spec.services.isEmpty
+    else {
       return
     }
     var cell = Cell(key: resource.key, spec: spec)

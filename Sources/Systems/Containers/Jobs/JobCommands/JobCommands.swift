@@ -30,7 +30,8 @@ public enum JobCommands {
   ) { arguments in
     let (client, name) = (try APIClient(arguments), arguments.operand("NAME") ?? "")
     let deadline = try Waiting.deadline(arguments)
-    let job = Fetched<V1.Job>(answer: try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
+    let job = Fetched<V1.Job>(
+      answer: try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
     var run = job.status.lastRun ?? .empty
     if run.phase == .running, !arguments.wantsJSON { try Output.write("job \(name): run \(run.number) started\n") }
     if arguments.flag("wait") {

@@ -71,7 +71,8 @@ struct JobControl: Sendable {
       guard job.spec.suspend != isSuspended else { return job }
       job.spec = isSuspended ? job.spec.with([.suspend: true]) : job.spec.without(.suspend)
       do {
-        return Typed(expecting: try await gateway.declare(job.untyped, expected: job.metadata.revision, isControl: true))
+        return Typed(
+          expecting: try await gateway.declare(job.untyped, expected: job.metadata.revision, isControl: true))
       } catch StoreError.conflict where conflicts < Self.conflictsMax {
         conflicts += 1
       }

@@ -95,6 +95,7 @@ struct JobCore: Sendable {
   }
 
   private mutating func follow(_ process: Typed<V1.Process>?, _ step: inout Step, at now: Timestamp) {
+    assert(runs.last?.phase == .running, "only a run in progress is followed")
     let index = runs.count - 1
     let stopping = runs[index].reason.map { ($0, runs[index].message ?? "") }
     guard let process else {

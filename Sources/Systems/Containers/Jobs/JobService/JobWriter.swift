@@ -100,7 +100,9 @@ struct JobWriter: Sendable {
 
   /// The job stays until its processes are gone, so that a new job of its name cannot overlap with them.
   private func remove(_ job: Typed<V1.Job>, at now: Timestamp) async throws -> Typed<V1.Job>? {
-    guard job.isDeleting else { return try await store.delete(job.key, uid: job.metadata.uid).resource.map(Typed.init(expecting:)) }
+    guard job.isDeleting else {
+      return try await store.delete(job.key, uid: job.metadata.uid).resource.map(Typed.init(expecting:))
+    }
     let writes = try await deletions(job.status.runs, job)
     guard writes.isEmpty else {
       return try await write(

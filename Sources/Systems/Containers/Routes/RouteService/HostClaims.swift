@@ -32,6 +32,7 @@ struct HostClaims {
   }
 
   private mutating func append(_ claim: Claim, of route: ResourceKey) {
+    assert(latest.map { $0 <= (claim.since, route) } ?? true, "claims are decided in the order of their times")
     latest = (claim.since, route)
     if let holder = obstacle(to: route, claiming: claim.host) {
       losers[route] = holder

@@ -152,8 +152,7 @@ final class ProxyLink: ClientProxy {
         return Descriptor(owning: try await relay.connect(toPort: target.port, of: cell, on: group.next()))
       }
       if now.throughLeader.contains(target.cell), let (relay, group) = now.cluster, attempt == 0 {
-        let document: JSON = ["cell": .string(target.cell), "port": .integer(Int64(target.port))]
-        return Descriptor(owning: try await relay.connect(Self.portPurpose, document, on: group.next()))
+        return Descriptor(owning: try await relay.connect(Self.portPurpose, target.json, on: group.next()))
       }
       if let (provider, group) = now.ports,
         let socket = try await provider.connect(toPort: target.port, of: target.cell, on: group.next())
@@ -174,7 +173,7 @@ final class ProxyLink: ClientProxy {
   /// Joins `stream` to a connection to the requested target. The leader does this for a node that has no tunnel to the
   /// target's node.
   func forwardConnection(to request: JSON, over stream: any Tunnels.Tunnel, on loop: EventLoop) async throws {
-    let target = Target(cell: request["cell"].text, port: UInt16(clamping: request["port"].whole))
+    guard let target = Target(json: request) else { throw APIError(.invalid, "the request names no cell and port") }
     let client = node.clients.admit(to: target.cell)
     defer { withExtendedLifetime(client) {} }
     for attempt: UInt8 in 0...1 where isServing(target.cell) {

@@ -62,7 +62,8 @@ struct VolumeCore: WorkloadCore {
   init(resource: Resource) {
     declared = Declared(resource)
     let status = Typed<V1.Volume>(expecting: resource).status
-    isSharedByDefault = status.sharedByDefault      || ["Ready", "Degraded"].contains(resource.phase) && status.dataOn == nil
+    isSharedByDefault =
+      status.sharedByDefault || ["Ready", "Degraded"].contains(resource.phase) && status.dataOn == nil
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }

@@ -32,7 +32,7 @@ enum VolumeKind {
         PrinterColumn("SIZE", "status.size", .bytes), PrinterColumn("USED", "status.used", .bytes),
         PrinterColumn("USERS", "status.users", .list), PrinterColumn("AGE", "metadata.createdAt", .age),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], 
+      ],
       validate: { (volume, previous) throws(APIError) in
         try validate(Typed(expecting: volume), previous.map(Typed.init(expecting:)))
       })

@@ -90,7 +90,9 @@ struct VolumeRoutes: Sendable {
       try await gateway.store.wait(on: ChangeFilter(kind: V1.Cell.kind, owner: volume.key.owner)) {
         for writer in writers(of: volume).values where writer.isCell {
           let cell = ResourceKey(owner: volume.key.owner, kind: writer.kind, name: writer.name)
-          guard try await gateway.store.find(V1.Cell.self, cell)?.status.backups.contains(backup) == true else { return false }
+          guard try await gateway.store.find(V1.Cell.self, cell)?.status.backups.contains(backup) == true else {
+            return false
+          }
         }
         return true
       }

@@ -102,6 +102,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
     status.history = revisions.history
     status.templates = revisions.templates
+    assert(!plan.isReleased || (declared.isDeleting && plan.command == nil), "only a deleted workload is released")
     plan.status = declared.status(progress, isReady: wanted > 0 && ready >= wanted, view, members: status.object)
     return plan
   }

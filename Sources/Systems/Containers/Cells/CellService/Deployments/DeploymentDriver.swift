@@ -122,7 +122,9 @@ final class DeploymentDriver: Driver {
     var writes: [Write] = []
     for volume in volumes {
       let wanted = volume.spec.size
-      guard var stored = try await store.find(V1.Volume.self, volume.key), !stored.isDeleting, stored.spec.size != wanted else {
+      guard var stored = try await store.find(V1.Volume.self, volume.key), !stored.isDeleting,
+        stored.spec.size != wanted
+      else {
         continue
       }
       let grows = (stored.spec.size ?? .max) < (wanted ?? 0)
@@ -163,7 +165,8 @@ final class DeploymentDriver: Driver {
 
   /// `nil` if it is gone, or about to be.
   private func change(_ replica: Replica, _ edit: (inout Typed<V1.Cell>) -> Void) async throws(StoreError) -> Write? {
-    guard var cell = try await store.find(V1.Cell.self, replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting else {
+    guard var cell = try await store.find(V1.Cell.self, replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting
+    else {
       return nil
     }
     edit(&cell)
@@ -217,7 +220,9 @@ final class DeploymentDriver: Driver {
     var known: [ResourceKey: (uid: String, nodes: EveryNode?)] = [:]
     func refresh(_ keys: some Sequence<ResourceKey>) async throws(StoreError) {
       for key in keys {
-        guard let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:)), let nodes = try await nodes(for: resource) else {
+        guard let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:)),
+          let nodes = try await nodes(for: resource)
+        else {
           known[key] = nil
           continue
         }
@@ -284,8 +289,11 @@ final class DeploymentDriver: Driver {
   /// - Returns: `nil` if there is no such deployment or pod.
   func observe(_ key: ResourceKey) async throws(StoreError) -> DeploymentObservation? {
     let revision = store.revision
-    guard ResourceName.isValid(key.name), let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:)) else { return nil }
-    func byName<Kind>(_ all: [Typed<Kind>]) -> [String: Typed<Kind>] { all.reduce(into: [:]) { $0[$1.metadata.name] = $1 } }
+    guard ResourceName.isValid(key.name), let resource = try await store.find(key).flatMap(ReplicatedWorkload.init(_:))
+    else { return nil }
+    func byName<Kind>(_ all: [Typed<Kind>]) -> [String: Typed<Kind>] {
+      all.reduce(into: [:]) { $0[$1.metadata.name] = $1 }
+    }
     // Cells first: they are created together with their processes.
     let all = try await store.all(V1.Cell.self, inside: key)
     let (cells, processes) = (byName(all), byName(try await store.all(V1.Process.self, inside: key)))

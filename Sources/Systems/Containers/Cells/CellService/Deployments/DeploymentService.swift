@@ -58,7 +58,9 @@ public struct DeploymentService: Service {
   }
 
   public func hasNewImages(_ resource: Resource, previous: Resource) async throws(APIError) -> Bool {
-    guard let pins = replicas.pins[resource.kind], let workload = ReplicatedWorkload(resource), let previous = ReplicatedWorkload(previous) else { return false }
+    guard let pins = replicas.pins[resource.kind], let workload = ReplicatedWorkload(resource),
+      let previous = ReplicatedWorkload(previous)
+    else { return false }
     do { return try await pins.areOutdated(for: workload, previous: previous, in: replicas.store) } catch {
       throw error.apiError
     }
@@ -71,7 +73,9 @@ public struct DeploymentService: Service {
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) -> @Sendable () async -> Void {
     replicas.gateway.update { $0 = gateway }
     let releases = replicas.pins.values.map { pins in
-      Task { await pins.follow(replicas.store, needs: { ImagePins.revisionsNeed(ReplicatedWorkload(expecting: $0), $1) }) }
+      Task {
+        await pins.follow(replicas.store, needs: { ImagePins.revisionsNeed(ReplicatedWorkload(expecting: $0), $1) })
+      }
     }
     return { for task in releases { task.cancel() } }
   }

@@ -41,7 +41,8 @@ extension ImagePins {
 
   /// Returns whether a declaration would keep or return to a revision whose pinned images differ from what their tags
   /// name now. Any other declaration begins a revision that resolves the tags anyway.
-  func areOutdated(for workload: ReplicatedWorkload, previous: ReplicatedWorkload, in store: ResourceStore) async throws(StoreError) -> Bool
+  func areOutdated(for workload: ReplicatedWorkload, previous: ReplicatedWorkload, in store: ResourceStore)
+    async throws(StoreError) -> Bool
   {
     guard let kind = DeploymentDriver.templates.first(where: { $0.definition.kind == workload.key.kind }),
       case let template = kind.init(workload.untyped.spec).fingerprint,

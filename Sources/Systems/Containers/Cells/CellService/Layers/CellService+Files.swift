@@ -22,7 +22,7 @@ extension CellService: DataOwner, BackupParticipant {
     return ["\(state)/node/cells/\(uid)/emptyDirs"] + (layer.isKept ? [] : [layer.path])
   }
 
-  public func copy(of resource: Resource) -> Resource { Typed<V1.Cell>(resource)?.bareCell.untyped ?? resource }
+  public func copy(of resource: Resource) -> Resource { resource.bareCell }
   /// Does nothing, because ``adopt(_:from:)`` rewrites the layer's record.
   public func reassign(_ folder: String, to resource: Resource) {}
 

@@ -51,7 +51,9 @@ public struct LayerFolder: Sendable {
     let uids = ((try? Files.names(in: processesFolder)) ?? []).filter { !$0.hasSuffix(".new") }
     // These files are not synced, so a power cut may have damaged one.
     let found = uids.compactMap { try? Resource(json: JSON.parse(Files.read("\(processesFolder)/\($0)", limit: .max))) }
-    let latest = Dictionary(found.compactMap(Typed<V1.Process>.init(_:)).map { (ResourceName.leaf($0.metadata.name), $0) }) {
+    let latest = Dictionary(
+      found.compactMap(Typed<V1.Process>.init(_:)).map { (ResourceName.leaf($0.metadata.name), $0) }
+    ) {
       $0.metadata.createdAt > $1.metadata.createdAt ? $0 : $1
     }
     return latest.map { name, process in
@@ -93,7 +95,8 @@ extension LayerFolder {
 extension LayerFolder.Record {
   /// Returns `nil` if a field is missing or the format is unknown.
   fileprivate init?(_ json: JSON) throws {
-    guard json["format"] == 1, let image = json["image"]?.stringValue, let fingerprint = json["fingerprint"]?.stringValue,
+    guard json["format"] == 1, let image = json["image"]?.stringValue,
+      let fingerprint = json["fingerprint"]?.stringValue,
       let cell = Typed<V1.Cell>(try Resource(json: json["cell"] ?? .null))
     else { return nil }
     self.init(cell: cell, image: image, fingerprint: fingerprint)
@@ -106,10 +109,10 @@ extension LayerFolder.Record {
 
 extension Typed<V1.Cell> {
   /// Whether this cell is a part of a pod or deployment.
-  public var isPartOfReplica: Bool { untyped.replicated != nil || spec.mounts.contains { $0.emptyDir != nil } }
+  var isPartOfReplica: Bool { untyped.replicated != nil || spec.mounts.contains { $0.emptyDir != nil } }
 
   /// A cell that has only the root, isolation and limits of this one, so that it can exist beside its successor.
-  public var bareCell: Typed<V1.Cell> {
+  var bareCell: Typed<V1.Cell> {
     var bareMetadata = Metadata(
       name: metadata.name, owner: metadata.owner, uid: metadata.uid, generation: 1, createdAt: metadata.createdAt,
       finalizers: CellKind.definition.finalizers)
@@ -120,5 +123,17 @@ extension Typed<V1.Cell> {
   }
 
   /// The name for ``bareCell``. For example, `db/v1-1/main` becomes `db-v1-1-main-files`.
+  var bareName: String { untyped.bareName }
+}
+
+/// The same properties for the code that handles the data of all kinds.
+extension Resource {
+  /// Whether this is a cell that is a part of a pod or deployment.
+  public var isPartOfReplica: Bool { Typed<V1.Cell>(self)?.isPartOfReplica == true }
+
+  /// This cell with only its root, isolation and limits. A resource of another kind is returned unchanged.
+  public var bareCell: Resource { Typed<V1.Cell>(self)?.bareCell.untyped ?? self }
+
+  /// The name for ``bareCell``.
   public var bareName: String { metadata.name.replacing("/", with: "-").prefix(57) + "-files" }
 }

@@ -126,7 +126,9 @@ final class WritableLayers: Sendable {
     await attempt("cannot record a process beside the files of its cell") {
       guard let record = try folder(cell).read(), !record.cell.isPartOfReplica else { return }
       if let key {
-        guard let process = try await store.find(V1.Process.self, key), process.metadata.annotations["aether/job-uid"] == nil else {
+        guard let process = try await store.find(V1.Process.self, key),
+          process.metadata.annotations["aether/job-uid"] == nil
+        else {
           return
         }
         try folder(cell).note(process, uid: uid)
@@ -164,7 +166,9 @@ final class WritableLayers: Sendable {
     }
   }
 
-  private func isElsewhere(_ cell: Typed<V1.Cell>) -> Bool { cell.metadata.node != nil && !membership.hosts(cell.untyped) }
+  private func isElsewhere(_ cell: Typed<V1.Cell>) -> Bool {
+    cell.metadata.node != nil && !membership.hosts(cell.untyped)
+  }
 
   /// Returns whether the layer is erased instead of trashed, because the cell or one around it asks for that.
   private func isPurged(_ cell: Typed<V1.Cell>) async throws -> Bool {
@@ -178,7 +182,9 @@ final class WritableLayers: Sendable {
   /// Moves a layer to the trash unless it is blank or purged, and releases its image.
   ///
   /// - Parameter deleted: The deleted cell, or `nil` if the cell continues without this layer.
-  private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Typed<V1.Cell>?, purges: Bool) async throws {
+  private func discard(_ id: WorkloadID, _ record: LayerFolder.Record, deleted: Typed<V1.Cell>?, purges: Bool)
+    async throws
+  {
     let folder = folder(id)
     if !purges, await !Thread.run(name: "layer", { folder.isBlank }) {
       var item = TrashItem(record.cell.bareCell.untyped)

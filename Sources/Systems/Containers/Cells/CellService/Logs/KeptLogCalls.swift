@@ -11,6 +11,7 @@ import Node
 struct KeptLogCalls: Sendable {
   /// How long to wait for the answer of one node.
   private static let timeout = Duration.seconds(5)
+  private static let invalidAnswer = APIError(.unavailable, "a node has sent an invalid answer about kept logs")
 
   private let listCall: NodeCall
   private let readCall: NodeCall
@@ -18,15 +19,21 @@ struct KeptLogCalls: Sendable {
   private let removeCall: NodeCall
 
   init(_ files: KeptLogFiles) {
-    listCall = NodeCall("kept-logs") { request, _ in .array(files.logs(of: LogHolder(request)).map(\.json)) }
+    listCall = NodeCall("kept-logs") { request, _ in .array(files.logs(of: try Self.holder(in: request)).map(\.json)) }
     readCall = NodeCall("kept-log") { request, _ in
-      .string(Base64.encode(try await files.read(request["process"].text, LogHolder(request))))
+      guard let process = request["process"]?.stringValue else { throw APIError.invalid("process", "is missing") }
+      return .string(Base64.encode(try await files.read(process, Self.holder(in: request))))
     }
     holdersCall = NodeCall("kept-log-holders") { _, _ in .array(files.holders.map(\.json)) }
     removeCall = NodeCall("kept-log-removal") { request, _ in
-      try await files.remove(LogHolder(request))
+      try await files.remove(Self.holder(in: request))
       return true
     }
+  }
+
+  private static func holder(in request: JSON) throws(APIError) -> LogHolder {
+    guard let holder = LogHolder(json: request) else { throw APIError(.invalid, "the request names no workload") }
+    return holder
   }
 
   var routes: [Route] { [listCall, readCall, holdersCall, removeCall].map(\.route) }
@@ -47,8 +54,9 @@ struct KeptLogCalls: Sendable {
       for node in nodes {
         group.addTask {
           do {
-            return SearchResult(
-              logs: try await ask(listCall, holder.json, on: node, gateway).items.map { (KeptLog($0), node) })
+            let answer = try await ask(listCall, holder.json, on: node, gateway)
+            guard let logs = answer?.decodedItems(KeptLog.init(json:)) else { throw Self.invalidAnswer }
+            return SearchResult(logs: logs.map { ($0, node) })
           } catch { return SearchResult(failure: APIError(wrapping: error)) }
         }
       }
@@ -63,11 +71,14 @@ struct KeptLogCalls: Sendable {
 
   func lines(of process: String, _ holder: LogHolder, on node: String?, _ gateway: Gateway) async throws -> [LogEntry] {
     let answer = try await ask(readCall, holder.json.with(["process": .string(process)]), on: node, gateway)
-    return try Base64.decode(answer.text).split(separator: 0x0A).compactMap(LogEntry.init(line:))
+    guard let encoded = answer?.stringValue else { throw Self.invalidAnswer }
+    return try Base64.decode(encoded).split(separator: 0x0A).compactMap(LogEntry.init(line:))
   }
 
   func holders(on node: String?, _ gateway: Gateway) async throws -> [LogHolder] {
-    try await ask(holdersCall, [:], on: node, gateway).items.map { LogHolder($0) }
+    let answer = try await ask(holdersCall, [:], on: node, gateway)
+    guard let holders = answer?.decodedItems(LogHolder.init(json:)) else { throw Self.invalidAnswer }
+    return holders
   }
 
   func remove(_ holder: LogHolder, on node: String?, _ gateway: Gateway) async throws {

@@ -2,6 +2,7 @@ import Async
 import Bytes
 import Crypto
 import JSON
+import Logging
 import Model
 import Synchronization
 import System
@@ -20,10 +21,12 @@ struct LogHolder: Sendable, Hashable {
 extension LogHolder {
   init(_ resource: Resource) { self.init(key: resource.key, uid: resource.metadata.uid) }
 
-  init(_ json: JSON) {
-    self.init(
-      key: ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text),
-      uid: json["uid"].text)
+  /// Returns `nil` if a field is missing.
+  init?(json: JSON) {
+    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+      let name = json["name"]?.stringValue, let uid = json["uid"]?.stringValue
+    else { return nil }
+    self.init(key: ResourceKey(owner: owner, kind: kind, name: name), uid: uid)
   }
 }
 
@@ -38,9 +41,21 @@ struct KeptLog: Sendable {
 }
 
 extension KeptLog {
-  init(_ json: JSON) {
-    self.init(
-      process: json["process"].text, run: json["run"].text, keptAt: Timestamp(milliseconds: json["keptAt"].whole))
+  /// Returns `nil` if a field is missing.
+  init?(json: JSON) {
+    guard let process = json["process"]?.stringValue, let run = json["run"]?.stringValue,
+      let keptAt = json["keptAt"]?.integerValue
+    else { return nil }
+    self.init(process: process, run: run, keptAt: Timestamp(milliseconds: keptAt))
+  }
+}
+
+extension JSON {
+  /// Returns the decoded items of an array, or `nil` if this is not an array or an item cannot be decoded.
+  func decodedItems<Item>(_ decode: (JSON) -> Item?) -> [Item]? {
+    guard let items = arrayValue else { return nil }
+    let decoded = items.compactMap(decode)
+    return decoded.count == items.count ? decoded : nil
   }
 }
 
@@ -67,7 +82,11 @@ final class KeptLogFiles: Sendable {
         try? Files.removeTree("\(directory)/\(name)")
         continue
       }
-      found[LogHolder(holder)] = json["logs"].items.map { KeptLog($0) }
+      guard let holder = LogHolder(json: holder), let logs = json["logs"]?.decodedItems(KeptLog.init(json:)) else {
+        Logger("cells").warning("the index of kept logs is not valid", ["folder": .string("\(directory)/\(name)")])
+        continue
+      }
+      found[holder] = logs
     }
     index = Mutex(found)
   }

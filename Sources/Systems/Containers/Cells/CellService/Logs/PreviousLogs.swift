@@ -21,7 +21,9 @@ extension CellRoutes {
   {
     let workload = try await replicated(around: key)
     guard let named = try await gateway.store.find(V1.Process.self, key) else {
-      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload.untyped), since: nil, log) { return kept }
+      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload.untyped), since: nil, log) {
+        return kept
+      }
       throw StoreError.notFound(key).apiError
     }
     if workload?.hasRolledBack(key.name) == true {
@@ -98,7 +100,9 @@ extension CellRoutes {
       let parts = try await workload.parts(resource, verb, container)
       guard PreviousLog.isWanted, case .all(let resources)? = parts else { return parts }
       let processes = resources.compactMap(Typed<V1.Process>.init(_:))
-      guard let replicated = ReplicatedWorkload(resource) else { return .all(processes.filter { $0.job == nil }.map(\.untyped)) }
+      guard let replicated = ReplicatedWorkload(resource) else {
+        return .all(processes.filter { $0.job == nil }.map(\.untyped))
+      }
       return .all(try await previousProcesses(of: replicated, present: processes, container))
     }
     return extended
@@ -106,11 +110,14 @@ extension CellRoutes {
 
   /// Returns the processes that have a previous log, from the revision in which a run ended last. They may no longer
   /// exist.
-  private func previousProcesses(of workload: ReplicatedWorkload, present: [Typed<V1.Process>], _ container: String?) async throws
+  private func previousProcesses(of workload: ReplicatedWorkload, present: [Typed<V1.Process>], _ container: String?)
+    async throws
     -> [Resource]
   {
     let leaving = present.filter { workload.hasRolledBack($0.metadata.name) }
-    try await atMost(Self.removalTimeout) { for process in leaving { try await gateway.store.wait(for: process.untyped) } }
+    try await atMost(Self.removalTimeout) {
+      for process in leaving { try await gateway.store.wait(for: process.untyped) }
+    }
     let found = try await driver.supplies.logs?.calls.find(LogHolder(workload.untyped), gateway)
     var ends = (found?.logs ?? []).map { (name: $0.log.process, at: $0.log.keptAt) }
     if let container { ends.removeAll { !$0.name.hasSuffix("/\(container)/\(Replica.processName)") } }

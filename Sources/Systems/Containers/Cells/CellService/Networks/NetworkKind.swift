@@ -31,7 +31,9 @@ enum NetworkKind {
         _ = try NetworkDefinition(Typed(expecting: resource))
       },
       rights: { resource in
-        Typed<V1.Network>(expecting: resource).spec.only(.range, .range6).object.names.map { .init("spec.\($0)", .networkRange) }
+        Typed<V1.Network>(expecting: resource).spec.only(.range, .range6).object.names.map {
+          .init("spec.\($0)", .networkRange)
+        }
       }
     ).at(.withUsers)
     definition.keepsUsersTogether = { !NetworkDefinition.spansNodes($0.spec) }

@@ -24,23 +24,23 @@ struct NodePlan {
 
   /// Decodes a plan. A route with a field that this version does not know is left out, since the field may restrict it.
   init(_ json: JSON) {
-    for route in json["routes"].items {
-      guard let declared = route["spec"], let spec = try? RouteSpec(declared) else { continue }
-      var plan = SitePlan(uid: route["uid"].text, spec: spec, cells: route["cells"].items.map { Optional($0).words })
-      plan.identity = route["identity"].map(KeyPair.init)
-      plan.users = route["users"]?.stringValue.flatMap { try? PasswordFile(Array($0.utf8)) }
-      let key = ResourceKey(owner: route["owner"].text, kind: V1.Route.kind, name: route["name"].text)
-      routes[plan.uid] = ServedRoute(key: key, generation: 0, declared: declared, plan: plan)
-    }
-    peers.nodes = json["nodes"].items.map {
-      PeerPlan.Node(index: UInt8(clamping: $0["index"].whole), token: $0["token"].text, cells: $0["cells"].words)
-    }
-    peers.own = Set(
-      json["targets"].items.map { Target(cell: $0["cell"].text, port: UInt16(clamping: $0["port"].whole)) })
+    for route in Self.decode("routes", in: json, ServedRoute.init(json:)) { routes[route.plan.uid] = route }
+    peers.nodes = Self.decode("nodes", in: json, PeerPlan.Node.init(json:))
+    peers.own = Set(Self.decode("targets", in: json, Target.init(json:)))
     peers.token = json["token"].text
     peers.origins = Set(json["origins"].words)
     settings = json["settings"]
     serving = Set(json["serving"].words)
+  }
+
+  /// Decodes the items of a list, and leaves out those that cannot be read. The empty plan has no lists.
+  private static func decode<Item>(_ field: String, in plan: JSON, _ decodeItem: (JSON) -> Item?) -> [Item] {
+    let items = plan[field].items
+    let decoded = items.compactMap(decodeItem)
+    if decoded.count < items.count {
+      Logger("routes").warning("parts of the leader's plan cannot be read and are left out", ["field": .string(field)])
+    }
+    return decoded
   }
 
   var json: JSON {
@@ -57,14 +57,46 @@ struct NodePlan {
     let nodes = peers.nodes.map { node -> JSON in
       ["index": .integer(Int64(node.index)), "token": .string(node.token), "cells": strings(node.cells)]
     }
-    let targets = peers.own.sorted { ($0.cell, $0.port) < ($1.cell, $1.port) }.map { target -> JSON in
-      ["cell": .string(target.cell), "port": .integer(Int64(target.port))]
-    }
+    let targets = peers.own.sorted { ($0.cell, $0.port) < ($1.cell, $1.port) }.map(\.json)
     return JSON.object([
       "routes": .array(sites), "nodes": .array(nodes), "targets": .array(targets), "token": .string(peers.token),
       "origins": strings(peers.origins.sorted()), "serving": strings(serving.sorted()),
     ]).with(["settings": settings])
   }
+}
+
+extension ServedRoute {
+  /// Returns `nil` if a field is missing, or if the spec has a field that this version does not know.
+  fileprivate init?(json: JSON) {
+    guard let uid = json["uid"]?.stringValue, let owner = json["owner"]?.stringValue,
+      let name = json["name"]?.stringValue,
+      let declared = json["spec"], let spec = try? RouteSpec(declared), let cells = json["cells"]?.arrayValue
+    else { return nil }
+    var plan = SitePlan(uid: uid, spec: spec, cells: cells.map { Optional($0).words })
+    plan.identity = json["identity"].flatMap(KeyPair.init(json:))
+    plan.users = json["users"]?.stringValue.flatMap { try? PasswordFile(Array($0.utf8)) }
+    self.init(
+      key: ResourceKey(owner: owner, kind: V1.Route.kind, name: name), generation: 0, declared: declared, plan: plan)
+  }
+}
+
+extension PeerPlan.Node {
+  fileprivate init?(json: JSON) {
+    guard let index = json["index"]?.integerValue.flatMap(UInt8.init(exactly:)), let token = json["token"]?.stringValue,
+      let cells = json["cells"]?.arrayValue
+    else { return nil }
+    self.init(index: index, token: token, cells: cells.compactMap(\.stringValue))
+  }
+}
+
+extension Target {
+  init?(json: JSON) {
+    guard let cell = json["cell"]?.stringValue, let port = json["port"]?.integerValue.flatMap(UInt16.init(exactly:))
+    else { return nil }
+    self.init(cell: cell, port: port)
+  }
+
+  var json: JSON { ["cell": .string(cell), "port": .integer(Int64(port))] }
 }
 
 /// The file that holds this node's last plan. It is encrypted like a secret because a plan contains private keys.
@@ -105,7 +137,10 @@ struct SavedPlan: Sendable {
 }
 
 extension KeyPair {
-  init(_ json: JSON) { self.init(chain: Array(json["chain"].text.utf8), key: Array(json["key"].text.utf8)) }
+  init?(json: JSON) {
+    guard let chain = json["chain"]?.stringValue, let key = json["key"]?.stringValue else { return nil }
+    self.init(chain: Array(chain.utf8), key: Array(key.utf8))
+  }
 
   var json: JSON {
     ["chain": .string(String(decoding: chain, as: UTF8.self)), "key": .string(String(decoding: key, as: UTF8.self))]
@@ -113,8 +148,14 @@ extension KeyPair {
 }
 
 extension ChallengeAnswer {
-  init(_ json: JSON) {
-    self = json["tls"].map { .tls(KeyPair($0)) } ?? .http(path: json["path"].text, content: json["content"].text)
+  init?(json: JSON) {
+    if let pair = json["tls"].flatMap(KeyPair.init(json:)) {
+      self = .tls(pair)
+    } else if let path = json["path"]?.stringValue, let content = json["content"]?.stringValue {
+      self = .http(path: path, content: content)
+    } else {
+      return nil
+    }
   }
 
   var json: JSON {

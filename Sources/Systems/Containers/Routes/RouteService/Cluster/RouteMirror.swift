@@ -81,7 +81,14 @@ actor RouteMirror {
   private func apply(_ document: JSON) {
     plan = NodePlan(document)
     let members = document["challenges"]?.objectValue?.members ?? []
-    challenges = Dictionary(members.map { ($0.name, ChallengeAnswer($0.value)) }) { $1 }
+    challenges = [:]
+    for member in members {
+      guard let answer = ChallengeAnswer(json: member.value) else {
+        logger.warning("an ACME challenge from the leader cannot be read", ["host": .string(member.name)])
+        continue
+      }
+      challenges[member.name] = answer
+    }
     steps.wake()
     latestDocument = document.with(["serving": .none, "challenges": .none])
   }
