@@ -12,9 +12,9 @@ struct HostClaims {
     var since: Timestamp
 
     /// `nil` for a route that is being deleted.
-    init?(_ route: Resource) {
+    init?(_ route: Typed<V1.Route>) {
       guard !route.isDeleting else { return nil }
-      host = route.routeSpec.host
+      host = route.spec.host
       since = route.metadata.annotations[HostClaims.since].flatMap(Timestamp.init) ?? route.metadata.createdAt
     }
   }
@@ -32,6 +32,7 @@ struct HostClaims {
   }
 
   private mutating func append(_ claim: Claim, of route: ResourceKey) {
+    assert(latest.map { $0 <= (claim.since, route) } ?? true, "claims are decided in the order of their times")
     latest = (claim.since, route)
     if let holder = obstacle(to: route, claiming: claim.host) {
       losers[route] = holder

@@ -61,9 +61,9 @@ struct VolumeCore: WorkloadCore {
 
   init(resource: Resource) {
     declared = Declared(resource)
+    let status = Typed<V1.Volume>(expecting: resource).status
     isSharedByDefault =
-      resource.volumeStatus.sharedByDefault
-      || ["Ready", "Degraded"].contains(resource.phase) && resource.volumeStatus.dataOn == nil
+      status.sharedByDefault || ["Ready", "Degraded"].contains(resource.phase) && status.dataOn == nil
   }
 
   mutating func update(_ resource: Resource) { declared.update(resource) }

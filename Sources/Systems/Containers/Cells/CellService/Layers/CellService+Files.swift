@@ -1,4 +1,5 @@
 import ClusterAPI
+import ContainersSchema
 import Control
 import Model
 
@@ -26,7 +27,8 @@ extension CellService: DataOwner, BackupParticipant {
   public func reassign(_ folder: String, to resource: Resource) {}
 
   public func adopt(_ resource: Resource, from folder: String) async throws {
-    try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: resource)
+    guard let cell = Typed<V1.Cell>(resource) else { return }
+    try await layers?.adopt(LayerFolder(path: folder + "/layer"), for: cell)
   }
 
   /// Does nothing, because a cell looks for its layer when it is created.

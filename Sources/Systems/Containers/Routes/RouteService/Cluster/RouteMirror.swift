@@ -81,7 +81,14 @@ actor RouteMirror {
   private func apply(_ document: JSON) {
     plan = NodePlan(document)
     let members = document["challenges"]?.objectValue?.members ?? []
-    challenges = Dictionary(members.map { ($0.name, ChallengeAnswer($0.value)) }) { $1 }
+    challenges = [:]
+    for member in members {
+      guard let answer = ChallengeAnswer(json: member.value) else {
+        logger.warning("an ACME challenge from the leader cannot be read", ["host": .string(member.name)])
+        continue
+      }
+      challenges[member.name] = answer
+    }
     steps.wake()
     latestDocument = document.with(["serving": .none, "challenges": .none])
   }
@@ -95,7 +102,7 @@ actor RouteMirror {
   /// Keeps ``publishedPorts`` up to date with the cells and machines in the store.
   private func followPorts() async {
     func record(_ resource: Resource, isGone: Bool) {
-      let ports = isGone ? [] : resource.cellSpec.ports.filter { $0.protocol != .udp }.map(\.hostPort)
+      let ports = isGone ? [] : Self.tcpHostPorts(of: resource)
       if exchange(&publishedPorts[resource.key], with: ports.nonEmpty) != ports.nonEmpty { steps.wake() }
     }
     await store.follow(logger: logger) {
@@ -109,6 +116,13 @@ actor RouteMirror {
         record(change.resource, isGone: change.type == .deleted)
       }
     }
+  }
+
+  /// Returns the TCP ports of the host that a cell or machine publishes.
+  private static func tcpHostPorts(of resource: Resource) -> [Int64] {
+    if let cell = Typed<V1.Cell>(resource) { return cell.spec.ports.filter { $0.protocol != .udp }.map(\.hostPort) }
+    guard let machine = Typed<V1.Machine>(resource) else { return [] }
+    return machine.spec.ports.filter { $0.protocol != .udp }.map(\.hostPort)
   }
 
   /// Saves the plan and applies it to the proxy whenever something changes, until the task is cancelled.
