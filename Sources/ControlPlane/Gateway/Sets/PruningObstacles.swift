@@ -9,9 +9,9 @@ struct PruningObstacles {
   private let declaredKeys: Set<ResourceKey>
   private let leavingKeys: Set<ResourceKey>
   private let leavingUIDs: Set<String>
-  /// For each resource, one that the apply declares inside it.
+  /// Maps a resource to one that the apply declares inside it.
   private var declaredContents: [ResourceKey: ResourceKey] = [:]
-  /// For each resource, one of the apply that uses it.
+  /// Maps a resource to one of the apply that uses it.
   private var declaredUsers: [ResourceKey: ResourceKey] = [:]
 
   /// - Parameters:

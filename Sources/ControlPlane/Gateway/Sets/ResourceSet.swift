@@ -25,7 +25,8 @@ public struct ResourceSet: Sendable {
 
   /// The resource as a member. One of another set changes over only if its label says so.
   func joined(by resource: Resource, previous: Resource?) throws(APIError) -> Resource {
-    let (field, given) = ("metadata.labels.\(ResourceSet.label)", resource.metadata.labels[ResourceSet.label])
+    let field = "metadata.labels.\(ResourceSet.label)"
+    let given = resource.metadata.labels[ResourceSet.label]
     if given == "" { return resource }
     if let given, given != name {
       throw .invalid(field, "is \"\(given.prefix(80))\"", accepted: "\(name), the set that is applied, or \"\"")

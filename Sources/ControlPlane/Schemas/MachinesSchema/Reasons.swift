@@ -6,7 +6,7 @@ extension V1.Machine {
 }
 
 extension V1.Machine.Status {
-  /// It does not boot until a volume, a secret or a config is available.
+  /// Whether the machine waits for a volume, a secret or a config before it boots.
   public var lacksDependency: Bool {
     phase == "Pending" && ["NoVolume", "VolumeInUse", "NoSecret", "NoConfig"].contains(reason)
   }

@@ -11,7 +11,7 @@ package final class Lease: Sendable {
     case request
     case session(String)
     case port
-    /// It can do without the runtime, and repair that.
+    /// A command needs no working runtime, so it can be used to repair one.
     case command
   }
 

@@ -10,7 +10,7 @@ import System
 
 /// A client's announcement that it talks to an agent. The conversation itself is the agent's.
 struct Session {
-  /// For a client whose connection has broken to come back.
+  /// How long a session waits for a client whose connection has broken.
   static let grace = Duration.seconds(60)
   static let activeMax = 1000
   static let closedMax = 100
