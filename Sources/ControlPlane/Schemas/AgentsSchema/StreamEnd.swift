@@ -1,4 +1,4 @@
-/// Why the node ends the streams of an agent, as a WebSocket says it.
+/// The close code and reason with which the node ends the WebSockets of an agent.
 ///
 /// Several share a code, so the reasons are part of the protocol: released clients compare them. Do not reword them.
 public struct StreamEnd: Equatable, Sendable {
@@ -15,6 +15,6 @@ public struct StreamEnd: Equatable, Sendable {
   public static let stopped = StreamEnd(code: 1001, reason: "the agent is being stopped")
   public static let deleted = StreamEnd(code: 1001, reason: "the agent is being deleted")
   public static let rolledBack = StreamEnd(code: 1001, reason: "the agent has been rolled back")
-  /// Not 1012, which wslay and other libraries take for a protocol error.
+  /// The code is not 1012, because wslay and other libraries take that for a protocol error.
   public static let restart = StreamEnd(code: 4012, reason: "the agent or its daemon is restarting; reconnect")
 }

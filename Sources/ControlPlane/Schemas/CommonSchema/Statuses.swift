@@ -6,7 +6,7 @@ extension V1.Resource: ResourceParts {
 }
 
 extension ResourceParts {
-  /// What the status of every kind can have.
+  /// The fields of the status that all kinds share.
   public var commonStatus: V1.ResourceStatus {
     get { V1.ResourceStatus(status) }
     set { status = newValue.json }

@@ -8,7 +8,7 @@ public struct CellWait {
   public let reason: String
   public let message: String
 
-  /// - Parameter problem: of that cell; empty while it is only starting.
+  /// - Parameter problem: what is wrong with that cell; empty while it is only starting.
   public init(for cell: String, problem: String) {
     reason = problem.isEmpty ? Self.starting : Self.blocked
     message = "\(cell) is not ready yet" + (problem.isEmpty ? "" : ": \(problem)")
