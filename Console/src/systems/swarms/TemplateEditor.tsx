@@ -217,8 +217,8 @@ function NewKeys({ name, keys }: { name: string; keys: NewKey[] }) {
   return (
     <Dialog title="Save the new keys" onClose={proceed}>
       <p>
-        They are in this browser, so anyone who uses it decides alone. The files are offered only now: give each to
-        its owner, for ~/.aether/keys (with mode 600) or for “Import key”.
+        They are in this browser, so anyone who uses it decides alone. The files are offered only now: give each to its
+        owner, for ~/.aether/keys (with mode 600) or for “Import key”.
       </p>
       <div className="row">
         {keys.map((key) => (
