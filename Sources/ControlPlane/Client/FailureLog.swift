@@ -36,9 +36,8 @@ enum FailureLog {
     }
     let entries = (bytes ?? []).split(separator: 0x0A).compactMap { try? V1.LogEntry(JSON.parse(Array($0))) }
     // Only the latest revision has failed, so the logs of earlier ones are left out.
-    guard [V1.Deployment.kind, V1.Pod.kind].contains(resource.kind),
-      let revision = resource.deploymentStatus.history.last?.revision
-    else { return entries }
+    let history = Fetched<V1.Deployment>(resource)?.status.history ?? Fetched<V1.Pod>(resource)?.status.history
+    guard let revision = history?.last?.revision else { return entries }
     return entries.filter { $0.process?.hasPrefix("\(resource.metadata.name)/v\(revision)-") == true }
   }
 }

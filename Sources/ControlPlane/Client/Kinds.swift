@@ -75,6 +75,11 @@ extension APIClient {
   /// - Parameter path: of one resource.
   public func resource(_ path: String) async throws -> V1.Resource { V1.Resource(try await call("GET", path)) }
 
+  /// Reads the resource at a path of that kind.
+  public func resource<Kind>(_ kind: Kind.Type, at path: String) async throws -> Fetched<Kind> {
+    Fetched(answer: try await resource(path))
+  }
+
   /// All resources of a kind, read page by page.
   public func list(_ kind: KindDescription, selector: String?) async throws -> (items: [V1.Resource], revision: Int64) {
     var items: [V1.Resource] = []

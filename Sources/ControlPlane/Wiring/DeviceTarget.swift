@@ -1,3 +1,4 @@
+import AppsSchema
 import AutomataSchema
 import Control
 import DevicesSchema
@@ -39,7 +40,9 @@ public enum DeviceTarget: WorkloadSpec, Equatable {
 
   /// Placing work is like running a command on the devices; a label may come to match any of them.
   public static func accesses(of work: Resource) -> [(action: AccessAction, kind: String, name: String)] {
-    work.isPlaced ? [(.exec, V1.Device.kind, work.automatonSpec.device?.name ?? "*")] : []
+    guard work.isPlaced else { return [] }
+    let name = Typed<V1.Automaton>(work)?.spec.device?.name ?? Typed<V1.App>(work)?.spec.device?.name
+    return [(.exec, V1.Device.kind, name ?? "*")]
   }
 
   /// Validates `spec.device`, and refuses fields that have no effect on a device unless they have their default.
@@ -67,7 +70,9 @@ public enum DeviceTarget: WorkloadSpec, Equatable {
 
 extension Resource {
   /// Whether this automaton or app runs on devices.
-  public var isPlaced: Bool { automatonSpec.has(.device) }
+  public var isPlaced: Bool {
+    Typed<V1.Automaton>(self)?.spec.has(.device) ?? Typed<V1.App>(self)?.spec.has(.device) ?? false
+  }
 
   /// The device that a request names in its query.
   ///

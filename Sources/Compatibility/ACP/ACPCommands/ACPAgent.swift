@@ -125,8 +125,8 @@ actor ACPAgent {
 
   /// A new agent of the same name has another id.
   private func conversation() async throws -> (id: String, hasRecord: Bool) {
-    let resource = try await client.client.resource(AgentCommands.resource(name))
-    return (resource.metadata.uid, resource.agentSpec.speaks != .websocket)
+    let resource = try await client.client.resource(V1.Agent.self, at: AgentCommands.resource(name))
+    return (resource.metadata.uid, resource.spec.speaks != .websocket)
   }
 
   private func known(_ parameters: JSON) throws -> String {

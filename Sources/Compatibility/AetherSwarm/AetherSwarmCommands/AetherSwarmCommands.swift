@@ -56,7 +56,7 @@ public enum AetherSwarmCommands {
       do {
         state = try await SwarmClient(arguments, name: resource.metadata.name).state()
       } catch let error as APIError where [.unavailable, .notFound].contains(error.code) {}
-      let absence: JSON = resource.swarmSpec.stopped == true ? "stopped" : "unavailable"
+      let absence: JSON = Fetched<V1.Swarm>(answer: resource).spec.stopped == true ? "stopped" : "unavailable"
       items.append(
         .fields([
           "name": resource.metadata[.name], "status": state.map { $0.quorum ? "running" : "no quorum" } ?? absence,
@@ -89,9 +89,9 @@ public enum AetherSwarmCommands {
   private static func setStopped(_ isStopped: Bool, _ arguments: ParsedArguments) async throws -> Int32 {
     let swarm = try SwarmClient(arguments)
     let path = "/v1/swarms/" + APIClient.segment(swarm.name)
-    var resource = try await swarm.client.resource(path)
-    resource.swarmSpec.stopped = isStopped ? true : nil
-    _ = try await swarm.client.call("PUT", path, body: resource.json)
+    var resource = try await swarm.client.resource(V1.Swarm.self, at: path)
+    resource.spec.stopped = isStopped ? true : nil
+    _ = try await swarm.client.call("PUT", path, body: resource.untyped.json)
     try Output.write("swarm \(swarm.name) \(isStopped ? "stopped; its keys and logs are kept" : "started")\n")
     return 0
   }

@@ -20,7 +20,7 @@ struct Definition: Sendable {
   var id: String { resource.metadata.annotations[Self.idAnnotation] ?? name }
   /// `nil` if it is placed in another way.
   var label: String? {
-    resource.automatonSpec.device?.label == Self.labelPrefix + name ? Self.labelPrefix + name : nil
+    Typed<V1.Automaton>(resource)?.spec.device?.label == Self.labelPrefix + name ? Self.labelPrefix + name : nil
   }
 
   /// The IDE's ids need not be valid names.

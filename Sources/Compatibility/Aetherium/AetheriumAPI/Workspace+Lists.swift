@@ -19,9 +19,10 @@ extension Workspace {
   @discardableResult
   func readCatalog() async throws -> Catalog {
     var definitions: [String: Definition] = [:]
-    for resource in try await parts.store.all(kind: V1.Automaton.kind, owner: owner) where !resource.isDeleting {
+    for automaton in try await parts.store.all(V1.Automaton.self, owner: owner) where !automaton.isDeleting {
+      let resource = automaton.untyped
       let known = catalog.definitions[resource.metadata.name]
-      let isSame = known?.resource.automatonSpec.source == resource.automatonSpec.source
+      let isSame = known.flatMap { Typed<V1.Automaton>($0.resource) }?.spec.source == automaton.spec.source
       guard let document = isSame ? known?.document : try? parts.automata.editorDocument(of: resource) else { continue }
       definitions[resource.metadata.name] = Definition(resource: resource, document: document)
     }

@@ -97,8 +97,8 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     _ request: AuraeCellsV0.CellServiceListRequest, _ context: GRPCContext
   ) async throws -> AuraeCellsV0.CellServiceListResponse {
     let resources = try NodeResources.ofCall()
-    let cells = try await resources.gateway.store.all(kind: V1.Cell.kind, owner: resources.caller.user).filter { cell in
-      !cell.isDeleting && cell.cellStatus.readyAt != nil && cell.metadata.name != CellTranslation.nodeCell
+    let cells = try await resources.gateway.store.all(V1.Cell.self, owner: resources.caller.user).filter { cell in
+      !cell.isDeleting && cell.status.readyAt != nil && cell.metadata.name != CellTranslation.nodeCell
         && resources.allows(.get, V1.Cell.kind, cell.metadata.name)
     }
     let names = Set(cells.map(\.metadata.name))
@@ -147,7 +147,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     if !executable.description.isEmpty { annotations[CellTranslation.descriptionAnnotation] = executable.description }
     let spec = CellTranslation.process(
       command, user: response.uid, group: response.gid,
-      isPrivileged: resources.isPrivileged && !cell.cellSpec.namespaces.user)
+      isPrivileged: resources.isPrivileged && !Typed<V1.Cell>(expecting: cell).spec.namespaces.user)
     let status = await status(
       of: try await resources.create(V1.Process.kind, name, spec, annotations: annotations), in: cell)
     (response.pid, response.nodePid) = (status.pid, status.nodePid)
@@ -205,7 +205,7 @@ struct AuraeCells: AuraeCellsV0.CellServiceService {
     {
       (status.pid, status.nodePid) = (found.innerPid, found.pid)
       status.exit = found.state.exitReason.map(CellTranslation.exit)
-    } else if let last = process.processStatus.lastExit {
+    } else if let last = Typed<V1.Process>(process)?.status.lastExit {
       // It ended before the cell was created again, as after a reboot.
       status.exit = AuraeCellsV0.ExitStatus()
       status.exit?.reason = last.reason.rawValue

@@ -35,7 +35,7 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
     // In a task of its own, so that a failed boot is not retried for a client that has left.
     try await Task {
       let machine = try await set(request.vmId, "running")
-      guard machine.machineStatus.booted != nil else {
+      guard Typed<V1.Machine>(expecting: machine).status.booted != nil else {
         _ = try await set(request.vmId, "stopped")
         throw failure(machine)
       }
@@ -56,10 +56,10 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
   ) async throws -> AuraeVmsV0.VmServiceListResponse {
     let resources = try NodeResources.ofCall()
     var response = AuraeVmsV0.VmServiceListResponse()
-    for machine in try await resources.gateway.store.all(kind: V1.Machine.kind, owner: resources.caller.user)
+    for machine in try await resources.gateway.store.all(V1.Machine.self, owner: resources.caller.user)
     where !machine.isDeleting && resources.allows(.get, V1.Machine.kind, machine.metadata.name) {
       var summary = MachineTranslation.summary(of: machine)
-      if machine.machineStatus.booted != nil { summary.auraedAddress = try await listeners?.address(of: machine) ?? "" }
+      if machine.status.booted != nil { summary.auraedAddress = try await listeners?.address(of: machine.untyped) ?? "" }
       response.machines.append(summary)
     }
     return response

@@ -72,8 +72,8 @@ enum CellTranslation {
   }
 
   /// The cell as its resource describes it; controllers exactly as a client asked for them, unless they have changed.
-  static func cell(of resource: Resource) -> AuraeCellsV0.Cell {
-    let limits = resource.spec["limits"]
+  static func cell(of resource: Typed<V1.Cell>) -> AuraeCellsV0.Cell {
+    let limits = resource.spec[.limits]
     func number(_ name: String) -> Int64? { limits?.quantity(name, .bytes) }
     var cell = AuraeCellsV0.Cell()
     cell.name = resource.metadata.name
@@ -101,8 +101,8 @@ enum CellTranslation {
     {
       (cell.cpu, cell.cpuset, cell.memory) = (asked.cpu, asked.cpuset, asked.memory)
     }
-    cell.isolateProcess = resource.cellSpec.namespaces.pid
-    cell.isolateNetwork = resource.cellSpec.namespaces.network
+    cell.isolateProcess = resource.spec.namespaces.pid
+    cell.isolateNetwork = resource.spec.namespaces.network
     return cell
   }
 

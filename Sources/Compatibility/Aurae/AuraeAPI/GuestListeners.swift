@@ -58,7 +58,7 @@ actor GuestListeners {
   private func listen(_ port: UInt16, _ machine: Resource, _ jail: String) throws -> (
     String, @Sendable () async -> Void
   ) {
-    if machine.machineSpec.kernel != nil {
+    if Typed<V1.Machine>(expecting: machine).spec.kernel != nil {
       let proxy = try GuestPort(port, to: 8080, jail: jail, node: aurae.node, loop: group.next())
       return ("127.0.0.1:\(proxy.hostPort)", { proxy.close() })
     }

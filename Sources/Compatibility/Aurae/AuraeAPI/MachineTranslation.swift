@@ -75,20 +75,20 @@ enum MachineTranslation {
     return ["id", "initrd", "root.img"].allSatisfy { Files.exists(folder + $0) } ? Files.resolved(folder) : nil
   }
 
-  static func summary(of machine: Resource) -> AuraeVmsV0.VirtualMachineSummary {
-    let (spec, annotations, name) = (machine.spec, machine.metadata.annotations, machine.metadata.name)
+  static func summary(of machine: Typed<V1.Machine>) -> AuraeVmsV0.VirtualMachineSummary {
+    let (spec, annotations, name) = (machine.spec.json, machine.metadata.annotations, machine.metadata.name)
     let root = spec["disks"]?.arrayValue?.first { spec["kernel"] != nil || $0["target"] == "/" }
     return .init(
       id: annotations[idAnnotation].flatMap { CellTranslation.name(for: $0) == name ? $0 : nil } ?? name,
-      status: status(of: machine), memSizeMb: UInt32(clamping: (machine.machineSpec.memory ?? 512 << 20) >> 20),
-      vcpuCount: UInt32(clamping: machine.machineSpec.cpus ?? 1),
-      kernelImgPath: machine.machineSpec.kernel?.path ?? annotations[kernelAnnotation] ?? "",
+      status: status(of: machine), memSizeMb: UInt32(clamping: (machine.spec.memory ?? 512 << 20) >> 20),
+      vcpuCount: UInt32(clamping: machine.spec.cpus ?? 1),
+      kernelImgPath: machine.spec.kernel?.path ?? annotations[kernelAnnotation] ?? "",
       rootDirPath: root?["source"]?.stringValue ?? annotations[rootAnnotation] ?? "")
   }
 
-  private static func status(of machine: Resource) -> String {
+  private static func status(of machine: Typed<V1.Machine>) -> String {
     if machine.phase == "Paused" || machine.phase == "Hibernated" { return "Paused" }
-    if machine.machineStatus.booted != nil { return "Running" }
-    return machine.metadata.generation == 1 && machine.machineStatus.lastLoss == nil ? "Created" : "Shutdown"
+    if machine.status.booted != nil { return "Running" }
+    return machine.metadata.generation == 1 && machine.status.lastLoss == nil ? "Created" : "Shutdown"
   }
 }

@@ -71,7 +71,8 @@ struct NodeResources: Sendable {
       return !now.isDeleting && now.isDecided && !isWaiting && ![nil, "Creating", "Starting"].contains(now.phase)
     }
     guard let now else { throw GRPCError(.notFound, "'\(name)' was removed while it started") }
-    guard now.cellStatus.readyAt == nil, now.processStatus.startedAt == nil, now.phase != "Stopped" else { return now }
+    let startedAt = Typed<V1.Cell>(now)?.status.readyAt ?? Typed<V1.Process>(now)?.status.startedAt
+    guard startedAt == nil, now.phase != "Stopped" else { return now }
     try await delete(now)
     throw GRPCError(
       now.phase == "Pending" ? .failedPrecondition : .internal, "'\(name)': \(now.commonStatus.message ?? "")"

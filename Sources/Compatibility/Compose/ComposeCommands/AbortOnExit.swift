@@ -51,7 +51,7 @@ struct AbortOnExit: Sendable {
     // Exits of earlier runs do not count. They are recognized by their timestamps, since the node's clock may differ
     // from this host's.
     let before = try await application.pods().flatMap(\.processes).compactMap { process in
-      process.processStatus.lastExit.map { (process.metadata.uid, $0.finishedAt) }
+      process.status.lastExit.map { (process.metadata.uid, $0.finishedAt) }
     }
     let earlierExits = Dictionary(before) { $1 }
     let state = Monitor(StartupState())
@@ -93,8 +93,8 @@ struct AbortOnExit: Sendable {
   }
 
   /// Returns the last exit of a process, unless it is one of `earlierExits`.
-  private static func exit(of process: V1.Resource, after earlierExits: [String: Timestamp]) -> V1.ProcessExit? {
-    process.processStatus.lastExit.flatMap { $0.finishedAt == earlierExits[process.metadata.uid] ? .none : $0 }
+  private static func exit(of process: Fetched<V1.Process>, after earlierExits: [String: Timestamp]) -> V1.ProcessExit? {
+    process.status.lastExit.flatMap { $0.finishedAt == earlierExits[process.metadata.uid] ? .none : $0 }
   }
 
   /// Waits for the first exit that should stop the services.

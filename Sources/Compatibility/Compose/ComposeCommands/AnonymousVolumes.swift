@@ -15,7 +15,7 @@ enum AnonymousVolumes {
   {
     guard !names.isEmpty else { return [] }
     let volumes = try await application.list(V1.Volume.kind).filter { names.contains($0.name) }
-    let users = try await application.users(of: volumes, besides: pods.map(\.resource))
+    let users = try await application.users(of: volumes, besides: pods.map(\.resource.untyped))
     return volumes.filter { volume in
       if let user = users[volume.identity] { Progress.warn("\(volume.identity) is kept: \(user) uses it") }
       return users[volume.identity] == nil
@@ -44,7 +44,7 @@ enum AnonymousVolumes {
     }
     try await application.stop(pods, grace: grace)
     for volume in volumes { try await saveCopy(of: volume, in: application) }
-    try await application.delete(pods.map(\.resource))
+    try await application.delete(pods.map(\.resource.untyped))
     try await application.delete(volumes)
   }
 

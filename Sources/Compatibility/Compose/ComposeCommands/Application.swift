@@ -39,7 +39,7 @@ struct Application: ProjectAPI {
       }
     }
     for resource in resources {
-      try await Waiting.poll(Pod(resource: resource, processes: []).deadline) {
+      try await Waiting.poll(.now + resource.controlTime) {
         let now = try await present(resource)
         return (
           now?.metadata.uid != resource.metadata.uid,
@@ -53,7 +53,7 @@ struct Application: ProjectAPI {
   /// Starts, stops or restarts processes where they are, so that their files and logs stay, and waits for it.
   ///
   /// - Parameter grace: the seconds until SIGKILL, instead of the service's own.
-  func control(_ action: String, _ processes: [V1.Resource], of pod: Pod, grace: Int64? = nil) async throws {
+  func control(_ action: String, _ processes: [Fetched<V1.Process>], of pod: Pod, grace: Int64? = nil) async throws {
     if action == "restart", grace != nil {
       try await control("stop", processes.filter { !$0.isAtRest }, of: pod, grace: grace)
       return try await control("start", processes, of: pod)
@@ -65,7 +65,7 @@ struct Application: ProjectAPI {
     for process in processes {
       try await Waiting.poll(pod.deadline + Duration.seconds(grace ?? 0)) {
         guard let now = try await get(V1.Process.kind, process.name) else { return (true, "") }
-        let hasRun = ProcessRunMark(now) != ProcessRunMark(process)
+        let hasRun = ProcessRunMark(now) != ProcessRunMark(process.untyped)
         let isDone = action == "stop" ? now.phase == "Stopped" : hasRun && now.phase != "Stopped"
         return (
           now.isObserved && isDone, "process \(process.name) is \(now.phase): \(now.message)"
@@ -94,7 +94,7 @@ struct Application: ProjectAPI {
   }
 
   /// The processes of a service in the order of their replicas, or the one that `--index` names. There is at least one.
-  func replicas(of service: String, _ arguments: ParsedArguments, mustRun: Bool = true) async throws -> [V1.Resource] {
+  func replicas(of service: String, _ arguments: ParsedArguments, mustRun: Bool = true) async throws -> [Fetched<V1.Process>] {
     let all = try await pods(of: [service]).flatMap { $0.processes(of: [service]) }.filter { $0.isRunning || !mustRun }
       .sorted { Pod.number(of: $0) < Pod.number(of: $1) }
     guard !all.isEmpty else {
@@ -112,7 +112,7 @@ struct Application: ProjectAPI {
   /// - Returns: its standard output.
   /// - Throws: ``APIError`` `failedPrecondition` if it fails.
   @discardableResult
-  func output(of command: [String], beside process: V1.Resource) async throws -> [UInt8] {
+  func output(of command: [String], beside process: Fetched<V1.Process>) async throws -> [UInt8] {
     let query = command.map { "command=" + APIClient.segment($0) }.joined(separator: "&")
     var output: [UInt8] = []
     var errors: [UInt8] = []

@@ -77,7 +77,7 @@ enum ContainerList {
       }
     }
 
-    private init(_ service: String, _ process: V1.Resource?, _ pod: Pod) {
+    private init(_ service: String, _ process: Fetched<V1.Process>?, _ pod: Pod) {
       let container = pod.container(of: service)
       let phase = process?.phase ?? (pod.resource.phase == "Stopped" ? "Stopped" : "Pending")
       self.service = service
@@ -92,9 +92,9 @@ enum ContainerList {
       } else {
         health = process?.isHealthStarting == true ? "starting" : "unhealthy"
       }
-      lastExitStatus = (process?.processStatus.lastExit).map { Int64($0.status) }
-      restarts = process?.processStatus.restarts ?? 0
-      ports = service == pod.services.first ? pod.resource.podSpec.ports : []
+      lastExitStatus = (process?.status.lastExit).map { Int64($0.status) }
+      restarts = process?.status.restarts ?? 0
+      ports = service == pod.services.first ? pod.resource.spec.ports : []
     }
 
     private var exitCode: Int64? { state == "exited" || state == "restarting" ? lastExitStatus : nil }

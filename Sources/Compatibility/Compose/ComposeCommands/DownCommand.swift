@@ -47,7 +47,7 @@ enum DownCommand {
     if let grace { try await application.stop(pods, grace: grace) }
     var usedByPods: Set<String> = []
     for pod in pods where !named.isEmpty { usedByPods.formUnion(try await application.resources(usedBy: pod)) }
-    for wave in pods.waves { try await application.delete(wave.map(\.resource)) }
+    for wave in pods.waves { try await application.delete(wave.map(\.resource.untyped)) }
     var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
     // With names, only what those services had.
     if !named.isEmpty { declared.removeAll { !usedByPods.contains($0.identity) } }
@@ -56,7 +56,7 @@ enum DownCommand {
       for volume in foreign { Progress.print("\(volume.identity) is kept: no active service of the file uses it") }
       declared.removeAll(where: foreign.contains)
     }
-    let users = try await application.users(of: declared, besides: pods.map(\.resource))
+    let users = try await application.users(of: declared, besides: pods.map(\.resource.untyped))
     for resource in declared where named.isEmpty {
       if let user = users[resource.identity] { Progress.print("\(resource.identity) is kept: \(user) uses it") }
     }

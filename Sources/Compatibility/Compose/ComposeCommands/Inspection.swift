@@ -49,8 +49,8 @@ enum Inspection {
       return pattern
     }
     let application = try await Application("", arguments)
-    let resources = try await application.listAll(V1.Pod.kind)
-    let processes = Dictionary(grouping: try await application.listAll(V1.Process.kind)) { $0.label("aether/pod") }
+    let resources = try await application.listAll(V1.Pod.self)
+    let processes = Dictionary(grouping: try await application.listAll(V1.Process.self)) { $0.label("aether/pod") }
     let pods = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
     let projects = Dictionary(grouping: pods) { $0.resource.label(Names.projectLabel) }
     var table = Table(["NAME", "STATUS", "CONFIG FILES"])
@@ -89,7 +89,7 @@ enum Inspection {
     }
     let application = try await Application(try Project.name(arguments), arguments)
     _ = try await application.replicas(of: service, arguments)
-    let ports = try await application.pods(of: [service]).flatMap(\.resource.podSpec.ports)
+    let ports = try await application.pods(of: [service]).flatMap(\.resource.spec.ports)
     let transport = arguments.value("protocol") ?? ""
     guard let port = ports.first(where: { $0.port == Int64(number) && $0.transport == transport }) else {
       let others = ports.map { "\($0.port)/\($0.transport)" }.joined(separator: ", ").nonEmpty ?? "none"

@@ -60,12 +60,12 @@ struct PodUpdate: Sendable {
   /// Sets the number of replicas and whether the pod is stopped. It does not use `apply`, which would roll out new
   /// images.
   private func scale(_ before: Pod, isStopped: Bool, isDryRun: Bool) async throws -> V1.ApplyResults.Result {
-    var pod = before.resource.without(.status)
-    pod.podSpec[.replicas] = workload.spec[.replicas]
-    pod.podSpec.stopped = isStopped ? true : nil
+    var pod = Fetched<V1.Pod>(answer: before.resource.untyped.without(.status))
+    pod.spec[.replicas] = workload.spec[.replicas]
+    pod.spec.stopped = isStopped ? true : nil
     let path = Application.path(V1.Pod.kind, name) + (isDryRun ? "?dryRun=true" : "")
-    let after = V1.Resource(try await application.call("PUT", path, body: pod.json))
-    return .init(action: after.spec == before.resource.spec ? "unchanged" : "updated", resource: after)
+    let after = V1.Resource(try await application.call("PUT", path, body: pod.untyped.json))
+    return .init(action: after.spec == before.resource.spec.json ? "unchanged" : "updated", resource: after)
   }
 
   /// Returns whether applying the file would replace the pod's cells.
@@ -79,10 +79,10 @@ struct PodUpdate: Sendable {
     var before = try await currentPod()
     if let pod = before, try await wouldReplace(pod) {
       if let grace { try await application.stop([pod], grace: grace) }
-      try await application.delete([pod.resource])
+      try await application.delete([pod.resource.untyped])
       before = nil
     }
-    let isStopped = before == nil || before?.resource.podSpec.stopped == true
+    let isStopped = before == nil || before?.resource.spec.stopped == true
     let results = try await declare(over: before, isStopped: isStopped)
     try await Waiting.poll(.now + .seconds(120)) {
       (try await application.get(V1.Pod.kind, name)?.isObserved != false, "pod \(name) is not being created")
@@ -120,8 +120,8 @@ struct PodUpdate: Sendable {
     _ = try await application.client.call(
       "POST", Application.path(V1.Pod.kind, name) + "/control", body: ["action": "restart"])
     try await Waiting.poll(.now + .seconds(120)) {
-      let count = try await application.get(V1.Pod.kind, name)?.podStatus.restartCount
-      return (count != pod.resource.podStatus.restartCount, "pod \(name) is not being replaced")
+      let count = try await application.get(V1.Pod.self, name)?.status.restartCount
+      return (count != pod.resource.status.restartCount, "pod \(name) is not being replaced")
     }
   }
 

@@ -81,7 +81,7 @@ struct Preparation {
     guard !declared.isEmpty else { return }
     let created = try await application.apply(declared).filter { $0.action == "created" }.map(\.resource)
     for resource in created { Progress.print("\(resource.identity) created") }
-    if created.contains(where: { $0.kind == V1.Network.kind && $0.networkSpec.internal != true }) {
+    if created.contains(where: { Fetched<V1.Network>($0).map { $0.spec.internal != true } == true }) {
       Progress.print(
         "note: services reach each other and public addresses; this host and private networks are blocked "
           + "(x-aether opens those)"

@@ -44,14 +44,14 @@ enum ProcessTable {
   }
 
   /// Returns a row for each process in the container of `process`, sorted by PID, without the first two columns.
-  private static func list(beside process: V1.Resource, _ application: Application) async throws -> [[String]] {
+  private static func list(beside process: Fetched<V1.Process>, _ application: Application) async throws -> [[String]] {
     let separator = "<\(UInt64.random(in: 0 ... .max))>"
     let output: [UInt8]
     do { output = try await application.output(of: ["sh", "-c", script, separator], beside: process) } catch let error
       as APIError where error.code != .unavailable
     {
       Progress.warn("only the main process of \(process.cell) is shown: \(error.message)")
-      let command = process.processSpec.command + process.processSpec.args
+      let command = process.spec.command + process.spec.args
       return [Array(repeating: "", count: titles.count - 3) + [command.joined(separator: " ")]]
     }
     let files = output.split(separator: Array(separator.utf8), omittingEmptySubsequences: false).map {

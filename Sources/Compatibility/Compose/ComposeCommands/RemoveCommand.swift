@@ -39,10 +39,10 @@ enum RemoveCommand {
     // A pod may have been started while the user was being asked.
     let idle = Set(try await scope.pods().filter(isIdle).map(\.resource.metadata.uid))
     let pods = chosen.filter { idle.contains($0.resource.metadata.uid) }
-    try await application.delete(pods.map(\.resource))
+    try await application.delete(pods.map(\.resource.untyped))
     guard arguments.flag("volumes") else { return 0 }
     let names = pods.flatMap { pod in
-      pod.services.flatMap { application.anonymousVolumes(of: $0, in: pod.resource.podSpec) }
+      pod.services.flatMap { application.anonymousVolumes(of: $0, in: pod.resource.spec) }
     }
     try await application.delete(AnonymousVolumes.unused(names, besides: [], in: application))
     return 0

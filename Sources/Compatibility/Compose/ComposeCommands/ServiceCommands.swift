@@ -39,7 +39,7 @@ enum ServiceCommands {
       try await scope.application.stop(pods, services: scope.named, grace: 0)
       return 0
     }
-    for process in active where process.isRunning || process.processStatus.pid != nil {
+    for process in active where process.isRunning || process.status.pid != nil {
       _ = try await scope.application.client.call(
         "POST", Application.path(V1.Process.kind, process.name) + "/control",
         body: ["action": "reload", "signal": .string(signal)])
@@ -71,7 +71,7 @@ enum ServiceCommands {
       let steps = all.map { pod in
         let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
         return Startup.Step(pod: pod.name, services: services, dependencies: pod.dependencies) { _ in
-          if pod.resource.podSpec.stopped == true {
+          if pod.resource.spec.stopped == true {
             _ = try await application.client.call(
               "POST", Application.path(V1.Pod.kind, pod.name) + "/control", body: ["action": "start"])
             return true
@@ -93,14 +93,14 @@ enum ServiceCommands {
     operands: [Operand("SERVICE", "services to wait for", .atLeastOne)]
   ) { arguments in
     var scope = try await Scope(arguments, deletes: arguments.flag("down-project"))
-    var processes: [V1.Resource] = []
+    var processes: [Fetched<V1.Process>] = []
     try await Waiting.poll(.now + .seconds(UInt32.max)) {
       let pods = try await scope.application.pods(of: scope.named)
       processes = pods.flatMap { $0.processes(of: scope.named) }
       let hasEnded = processes.allSatisfy { $0.isAtRest && $0.isObserved }
       return (hasEnded && pods.allSatisfy(\.isSettled), "the services are still running")
     }
-    let exits = processes.compactMap { process in process.processStatus.lastExit.map { (process.cell, $0.status) } }
+    let exits = processes.compactMap { process in process.status.lastExit.map { (process.cell, $0.status) } }
     guard !exits.isEmpty else { throw APIError(.failedPrecondition, "no container of these services has run") }
     for (cell, status) in exits { try Output.write("container \"\(cell)\" exited with status code \(status)\n") }
     if arguments.flag("down-project") {

@@ -53,7 +53,7 @@ struct ServiceLogs: Sendable {
   }
 
   /// - Returns: false if it has no log, or no longer.
-  private func follow(_ process: V1.Resource, of pod: Pod, since: Timestamp?) async throws -> Bool {
+  private func follow(_ process: Fetched<V1.Process>, of pod: Pod, since: Timestamp?) async throws -> Bool {
     let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
       _ = try await LogOutput.run(arguments, of: pod.title(of: process), follows: true, since: since, drains: true) {
@@ -117,7 +117,7 @@ struct ServiceLogs: Sendable {
             isBusy = isBusy || !pod.resource.isObserved || pod.resource.phase == "Progressing" && processes.isEmpty
             for process in processes {
               let uid = process.metadata.uid
-              let status = process.processStatus
+              let status = process.status
               let run = process.phase == "Stopped" ? status.lastExit?.startedAt : status.startedAt
               isBusy = isBusy || !process.isAtRest || !process.isObserved
               if process.phase == "Stopped" { stopped.insert(uid) }

@@ -84,7 +84,7 @@ struct Startup: Sendable {
     case .reached:
       let word = goal.condition == .started ? "started" : goal.condition == .healthy ? "is ready" : "completed"
       if changed.contains(goal.pod) { Progress.print("service \(goal.service) \(word)") }
-      if changed.contains(goal.pod), let notice = pods[goal.pod]?.resource.commonStatus.notice,
+      if changed.contains(goal.pod), let notice = pods[goal.pod]?.resource.untyped.commonStatus.notice,
         reached.insert("notice of \(goal.pod)").inserted
       {
         Progress.warn("service \(goal.service): \(notice)")

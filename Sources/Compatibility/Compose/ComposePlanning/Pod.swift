@@ -13,10 +13,10 @@ package struct Pod: Sendable {
     case failed(String, process: String?)
   }
 
-  package let resource: V1.Resource
-  package let processes: [V1.Resource]
+  package let resource: Fetched<V1.Pod>
+  package let processes: [Fetched<V1.Process>]
 
-  package init(resource: V1.Resource, processes: [V1.Resource]) {
+  package init(resource: Fetched<V1.Pod>, processes: [Fetched<V1.Process>]) {
     self.resource = resource
     self.processes = processes
   }
@@ -26,25 +26,26 @@ package struct Pod: Sendable {
     resource.annotation(Names.servicesAnnotation).split(separator: " ").map(String.init)
   }
   package var dependencies: [Dependency] { Dependency.list(in: resource.metadata.annotations) }
-  package var revision: Int64 { resource.podStatus.revision ?? 0 }
-  package var containers: [V1.Pod.Spec.Container] { resource.podSpec.containers }
+  package var revision: Int64 { resource.status.revision ?? 0 }
+  package var containers: [V1.Pod.Spec.Container] { resource.spec.containers }
 
   /// It has the replicas that its specification asks for, and no others, whether they run or not.
   package var isSettled: Bool {
-    let replicas = resource.podStatus.replicas ?? .empty
+    let replicas = resource.status.replicas ?? .empty
     return resource.isObserved && replicas.updated == replicas.wanted && replicas.cells.count == replicas.wanted
   }
 
   /// How long its containers may take to end.
   var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
   /// How long it may take to stop or start it.
-  package var controlTime: Duration { gracePeriod + Duration.seconds(120) }
+  package var controlTime: Duration { gracePeriod + Self.controlTimeBeyondGrace }
+  fileprivate static let controlTimeBeyondGrace = Duration.seconds(120)
   package var deadline: ContinuousClock.Instant { ContinuousClock.now + controlTime }
   /// How long it may take to get healthy.
-  var patience: Duration { resource.podSpec.rollout.timeout }
+  var patience: Duration { resource.spec.rollout.timeout }
 
   /// - Parameter services: empty: all.
-  package func processes(of services: [String]) -> [V1.Resource] {
+  package func processes(of services: [String]) -> [Fetched<V1.Process>] {
     let names = services.map(Names.resource)
     return processes.filter {
       $0.metadata.deletedAt == nil && (names.isEmpty || names.contains($0.label("aether/container")))
@@ -52,25 +53,25 @@ package struct Pod: Sendable {
   }
 
   /// What `stop` acts on.
-  package func active(of service: String) -> [V1.Resource] { processes(of: [service]).filter { !$0.isAtRest } }
+  package func active(of service: String) -> [Fetched<V1.Process>] { processes(of: [service]).filter { !$0.isAtRest } }
 
   /// What `start` acts on, or `restart`.
-  package func processes(of services: [String], toRestart restarts: Bool) -> [V1.Resource] {
+  package func processes(of services: [String], toRestart restarts: Bool) -> [Fetched<V1.Process>] {
     processes(of: services).filter { restarts || $0.isAtRest }
   }
 
-  package func service(of process: V1.Resource) -> String {
+  package func service(of process: Fetched<V1.Process>) -> String {
     services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
   }
 
   /// That of its replica, from 1.
-  package static func number(of process: V1.Resource) -> Int {
+  package static func number(of process: Fetched<V1.Process>) -> Int {
     process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last.flatMap { Int($0) } ?? 1
   }
 
   /// `web`, or `web-2` for one of several replicas.
-  package func title(of process: V1.Resource) -> String {
-    service(of: process) + (resource.podSpec.replicas > 1 ? "-\(Self.number(of: process))" : "")
+  package func title(of process: Fetched<V1.Process>) -> String {
+    service(of: process) + (resource.spec.replicas > 1 ? "-\(Self.number(of: process))" : "")
   }
 
   package func container(of service: String) -> V1.Pod.Spec.Container? {
@@ -79,7 +80,7 @@ package struct Pod: Sendable {
 
   /// - Parameter mayEnd: a service that has completed counts as healthy.
   func verdict(_ service: String, _ condition: Dependency.Condition, mayEnd: Bool) -> Verdict {
-    let status = resource.podStatus
+    let status = resource.status
     let message = resource.message
     guard resource.isObserved else { return .waiting("is starting", isChecked: false, process: nil) }
     if status.reason == "RolledBack" { return .failed(message, process: nil) }
@@ -97,8 +98,8 @@ package struct Pod: Sendable {
       ? .reached : .waiting("is starting: \(message)", isChecked: false, process: nil)
   }
 
-  private static func verdict(of process: V1.Resource, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
-    let exit = process.processStatus.lastExit
+  private static func verdict(of process: Fetched<V1.Process>, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
+    let exit = process.status.lastExit
     let message = process.message
     let ending = exit?[.message]?.stringValue ?? message
     switch (process.phase, condition) {
@@ -113,7 +114,7 @@ package struct Pod: Sendable {
     case ("BackOff", _): return .waiting("is restarting: \(ending)", isChecked: true, process: process.name)
     // Its health check decides how long that may take, unless it begins again and again.
     case ("Unready", .healthy) where process.isHealthStarting:
-      let hasRestarted = process.processStatus.restarts > 0
+      let hasRestarted = process.status.restarts > 0
       return .waiting("is not healthy yet: \(message)", isChecked: hasRestarted, process: process.name)
     case ("Unready", .healthy) where process.hasDockerHealth:
       return .failed("is not healthy: \(message)", process: process.name)
@@ -125,13 +126,20 @@ package struct Pod: Sendable {
 }
 
 extension V1.Resource {
+  /// How long it may take to stop, start or delete this resource.
+  package var controlTime: Duration {
+    Fetched<V1.Pod>(self).map { Pod(resource: $0, processes: []).controlTime } ?? Pod.controlTimeBeyondGrace
+  }
+}
+
+extension Fetched<V1.Process> {
   /// Whether this process tells starting from unhealthy. Kubernetes does not.
   fileprivate var hasDockerHealth: Bool {
-    processSpec.probes?.readiness?.startPeriod != nil && processStatus.kubernetes == nil
+    spec.probes?.readiness?.startPeriod != nil && status.kubernetes == nil
   }
 
   /// Whether its health check has neither passed nor failed yet.
-  package var isHealthStarting: Bool { hasDockerHealth && phase == "Unready" && processStatus.reason == "Starting" }
+  package var isHealthStarting: Bool { hasDockerHealth && phase == "Unready" && status.reason == "Starting" }
 }
 
 extension [Pod] {

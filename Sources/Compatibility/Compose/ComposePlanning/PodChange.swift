@@ -13,7 +13,7 @@ package enum PodChange: Sendable {
   /// The pod must be restarted. That begins a revision whose cells get the current images, secrets and configs.
   case replaced(Pod)
   /// The pod is unchanged, but the given processes must be started or restarted. The list may be empty.
-  case kept(Pod, starting: [V1.Resource])
+  case kept(Pod, starting: [Fetched<V1.Process>])
 
   /// Determines the change by comparing the pod before and after it is applied.
   ///
@@ -27,8 +27,8 @@ package enum PodChange: Sendable {
       self = .created
       return
     }
-    let old = V1.Pod.schema.completed(before.resource.podSpec)
-    let new = V1.Pod.schema.completed(after.podSpec)
+    let old = V1.Pod.schema.completed(before.resource.spec)
+    let new = V1.Pod.schema.completed(Fetched<V1.Pod>(answer: after).spec)
     let hasNewValues = results.dropLast().contains { ($0.planned ?? $0.action) == "updated" }
     let hasNewImages = before.resource.annotation(Names.imagesAnnotation) != after.annotation(Names.imagesAnnotation)
     let updatesAnnotation = Metadata.imageUpdatesAnnotation
@@ -37,7 +37,7 @@ package enum PodChange: Sendable {
     let hasNewTemplate = old.without(.replicas, .rollout, .stopped) != new.without(.replicas, .rollout, .stopped)
     if rollsImagesOut || hasNewTemplate {
       self = .updated
-    } else if recreates || hasNewValues || hasNewImages || before.resource.podStatus.reason == "RolledBack" {
+    } else if recreates || hasNewValues || hasNewImages || before.resource.status.reason == "RolledBack" {
       self = .replaced(before)
     } else if old != new {
       self = .scaled(before)

@@ -46,6 +46,18 @@ extension ProjectAPI {
   /// Returns all resources of a kind, including those of other projects and of no project.
   package func listAll(_ kind: String) async throws -> [V1.Resource] { try await list(kind, query: "") }
 
+  package func get<Kind>(_ kind: Kind.Type, _ name: String) async throws -> Fetched<Kind>? {
+    try await get(Kind.kind, name).map(Fetched.init(answer:))
+  }
+
+  package func list<Kind>(_ kind: Kind.Type) async throws -> [Fetched<Kind>] {
+    try await list(Kind.kind).map(Fetched.init(answer:))
+  }
+
+  package func listAll<Kind>(_ kind: Kind.Type) async throws -> [Fetched<Kind>] {
+    try await listAll(Kind.kind).map(Fetched.init(answer:))
+  }
+
   private func list(_ kind: String, query: String) async throws -> [V1.Resource] {
     var items: [V1.Resource] = []
     var next: String?
@@ -64,8 +76,8 @@ extension ProjectAPI {
   /// - Parameter services: The services whose pods are returned. An empty list selects all of them.
   package func pods(of services: [String] = []) async throws -> [Pod] {
     // The pods are read first: once their status is new, that of their processes is no older.
-    let resources = try await list(V1.Pod.kind)
-    let processes = Dictionary(grouping: try await list(V1.Process.kind)) { $0.label("aether/pod") }
+    let resources = try await list(V1.Pod.self)
+    let processes = Dictionary(grouping: try await list(V1.Process.self)) { $0.label("aether/pod") }
     var remaining = resources.map { Pod(resource: $0, processes: processes[$0.name] ?? []) }
     var ordered: [Pod] = []
     while !remaining.isEmpty {
@@ -102,6 +114,17 @@ extension V1.Resource {
   package var message: String { commonStatus.message ?? "" }
   package func label(_ name: String) -> String { metadata.labels[name] ?? "" }
   package func annotation(_ name: String) -> String { metadata.annotations[name] ?? "" }
+}
+
+extension Fetched {
+  package var name: String { untyped.name }
+  package var phase: String { untyped.phase }
+  package var message: String { untyped.message }
+  package func label(_ name: String) -> String { untyped.label(name) }
+  package func annotation(_ name: String) -> String { untyped.annotation(name) }
+}
+
+extension Fetched<V1.Process> {
   /// Whether the process is neither running nor about to run.
   package var isAtRest: Bool { ["Stopped", "Completed", "Failed"].contains(phase) }
   /// Whether the process is running, healthy or not.

@@ -73,7 +73,7 @@ extension ProjectAPI {
 
   /// Returns the identities of the resources that a pod uses, such as `volume shop-data`.
   package func resources(usedBy pod: Pod) async throws -> Set<String> {
-    let uses = try await relations(of: pod.resource)?.uses ?? []
+    let uses = try await relations(of: pod.resource.untyped)?.uses ?? []
     return Set(uses.map { "\($0.kind.lowercased()) \($0.name)" })
   }
 

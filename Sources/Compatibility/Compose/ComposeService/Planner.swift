@@ -62,8 +62,8 @@ struct Planner: Sendable {
       let change = PodChange(pods[workload.name], results: workloadResults, restarts: restarts)
       switch change {
       case .created, .updated, .scaled: break
-      case .replaced(let pod): addStep("restart", [pod.resource], of: service)
-      case .kept(let pod, let processes): addStep(restarts ? "restart" : "start", processes, of: service, in: pod)
+      case .replaced(let pod): addStep("restart", [pod.resource.untyped], of: service)
+      case .kept(let pod, let processes): addStep(restarts ? "restart" : "start", processes.map(\.untyped), of: service, in: pod)
       }
       if change.isChange { changed.insert(workload.name) }
     }
@@ -123,11 +123,11 @@ struct Planner: Sendable {
     for pod in all where chosen.contains(pod.name) {
       let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
       wait(for: pod.dependencies.filter { chosen.contains($0.pod) }, before: services.first)
-      if pod.resource.podSpec.stopped == true {
-        addStep("start", [pod.resource], of: services.first)
+      if pod.resource.spec.stopped == true {
+        addStep("start", [pod.resource.untyped], of: services.first)
       } else {
         let processes = pod.processes(of: services, toRestart: restarts)
-        addStep(restarts ? "restart" : "start", processes, of: services.first, in: pod)
+        addStep(restarts ? "restart" : "start", processes.map(\.untyped), of: services.first, in: pod)
       }
       started += services
     }
@@ -138,7 +138,7 @@ struct Planner: Sendable {
   mutating func stop(_ named: [String]) async throws {
     for pod in try await api.pods(of: named).waves.joined() {
       for service in pod.services.reversed() where named.isEmpty || named.contains(service) {
-        addStep("stop", pod.active(of: service), of: service, in: pod)
+        addStep("stop", pod.active(of: service).map(\.untyped), of: service, in: pod)
       }
     }
   }
@@ -146,9 +146,9 @@ struct Planner: Sendable {
   /// Plans `down`. Resources that other workloads use are kept.
   mutating func down(withVolumes: Bool) async throws {
     let pods = try await api.pods()
-    for wave in pods.waves { addStep("delete", wave.map(\.resource)) }
+    for wave in pods.waves { addStep("delete", wave.map(\.resource.untyped)) }
     let declared = try await api.declared(withVolumes: withVolumes)
-    let users = try await api.users(of: declared, besides: pods.map(\.resource))
+    let users = try await api.users(of: declared, besides: pods.map(\.resource.untyped))
     for resource in declared {
       if let user = users[resource.identity] { findings.warn(nil, "\(resource.identity) is kept: \(user) uses it") }
     }
@@ -161,8 +161,7 @@ struct Planner: Sendable {
   private mutating func addStep(
     _ action: String, _ targets: [V1.Resource], of service: String? = nil, in pod: Pod? = nil
   ) {
-    let pods = pod.map { [$0] } ?? targets.map { Pod(resource: $0, processes: []) }
-    guard !targets.isEmpty, let time = pods.map(\.controlTime).max() else { return }
+    guard !targets.isEmpty, let time = pod?.controlTime ?? targets.map(\.controlTime).max() else { return }
     steps.append(
       V1.ComposeStep(
         action: action, targets: targets.map { V1.Reference(kind: $0.kind, name: $0.name) },

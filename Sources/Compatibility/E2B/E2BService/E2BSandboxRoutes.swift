@@ -109,7 +109,7 @@ extension E2BAPI {
     {
       return answer.with(["domain": domain(request)])
     }
-    let isSandbox = await agent.resource.agentSpec.e2b != nil
+    let isSandbox = await agent.resource.spec.e2b != nil
     if timeout != nil || !isSandbox { try await agent.untilReady() }
     if await agent.desired.state == .running, await agent.spec.fields.e2bProcess != nil {
       try await agent.untilStartCommandIsReady(agent.lease(for: .request, on: context.peer.loop))
@@ -148,7 +148,7 @@ extension E2BAPI {
   func delete(_ agent: Agent, by caller: Caller?) async throws {
     let outcome = try await gateway.commit([.delete(agent.key, uid: agent.uid)], by: caller)
     if let resource = outcome.first?.resource { await agent.take(resource) }
-    _ = try? await within(AgentAPI.platformPatience) { try await gateway.store.wait(for: agent.resource) }
+    _ = try? await within(AgentAPI.platformPatience) { try await gateway.store.wait(for: agent.resource.untyped) }
   }
 
   /// What a client needs to use a sandbox.
@@ -234,7 +234,7 @@ extension E2BAPI {
       try await gateway.requireDiskRoom(for: agent.key.owner)
       try await agents.explained { try await agent.takeCheckpoint(checkpoint) }
     }
-    let spec = sandbox.resource.spec.members("environment", "e2bEgress").with([
+    let spec = sandbox.resource.spec.json.members("environment", "e2bEgress").with([
       "from": JSON.null.with(["agent": .string(sandbox.id), "checkpoint": checkpoint.map(JSON.string)]),
       "e2b": sandbox.fields.json.with(["timeout": .integer(seconds), "startedAt": .none, "request": .none]),
     ])

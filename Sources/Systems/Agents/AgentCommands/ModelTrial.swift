@@ -31,7 +31,7 @@ enum ModelTrial {
     var model = options.json
     if let agent = arguments.operand("AGENT") {
       guard model == .none else { throw UsageError("AGENT and --model cannot be combined", path: arguments.path) }
-      model = try await client.resource(AgentCommands.resource(agent)).agentSpec[.model]
+      model = try await client.resource(V1.Agent.self, at: AgentCommands.resource(agent)).spec[.model]
     }
     let usesProvider = model.map { $0["provider"] != "scripted" } ?? false
     let spec = JSON.null.with([

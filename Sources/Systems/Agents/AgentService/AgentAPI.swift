@@ -54,7 +54,7 @@ package struct AgentAPI: Sendable {
     try gateway.authorize(action, kind: V1.Agent.kind, name: agent.key.name, by: caller)
     if action == .exec || action == .control { try await gateway.requireApproval(toAccess: agent.key, by: caller) }
     if needsNode, action != .apply, action != .delete, await !agent.isHere {
-      throw Elsewhere(agent: await agent.resource)
+      throw Elsewhere(agent: await agent.resource.untyped)
     }
     return agent
   }

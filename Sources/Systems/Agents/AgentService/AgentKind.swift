@@ -30,11 +30,14 @@ package enum AgentKind {
         PrinterColumn("BUSY", "status.busy", .list), PrinterColumn("MEMORY", "status.usage.memory", .bytes),
         PrinterColumn("AGE", "metadata.createdAt", .age), PrinterColumn("MODEL", "spec.model.name", isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], validate: validate, rights: rights, consequence: consequence)
+      ], 
+      validate: { (agent, previous) throws(APIError) in
+        try validate(Typed(expecting: agent), previous.map(Typed.init(expecting:)))
+      }, rights: { rights(Typed(expecting: $0)) }, consequence: consequence)
     (definition.lendsPath, definition.allowsUnderscores) = (true, true)
     definition.site = .node { resource in
       var needs = NodeNeeds(cellOrMachine: resource)
-      let spec = resource.agentSpec
+      let spec = Typed<V1.Agent>(expecting: resource).spec
       needs.tie(resource, to: V1.Agent.kind, spec.from?.agent)
       for automaton in spec.tools?.automata ?? [] { needs.tie(resource, to: V1.Automaton.kind, automaton) }
       for app in spec.tools?.apps ?? [] { needs.tie(resource, to: V1.App.kind, app) }
@@ -58,11 +61,11 @@ package enum AgentKind {
   }()
 
   /// A fork is checked once it has what it inherits.
-  @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
+  private static func validate(_ resource: Typed<V1.Agent>, _ previous: Typed<V1.Agent>?) throws(APIError) {
     if resource.metadata.name.contains("/") {
       throw .invalid("metadata.name", "has a /", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
     }
-    if resource.agentSpec.from == nil { try check(resource.spec, against: previous?.spec) }
+    if resource.spec.from == nil { try check(resource.spec.json, against: previous?.spec.json) }
   }
 
   /// - Parameter earlier: the specification for which its sandbox was made.
@@ -152,8 +155,8 @@ package enum AgentKind {
   }
 
   /// A copy of a sandbox does not have the volume, whose files would be of another moment than the rest.
-  static func refuseCopies(of agent: Resource, _ action: String) throws(APIError) {
-    guard let volume = agent.agentSpec.dependencies.volumes.first else { return }
+  static func refuseCopies(of agent: Typed<V1.Agent>, _ action: String) throws(APIError) {
+    guard let volume = agent.spec.dependencies.volumes.first else { return }
     throw APIError(
       .failedPrecondition,
       "agent \(agent.metadata.name) cannot \(action) while it mounts the volume \(volume.name), which is not part of "
@@ -190,12 +193,12 @@ package enum AgentKind {
     return all
   }
 
-  @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    endpoints(resource.agentSpec).filter { $1.private == true }.map {
+  private static func rights(_ resource: Typed<V1.Agent>) -> [NodeRight.Request] {
+    endpoints(resource.spec).filter { $1.private == true }.map {
       .init($0.field + ".private", .namespace("network"))
     }
-      + (writesOverNode(resource.agentSpec)
-        ? [.init(resource.agentSpec.e2b == nil ? "spec.e2bTemplate" : "spec.e2b", .overlay)] : [])
+      + (writesOverNode(resource.spec)
+        ? [.init(resource.spec.e2b == nil ? "spec.e2bTemplate" : "spec.e2b", .overlay)] : [])
   }
 
   /// Scripts for E2B install packages, and write anywhere.

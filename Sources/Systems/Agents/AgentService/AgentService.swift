@@ -56,24 +56,25 @@ public struct AgentService: Service {
     guard geteuid() == 0 || fleet.remote != nil else {
       throw APIError(.failedPrecondition, "agents need a daemon that runs as root, for their limits")
     }
-    try CellNetworkSpec.checkNames(in: resource.agentSpec[.network], previous: previous?.agentSpec[.network])
-    var resource = resource
+    var resource = Typed<V1.Agent>(expecting: resource)
+    let previous = previous.map(Typed<V1.Agent>.init(expecting:))
+    try CellNetworkSpec.checkNames(in: resource.spec[.network], previous: previous?.spec[.network])
     // A file without the field does not ask for another restart.
-    var spec = resource.agentSpec
-    if spec.restartedAt == nil { spec.restartedAt = previous?.agentSpec.restartedAt }
+    var spec = resource.spec
+    if spec.restartedAt == nil { spec.restartedAt = previous?.spec.restartedAt }
     // Agents that have had them keep working.
     for field in [V1.Agent.Spec.Model.Field.window, .retryFor] where spec.speaks != nil {
-      guard let value = spec.model?[field], value != previous?.agentSpec.model?[field] else { continue }
+      guard let value = spec.model?[field], value != previous?.spec.model?[field] else { continue }
       throw .invalid(
         "spec.model.\(field)", "has no effect on a program that uses the model itself", accepted: "no spec.speaks")
     }
-    if let previous, previous.agentStatus.controlPlane != nil, spec.disk > previous.agentSpec.disk {
-      throw .invalid("spec.disk", "cannot grow on Kubernetes", accepted: "\(previous.agentSpec.disk >> 20)Mi")
+    if let previous, previous.status.controlPlane != nil, spec.disk > previous.spec.disk {
+      throw .invalid("spec.disk", "cannot grow on Kubernetes", accepted: "\(previous.spec.disk >> 20)Mi")
     }
     if let from = spec.from {
       var earlier =
-        if let previous { previous.agentSpec } else {
-          try await fleet.origin(from, owner: resource.metadata.owner).agentSpec
+        if let previous { previous.spec } else {
+          try await fleet.origin(from, owner: resource.metadata.owner).spec
         }
       if previous == nil {
         earlier.from = from
@@ -82,9 +83,9 @@ public struct AgentService: Service {
       for field in AgentKind.inherited where !spec.has(field) { spec[field] = earlier[field] }
       try AgentKind.check(spec.json, against: earlier.json)
     }
-    resource.agentSpec = spec
-    resource.spec = try E2BSandbox.admit(resource, previous: previous)
-    return resource
+    resource.spec = spec
+    resource.spec = V1.Agent.Spec(try E2BSandbox.admit(resource, previous: previous))
+    return resource.untyped
   }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
@@ -92,7 +93,7 @@ public struct AgentService: Service {
   }
 
   public static func concealedSecrets(of resource: Resource) -> [String] {
-    resource.kind == V1.Agent.kind ? AgentKind.concealedSecrets(of: resource.agentSpec) : []
+    Typed<V1.Agent>(resource).map { AgentKind.concealedSecrets(of: $0.spec) } ?? []
   }
 
   public func stop(endsWork: Bool) async { await fleet.shutDown() }

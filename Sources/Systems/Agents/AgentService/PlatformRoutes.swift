@@ -100,7 +100,7 @@ extension AgentAPI {
     let agent = try await find(context, for: .delete, expectsID: true)
     if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await PlatformBody.state(of: agent)) }
     try await gateway.commit([.delete(agent.key, uid: agent.uid)], by: context.caller())
-    let isGone = try? await within(Self.platformPatience) { try await gateway.store.wait(for: agent.resource) == nil }
+    let isGone = try? await within(Self.platformPatience) { try await gateway.store.wait(for: agent.resource.untyped) == nil }
     return HTTPResponse(status: isGone == true ? .noContent : .accepted)
   }
 
@@ -142,7 +142,7 @@ extension AgentAPI {
     guard let agent = try await agent(id: id) else {
       return refusal(404, "Failed to update status: agent not found: \(id)")
     }
-    guard await agent.isHere else { throw Elsewhere(agent: await agent.resource) }
+    guard await agent.isHere else { throw Elsewhere(agent: await agent.resource.untyped) }
     let state = await agent.lifecycle.state
     if reported == .error, state.canBecome(.error), await agent.observed.isUp {
       try await agent.kill(reporting: body["message"]?.stringValue?.printable(500) ?? "a fault has been reported")

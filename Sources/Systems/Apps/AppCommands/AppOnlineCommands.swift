@@ -53,35 +53,35 @@ enum AppOnlineCommands {
     let upload = try await AppUpload.send(bytes, of: file, client)
     let answer = try await client.call(
       "POST", "/v1/app-uploads/\(upload)/commit?install=\(APIClient.segment(called))")
-    let declared = V1.ApplyResults.Result(answer).resource
+    let declared = Fetched<V1.App>(answer: V1.ApplyResults.Result(answer).resource)
     let name = declared.metadata.name
     let resource =
       arguments.flag("no-wait")
       ? declared : try await steady(name, generation: declared.metadata.generation, client, deadline)
     try Output.write(
-      resource.json, arguments, or: "app \(name) \(describe(resource))\n" + withheld(resource, from: name))
+      resource.untyped.json, arguments, or: "app \(name) \(describe(resource))\n" + withheld(resource, from: name))
     return arguments.flag("no-wait") ? 0 : exitStatus(of: resource)
   }
 
   /// Exit status: 1 if the app does not run although it should, 3 if the node refuses it.
-  private static func exitStatus(of app: V1.Resource) -> Int32 {
-    let reason = app.appStatus.reason
+  private static func exitStatus(of app: Fetched<V1.App>) -> Int32 {
+    let reason = app.status.reason
     if reason == "InvalidApp" || reason == "Untrusted" { return 3 }
-    let hasFailed = ["Failed", "BackOff"].contains(app.appStatus.phase)
+    let hasFailed = ["Failed", "BackOff"].contains(app.status.phase)
     return hasFailed || reason == "RolledBack" ? 1 : 0
   }
 
   /// The app's state after it has run for a moment, since many failures happen immediately.
   private static func steady(
     _ name: String, generation: Int64, _ client: APIClient, _ deadline: ContinuousClock.Instant
-  ) async throws -> V1.Resource {
+  ) async throws -> Fetched<V1.App> {
     var app = try await settled(name, generation: generation, client, deadline)
-    for _ in 0..<steadyLooks where app.appStatus.phase == "Running" {
+    for _ in 0..<steadyLooks where app.status.phase == "Running" {
       try await Task.sleep(for: steadyPause)
       app = try await settled(name, generation: generation, client, deadline)
     }
     // The status shows a crash only after it is on disk, which may take longer than these looks.
-    guard app.appStatus.phase == "Running",
+    guard app.status.phase == "Running",
       let state = try? await client.call("GET", "/v1/apps/\(APIClient.segment(name))/state")
     else { return app }
     return try await settled(name, generation: generation, crashes: V1.AppState(state).crashes ?? 0, client, deadline)
@@ -102,19 +102,19 @@ enum AppOnlineCommands {
   }
 
   /// The requested capabilities that were not granted, and how to grant them.
-  private static func withheld(_ resource: V1.Resource, from name: String) -> String {
-    guard let denied = resource.appStatus.capabilities?.denied.nonEmpty else { return "" }
+  private static func withheld(_ resource: Fetched<V1.App>, from name: String) -> String {
+    guard let denied = resource.status.capabilities?.denied.nonEmpty else { return "" }
     return "withheld: \(list(denied)); \"aether app grant \(Readable.line(name)) CAPABILITY\" grants it\n"
   }
 
   /// Waits until the node has applied a specification, or has reported why not.
   static func settled(
     _ name: String, generation: Int64, crashes: Int64 = 0, _ client: APIClient, _ deadline: ContinuousClock.Instant
-  ) async throws -> V1.Resource {
-    var resource = V1.Resource.empty
+  ) async throws -> Fetched<V1.App> {
+    var resource = Fetched<V1.App>(answer: V1.Resource.empty)
     try await Waiting.poll(deadline) {
-      resource = try await client.resource("/v1/apps/\(APIClient.segment(name))")
-      let status = resource.appStatus
+      resource = try await client.resource(V1.App.self, at: "/v1/apps/\(APIClient.segment(name))")
+      let status = resource.status
       let phase = status.phase ?? "Pending"
       let isSeen = status.observedGeneration ?? 0 >= generation && status.crashes >= crashes
       let isUnderWay = ["Pending", "Starting"].contains(phase) || status.reason == "Installing"
@@ -124,8 +124,8 @@ enum AppOnlineCommands {
   }
 
   /// `1.0 Running`, with the reason if there is one.
-  private static func describe(_ resource: V1.Resource) -> String {
-    let status = resource.appStatus
+  private static func describe(_ resource: Fetched<V1.App>) -> String {
+    let status = resource.status
     let words = [status.version, status.phase ?? "Pending"].compactMap { $0 }
     let message = status.message ?? ""
     return Readable.line(words.joined(separator: " ") + (message.isEmpty ? "" : ": \(message)"))
@@ -213,7 +213,7 @@ enum AppOnlineCommands {
         "POST", path(arguments, "capabilities"), body: .object(JSONObject([(word, .array(names))])))
       let resource = try await settled(
         arguments.operand("NAME") ?? "", generation: V1.Resource(declared).metadata.generation, client, deadline)
-      let capabilities = resource.appStatus.capabilities ?? .empty
+      let capabilities = resource.status.capabilities ?? .empty
       try Output.write(
         capabilities.json, arguments,
         or: "granted: \(list(capabilities.granted))\ndenied:  \(list(capabilities.denied))\n")

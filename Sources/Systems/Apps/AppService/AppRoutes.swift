@@ -25,7 +25,7 @@ struct AppRoutes: Sendable {
 
   var workload: Workload {
     var workload = Workload(V1.App.kind, logs: .own(appLogs), control: .own(controlApp), usage: .parts)
-    workload.describe = { row, app, _ in row.restarts = app.appStatus.restarts }
+    workload.describe = { row, app, _ in row.restarts = Typed<V1.App>(expecting: app).status.restarts }
     return workload
   }
 
@@ -247,12 +247,12 @@ struct AppRoutes: Sendable {
       throw APIError.invalid("grant", "and revoke are empty", accepted: "names of capabilities")
     }
     for _ in 0..<5 {
-      var app = try await gateway.find(key)
-      try authorizeDevices(of: app, by: try context.caller())
-      let present = app.appSpec[.capabilities] ?? app.appStatus.capabilities?[.granted]
-      app.appSpec.capabilities = capabilityList(present, grant: granted, revoke: revoked)
+      var app = try await gateway.store.get(V1.App.self, key)
+      try authorizeDevices(of: app.untyped, by: try context.caller())
+      let present = app.spec[.capabilities] ?? app.status.capabilities?[.granted]
+      app.spec.capabilities = capabilityList(present, grant: granted, revoke: revoked)
       do {
-        return .resource(try await gateway.declare(app, expected: app.metadata.revision))
+        return .resource(try await gateway.declare(app.untyped, expected: app.metadata.revision))
       } catch StoreError.conflict {
         continue
       }

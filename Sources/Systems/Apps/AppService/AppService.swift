@@ -60,7 +60,7 @@ public struct AppService: Service, ArtifactKeeper {
 
   /// Local addresses need the right that opens them to cells and wires, except on a daemon for development.
   public func rights(of resource: Resource) -> [NodeRight.Request] {
-    guard resource.kind == V1.App.kind, resource.appSpec.network.allowLocal, !installed.allowsUnsigned else {
+    guard let app = Typed<V1.App>(resource), app.spec.network.allowLocal, !installed.allowsUnsigned else {
       return []
     }
     return [.init("spec.network.allowLocal", .namespace("network"))]

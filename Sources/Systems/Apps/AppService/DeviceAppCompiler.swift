@@ -44,7 +44,7 @@ struct DeviceAppCompiler: AppCompiler {
       capabilities: .init(
         requested: names(image.requested.mask), granted: names(granted.mask),
         denied: names(image.requested.mask & ~granted.mask)))
-    let quotas = app.appSpec.quotas
+    let quotas = Typed<V1.App>(expecting: app).spec.quotas
     var placed = PlacedApp(
       module: image.module, capabilities: granted.mask, memory: quotas?.memory.map { Int($0) },
       storage: quotas?.storage.map { Int($0) }, starts: spec.isAutostarted, details: details.object)

@@ -129,8 +129,8 @@ extension AppRoutes {
       let older = AppNaming.plain(name, allowsUnderscores: false)
       if older != name,
         try await gateway.present(ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)) == nil,
-        let app = try await gateway.present(ResourceKey(owner: caller.user, kind: V1.App.kind, name: older)),
-        let digest = app.appSpec.source.artifact?.split(separator: ":").last,
+        let app = try await gateway.store.find(V1.App.self, V1.App.key(owner: caller.user, name: older)),
+        let digest = app.spec.source.artifact?.split(separator: ":").last,
         let installed = try? await artifacts.bytes(of: String(digest), owner: caller.user),
         try await AppNaming.name(of: installed) == name
       {
@@ -140,12 +140,11 @@ extension AppRoutes {
     let key = ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)
     let kind = try gateway.kinds.require(key.kind)
     var app =
-      try await gateway.present(key)
-      ?? Resource(
-        kind: key.kind, metadata: Metadata(name: name, owner: caller.user, finalizers: kind.finalizers), spec: [:])
-    app.appSpec.source = .init(artifact: "sha256:\(artifact.digest)")
-    try authorizeDevices(of: app, by: caller)
-    return try await gateway.declare(app)
+      try await gateway.store.find(V1.App.self, key)
+      ?? Typed(metadata: Metadata(name: name, owner: caller.user, finalizers: kind.finalizers), spec: .empty)
+    app.spec.source = .init(artifact: "sha256:\(artifact.digest)")
+    try authorizeDevices(of: app.untyped, by: caller)
+    return try await gateway.declare(app.untyped)
   }
 
   /// A change of a placed app needs the right to its devices, whichever route makes it.

@@ -14,7 +14,7 @@ extension AutomatonKind {
       spec.fingerprint != before.fingerprint, let new = try? spec.automaton(), let old = try? before.automaton(),
       spec.behaviour(of: new) != before.behaviour(of: old)
     else { return nil }
-    let status = previous.automatonStatus
+    let status = Typed<V1.Automaton>(expecting: previous).status
     let leaves = (status.states.nonEmpty ?? [status.state ?? ""]).filter { !$0.isEmpty }
     let hasEnded = ["Failed", "BackOff"].contains(status.phase) || (status.phase == "Stopped" && !leaves.isEmpty)
     let edit = EditNotice(old: old, new: new, leaves: leaves, hasEnded: hasEnded)

@@ -25,15 +25,18 @@ enum AutomatonKind {
     ],
     validate: validate,
     peers: KindDefinition.PeerRule(
-      references: { $0.automatonSpec.connections.compactMap { ResourceName.parent($0.from) } }, check: checkPeers),
+      references: { automaton in
+        Typed<V1.Automaton>(expecting: automaton).spec.connections.compactMap { ResourceName.parent($0.from) }
+      }, check: checkPeers),
     consequence: consequence
   ).at(
     .node { resource in
       var needs = NodeNeeds()
-      for connection in resource.automatonSpec.connections {
+      let spec = Typed<V1.Automaton>(expecting: resource).spec
+      for connection in spec.connections {
         needs.tie(resource, to: resource.kind, ResourceName.parent(connection.from))
       }
-      needs.needsLeader = resource.automatonSpec.device != nil
+      needs.needsLeader = spec.device != nil
       needs.keepsData = !needs.needsLeader
       return needs
     })

@@ -120,8 +120,8 @@ enum RegistryCommands {
     let client = try APIClient(arguments)
     var attempts = 0
     while true {
-      var device = try await client.resource(path(arguments))
-      var settings = device.deviceSpec.settings
+      var device = try await client.resource(V1.Device.self, at: path(arguments))
+      var settings = device.spec.settings
       for word in arguments.allOperands("KEY=VALUE") {
         if word.hasSuffix("-"), !word.contains("=") {
           settings[String(word.dropLast())] = nil
@@ -130,10 +130,10 @@ enum RegistryCommands {
           settings[name] = value
         }
       }
-      device.deviceSpec.settings = settings
+      device.spec.settings = settings
       do {
         _ = try await client.call(
-          "PUT", path(arguments), body: device.json, headers: ["if-match": "\"\(device.metadata.revision)\""])
+          "PUT", path(arguments), body: device.untyped.json, headers: ["if-match": "\"\(device.metadata.revision)\""])
         try Output.write("device \(arguments.operand("NAME") ?? "") configured\n")
         return 0
       } catch let error as APIError where error.code == .conflict && attempts < 10 {

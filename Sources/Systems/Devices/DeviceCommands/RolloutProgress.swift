@@ -24,13 +24,13 @@ struct RolloutProgress {
   ///
   /// - Parameter toEnd: `false`: only until its status is about its specification.
   /// - Returns: the resource.
-  func follow(until deadline: ContinuousClock.Instant, toEnd: Bool) async throws -> V1.Resource {
-    var rollout = try await client.resource(path)
+  func follow(until deadline: ContinuousClock.Instant, toEnd: Bool) async throws -> Fetched<V1.Rollout> {
+    var rollout = try await client.resource(V1.Rollout.self, at: path)
     var shown = ""
     try await Waiting.poll(deadline) {
       do {
-        rollout = try await client.resource(path)
-        let status = rollout.rolloutStatus
+        rollout = try await client.resource(V1.Rollout.self, at: path)
+        let status = rollout.status
         let isObserved = rollout.isObserved && status.reason != "Reading"
         let hasEnded = ["Completed", "Withdrawn", "Failed", "Paused"].contains(status.phase)
         if isObserved, hasEnded || !toEnd { return (true, "") }
@@ -76,14 +76,14 @@ struct RolloutProgress {
     }
   }
 
-  private static func line(_ rollout: V1.Resource) -> String {
-    let status = rollout.rolloutStatus
+  private static func line(_ rollout: Fetched<V1.Rollout>) -> String {
+    let status = rollout.status
     let phase = status.phase == "Failed" ? "has failed" : "is " + (status.phase ?? "").lowercased()
     return "rollout \(rollout.metadata.name) \(phase): " + Readable.whole(status.message ?? "")
   }
 
-  static func stages(_ rollout: V1.Resource) -> String {
-    let stages = rollout.rolloutStatus.stages
+  static func stages(_ rollout: Fetched<V1.Rollout>) -> String {
+    let stages = rollout.status.stages
     var table = Table(["STAGE", "SIZE", "UPDATING", "UPDATED", "FAILED", "REVERTED"])
     for (index, stage) in stages.enumerated() {
       table.add(
@@ -107,11 +107,11 @@ struct RolloutProgress {
   ///
   /// - Parameter devices: for `-o json`.
   static func conclude(
-    _ rollout: V1.Resource, devices: [V1.RolloutDevice]? = nil, mayBeWithdrawn: Bool = false,
+    _ rollout: Fetched<V1.Rollout>, devices: [V1.RolloutDevice]? = nil, mayBeWithdrawn: Bool = false,
     _ arguments: ParsedArguments
   ) throws -> Int32 {
-    try Output.write(rollout.json.with(["devices": devices?.json]), arguments, or: "")
-    if !mayBeWithdrawn, ["Failed", "Withdrawing", "Withdrawn"].contains(rollout.rolloutStatus.phase) {
+    try Output.write(rollout.untyped.json.with(["devices": devices?.json]), arguments, or: "")
+    if !mayBeWithdrawn, ["Failed", "Withdrawing", "Withdrawn"].contains(rollout.status.phase) {
       throw APIError(.internal, line(rollout))
     }
     if !arguments.wantsJSON { try Output.write(line(rollout) + "\n") }

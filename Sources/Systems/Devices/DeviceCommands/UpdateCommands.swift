@@ -52,7 +52,7 @@ enum UpdateCommands {
     ])
     if !arguments.isGiven("label") {
       let devices = try await client.list(try await client.kind("devices"), selector: nil).items
-      let boards = Set(devices.compactMap(\.deviceStatus.board)).sorted()
+      let boards = Set(devices.compactMap { Fetched<V1.Device>(answer: $0).status.board }).sorted()
       if boards.count > 1 {
         Output.error(
           "without --label it is for all devices, of these boards: "
@@ -87,14 +87,14 @@ enum UpdateCommands {
     let name = try await declare(["device": ["name": .string(device)]], named: nil, for: device, arguments, client)
     let progress = RolloutProgress(name, client, isOfOneDevice: true)
     let rollout = try await progress.follow(until: deadline, toEnd: !arguments.flag("no-wait"))
-    guard rollout.rolloutStatus.phase == "Completed", let member = try await progress.devices().first else {
+    guard rollout.status.phase == "Completed", let member = try await progress.devices().first else {
       return try RolloutProgress.conclude(rollout, arguments)
     }
     guard member.state != "Skipped" else {
       throw APIError(.failedPrecondition, "device \(device) is skipped: \(Readable.whole(member.message))")
     }
     let verb = member.state == "Current" ? "already runs" : "runs"
-    try Output.write("device \(device) \(verb) \(rollout.rolloutStatus.version ?? "")\n")
+    try Output.write("device \(device) \(verb) \(rollout.status.version ?? "")\n")
     return 0
   }
 
@@ -116,7 +116,7 @@ enum UpdateCommands {
       let items = try await client.list(kind, selector: nil).items
       var table = Table(["NAME", "PHASE", "VERSION", "UPDATED", "MESSAGE"])
       for item in items.sorted(by: { $0.metadata.createdAt < $1.metadata.createdAt }) {
-        let status = item.rolloutStatus
+        let status = Fetched<V1.Rollout>(answer: item).status
         table.add(
           [item.metadata.name, status.phase, status.version, status.progress, status.message].map {
             Readable.whole($0 ?? "")
@@ -188,7 +188,7 @@ enum UpdateCommands {
       guard let found = try await find("firmwares", firmware) else {
         throw APIError(.notFound, "\(path) is neither a file nor the name of a firmware")
       }
-      artifact = V1.Resource(found).firmwareSpec.source.artifact ?? ""
+      artifact = Fetched<V1.Firmware>(answer: found).spec.source.artifact ?? ""
     } else {
       let upload = try FirmwareUpload(path)
       artifact = try await upload.send(client)

@@ -65,7 +65,7 @@ struct DeviceCore: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     var plan = Plan()
     let device = view.observation as? DeviceObservation
-    let status = status(device, stored: view.resource.deviceStatus)
+    let status = status(device, stored: Typed<V1.Device>(expecting: view.resource).status)
     var progress = progress(device, wasSeen: status.lastSeen != nil)
     if declared.isDeleting {
       progress = plan.delete(view)

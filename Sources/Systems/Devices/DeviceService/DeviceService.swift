@@ -84,7 +84,7 @@ extension DeviceService: DeviceLinks, PolledDevices {
   }
 
   public func maintenance(of device: Resource, from now: Timestamp) -> Timestamp {
-    device.deviceSpec.maintenance.flatMap { try? Maintenance($0) }?.next(from: now) ?? now
+    Typed<V1.Device>(device)?.spec.maintenance.flatMap { try? Maintenance($0) }?.next(from: now) ?? now
   }
 
   public func note(_ connection: DeviceConnection, isOnline: Bool, of device: ResourceKey) async {

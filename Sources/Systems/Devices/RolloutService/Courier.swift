@@ -34,7 +34,7 @@ final class Courier: Sendable {
   }
 
   /// - Parameter firmware: the resource of a release.
-  func carry(_ orders: [DeviceOrder], owner: String, firmware: (Release) -> Resource?) {
+  func carry(_ orders: [DeviceOrder], owner: String, firmware: (Release) -> Typed<V1.Firmware>?) {
     for order in orders {
       let device = ResourceKey.device(order.device, of: owner)
       let isPolling = links.connection(of: device) == nil && targets.contains(device)

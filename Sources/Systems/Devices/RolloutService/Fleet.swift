@@ -41,8 +41,12 @@ struct Holdings: Sendable {
     return candidates.filter { !$0.isDeleting && spec.selector.matches($0.metadata.labels) }.map(\.metadata.name)
   }
 
-  func firmware(of release: Release) -> Resource? {
-    firmwares.values.filter { FirmwareKind.digest(of: $0) == release.artifact && $0.firmwareStatus.sha256 != nil }
+  var allFirmwares: [Typed<V1.Firmware>] { firmwares.values.compactMap(Typed<V1.Firmware>.init) }
+
+  func firmware(named name: String) -> Typed<V1.Firmware>? { firmwares[name].flatMap(Typed<V1.Firmware>.init) }
+
+  func firmware(of release: Release) -> Typed<V1.Firmware>? {
+    allFirmwares.filter { FirmwareKind.digest(of: $0) == release.artifact && $0.status.sha256 != nil }
       .min { $0.key < $1.key }
   }
 }
@@ -57,7 +61,7 @@ struct Fleet: Surroundings {
 
   init(holdings: Holdings, links: any DeviceLinks, targets: Targets, approvals: ApprovalPolicy) {
     (self.holdings, self.links, self.targets, self.approvals) = (holdings, links, targets, approvals)
-    releases = holdings.firmwares.values.compactMap(Release.init).reduce(into: [:]) { $0[$1.identity] = $1 }
+    releases = holdings.allFirmwares.compactMap(Release.init).reduce(into: [:]) { $0[$1.identity] = $1 }
   }
 
   func release(withIdentity identity: String) -> Release? { releases[identity] }

@@ -58,19 +58,19 @@ actor Images {
   }
 
   /// On a thread of its own, since the file may have gigabytes.
-  nonisolated func status(of firmware: Resource) async -> JSON {
+  nonisolated func status(of firmware: Typed<V1.Firmware>) async -> JSON {
     let path = artifacts.path(of: FirmwareKind.digest(of: firmware), owner: firmware.metadata.owner)
     return await Thread.run(name: "firmware") {
       do {
         guard let path else { throw ArtifactError.noArtifact(FirmwareKind.digest(of: firmware)) }
-        return firmware.status("Ready", "Read", "", isReady: true, try Images.describe(path, firmware), at: .now())
+        return firmware.untyped.status("Ready", "Read", "", isReady: true, try Images.describe(path, firmware), at: .now())
       } catch {
-        return firmware.status("Failed", "BadFile", "\(error)", at: .now())
+        return firmware.untyped.status("Failed", "BadFile", "\(error)", at: .now())
       }
     }
   }
 
-  private static func describe(_ path: String, _ firmware: Resource) throws -> JSON {
+  private static func describe(_ path: String, _ firmware: Typed<V1.Firmware>) throws -> JSON {
     let (sha1, md5) = (Checksum(.sha1), Checksum(.md5))
     var (size, start) = (0, [UInt8]())
     try ArtifactStore.read(path) { piece in
@@ -82,7 +82,7 @@ actor Images {
     let digest = FirmwareKind.digest(of: firmware)
     var release = Release(
       artifact: digest, identity: digest,
-      version: firmware.firmwareSpec.version ?? ResourceName.leaf(firmware.metadata.name), isImage: false)
+      version: firmware.spec.version ?? ResourceName.leaf(firmware.metadata.name), isImage: false)
     if start == DeltaHeader.magic {
       throw FirmwareFileError("it is a delta; the server makes those itself, from the whole images")
     }
@@ -92,7 +92,7 @@ actor Images {
         throw FirmwareFileError("an image has at most \(FirmwareFile.bytesMax) bytes")
       }
       let file = try FirmwareFile(Files.read(path, limit: FirmwareFile.bytesMax))
-      if let stated = firmware.firmwareSpec.version, stated != file.version.description {
+      if let stated = firmware.spec.version, stated != file.version.description {
         throw FirmwareFileError("its version is \(file.version), not \(stated)")
       }
       release = Release(

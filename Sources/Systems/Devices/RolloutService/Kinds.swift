@@ -21,33 +21,36 @@ enum FirmwareKind {
       PrinterColumn("COUNTER", "status.securityCounter", .integer, isWide: true),
       PrinterColumn("SHA256", "status.sha256", isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
-    ], validate: validate)
+    ],
+    validate: { (firmware, previous) throws(APIError) in
+      try validate(Typed(expecting: firmware), previous.map(Typed.init(expecting:)))
+    })
 
   /// The digits of `sha256:…`.
-  static func digest(of firmware: Resource) -> String {
-    String((firmware.firmwareSpec.source.artifact ?? "").dropFirst("sha256:".count))
+  static func digest(of firmware: Typed<V1.Firmware>) -> String {
+    String((firmware.spec.source.artifact ?? "").dropFirst("sha256:".count))
   }
 
-  @Sendable private static func validate(_ firmware: Resource, _ previous: Resource?) throws(APIError) {
-    guard firmware.firmwareSpec.source.file == nil else {
+  private static func validate(_ firmware: Typed<V1.Firmware>, _ previous: Typed<V1.Firmware>?) throws(APIError) {
+    guard firmware.spec.source.file == nil else {
       throw .invalid(
         "spec.source.file", "is not read by the daemon",
         accepted: "\"aether apply -f\", which uploads it, or spec.source.artifact")
     }
-    let artifact = firmware.firmwareSpec.source.artifact ?? ""
+    let artifact = firmware.spec.source.artifact ?? ""
     guard artifact.hasPrefix("sha256:"), ArtifactStore.isDigest(digest(of: firmware)) else {
       throw .invalid("spec.source.artifact", "is \"\(artifact)\"", accepted: "sha256: and 64 hexadecimal digits")
     }
     // SWUpdate copies both into JSON without escaping them.
     for field in [V1.Firmware.Spec.Field.fileName, .version] {
-      let text = firmware.firmwareSpec[field].text
+      let text = firmware.spec[field].text
       guard text.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "._+~-".contains($0)) }), text.first != "."
       else {
         throw .invalid(
           "spec.\(field)", "is \"\(text)\"", accepted: "a-z, A-Z, 0-9, _, +, ~, - and, not at the start, .")
       }
     }
-    try requireUnchanged([.source, .fileName, .version], of: \.firmwareSpec, firmware, previous)
+    try requireUnchanged([.source, .fileName, .version], in: firmware, previous)
   }
 }
 
@@ -68,21 +71,23 @@ enum RolloutKind {
       PrinterColumn("FIRMWARE", "spec.firmware", isWide: true),
       PrinterColumn("MESSAGE", "status.message", isWide: true),
     ],
-    validate: { (rollout, previous) throws(APIError) in
-      _ = try RolloutSpec(rollout.spec)
-      let pinned: [V1.Rollout.Spec.Field] = rollout.rolloutSpec.artifact == nil ? [] : [.artifact]
-      try requireUnchanged([.firmware, .device, .stages] + pinned, of: \.rolloutSpec, rollout, previous)
+    validate: { (resource, previous) throws(APIError) in
+      _ = try RolloutSpec(resource.spec)
+      let rollout = Typed<V1.Rollout>(expecting: resource)
+      let pinned: [V1.Rollout.Spec.Field] = rollout.spec.artifact == nil ? [] : [.artifact]
+      try requireUnchanged([.firmware, .device, .stages] + pinned, in: rollout, previous.map(Typed.init(expecting:)))
     },
     consequence: { rollout, previous in
-      rollout.rolloutSpec.aborted && !previous.rolloutSpec.aborted ? "its devices are rolled back" : nil
+      let wasAborted = Typed<V1.Rollout>(expecting: previous).spec.aborted
+      return Typed<V1.Rollout>(expecting: rollout).spec.aborted && !wasAborted ? "its devices are rolled back" : nil
     })
 }
 
-private func requireUnchanged<Spec: Fields>(
-  _ fields: [Spec.Field], of spec: (Resource) -> Spec, _ resource: Resource, _ previous: Resource?
+private func requireUnchanged<Kind>(
+  _ fields: [Kind.Spec.Field], in resource: Typed<Kind>, _ previous: Typed<Kind>?
 ) throws(APIError) {
-  guard let previous, let field = fields.first(where: { spec(resource)[$0] != spec(previous)[$0] }) else { return }
-  throw .invalid("spec.\(field)", "cannot change", accepted: "another name for the \(resource.kind.lowercased())")
+  guard let previous, let field = fields.first(where: { resource.spec[$0] != previous.spec[$0] }) else { return }
+  throw .invalid("spec.\(field)", "cannot change", accepted: "another name for the \(Kind.kind.lowercased())")
 }
 
 extension ResourceKey {

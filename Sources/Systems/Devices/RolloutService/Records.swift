@@ -100,8 +100,8 @@ extension Release {
   }
 
   /// - Returns: `nil` until its file has been read.
-  init?(firmware: Resource) {
-    guard firmware.firmwareStatus.sha256 != nil else { return nil }
-    self.init(firmware.status.with(["artifact": .string(FirmwareKind.digest(of: firmware))]))
+  init?(firmware: Typed<V1.Firmware>) {
+    guard firmware.status.sha256 != nil else { return nil }
+    self.init(firmware.status.json.with(["artifact": .string(FirmwareKind.digest(of: firmware))]).json)
   }
 }

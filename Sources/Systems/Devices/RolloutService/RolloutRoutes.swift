@@ -74,13 +74,13 @@ struct RolloutRoutes: Sendable {
     }
     // Its status may change between reading and writing.
     for _ in 0..<20 {
-      var rollout = try await gateway.find(key)
-      if action != "abort", rollout.rolloutSpec.aborted || rollout.phase?.hasPrefix("Withdraw") == true {
+      var rollout = try await gateway.store.get(V1.Rollout.self, key)
+      if action != "abort", rollout.spec.aborted || rollout.phase?.hasPrefix("Withdraw") == true {
         throw APIError(.failedPrecondition, "rollout \(key.name) is withdrawn; start another one")
       }
-      rollout.rolloutSpec[action == "abort" ? .aborted : .paused] = action == "resume" ? .none : true
+      rollout.spec[action == "abort" ? .aborted : .paused] = action == "resume" ? .none : true
       do {
-        return .resource(try await gateway.declare(rollout, expected: rollout.metadata.revision, isControl: true))
+        return .resource(try await gateway.declare(rollout.untyped, expected: rollout.metadata.revision, isControl: true))
       } catch StoreError.conflict { continue }
     }
     throw APIError(.conflict, "rollout \(key.name) keeps changing")

@@ -135,7 +135,7 @@ actor RolloutRunner {
 
   private func sweep() async {
     repeat {
-      let used = owners.values.flatMap(\.firmwares.values).map { ($0.metadata.owner, FirmwareKind.digest(of: $0)) }
+      let used = owners.values.flatMap(\.allFirmwares).map { ($0.metadata.owner, FirmwareKind.digest(of: $0)) }
       await artifacts.removeUnused(for: Self.unusedSeconds, except: used)
     } while (try? await Task.sleep(for: .seconds(3600))) != nil
   }
@@ -190,7 +190,7 @@ actor RolloutRunner {
         ?? waiting[rollout.metadata.uid]
       if let status { try await write(status, to: rollout) }
     }
-    for firmware in (owners[owner]?.firmwares.values).map(Array.init) ?? [] { try await tend(firmware) }
+    for firmware in owners[owner]?.allFirmwares ?? [] { try await tend(firmware) }
     return wake
   }
 
@@ -206,7 +206,7 @@ actor RolloutRunner {
       guard let spec = try? RolloutSpec(rollout.spec) else { continue }
       if let index = queue.index(of: rollout.metadata.uid) {
         queue.cores[index].spec = spec
-      } else if let (phase, reason, message) = start(rollout, spec, fleet, in: &queue, at: now) {
+      } else if let (phase, reason, message) = start(Typed(expecting: rollout), spec, fleet, in: &queue, at: now) {
         waiting[rollout.metadata.uid] = rollout.status(phase, reason, message, at: now)
       }
     }
@@ -215,23 +215,23 @@ actor RolloutRunner {
 
   /// - Returns: phase, reason and message if it does not start.
   private func start(
-    _ rollout: Resource, _ spec: RolloutSpec, _ fleet: Fleet, in queue: inout RolloutQueue, at now: Timestamp
+    _ rollout: Typed<V1.Rollout>, _ spec: RolloutSpec, _ fleet: Fleet, in queue: inout RolloutQueue, at now: Timestamp
   )
     -> (String, String, String)?
   {
     if rollout.phase == "Failed" {
-      return ("Failed", rollout.commonStatus.reason ?? "", rollout.commonStatus.message ?? "")
+      return ("Failed", rollout.untyped.commonStatus.reason ?? "", rollout.untyped.commonStatus.message ?? "")
     }
-    if rollout.rolloutStatus.startedAt != nil { return ("Failed", "RecordsLost", "its records cannot be read") }
+    if rollout.status.startedAt != nil { return ("Failed", "RecordsLost", "its records cannot be read") }
     if spec.isAborted { return ("Withdrawn", "Aborted", "it was aborted before it started") }
     if spec.isPaused { return ("Paused", "Paused", "it has not started") }
-    guard let firmware = fleet.holdings.firmwares[spec.firmware], !firmware.isDeleting else {
+    guard let firmware = fleet.holdings.firmware(named: spec.firmware), !firmware.isDeleting else {
       return ("Pending", "NoFirmware", "firmware \(spec.firmware) does not exist")
     }
-    if let artifact = spec.artifact, firmware.firmwareSpec.source.artifact != artifact {
+    if let artifact = spec.artifact, firmware.spec.source.artifact != artifact {
       return ("Failed", "OtherFirmware", "firmware \(spec.firmware) is not \(artifact)")
     }
-    if firmware.phase == "Failed" { return ("Failed", "BadFirmware", firmware.commonStatus.message ?? "") }
+    if firmware.phase == "Failed" { return ("Failed", "BadFirmware", firmware.untyped.commonStatus.message ?? "") }
     guard let release = Release(firmware: firmware) else { return ("Pending", "Reading", "its firmware is being read") }
     guard artifacts.path(of: release.artifact, owner: rollout.metadata.owner) != nil else {
       return ("Failed", "BadFirmware", ArtifactError.noArtifact(release.artifact).description)
@@ -250,7 +250,7 @@ actor RolloutRunner {
     // Later than the others, since that is their order after a restart.
     let time = max(now, queue.cores.last.map { $0.head.startedAt + .milliseconds(1) } ?? now)
     let core = RolloutCore(
-      id: rollout.metadata.uid, spec, approval: approval(of: rollout), release, devices: devices, fleet, at: time)
+      id: rollout.metadata.uid, spec, approval: approval(of: rollout.untyped), release, devices: devices, fleet, at: time)
     if core.tally[.skipped] == devices.count, let first = core.members.first {
       return ("Failed", "NoDevices", "no device can install it; \(first.name): \(first.note)")
     }
@@ -280,12 +280,12 @@ actor RolloutRunner {
 
   // MARK: Firmware
 
-  private func tend(_ firmware: Resource) async throws(StoreError) {
+  private func tend(_ firmware: Typed<V1.Firmware>) async throws(StoreError) {
     let (owner, digest) = (ExactString(firmware.metadata.owner), FirmwareKind.digest(of: firmware))
     guard firmware.isDeleting else {
       guard firmware.phase == nil, inspected.insert(firmware.metadata.uid).inserted else { return }
       Task {
-        try? await write(await courier.images.status(of: firmware), to: firmware)
+        try? await write(await courier.images.status(of: firmware), to: firmware.untyped)
         inspected.remove(firmware.metadata.uid)
       }
       return
@@ -299,13 +299,13 @@ actor RolloutRunner {
     if let user {
       let message = "rollout \(user.key) still needs it"
       return try await write(
-        firmware.status("Terminating", "InUse", message, firmware.status, at: .now()), to: firmware)
+        firmware.untyped.status("Terminating", "InUse", message, firmware.status.json, at: .now()), to: firmware.untyped)
     }
-    let isShared = owners[owner]?.firmwares.values.contains {
+    let isShared = owners[owner]?.allFirmwares.contains {
       $0.key != firmware.key && FirmwareKind.digest(of: $0) == digest
     }
     if isShared != true { await artifacts.remove(digest, owner: firmware.metadata.owner) }
-    try await finalize(firmware)
-    note(firmware, isGone: true)
+    try await finalize(firmware.untyped)
+    note(firmware.untyped, isGone: true)
   }
 }

@@ -81,32 +81,32 @@ public struct RolloutService: Service, ArtifactKeeper {
   public var adapter: HTTPMiddleware? { DDIRoutes.admit }
 
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == V1.Rollout.kind else { return [] }
+    guard let rollout = Typed<V1.Rollout>(resource) else { return [] }
     // Only a pattern that covers every name matches the star.
     return [
-      (.get, V1.Firmware.kind, resource.rolloutSpec.firmware),
-      (.control, V1.Device.kind, resource.rolloutSpec.device?.name ?? "*"),
+      (.get, V1.Firmware.kind, rollout.spec.firmware),
+      (.control, V1.Device.kind, rollout.spec.device?.name ?? "*"),
     ]
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let owner = resource.metadata.owner
-    if resource.kind == V1.Firmware.kind {
-      let digest = FirmwareKind.digest(of: resource)
+    if let firmware = Typed<V1.Firmware>(resource) {
+      let digest = FirmwareKind.digest(of: firmware)
       guard artifacts.path(of: digest, owner: owner) != nil else {
         throw APIError(.failedPrecondition, ArtifactError.noArtifact(digest).description, field: "spec.source.artifact")
       }
       return resource
     }
-    var rollout = resource
-    if let previous {
-      rollout.rolloutSpec.artifact = previous.rolloutSpec.artifact
-      if previous.rolloutSpec.aborted { rollout.rolloutSpec.aborted = true }
-    } else if rollout.rolloutSpec.artifact == nil {
-      let key = ResourceKey(owner: owner, kind: V1.Firmware.kind, name: rollout.rolloutSpec.firmware)
-      rollout.rolloutSpec.artifact = (try? await store.find(key))?.firmwareSpec.source.artifact
+    var rollout = Typed<V1.Rollout>(expecting: resource)
+    if let previous = previous.map(Typed<V1.Rollout>.init(expecting:)) {
+      rollout.spec.artifact = previous.spec.artifact
+      if previous.spec.aborted { rollout.spec.aborted = true }
+    } else if rollout.spec.artifact == nil {
+      let key = ResourceKey(owner: owner, kind: V1.Firmware.kind, name: rollout.spec.firmware)
+      rollout.spec.artifact = (try? await store.find(V1.Firmware.self, key))?.spec.source.artifact
     }
-    return rollout
+    return rollout.untyped
   }
 
   public func routes(_ gateway: Gateway) -> [Route] {

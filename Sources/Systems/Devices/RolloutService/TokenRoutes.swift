@@ -59,7 +59,7 @@ struct TokenRoutes: Sendable {
         device = try await gateway.replace(previous, with: present, by: caller)
       }
       let found = if let device { device } else { try await gateway.create(wanted, by: caller) }
-      grant.device = (name, try await targets.adopt(found).uid)
+      grant.device = (name, try await targets.adopt(Typed(expecting: found)).uid)
     } else {
       grant.tenure = gateway.tenure(of: caller)
       for old in targets.grants(of: caller.user) where !gateway.access.lasts(old.tenure) {

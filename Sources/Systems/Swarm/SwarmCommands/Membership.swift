@@ -44,7 +44,7 @@ enum Membership {
     let swarm = try SwarmClient(arguments)
     let joined = try await swarm.call(
       "POST", "join", .fields(["token": .string(token), "listen": arguments.value("listen").map { .string($0) }]))
-    let spec = V1.Resource(joined).swarmSpec
+    let spec = Fetched<V1.Swarm>(answer: joined).spec
     let member = spec.members.first
     let parsed = try JoinToken(token)
     let isFounder = parsed.genesis.charter.seat(parsed.name)?.awaitsKey == true

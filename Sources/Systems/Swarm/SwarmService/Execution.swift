@@ -199,7 +199,7 @@ extension Gateway {
     // Another attempt would undo the later change.
     guard now.metadata.generation == generation else { return "changed again meanwhile" }
     guard ["Failed", "BackOff", "Degraded", "Error"].contains(now.phase) else { return now.phase ?? "" }
-    let reason = now.commonStatus.message ?? now.processStatus.lastExit?.message
+    let reason = now.commonStatus.message ?? Typed<V1.Process>(now)?.status.lastExit?.message
     throw APIError(.failedPrecondition, "\(label) is \(now.phase ?? "")" + (reason.map { ": \($0)" } ?? ""))
   }
 }

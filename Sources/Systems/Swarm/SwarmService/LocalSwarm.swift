@@ -60,10 +60,10 @@ package actor LocalSwarm {
   /// - Parameters:
   ///   - mayFound: whether the swarm may be founded if its folder is missing.
   ///   - changes: is incremented when a member starts, stops or executes a batch.
-  init(_ stored: Resource, folder: SwarmFolder, mayFound: Bool, changes: Monitor<Int>) {
+  init(_ stored: Typed<V1.Swarm>, folder: SwarmFolder, mayFound: Bool, changes: Monitor<Int>) {
     let logger = Logger("swarm").with("swarm", .init(stored.key))
     key = stored.key
-    founderCount = stored.swarmSpec.localMembers.count
+    founderCount = stored.spec.localMembers.count
 
     queue = QueueExecutor("swarm")
     rounds = Rounds()
@@ -87,7 +87,7 @@ package actor LocalSwarm {
       queue: queue)
     approvals = ApprovalGate(key: key, client: client, records: records, node: node, proposer: proposer)
     overtakenChanges = OvertakenChanges(owner: key.owner, client: client, node: node, jobs: jobs)
-    overrides = Overrides(stored.swarmStatus.override, swarm: key.name, client: client, jobs: jobs, logger: logger)
+    overrides = Overrides(stored.status.override, swarm: key.name, client: client, jobs: jobs, logger: logger)
     feedScout = FeedScout(
       resource: resource, client: client, records: records, proposer: proposer, jobs: jobs, rounds: rounds,
       problems: problems)
@@ -147,7 +147,7 @@ package actor LocalSwarm {
   }
 
   /// Takes a version of the Swarm resource, if it is newer than the last one.
-  package nonisolated func update(_ new: Resource) { resource.update(new) }
+  package nonisolated func update(_ new: Typed<V1.Swarm>) { resource.update(new) }
 
   /// Waits for a limited time until the members have executed all that they answered for before they were started.
   ///
@@ -269,7 +269,7 @@ package actor LocalSwarm {
 
   /// Reads all sources now, as the store has them.
   package func scout() async throws -> [Reading] {
-    if let stored = try await node.gateway().present(key) { resource.update(stored) }
+    if let stored = try await node.gateway().store.find(V1.Swarm.self, key) { resource.update(stored) }
     return await feedScout.readAll()
   }
 

@@ -28,7 +28,7 @@ final class RecordStore: Sendable {
     self.queue = queue
     self.rounds = rounds
     self.problems = problems
-    folder.reservePorts(spec: resource.current.spec)
+    folder.reservePorts(spec: resource.current.spec.json)
   }
 
   /// The record, or `nil` until the swarm has been founded, joined or read from the disk.
@@ -62,7 +62,7 @@ final class RecordStore: Sendable {
     }
   }
 
-  func releasePorts() { folder.reservePorts(of: nil, spec: resource.current.spec) }
+  func releasePorts() { folder.reservePorts(of: nil, spec: resource.current.spec.json) }
 
   /// Founds the swarm. Returns `nil` for a swarm that this node has yet to join.
   private func found() throws -> SwarmRecord? {
@@ -70,7 +70,7 @@ final class RecordStore: Sendable {
       throw APIError(
         .failedPrecondition, "\(folder.path) is missing; put it back, or delete the swarm and found or join a new one")
     }
-    let spec = resource.current.spec
+    let spec = resource.current.spec.json
     guard V1.Swarm.Spec(spec).joined == nil else { return nil }
     return try folder.found(spec, owner: resource.key.owner)
   }
@@ -78,6 +78,6 @@ final class RecordStore: Sendable {
   private func replace(with new: SwarmRecord?) {
     queue.assertIsolated()
     record.withLock { $0 = new }
-    if !rounds.isStopped { folder.reservePorts(of: new, spec: resource.current.spec) }
+    if !rounds.isStopped { folder.reservePorts(of: new, spec: resource.current.spec.json) }
   }
 }

@@ -22,9 +22,9 @@ package struct Source: Sendable {
   /// Its name among the swarm's problems.
   package var part: String { Activity.source(name).description }
 
-  package static func all(of swarm: Resource) -> [Source] { swarm.swarmSpec.sources.map(Source.init) }
+  package static func all(of swarm: Typed<V1.Swarm>) -> [Source] { swarm.spec.sources.map(Source.init) }
 
-  static func check(_ swarm: Resource) throws(APIError) {
+  static func check(_ swarm: Typed<V1.Swarm>) throws(APIError) {
     var names: Set<String> = []
     for (index, source) in all(of: swarm).enumerated() {
       let path = "spec.sources[\(index)]"

@@ -48,7 +48,7 @@ struct StatusPublisher: Sendable {
   nonisolated(nonsending) func publish(startedAt: ContinuousClock.Instant) async {
     guard let store = node.connectedGateway?.store else { return }
     let stored = resource.current
-    var status = stored.swarmStatus
+    var status = stored.status
     let health = await health()
     if !health.phase.lacksMembers || .now - startedAt > LocalSwarm.connectingTime {
       let phase = health.phase.rawValue
@@ -66,11 +66,11 @@ struct StatusPublisher: Sendable {
     }
     if records.current != nil, status.dataOn == nil { status[.dataOn] = DataLocation(placing: stored.metadata).json }
     status.override = overrides.activeOrUnrecorded
-    guard status.json != stored.status else { return }
+    guard status != stored.status else { return }
     do {
       let updated = try await store.updateStatus(
         stored.key, uid: stored.metadata.uid, expected: nil, status: status.json)
-      resource.update(updated)
+      resource.update(Typed(expecting: updated))
       problems.clear(.store)
     } catch {
       switch error {
@@ -86,7 +86,7 @@ struct StatusPublisher: Sendable {
       let waitsForJoin = problems.isEmpty && records.current == nil
       return Health(phase: waitsForJoin ? .pending : .failed, message: client.noMemberError.message)
     }
-    return Health(state, wasJoined: resource.current.swarmSpec.joined != nil)
+    return Health(state, wasJoined: resource.current.spec.joined != nil)
   }
 
   /// Returns a notice for each waiting initiative, and for those that have failed or expired recently.
@@ -98,7 +98,7 @@ struct StatusPublisher: Sendable {
       [.failed, .expired].contains(initiative.phase) && now < initiative.time + Self.failureNoticePeriod
     }
     let listed = waiting.prefix(Self.noticesMax) + failed.suffix(Self.failureNoticesMax)
-    let published = resource.current.swarmStatus.initiatives
+    let published = resource.current.status.initiatives
     var notices: [V1.InitiativeNotice] = []
     for (index, initiative) in listed.enumerated() {
       let difference =

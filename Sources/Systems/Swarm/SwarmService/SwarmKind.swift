@@ -20,14 +20,16 @@ package enum SwarmKind {
         PrinterColumn("MEMBERS", "status.members"), PrinterColumn("WAITING", "status.waiting"),
         PrinterColumn("AGE", "metadata.createdAt", .age), PrinterColumn("MESSAGE", "status.message", isWide: true),
       ],
-      validate: validate, rights: rights)
+      validate: { (swarm, previous) throws(APIError) in
+        try validate(Typed(expecting: swarm), previous.map(Typed.init(expecting:)))
+      }, rights: { rights(Typed(expecting: $0)) })
     definition.approves = true
-    definition.resolveReferences = { swarm, own in own + referencesOfAgents(in: swarm) }
+    definition.resolveReferences = { swarm, own in own + referencesOfAgents(in: Typed(expecting: swarm)) }
     return definition
   }()
 
   /// Returns what the templates of a swarm's agents use. A pool may have no agent at present, and needs them later.
-  private static func referencesOfAgents(in swarm: Resource) -> [ResourceReference] {
+  private static func referencesOfAgents(in swarm: Typed<V1.Swarm>) -> [ResourceReference] {
     AgentManifest.samples(of: swarm).enumerated().flatMap { index, manifest in
       V1.Agent.schema.references(in: manifest.resource).map { reference in
         var moved = reference
@@ -54,14 +56,14 @@ package enum SwarmKind {
     }
   }
 
-  @Sendable private static func validate(_ resource: Resource, _ previous: Resource?) throws(APIError) {
-    let spec = resource.swarmSpec
+  private static func validate(_ resource: Typed<V1.Swarm>, _ previous: Typed<V1.Swarm>?) throws(APIError) {
+    let spec = resource.spec
     guard !resource.metadata.name.contains("/") else {
       throw .invalid("metadata.name", "has a /", accepted: "up to 63 of a-z, A-Z, 0-9 and -")
     }
     try Source.check(resource)
     if let previous {
-      let old = V1.Swarm.schema.completed(previous.swarmSpec)
+      let old = V1.Swarm.schema.completed(previous.spec)
       var new = V1.Swarm.schema.completed(spec.withInvitations(of: old))
       // Earlier releases had the default 0.7.
       let thresholds: [JSON?] = [old.voting[.threshold], new.voting[.threshold]]
@@ -106,8 +108,8 @@ package enum SwarmKind {
     if spec.joined == nil { try Charter(spec.json).check(prefix: "spec.") }
   }
 
-  @Sendable private static func rights(_ resource: Resource) -> [NodeRight.Request] {
-    let spec = resource.swarmSpec
+  private static func rights(_ resource: Typed<V1.Swarm>) -> [NodeRight.Request] {
+    let spec = resource.spec
     var requests = spec.only(.sources, .joined).object.members.filter { $0.value != [] }.map {
       connecting("spec.\($0.name)")
     }

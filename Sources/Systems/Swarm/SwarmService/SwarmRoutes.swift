@@ -179,7 +179,11 @@ package struct SwarmRoutes: Sendable {
       guard name == nil else { throw APIError.invalid("member", "is only for suspect and rejoin") }
       let key = try gateway.key(kind: V1.Swarm.kind, context)
       return .resource(
-        try await gateway.change(key, by: try context.caller()) { $0.swarmSpec.stopped = action == "stop" ? true : nil }
+        try await gateway.change(key, by: try context.caller()) { resource in
+      var swarm = Typed<V1.Swarm>(expecting: resource)
+      swarm.spec.stopped = action == "stop" ? true : nil
+      resource = swarm.untyped
+    }
       )
     }
     let swarm = try await find(request, context)

@@ -43,7 +43,7 @@ public struct SwarmService: Approver {
     swarm.answers = [.start: .service, .stop: .service]
     swarm.alternatives[.scale] = "change a swarm's members with aether swarm member"
     swarm.alternatives[.logs] = "read a swarm's events with aether swarm logs"
-    swarm.describe = { row, swarm, _ in if swarm.swarmSpec.stopped == true { row.setState("Stopped") } }
+    swarm.describe = { row, swarm, _ in if Typed<V1.Swarm>(expecting: swarm).spec.stopped == true { row.setState("Stopped") } }
     return [swarm]
   }
 
@@ -61,7 +61,8 @@ public struct SwarmService: Approver {
     guard let owner = resources.first?.metadata.owner else { return }
     let keys = Set(resources.map(\.key))
     let others = swarms.all(of: owner).filter { !keys.contains($0.key) }
-    let count = others.reduce(0) { $0 + $1.founderCount } + resources.reduce(0) { $0 + $1.swarmSpec.localMembers.count }
+    let newCount = resources.compactMap(Typed<V1.Swarm>.init).reduce(0) { $0 + $1.spec.localMembers.count }
+    let count = others.reduce(0) { $0 + $1.founderCount } + newCount
     guard count <= settings.membersPerUser else {
       throw APIError(
         .failedPrecondition,
@@ -71,12 +72,12 @@ public struct SwarmService: Approver {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
-    var resource = resource
+    var swarm = Typed<V1.Swarm>(expecting: resource)
     if let previous {
-      resource.swarmSpec = resource.swarmSpec.withInvitations(of: previous.swarmSpec)
-      return resource
+      swarm.spec = swarm.spec.withInvitations(of: Typed<V1.Swarm>(expecting: previous).spec)
+      return swarm.untyped
     }
-    for (index, manifest) in AgentManifest.samples(of: resource).enumerated() {
+    for (index, manifest) in AgentManifest.samples(of: swarm).enumerated() {
       guard let gateway = swarms.gateway else { throw APIError(.unavailable, "the daemon is starting") }
       try manifest.check(gateway.kinds, path: "spec.agents[\(index)]")
       do { try await gateway.requireOneApprover(for: manifest.resource) } catch {
@@ -88,8 +89,8 @@ public struct SwarmService: Approver {
 
   /// Its first agents are created without their declarer, who must therefore have the rights that they need.
   public func rights(of resource: Resource) -> [NodeRight.Request] {
-    guard let gateway = swarms.gateway, resource.kind == V1.Swarm.kind else { return [] }
-    return AgentManifest.samples(of: resource).enumerated().flatMap { index, manifest in
+    guard let gateway = swarms.gateway, let swarm = Typed<V1.Swarm>(resource) else { return [] }
+    return AgentManifest.samples(of: swarm).enumerated().flatMap { index, manifest in
       let agent = manifest.resource
       let requests =
         (gateway.kinds[agent.kind]?.rights(agent) ?? []) + gateway.services.flatMap { $0.rights(of: agent) }
@@ -103,7 +104,7 @@ public struct SwarmService: Approver {
 
   /// A template may name any secret, volume, automaton or app.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
-    guard resource.kind == V1.Swarm.kind, previous == nil, !resource.swarmSpec.agents.isEmpty else { return [] }
+    guard let swarm = Typed<V1.Swarm>(resource), previous == nil, !swarm.spec.agents.isEmpty else { return [] }
     return [(.apply, "*", "*"), (.get, "*", "*"), (.send, "*", "*"), (.exec, V1.Volume.kind, "*")]
   }
 

@@ -67,7 +67,7 @@ package actor SwarmTable {
       try await reconcile()
     }
     guard let swarm = table.withLock({ $0[resource.metadata.uid] }) else { throw StoreError.notFound(resource.key) }
-    swarm.update(resource)
+    swarm.update(Typed(expecting: resource))
     if let node { await swarm.start(node) }
     await swarm.waitUntilRecovered()
     return swarm
@@ -126,7 +126,7 @@ package actor SwarmTable {
     // One that this daemon had before it became a control plane is its own, too.
     let free = page.items.filter {
       membership.node != nil && $0.metadata.node == nil
-        && (membership.isLeader && $0.swarmSpec.joined == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
+        && (membership.isLeader && Typed<V1.Swarm>(expecting: $0).spec.joined == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
     }
     for swarm in free { _ = try await claim(swarm) }
     if !free.isEmpty { page = try await store.list(kind: V1.Swarm.kind) }
@@ -134,7 +134,7 @@ package actor SwarmTable {
     let since = exchange(&revision, with: page.revision)
     let before = table.withLock { $0 }
     var now: [String: LocalSwarm] = [:]
-    for resource in page.items {
+    for resource in page.items.compactMap(Typed<V1.Swarm>.init) {
       let uid = resource.metadata.uid
       now[uid] =
         before[uid]

@@ -19,7 +19,7 @@ struct FileSync: Sendable {
   private static let deletionsMax = 20
 
   let rule: WatchRule
-  let process: V1.Resource
+  let process: Fetched<V1.Process>
   /// The user of the container, or `nil` for root.
   let user: String?
   let application: Application

@@ -46,13 +46,13 @@ struct TemplateName: Sendable, CustomStringConvertible {
 struct E2BTemplate: Sendable {
   static let buildPrefix = "template-"
 
-  let resource: Resource
+  let resource: Typed<V1.Agent>
   let name: String
   let tags: [String]
   let isBuilding: Bool
 
   init?(_ resource: Resource) {
-    guard let fields = resource.agentSpec.e2bTemplate else { return nil }
+    guard let resource = Typed<V1.Agent>(resource), let fields = resource.spec.e2bTemplate else { return nil }
     self.resource = resource
     let parsedName = TemplateName(fields.name)
     name = fields.has(.tags) ? fields.name : parsedName.name
@@ -62,7 +62,7 @@ struct E2BTemplate: Sendable {
 
   var isSnapshot: Bool { !resource.metadata.name.hasPrefix(Self.buildPrefix) }
 
-  var isTaggedBuild: Bool { !isSnapshot && resource.agentSpec.e2bTemplate?.has(.tags) == true }
+  var isTaggedBuild: Bool { !isSnapshot && resource.spec.e2bTemplate?.has(.tags) == true }
 
   /// The ID of the build as a UUID, which the SDKs require.
   var buildID: String {
@@ -108,10 +108,10 @@ extension E2BAPI {
   /// other names, such as those of built-in templates.
   private func ownOrigin(of wanted: TemplateName, for caller: Caller) async throws -> TemplateOrigin? {
     for template in try await templates(of: caller).reversed() where template.matches(wanted) && !template.isBuilding {
-      let agent = try await fleet.agent(template.resource)
-      let spec = template.resource.agentSpec
+      let agent = try await fleet.agent(template.resource.untyped)
+      let spec = template.resource.spec
       let hasSandbox =
-        await agent.isHere ? await agent.record.sandbox != nil : template.resource.agentStatus.has(.sandbox)
+        await agent.isHere ? await agent.record.sandbox != nil : template.resource.status.has(.sandbox)
       guard hasSandbox else { continue }
       let image = spec.from == nil ? spec.image : nil
       var sandboxSpec: JSON = ["from": ["agent": .string(agent.key.name)]]
@@ -200,8 +200,8 @@ extension E2BAPI {
     }
     let built = try await templates(of: context.caller()).map {
       item(
-        $0.name, build: $0.buildID, $0.resource.spec, $0.resource.metadata.createdAt,
-        isReady: !$0.isBuilding && $0.resource.agentStatus.has(.sandbox))
+        $0.name, build: $0.buildID, $0.resource.spec.json, $0.resource.metadata.createdAt,
+        isReady: !$0.isBuilding && $0.resource.status.has(.sandbox))
     }
     return try Self.page(configured + built, request)
   }
@@ -233,7 +233,7 @@ extension E2BAPI {
     for template in templates {
       try gateway.authorize(.delete, kind: V1.Agent.kind, name: template.resource.metadata.name, by: caller)
     }
-    for template in templates { try await delete(fleet.agent(template.resource), by: caller) }
+    for template in templates { try await delete(fleet.agent(template.resource.untyped), by: caller) }
   }
 
   /// Moves the tags of a finished template from the earlier templates of the same name, and deletes those that have no
@@ -334,7 +334,7 @@ extension E2BAPI {
     let wanted = request.query("name").first.map(TemplateName.init)
     let source = request.query("sandboxID").first
     let found = try await templates(of: context.caller()).filter {
-      $0.isSnapshot && wanted.map($0.matches) != false && [nil, $0.resource.agentSpec.from?.agent].contains(source)
+      $0.isSnapshot && wanted.map($0.matches) != false && [nil, $0.resource.spec.from?.agent].contains(source)
     }
     let items = found.map { template in
       let name = TemplateName("\(template.name):\(template.tags.first ?? template.buildID)")
@@ -346,5 +346,5 @@ extension E2BAPI {
 
 extension Agent {
   /// Whether the agent runs in a machine. It is valid only once the agent's sandbox has been created.
-  var isMachine: Bool { record.lineage?.isMachine ?? (resource.agentStatus.isolation == .machine) }
+  var isMachine: Bool { record.lineage?.isMachine ?? (resource.status.isolation == .machine) }
 }

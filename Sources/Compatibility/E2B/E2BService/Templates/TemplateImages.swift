@@ -54,8 +54,8 @@ extension E2BAPI {
     do {
       let owner = try calls.context.caller().user
       let images = try await imageNames(calls)
-      let agents = try await gateway.store.all(kind: V1.Agent.kind, owner: owner).filter { !$0.isDeleting }
-      var used = Set(agents.compactMap(\.agentSpec.image))
+      let agents = try await gateway.store.all(V1.Agent.self, owner: owner).filter { !$0.isDeleting }
+      var used = Set(agents.compactMap(\.spec.image))
       for template in BuiltInTemplate.allCases {
         let prefix = "\(TemplateImage.builtIn.prefix)\(template.rawValue)-"
         let versions = images.filter { $0.hasPrefix(prefix) }

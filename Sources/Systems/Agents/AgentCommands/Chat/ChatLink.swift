@@ -51,7 +51,7 @@ package actor ChatLink {
   package func run(_ take: @Sendable (JSON) throws -> Bool) async throws {
     // An image's own runtime knows neither keys nor numbers.
     let isResumable =
-      try await client.client.resource(AgentCommands.resource(name)).agentSpec.speaks != .websocket
+      try await client.client.resource(V1.Agent.self, at: AgentCommands.resource(name)).spec.speaks != .websocket
     // Its image may take minutes. The connection tells what has gone wrong.
     if !followsAll { _ = try? await AgentCommands.settle(name, client.client) }
     while true {

@@ -42,7 +42,7 @@ package actor Agent {
   private var e2bRateLimit = E2BRateLimit()
 
   init(_ resource: Resource, _ fleet: AgentFleet) throws {
-    declaration = try Declaration(resource)
+    declaration = try Declaration(Typed(expecting: resource))
     context = AgentContext(resource, fleet)
     indexEntries = IndexEntries(context)
     recordFile = RecordFile(context, indexEntries)
@@ -75,7 +75,7 @@ package actor Agent {
   package nonisolated var journal: Journal { context.journal }
   private nonisolated var fleet: AgentFleet { context.fleet }
 
-  package var resource: Resource { declaration.resource }
+  package var resource: Typed<V1.Agent> { declaration.resource }
   package var spec: AgentSpec { declaration.spec }
   package var desired: DesiredState { declaration.desired }
   package var observed: ObservedState { tracker.observed }
@@ -83,7 +83,7 @@ package actor Agent {
   /// Whether this daemon runs the agent. An agent of another node is only a view of its resource.
   package var isHere: Bool { location.isHere }
   /// The agent as a sandbox of E2B's API, or `nil` if it is none or is being deleted.
-  package var sandbox: E2BSandbox? { recordFile.isClosed ? nil : E2BSandbox(resource) }
+  package var sandbox: E2BSandbox? { recordFile.isClosed ? nil : E2BSandbox(resource.untyped) }
 
   var lifecycle: Lifecycle { tracker.lifecycle }
   var isLeaving: Bool { tracker.isLeaving }
@@ -108,7 +108,7 @@ package actor Agent {
 
   /// Takes note of a version of the agent's resource. Access that it takes away ends at once, even during a step.
   package func take(_ new: Resource) {
-    switch declaration.update(to: new) {
+    switch declaration.update(to: Typed(expecting: new)) {
     case .sameGeneration: return
     case .ignored: break
     case .newGeneration:
@@ -159,7 +159,7 @@ package actor Agent {
         throw context.beingDeletedError
       }
       take(stored)
-      var new = resource
+      var new = resource.untyped
       guard let spec = try edit(new.spec) else { return false }
       new.spec = spec
       do {

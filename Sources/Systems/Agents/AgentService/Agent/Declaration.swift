@@ -1,3 +1,4 @@
+import AgentsSchema
 import Model
 
 /// The newest version of an agent's resource that this node has seen, and its parsed specification.
@@ -11,12 +12,12 @@ final class Declaration {
     case newGeneration
   }
 
-  private(set) var resource: Resource
+  private(set) var resource: Typed<V1.Agent>
   private(set) var spec: AgentSpec
 
-  init(_ resource: Resource) throws {
+  init(_ resource: Typed<V1.Agent>) throws {
     self.resource = resource
-    spec = try AgentSpec(resource.spec)
+    spec = try AgentSpec(resource.spec.json)
   }
 
   var desired: DesiredState {
@@ -26,14 +27,14 @@ final class Declaration {
   }
 
   /// Stores a version of the resource if it is newer. The last valid specification stays in place of an invalid one.
-  func update(to new: Resource) -> Change {
+  func update(to new: Typed<V1.Agent>) -> Change {
     guard new.metadata.uid == resource.metadata.uid, new.metadata.revision > resource.metadata.revision else {
       return .ignored
     }
     let isNewGeneration = new.metadata.generation != resource.metadata.generation
     resource = new
     guard isNewGeneration else { return .sameGeneration }
-    spec = (try? AgentSpec(new.spec)) ?? spec
+    spec = (try? AgentSpec(new.spec.json)) ?? spec
     return .newGeneration
   }
 }

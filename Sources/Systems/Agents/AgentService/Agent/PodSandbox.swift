@@ -32,7 +32,7 @@ struct PodSandbox {
   /// Rebuilds the record from the resource if this daemon has none, or if another daemon has run the agent since. What
   /// this one has kept is then out of date: URLs may have been revoked.
   func takeOver() throws {
-    let status = declaration.resource.agentStatus
+    let status = declaration.resource.status
     guard location.isPlacedRemotely, let isolation = status.isolation else { return }
     if recordFile.exists, status.controlPlane == context.fleet.membership.node { return }
     try Files.removeTree(context.folder)

@@ -42,7 +42,7 @@ final class RecordFile {
     if let stored = try Self.read(in: context.folder) {
       replace(with: stored)
       if stored.sandbox?.diskBytes == 0 { addMissingDiskSize(declaration.spec.diskBytes) }
-    } else if declaration.resource.agentStatus.isolation != nil, !declaration.resource.isDeleting {
+    } else if declaration.resource.status.isolation != nil, !declaration.resource.isDeleting {
       throw APIError(.internal, "it is missing; restore the folders agents and machines, or delete the agent")
     }
   }

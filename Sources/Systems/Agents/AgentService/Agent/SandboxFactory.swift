@@ -68,7 +68,7 @@ struct SandboxFactory: Sendable {
     let deadline = ContinuousClock.now + Self.sourceArrivalTimeout
     while true {
       let source = try await fleet.source(from, owner: owner)
-      let hasRun = await source.resource.agentStatus.isolation != nil
+      let hasRun = await source.resource.status.isolation != nil
       guard fleet.membership.node != nil, hasRun, await source.record.sandbox == nil, .now < deadline else {
         return source
       }

@@ -20,7 +20,7 @@ struct SandboxLocation {
   var sandboxID: String { recordFile.record.sandbox?.id ?? "" }
 
   /// Whether this daemon runs the agent, on its own node or in a pod.
-  var isHere: Bool { context.fleet.membership.hosts(declaration.resource) }
+  var isHere: Bool { context.fleet.membership.hosts(declaration.resource.untyped) }
 
   /// Whether the scheduler has placed the agent on the node without a daemon.
   var isPlacedRemotely: Bool {

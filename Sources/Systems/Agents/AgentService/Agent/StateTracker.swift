@@ -89,7 +89,7 @@ final class StateTracker {
     let record = recordFile.record
     let status = V1.Agent.Status(
       id: context.id,
-      isolation: record.lineage.map { $0.isMachine ? .machine : .cell } ?? declaration.resource.agentStatus.isolation,
+      isolation: record.lineage.map { $0.isMachine ? .machine : .cell } ?? declaration.resource.status.isolation,
       isolationReason: record.lineage?.reason.nonEmpty, sandbox: record.sandbox?.id,
       controlPlane: location.isRemote ? context.fleet.membership.node : nil,
       lastFault: stored.fault.map { .init(at: $0.at, message: $0.message) })

@@ -17,7 +17,7 @@ package final class AgentDirectory: Sendable {
     mutating func take(_ agent: Resource, exists: Bool) {
       byPrefix[AgentDirectory.prefix(of: PlatformID.agent(agent))] = exists ? agent.key : nil
       // Other owners may have an ordinary agent of the same name.
-      if agent.agentSpec.e2b != nil { byE2BID[agent.metadata.name] = exists ? agent.key : nil }
+      if Typed<V1.Agent>(agent)?.spec.e2b != nil { byE2BID[agent.metadata.name] = exists ? agent.key : nil }
     }
   }
 
@@ -37,7 +37,7 @@ package final class AgentDirectory: Sendable {
   }
 
   package func sandbox(id: String) async throws(StoreError) -> Resource? {
-    try await find(keys.withLock { $0.byE2BID[id] }).flatMap(E2BSandbox.init)?.resource
+    try await find(keys.withLock { $0.byE2BID[id] }).flatMap(E2BSandbox.init)?.resource.untyped
   }
 
   private func find(_ key: ResourceKey?) async throws(StoreError) -> Resource? {

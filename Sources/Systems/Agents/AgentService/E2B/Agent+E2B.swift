@@ -57,9 +57,9 @@ extension Agent {
         if state == .deleted, !isGuarded {
           try await gateway.commit([.delete(key, uid: uid, expected: stored.metadata.revision)], by: nil)
         } else {
-          var paused = stored
-          paused.agentSpec.state = isGuarded || state == .hibernated ? .hibernated : .stopped
-          take(try await gateway.declare(paused, expected: stored.metadata.revision, isControl: true))
+          var paused = sandbox.resource
+          paused.spec.state = isGuarded || state == .hibernated ? .hibernated : .stopped
+          take(try await gateway.declare(paused.untyped, expected: stored.metadata.revision, isControl: true))
           journal.add("paused at its timeout")
         }
       } catch StoreError.conflict {

@@ -17,17 +17,18 @@ package struct E2BSandbox: Sendable {
   package static let timeouts: ClosedRange<Int64> = 0...30 * 86_400
   package static let defaultTimeout: Int64 = 300
 
-  package let resource: Resource
+  package let resource: Typed<V1.Agent>
   package let fields: V1.Agent.Spec.E2b
 
   package init?(_ resource: Resource) {
-    guard !resource.isDeleting, let fields = resource.agentSpec.e2b else { return nil }
-    (self.resource, self.fields) = (resource, fields)
+    guard let resource = Typed<V1.Agent>(resource), !resource.isDeleting, let fields = resource.spec.e2b else { return nil }
+    self.resource = resource
+    self.fields = fields
   }
 
   package var id: String { resource.metadata.name }
-  package var isRunning: Bool { resource.agentSpec.state == .running }
-  package var resumesOnRequest: Bool { fields.autoResume == true && resource.agentSpec.state != .stopped }
+  package var isRunning: Bool { resource.spec.state == .running }
+  package var resumesOnRequest: Bool { fields.autoResume == true && resource.spec.state != .stopped }
   package var startedAt: Timestamp { fields.startedAt.flatMap(Timestamp.init) ?? resource.metadata.createdAt }
   var endsAt: Timestamp? { fields.endsAt.flatMap(Timestamp.init) }
 
@@ -49,8 +50,8 @@ package struct E2BSandbox: Sendable {
   }
 
   /// Checks what the schema cannot. Whatever wakes a sandbox, its timeout begins anew, unless that sets one.
-  static func admit(_ resource: Resource, previous: Resource?) throws(APIError) -> JSON {
-    guard let fields = resource.agentSpec.e2b else { return resource.spec }
+  static func admit(_ resource: Typed<V1.Agent>, previous: Typed<V1.Agent>?) throws(APIError) -> JSON {
+    guard let fields = resource.spec.e2b else { return resource.spec.json }
     let name = resource.metadata.name
     guard name == id(owner: resource.metadata.owner, start: String(name.prefix(16))) else {
       throw .invalid("spec.e2b", "is only for agents that E2B's API has named", accepted: "a specification without it")
@@ -59,9 +60,9 @@ package struct E2BSandbox: Sendable {
     where Timestamp(text) == nil {
       throw .invalid("spec.e2b." + field, "is not a time", accepted: "RFC 3339, such as 2030-01-31T12:00:00Z")
     }
-    var started = resource.agentSpec
-    guard let earlier = previous?.agentSpec, earlier.state != .running, started.state == .running else {
-      return resource.spec
+    var started = resource.spec
+    guard let earlier = previous?.spec, earlier.state != .running, started.state == .running else {
+      return resource.spec.json
     }
     started.e2b?.startedAt = Timestamp.now().description
     guard fields.endsAt == earlier.e2b?.endsAt else { return started.json }
@@ -79,7 +80,7 @@ package struct E2BSandbox: Sendable {
   }
 
   package var listed: JSON {
-    identity.withSize(of: resource.spec).with([
+    identity.withSize(of: resource.spec.json).with([
       "startedAt": .string(startedAt.description), "endAt": .string((endsAt ?? startedAt).description),
       "state": isRunning ? "running" : "paused", "metadata": fields.metadata.json,
       // A paused sandbox is kept until it is deleted.

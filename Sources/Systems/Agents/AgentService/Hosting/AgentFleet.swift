@@ -200,13 +200,13 @@ package final class AgentFleet: Driver {
 
   /// The agent that `spec.from` names.
   func source(_ from: V1.Agent.Spec.From, owner: String) async throws(APIError) -> Agent {
-    try await agent(origin(from, owner: owner))
+    try await agent(origin(from, owner: owner).untyped)
   }
 
   /// Its resource. The checkpoint is looked for only where the agent is.
-  func origin(_ from: V1.Agent.Spec.From, owner: String) async throws(APIError) -> Resource {
+  func origin(_ from: V1.Agent.Spec.From, owner: String) async throws(APIError) -> Typed<V1.Agent> {
     guard
-      let resource = try? await store.get(ResourceKey(owner: owner, kind: V1.Agent.kind, name: from.agent)),
+      let resource = try? await store.get(V1.Agent.self, V1.Agent.key(owner: owner, name: from.agent)),
       !resource.isDeleting
     else {
       throw APIError(
@@ -219,8 +219,8 @@ package final class AgentFleet: Driver {
         field: "spec.from.agent")
     }
     try AgentKind.refuseCopies(of: resource, "be forked")
-    if let name = from.checkpoint, membership.hosts(resource) {
-      _ = try await agent(resource).checkpoint(named: name)
+    if let name = from.checkpoint, membership.hosts(resource.untyped) {
+      _ = try await agent(resource.untyped).checkpoint(named: name)
     }
     return resource
   }

@@ -133,7 +133,7 @@ extension AgentService: DataKeeper {
 extension AgentService: ImplicitSecrets {
   /// The key of the daemon's model.
   public func implicitSecrets(of resource: Resource) -> [ResourceKey] {
-    guard resource.kind == V1.Agent.kind, resource.agentSpec.model == nil, resource.agentSpec.e2b == nil,
+    guard let spec = Typed<V1.Agent>(resource)?.spec, spec.model == nil, spec.e2b == nil,
       let credential = fleet.settings.model.rule?.credential
     else { return [] }
     return [ResourceKey(owner: credential.owner, kind: V1.Secret.kind, name: credential.secret)]

@@ -18,13 +18,14 @@ enum PlatformID {
     let time =
       UInt64(clamping: resource.metadata.createdAt.milliseconds) &* 1_000_000 &+ Fingerprint.hash(
         resource.metadata.uid.utf8) % 1_000_000
-    return Hex.encode(agent(user: user(resource.metadata.owner), name: PlatformName.of(resource), nanoseconds: time))
+    let name = PlatformName.of(Typed(expecting: resource))
+    return Hex.encode(agent(user: user(resource.metadata.owner), name: name, nanoseconds: time))
   }
 }
 
 /// Aura Swarm's names, which need not be unique or ASCII.
 enum PlatformName {
-  static func of(_ resource: Resource) -> String { resource.agentSpec.displayName ?? resource.metadata.name }
+  static func of(_ resource: Typed<V1.Agent>) -> String { resource.spec.displayName ?? resource.metadata.name }
 
   static func problem(_ name: String) -> String? {
     guard (1...64).contains(name.utf8.count) else { return "must be 1-64 characters" }

@@ -108,7 +108,7 @@ extension PlatformBody {
       "created_at": createdAt.platformText, "updated_at": updatedAt.platformText,
       "last_heartbeat_at": agent.lastReportAt?.platformText ?? .null,
     ]
-    let message = agent.isHere ? agent.lifecycle.message(agent.observed) : resource.commonStatus.message ?? ""
+    let message = agent.isHere ? agent.lifecycle.message(agent.observed) : resource.status.message ?? ""
     return state == .error ? fields.with(["error_message": .string(message)]) : fields
   }
 

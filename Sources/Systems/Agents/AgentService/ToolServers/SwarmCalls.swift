@@ -38,7 +38,7 @@ final class SwarmCalls {
 
   /// Returns the tools that a swarm offers to the agent.
   func tools(of swarm: String, isolation: isolated (any Actor)? = #isolation) async throws -> [ServedTool] {
-    try await swarms().tools(of: declaration.resource, in: swarm).compactMap {
+    try await swarms().tools(of: declaration.resource.untyped, in: swarm).compactMap {
       ServedTool($0, ownName: $0["name"].text, server: Self.serverName)
     }
   }
@@ -54,7 +54,7 @@ final class SwarmCalls {
     do {
       let names = try await ruleNames(ofTool: name, server: server)
       if let swarm = names.lazy.compactMap(tools.approvingSwarm).first {
-        if let vote = try await swarms().openVote(on: name, arguments, of: declaration.resource, in: swarm) {
+        if let vote = try await swarms().openVote(on: name, arguments, of: declaration.resource.untyped, in: swarm) {
           let notice = "this call waits for a vote: aether swarm show \(swarm) \(vote)"
           return ["pending": true, "notice": .string(notice)]
         }
@@ -68,7 +68,7 @@ final class SwarmCalls {
       if ToolApproval.builtInTools.contains(name) { return .some([:]) }
       guard let swarm = tools.swarm, name.hasPrefix(Self.toolPrefix) else { return .none }
       let ownName = String(name.dropFirst(Self.toolPrefix.count))
-      let text = try await swarms().call(ownName, arguments, by: declaration.resource, in: swarm)
+      let text = try await swarms().call(ownName, arguments, by: declaration.resource.untyped, in: swarm)
       return ["text": .string(ToolResult.shortened(text))]
     } catch  where !Task.isCancelled {
       return ["text": .string(error.reason), "isError": true]

@@ -58,8 +58,8 @@ struct AppPeer: Peer {
     let isInbound = wire.spec.isInbound
     let now = try await wire.surroundings.store.wait(for: app) { [app] now in
       guard !isInbound else { return false }
-      let before = app.appStatus
-      let status = now.appStatus
+      let before = Typed<V1.App>(expecting: app).status
+      let status = Typed<V1.App>(expecting: now).status
       return status.phase != before.phase || status.restarts != before.restarts || status.startedAt != before.startedAt
     }
     throw APIError(.unavailable, "app \(app.metadata.name) has \(now == nil ? "been deleted" : "started or stopped")")

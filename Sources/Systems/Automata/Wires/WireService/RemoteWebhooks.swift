@@ -34,7 +34,8 @@ final class RemoteWebhooks: Sendable {
   func follow(_ membership: Membership) async {
     let (store, kind) = (surroundings.store, WireKind.definition.kind)
     func take(_ wire: Resource, exists: Bool, into secrets: inout [String: [ExactString: String]]) {
-      let isRemote = exists && !wire.isDeleting && wire.wireSpec.from.webhook != nil && !membership.hosts(wire)
+      let hasWebhook = Typed<V1.Wire>(wire)?.spec.from.webhook != nil
+      let isRemote = exists && !wire.isDeleting && hasWebhook && !membership.hosts(wire)
       var owners = secrets[wire.metadata.name] ?? [:]
       owners[ExactString(wire.metadata.owner)] = isRemote ? (try? WireSpec(wire.spec))?.secret : nil
       secrets[wire.metadata.name] = owners.isEmpty ? nil : owners

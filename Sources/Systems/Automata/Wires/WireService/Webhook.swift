@@ -48,7 +48,7 @@ struct WebhookRoutes: Sendable {
     try request.requireAccept("application/json")
     let resource = try await gateway.find(try gateway.key(kind: V1.Wire.kind, context))
     let name = resource.metadata.name
-    guard resource.wireSpec.from.webhook != nil else {
+    guard Typed<V1.Wire>(resource)?.spec.from.webhook != nil else {
       throw APIError(.failedPrecondition, "wire \(name) has no from.webhook")
     }
     guard let wire = wires[resource.metadata.uid], wire.state.withLock({ $0.webhook != nil }) else {

@@ -85,7 +85,7 @@ enum WireKind {
     // What listens on the node's own addresses is otherwise open only to cells that share its network.
     rights: { wire in
       var rights: [NodeRight.Request] =
-        wire.wireSpec.allowLocal ? [.init("spec.allowLocal", .namespace("network"))] : []
+        Typed<V1.Wire>(expecting: wire).spec.allowLocal ? [.init("spec.allowLocal", .namespace("network"))] : []
       if let spec = try? WireSpec(wire.spec), let path = spec.serialPort {
         rights.append(.init("spec.\(spec.isInbound ? "from" : "to").modbus.serial", .path(path, isModest: false)))
       }

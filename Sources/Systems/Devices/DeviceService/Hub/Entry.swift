@@ -46,7 +46,7 @@ final class Entry: @unchecked Sendable {
   init(_ resource: Resource, _ spec: DeviceSpec) {
     key = resource.key
     self.spec = spec
-    isPolled = resource.deviceStatus.transport == .ddi
+    isPolled = Typed<V1.Device>(expecting: resource).status.transport == .ddi
     observation = DeviceObservation(workload: resource.metadata.uid)
   }
 }

@@ -149,7 +149,7 @@ extension Hub {
       let device = try adopt(resource)
       guard terms.name == nil else { return device.uid == terms.uid ? device : nil }
       // Only one that was declared ahead, and that nothing else is meant to become.
-      guard device.credential == nil, device.lastSeen == nil, resource.deviceStatus.lastSeen == nil,
+      guard device.credential == nil, device.lastSeen == nil, Typed<V1.Device>(expecting: resource).status.lastSeen == nil,
         !isReserved(device),
         resource.metadata.approval == nil, gateway.configuration.policy.approvals.approval(of: key) == nil
       else { return nil }

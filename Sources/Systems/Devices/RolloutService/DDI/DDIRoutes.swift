@@ -120,11 +120,11 @@ struct DDIRoutes: Sendable {
         by: Caller(user: grant.owner, expiresAt: .now() + .seconds(60)))
     }
     guard let device, !device.isDeleting else { throw APIError(.notFound, "there is no target \(name)") }
-    guard !device.deviceSpec.disabled else { throw APIError(.forbidden, "device \(name) is disabled") }
+    guard !Typed<V1.Device>(expecting: device).spec.disabled else { throw APIError(.forbidden, "device \(name) is disabled") }
     // Whoever answers for a guarded device needs a token of its own, which needs approval.
     let approval = device.metadata.approval ?? gateway.configuration.policy.approvals.approval(of: device.key)
     guard grant.device != nil || approval == nil else { throw refusal }
-    return try await targets.adopt(device)
+    return try await targets.adopt(Typed(expecting: device))
   }
 
   // MARK: Polling
@@ -190,8 +190,8 @@ struct DDIRoutes: Sendable {
     let name = try reader.string("name")
     let version = try reader.string("version")
     guard call.target.action == nil else { throw APIError(.conflict, "an action is open; close it first") }
-    let offers = try await gateway.store.all(kind: V1.Firmware.kind, owner: call.target.key.owner)
-      .filter { $0.firmwareStatus.sha256 != nil && !$0.isDeleting }.compactMap(Offer.init(firmware:))
+    let offers = try await gateway.store.all(V1.Firmware.self, owner: call.target.key.owner)
+      .filter { $0.status.sha256 != nil && !$0.isDeleting }.compactMap(Offer.init(firmware:))
     guard let offer = offers.first(where: { $0.json["name"].text == name && $0.release.version == version }) else {
       throw APIError(.notFound, "there is no firmware \(name.prefix(80)) of version \(version.prefix(80))")
     }

@@ -13,11 +13,11 @@ struct Offer: Sendable, Equatable {
 
   init(json: JSON) { self.json = json }
 
-  init?(firmware: Resource) {
+  init?(firmware: Typed<V1.Firmware>) {
     let name = JSON.string(ResourceName.leaf(firmware.metadata.name))
-    json = firmware.firmwareStatus.only(.version, .sha256, .format, .size, .sha1, .md5).json.with([
+    json = firmware.status.only(.version, .sha256, .format, .size, .sha1, .md5).json.with([
       "artifact": .string(FirmwareKind.digest(of: firmware)), "name": name,
-      "fileName": firmware.firmwareSpec[.fileName] ?? name,
+      "fileName": firmware.spec[.fileName] ?? name,
     ])
   }
 

@@ -77,9 +77,9 @@ final class Targets: Sendable {
   }
 
   /// Makes a target of a device, unless it is one.
-  func adopt(_ device: Resource) async throws -> Target {
-    if let target = target(of: device) { return target }
-    guard !device.deviceStatus.enrolled, device.deviceStatus.transport ?? .ddi == .ddi else {
+  func adopt(_ device: Typed<V1.Device>) async throws -> Target {
+    if let target = target(of: device.untyped) { return target }
+    guard !device.status.enrolled, device.status.transport ?? .ddi == .ddi else {
       throw APIError(.conflict, "device \(device.metadata.name) connects by the device protocol")
     }
     let target = Target(key: device.key, uid: device.metadata.uid)

@@ -18,7 +18,7 @@ struct AgentManifest {
   let resource: Resource
 
   /// - Parameter name: the agent's name in the swarm.
-  init(_ name: String, template: JSON, of swarm: Resource) {
+  init(_ name: String, template: JSON, of swarm: Typed<V1.Swarm>) {
     var metadata = Metadata(name: Self.resourceName(name, in: swarm.metadata.name), owner: swarm.metadata.owner)
     metadata.labels["aether/swarm"] = swarm.metadata.name
     metadata.annotations[Gateway.madeByApprover] = swarm.metadata.uid
@@ -35,14 +35,14 @@ struct AgentManifest {
   }
 
   /// Creates a manifest for checking an entry of `agents`. For a pool, it has the longest name that an agent can get.
-  init(sampleOf entry: V1.Swarm.Spec.Agent, in swarm: Resource) {
+  init(sampleOf entry: V1.Swarm.Spec.Agent, in swarm: Typed<V1.Swarm>) {
     let suffix = entry.scale == nil ? "" : Self.longestPoolSuffix
     self.init(entry.name + suffix, template: entry[.template] ?? [:], of: swarm)
   }
 
   /// Returns a sample manifest for each entry of the swarm's `spec.agents`.
-  static func samples(of swarm: Resource) -> [AgentManifest] {
-    swarm.swarmSpec.agents.map { AgentManifest(sampleOf: $0, in: swarm) }
+  static func samples(of swarm: Typed<V1.Swarm>) -> [AgentManifest] {
+    swarm.spec.agents.map { AgentManifest(sampleOf: $0, in: swarm) }
   }
 
   static func resourceName(_ name: String, in swarm: String) -> String { "\(swarm)-\(name)" }
@@ -67,7 +67,7 @@ struct AgentManifest {
     guard resource.metadata.name.utf8.count <= Self.resourceNameBytesMax else {
       throw .invalid(path + ".name", "is too long", accepted: "with the swarm's name, up to 58 characters")
     }
-    for field in [V1.Agent.Spec.Field.state, .from] where resource.agentSpec.has(field) {
+    for field in [V1.Agent.Spec.Field.state, .from] where Typed<V1.Agent>(expecting: resource).spec.has(field) {
       throw .invalid("\(path).template.\(field)", "is not for the agents of a swarm")
     }
     do {
@@ -97,7 +97,7 @@ extension APIError {
 
 extension ResourceStore {
   /// Returns the Agents that the swarm with this UID has created.
-  func agents(ofSwarm uid: String, owner: String) async throws -> [Resource] {
-    try await all(kind: V1.Agent.kind, owner: owner).filter { $0.metadata.annotations[Gateway.madeByApprover] == uid }
+  func agents(ofSwarm uid: String, owner: String) async throws -> [Typed<V1.Agent>] {
+    try await all(V1.Agent.self, owner: owner).filter { $0.metadata.annotations[Gateway.madeByApprover] == uid }
   }
 }

@@ -92,9 +92,9 @@ actor HostedAgents {
   func report() async throws -> V1.SwarmAgents {
     let state = try await client.newest().state
     var notReadyMessages: [String: String] = [:]
-    for stored in try await storedAgents(in: node.gateway()) where stored.agentSpec.state == .running {
-      guard stored.commonStatus.conditions[type: "Ready"]?.isTrue == false else { continue }
-      notReadyMessages[stored.metadata.name] = stored.commonStatus.message
+    for stored in try await storedAgents(in: node.gateway()) where stored.spec.state == .running {
+      guard stored.status.conditions[type: "Ready"]?.isTrue == false else { continue }
+      notReadyMessages[stored.metadata.name] = stored.status.message
     }
     return V1.SwarmAgents(
       state, currentRequest: { activeTurns[$0.name]?.request },
@@ -159,7 +159,7 @@ actor HostedAgents {
   }
 
   /// Creates, changes or hibernates one Agent, and gives the swarm the key of a new one.
-  private func reconcile(_ agent: SwarmAgent, with template: JSON, of swarm: Resource) async throws {
+  private func reconcile(_ agent: SwarmAgent, with template: JSON, of swarm: Typed<V1.Swarm>) async throws {
     let gateway = try node.gateway()
     let desired = AgentManifest(agent.name, template: template, of: swarm).resource
     let digest = AgentManifest.digest(of: template)
@@ -168,7 +168,7 @@ actor HostedAgents {
       let reason = stored.isDeleting ? "is being deleted" : "is not the swarm's"
       throw APIError(.alreadyExists, "agent \(stored.metadata.name) \(reason)")
     }
-    if !agent.isAwake, stored?.agentSpec.state == .running {
+    if !agent.isAwake, stored.flatMap(Typed<V1.Agent>.init)?.spec.state == .running {
       _ = try await node.call(.post, "/v1/agents/\(desired.metadata.name)/control", ["action": "hibernate"])
     }
     // An agent that is hibernated or at work is changed before its next turn.
@@ -193,7 +193,7 @@ actor HostedAgents {
   private func wake(_ agent: SwarmAgent) async throws {
     let name = resourceName(of: agent)
     let stored = try await storedAgent(named: name)
-    guard stored?.agentSpec.state == .hibernated, activeTurns[agent.name] == nil else { return }
+    guard stored.flatMap(Typed<V1.Agent>.init)?.spec.state == .hibernated, activeTurns[agent.name] == nil else { return }
     _ = try await node.call(.post, "/v1/agents/\(name)/control", ["action": "wake"])
   }
 
@@ -207,7 +207,7 @@ actor HostedAgents {
     try await node.gateway().present(ResourceKey(owner: resource.key.owner, kind: V1.Agent.kind, name: name))
   }
 
-  private func storedAgents(in gateway: Gateway) async throws -> [Resource] {
+  private func storedAgents(in gateway: Gateway) async throws -> [Typed<V1.Agent>] {
     try await gateway.store.agents(ofSwarm: resource.current.metadata.uid, owner: resource.key.owner)
   }
 }
