@@ -58,10 +58,10 @@ extension Gateway {
   /// Returns the nodes that run a daemon, with this node last. Outside a cluster, the only node has no name.
   public func daemons() async throws -> [(name: String?, isWorker: Bool)] {
     guard let ownName = membership.node else { return [(nil, false)] }
-    let others = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter {
-      !$0.isDeleting && $0.metadata.name != ownName && [.worker, .follower].contains($0.nodeStatus.role)
+    let others = try await store.all(V1.Node.self, owner: NodeRecord.owner).filter {
+      !$0.isDeleting && $0.metadata.name != ownName && [.worker, .follower].contains($0.status.role)
     }
-    return others.map { ($0.metadata.name, $0.nodeStatus.role == .worker) } + [(ownName, false)]
+    return others.map { ($0.metadata.name, $0.status.role == .worker) } + [(ownName, false)]
   }
 }
 

@@ -26,15 +26,18 @@ public struct NodeRecord: Sendable, Equatable {
     public var status: V1.NodeAmounts { .init(cpu: millicores, memory: memoryBytes, workloads: workloads) }
   }
 
-  public let resource: Resource
+  public let resource: Typed<V1.Node>
 
-  public init(_ resource: Resource) { self.resource = resource }
+  public init(_ node: Typed<V1.Node>) { resource = node }
+
+  /// Wraps a resource that can only be a node, such as one that was read by a node's key or listed by this kind.
+  public init(_ resource: Resource) { self.resource = Typed(expecting: resource) }
 
   public static func key(_ name: String) -> ResourceKey { ResourceKey(owner: owner, kind: kind, name: name) }
 
   public var name: String { resource.metadata.name }
-  private var spec: V1.Node.Spec { resource.nodeSpec }
-  private var status: V1.Node.Status { resource.nodeStatus }
+  private var spec: V1.Node.Spec { resource.spec }
+  private var status: V1.Node.Status { resource.status }
   public var role: V1.Node.Status.Role? { status.role }
   public var isCordoned: Bool { spec.cordoned || isDraining || awaitsRecovery }
   /// A worker that knows more than a restored store, and takes no orders from it.
@@ -94,8 +97,8 @@ extension ResourceStore {
   /// - Parameter fields: `null` removes one.
   public func report(_ fields: V1.Node.Status, ofNode name: String) async throws(StoreError) {
     while true {
-      let node = try await get(NodeRecord.key(name))
-      var status = node.nodeStatus
+      let node = try await get(V1.Node.self, NodeRecord.key(name))
+      var status = node.status
       if fields.has(.connected), fields[.connected] != status[.connected] { status.since = .now() }
       for field in fields.object.members { status.object[field.name] = field.value.isNull ? .none : .some(field.value) }
       do {
@@ -110,8 +113,8 @@ extension ResourceStore {
 
 extension V1.Node.Status {
   /// Whether reporting these fields would change the node.
-  public func changes(_ node: Resource) -> Bool {
-    object.members.contains { node.status[$0.name] ?? .null != $0.value }
+  public func changes(_ node: Typed<V1.Node>) -> Bool {
+    object.members.contains { node.untyped.status[$0.name] ?? .null != $0.value }
   }
 }
 

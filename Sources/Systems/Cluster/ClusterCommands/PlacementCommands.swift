@@ -12,7 +12,7 @@ enum PlacementCommands {
   private static let name = Operand("NAME", "node name", completion: .dynamic("kind:nodes"))
 
   private static let cordon = Command("cordon", "Mark a node as unschedulable", operands: [name]) { arguments in
-    try await change(arguments, "cordoned") { $0.nodeSpec.cordoned = true }
+    try await change(arguments, "cordoned") { $0.spec.cordoned = true }
   }
 
   private static let uncordon = Command(
@@ -21,8 +21,8 @@ enum PlacementCommands {
     operands: [name]
   ) { arguments in
     try await change(arguments, "uncordoned") { node in
-      node.nodeSpec.cordoned = false
-      node.nodeSpec.drain = false
+      node.spec.cordoned = false
+      node.spec.drain = false
     }
   }
 
@@ -35,13 +35,13 @@ enum PlacementCommands {
     ], operands: [name]
   ) { arguments in
     let (client, deadline) = (try APIClient(arguments), try Waiting.deadline(arguments))
-    _ = try await change(arguments, "is draining") { $0.nodeSpec.drain = true }
+    _ = try await change(arguments, "is draining") { $0.spec.drain = true }
     guard !arguments.flag("no-wait") else { return 0 }
     var (said, saidAt) = ("", ContinuousClock.now)
     try await Waiting.poll(deadline) {
-      let node = try await client.resource(path(arguments))
-      guard node.nodeSpec.drain else { throw APIError(.conflict, "the drain was cancelled") }
-      let status = node.nodeStatus
+      let node = Fetched<V1.Node>(answer: try await client.resource(path(arguments)))
+      guard node.spec.drain else { throw APIError(.conflict, "the drain was cancelled") }
+      let status = node.status
       let left = status.allocated?.workloads ?? 0
       let isAway = status.phase == "Unreachable"
       let why = status.message ?? (isAway ? "the node is unreachable" : nil)
@@ -94,18 +94,20 @@ enum PlacementCommands {
     operands: [name, Operand("LABEL", "KEY=VALUE, or KEY- to remove it", .atLeastOne)]
   ) { arguments in
     try await change(arguments, "labelled") { node in
+      var labelled = node.untyped
       for word in arguments.allOperands("LABEL") {
         let parts = word.split(separator: "=", maxSplits: 1, omittingEmptySubsequences: false).map(String.init)
         if parts.count == 2 {
-          node.metadata.labels[parts[0]] = parts[1]
+          labelled.metadata.labels[parts[0]] = parts[1]
         } else if word.hasSuffix("-") {
-          guard node.metadata.labels[String(word.dropLast())].take() != nil else {
+          guard labelled.metadata.labels[String(word.dropLast())].take() != nil else {
             throw APIError(.notFound, "the node has no declared label \(word.dropLast())")
           }
         } else {
           throw UsageError("LABEL is \"\(word)\"; accepted: KEY=VALUE, KEY-", path: arguments.path)
         }
       }
+      node = Fetched(answer: labelled)
     }
   }
 
@@ -120,7 +122,7 @@ enum PlacementCommands {
     try await change(
       arguments, arguments.allOperands("TAINT").allSatisfy { $0.hasSuffix("-") } ? "untainted" : "tainted"
     ) { node in
-      var taints = node.nodeSpec.taints
+      var taints = node.spec.taints
       for word in arguments.allOperands("TAINT") {
         let isRemoval = word.hasSuffix("-")
         let parts = word.dropLast(isRemoval ? 1 : 0).split(
@@ -136,7 +138,7 @@ enum PlacementCommands {
         if parts.count == 2 { taint[.effect] = .string(parts[1].prefix(1).lowercased() + parts[1].dropFirst()) }
         taints.append(taint)
       }
-      node.nodeSpec.taints = taints
+      node.spec.taints = taints
     }
   }
 
@@ -146,15 +148,15 @@ enum PlacementCommands {
 
   /// Reads the node, changes it, and writes it back unless somebody else has written in between.
   private static func change(
-    _ arguments: ParsedArguments, _ result: String, _ edit: (inout V1.Resource) throws -> Void
+    _ arguments: ParsedArguments, _ result: String, _ edit: (inout Fetched<V1.Node>) throws -> Void
   ) async throws -> Int32 {
     let client = try APIClient(arguments)
     try await Waiting.poll(.now + .seconds(30)) {
-      var node = try await client.resource(path(arguments))
+      var node = Fetched<V1.Node>(answer: try await client.resource(path(arguments)))
       try edit(&node)
       do {
         _ = try await client.call(
-          "PUT", path(arguments), body: node.json, headers: ["if-match": "\"\(node.metadata.revision)\""])
+          "PUT", path(arguments), body: node.untyped.json, headers: ["if-match": "\"\(node.metadata.revision)\""])
         return (true, "")
       } catch let error as APIError where error.code == .conflict { return (false, error.message) }
     }

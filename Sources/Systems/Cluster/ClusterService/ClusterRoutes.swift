@@ -46,13 +46,14 @@ struct ClusterRoutes: Sendable {
       }
       if request.head.method == .delete, context.parameter("kinds") == NodeKind.definition.plural,
         try context.caller().isAdministrator,
-        let removed = try await gateway.present(NodeRecord.key(context.parameter("name")))
+        let removed = try await gateway.present(NodeRecord.key(context.parameter("name"))).flatMap(
+          Typed<V1.Node>.init(_:))
       {
-        guard removed.nodeStatus.role != .leader else {
+        guard removed.status.role != .leader else {
           throw APIError(
             .failedPrecondition, "node \(removed.metadata.name) is the cluster's leader, and cannot be removed")
         }
-        if removed.nodeStatus.role == .follower, !removed.isDeleting, try !request.queryFlag("purge") {
+        if removed.status.role == .follower, !removed.isDeleting, try !request.queryFlag("purge") {
           try await requireNoData(on: removed.metadata.name)
         }
         // Preparing the removal changes the revision.
@@ -122,8 +123,8 @@ struct ClusterRoutes: Sendable {
     guard !isForControlPlane || gateway.configuration.settings["store"]?["etcd"] != nil else {
       throw APIError(.failedPrecondition, "several control planes need `store.etcd`; see aetherd migrate")
     }
-    let nodes = try await gateway.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { !$0.isDeleting }
-    let addresses = (nodes.filter { $0.nodeStatus.role == .leader } + nodes).flatMap { $0.nodeStatus.addresses }
+    let nodes = try await gateway.store.all(V1.Node.self, owner: NodeRecord.owner).filter { !$0.isDeleting }
+    let addresses = (nodes.filter { $0.status.role == .leader } + nodes).flatMap { $0.status.addresses }
     let token = JoinToken(
       addresses: Array(addresses.distinct.prefix(NodeNames.addressesMax)),
       authority: try authority.certificate.publicKey.fingerprint(), isForControlPlane: isForControlPlane)

@@ -30,7 +30,7 @@ enum NodeKind {
     guard ResourceName.parent(resource.metadata.name) == nil else {
       throw .invalid("metadata.name", "has a /", accepted: "the name of a node")
     }
-    for (index, taint) in resource.nodeSpec.taints.enumerated() {
+    for (index, taint) in Typed<V1.Node>(expecting: resource).spec.taints.enumerated() {
       for (field, text) in [("key", taint.key), ("value", taint.value)] {
         guard let text, !Labels.isValid(text, min: 1) else { continue }
         throw .invalid("spec.taints[\(index)].\(field)", "is \"\(text)\"", accepted: "A-Z, a-z, 0-9, -, _, ., /")

@@ -28,12 +28,12 @@ struct Candidate: Sendable {
 
     init(_ node: NodeRecord) {
       (labels, taints, kinds, capacity) = (node.labels, node.taints, Set(node.kinds), node.capacity)
-      limitsProcessorTime = node.resource.nodeSpec.capacity?.cpu != nil
+      limitsProcessorTime = node.resource.spec.capacity?.cpu != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
       awaitsRecovery = node.awaitsRecovery
       shortage = node.shortage?.what
       shortageDetail = node.shortage?.detail
-      canTunnel = node.resource.nodeStatus.overlay?.publicKey != nil
+      canTunnel = node.resource.status.overlay?.publicKey != nil
       peers = Set(node.peers)
       (isRemoved, awaySince) = (node.resource.isDeleting, node.isConnected ? nil : node.since)
     }

@@ -252,13 +252,13 @@ public actor Scheduler {
       var hasFailed = false
       for (name, fields) in core.reports {
         do throws(StoreError) {
-          let node = try await store.get(NodeRecord.key(name))
+          let node = try await store.get(V1.Node.self, NodeRecord.key(name))
           var fields = fields
           if node.isDeleting {
             try await store.removeFinalizer(node.key, KindDefinition.nodeFinalizer, uid: node.metadata.uid)
           } else if core.inventory.nodes[name]?.offer == Candidate.Offer(NodeRecord(node)) {
             fields.observedGeneration = node.metadata.generation
-            if let refusal = node.nodeStatus.refusal { fields.message = refusal }
+            if let refusal = node.status.refusal { fields.message = refusal }
             if fields.changes(node) {
               try await store.report(fields, ofNode: name)
             }

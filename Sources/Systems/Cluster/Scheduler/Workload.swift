@@ -60,11 +60,11 @@ extension Resource {
   /// The status of a job's run whose node was lost; `nil` for other resources. It may have done its work there, so the job
   /// decides whether another attempt follows.
   func lostRun(at now: Timestamp) -> JSON? {
-    guard kind == V1.Process.kind, metadata.annotations[Gateway.madeBy]?.hasPrefix("job/") == true,
+    guard let process = Typed<V1.Process>(self), metadata.annotations[Gateway.madeBy]?.hasPrefix("job/") == true,
       let node = metadata.node
     else { return nil }
     let message = "its node \(node) was lost; how it ended is unknown"
-    var status = processStatus
+    var status = process.status
     status.phase = "Failed"
     status.observedGeneration = metadata.generation
     status.reason = "Lost"

@@ -1,4 +1,5 @@
 import Async
+import ClusterSchema
 import Model
 import NodeProtocol
 import Testing
@@ -10,7 +11,7 @@ import Testing
 
   /// What the node is told, which is the outbox's error or that of `run`, whichever arrives first.
   func reasons(when job: @escaping @Sendable (NodeSession) async throws -> Void) async -> [String?] {
-    let node = Resource(kind: "Node", metadata: Metadata(name: "w1", owner: "root"))
+    let node = Typed<V1.Node>(metadata: Metadata(name: "w1", owner: "root"), spec: .empty)
     let session = NodeSession(
       .worker("w1"), of: node, Link.Hello(), facts: .empty, outbox: Channel(capacity: 1), timeout: .seconds(60))
     let thrown = await #expect(throws: APIError.self) {

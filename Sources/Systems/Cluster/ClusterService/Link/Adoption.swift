@@ -15,7 +15,7 @@ enum Adoption {
     let (store, nodes) = (context.store, try await joinedNodes(context.store))
     // The Node comes last, so that a start that is interrupted here is repeated.
     if nodes.isEmpty { try await place(on: name, kinds, store) }
-    let role = nodes.first { $0.metadata.name == name }?.nodeStatus.role
+    let role = nodes.first { $0.metadata.name == name }?.status.role
     if let role, role != .leader, role != .follower {
       throw APIError.invalid("cluster.name", "is \"\(name)\", which is a node of the role \(role)")
     }
@@ -66,8 +66,8 @@ enum Adoption {
     }
   }
 
-  private static func joinedNodes(_ store: ResourceStore) async throws -> [Resource] {
-    try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).filter { $0.nodeStatus.role != nil }
+  private static func joinedNodes(_ store: ResourceStore) async throws -> [Typed<V1.Node>] {
+    try await store.all(V1.Node.self, owner: NodeRecord.owner).filter { $0.status.role != nil }
   }
 
   private static func place(on node: String?, _ kinds: KindRegistry, _ store: ResourceStore) async throws {

@@ -1,5 +1,5 @@
 import Async
-import ContainersSchema
+import ClusterAPI
 import Gateway
 import JSON
 import Model
@@ -81,7 +81,7 @@ struct Declarations: Sendable {
     let isRun = stored.metadata.annotations[Self.runAnnotation] != nil
     switch write.action {
     case .delete:
-      var endsByItself = isRun || stored.cellSpec.autoRemove == true
+      var endsByItself = isRun || stored.removesItself
       if let parent = kind.container(of: key), try await gateway.store.find(parent)?.isDeleting == true {
         endsByItself = true
       }

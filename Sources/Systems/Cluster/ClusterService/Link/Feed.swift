@@ -69,7 +69,7 @@ final class Feed: Sendable {
   /// See ``Recovery``. A full disk must not hold up the deletions that make room.
   private func raiseEpoch() async throws {
     do {
-      let epoch = try await gateway.store.get(NodeRecord.key(node)).nodeStatus.epoch + 1
+      let epoch = try await gateway.store.get(V1.Node.self, NodeRecord.key(node)).status.epoch + 1
       try await gateway.store.report(.init(epoch: epoch), ofNode: node)
       try await outbox.send(Link.Down(body: .epoch(epoch)))
     } catch StoreError.storageFull {

@@ -47,23 +47,25 @@ extension NodeServer {
     let status: JSON = [
       "role": request.isControlPlane ? "follower" : "worker", "key": .string(try key.fingerprint()), "connected": false,
     ]
-    let present = try await store.find(NodeRecord.key(name))
+    let present = try await store.find(V1.Node.self, NodeRecord.key(name))
     if present?.isDeleting == true {
       throw APIError(.alreadyExists, "node \(name) is still being removed; try again when it is gone")
     }
     // The same machine again: the answer was lost, or it needs a new certificate or address.
-    if let present, present.nodeStatus.only(.key, .role) == V1.Node.Status(status).only(.key, .role) { return reply }
+    if let present, present.status.only(.key, .role) == V1.Node.Status(status).only(.key, .role) { return reply }
     guard token.usesLeft > 0 else { throw refusal }
     var writes = [token.use]
     if var declared = present {
       // An administrator may declare a Node, with labels and taints, before its machine joins.
-      guard declared.nodeStatus.role == nil else {
+      guard declared.status.role == nil else {
         throw APIError(
           .alreadyExists,
           "the cluster has a node \(name); choose another name with --name, or first `aether node remove \(name)`")
       }
       declared.metadata.labels.merge(token.labels) { own, _ in own }
-      writes += [.update(declared, expected: declared.metadata.revision), .updateStatus(declared.key, status: status)]
+      writes += [
+        .update(declared.untyped, expected: declared.metadata.revision), .updateStatus(declared.key, status: status),
+      ]
     } else {
       writes.append(.create(NodeRecord.new(name, labels: token.labels, status: status)))
     }

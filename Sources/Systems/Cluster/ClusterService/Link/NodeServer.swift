@@ -50,10 +50,10 @@ struct NodeServer: Link.ClusterService {
   }
 
   /// A worker's certificate counts only while its Node exists and has its key, which is how it is revoked.
-  private func caller(_ call: GRPCContext) async throws -> (peer: Peer, node: Resource, key: PublicKey) {
+  private func caller(_ call: GRPCContext) async throws -> (peer: Peer, node: Typed<V1.Node>, key: PublicKey) {
     let holder = try Holder.of(call.peer.certificate)
-    guard let node = try await context.store.find(NodeRecord.key(holder.name)), !node.isDeleting,
-      holder.peer == .follower(holder.name) || node.nodeStatus.key == holder.fingerprint
+    guard let node = try await context.store.find(V1.Node.self, NodeRecord.key(holder.name)), !node.isDeleting,
+      holder.peer == .follower(holder.name) || node.status.key == holder.fingerprint
     else { throw NodeRecord.removed(holder.name, holder.peer) }
     return (holder.peer, node, holder.key)
   }
@@ -127,14 +127,14 @@ struct NodeServer: Link.ClusterService {
   }
 
   private func admit(
-    _ peer: Peer, _ node: Resource, _ hello: Link.Hello, from address: SocketAddress, _ outbox: Channel<Link.Down>
+    _ peer: Peer, _ node: Typed<V1.Node>, _ hello: Link.Hello, from address: SocketAddress, _ outbox: Channel<Link.Down>
   ) async throws -> (NodeSession, UInt32) {
     let name = node.metadata.name
     do {
       let number = try negotiate(hello.protocolMin, hello.protocolMax, version: hello.version)
       var facts = try hello.facts(role: peer == .worker(name) ? .worker : .follower, address: address.host)
       facts.protocol = Int64(number)
-      let isAhead = hello.epoch > node.nodeStatus.epoch
+      let isAhead = hello.epoch > node.status.epoch
       guard hello.epoch < 1 << 50 else { throw APIError.invalid("hello.epoch", "is too large") }
       facts[.awaitsRecovery] = .some(isAhead ? true : .null)
       let session = NodeSession(peer, of: node, hello, facts: facts, outbox: outbox, timeout: settings.timeout)

@@ -26,7 +26,7 @@ final class NodeSession: StreamOpener {
   private let hasEnded = Monitor(false)
 
   init(
-    _ peer: Peer, of node: Resource, _ hello: Link.Hello, facts: V1.Node.Status, outbox: Channel<Link.Down>,
+    _ peer: Peer, of node: Typed<V1.Node>, _ hello: Link.Hello, facts: V1.Node.Status, outbox: Channel<Link.Down>,
     timeout: Duration
   ) {
     (self.peer, name, uid, self.hello) = (peer, node.metadata.name, node.metadata.uid, hello)

@@ -127,9 +127,9 @@ final class Roster: Sendable {
 
   private func reconcile(_ own: V1.Node.Status) async throws {
     let known = state.value
-    var nodes = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    var nodes = try await store.all(V1.Node.self, owner: NodeRecord.owner)
     if !nodes.contains(where: { $0.metadata.name == name }) {
-      nodes.append(try await store.create(NodeRecord.new(name, status: [:])))
+      nodes.append(Typed(expecting: try await store.create(NodeRecord.new(name, status: [:]))))
     }
     let present = Set(nodes.filter { !$0.isDeleting }.map(\.metadata.uid))
     for session in known.sessions.values where !present.contains(session.uid) {
@@ -137,7 +137,7 @@ final class Roster: Sendable {
     }
     var planes = own.addresses
     for node in nodes {
-      let (name, role) = (node.metadata.name, node.nodeStatus.role)
+      let (name, role) = (node.metadata.name, node.status.role)
       var fields = V1.Node.Status(connected: false)
       if name == self.name {
         fields = own
@@ -160,7 +160,7 @@ final class Roster: Sendable {
       } else if fields.connected {
         fields[.refusal] = .some(.null)
       }
-      if !node.isDeleting { planes += (fields.has(.addresses) ? fields : node.nodeStatus).addresses }
+      if !node.isDeleting { planes += (fields.has(.addresses) ? fields : node.status).addresses }
       guard fields.changes(node) else { continue }
       do { try await store.report(fields, ofNode: name) } catch { guard case .notFound = error else { throw error } }
     }

@@ -73,8 +73,8 @@ final class Uplink: Sendable {
       let found = overlay?.planeAddresses.value ?? []
       return worker.through.isEmpty ? (worker.addresses + found + worker.firstAddresses).distinct : worker.through
     }
-    let nodes = try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
-    return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.nodeStatus.addresses }.distinct
+    let nodes = try await context.store.all(V1.Node.self, owner: NodeRecord.owner)
+    return nodes.filter { $0.metadata.name != saved.name }.flatMap { $0.status.addresses }.distinct
   }
 
   @Sendable func declare(_ writes: [Write]) async throws(StoreError) -> [WriteOutcome] {

@@ -72,9 +72,9 @@ actor OverlayDirectory {
 
   /// Records a resource from the store, and schedules a step if the change affects the overlay.
   private func observe(_ resource: Resource, isGone: Bool) {
-    if resource.kind == NodeRecord.kind {
+    if let node = Typed<V1.Node>(resource) {
       let status =
-        isGone || resource.isDeleting ? nil : resource.nodeStatus.only(.connected, .address, .addresses, .overlay)
+        isGone || resource.isDeleting ? nil : node.status.only(.connected, .address, .addresses, .overlay)
       if exchange(&nodeStatuses[resource.metadata.name], with: status) != status { steps.wake() }
       return
     }
@@ -96,7 +96,7 @@ actor OverlayDirectory {
     reports = reports.filter { names.contains($0.key) }
     let states = states(of: nodes)
     // A range is stored before anybody uses it.
-    for node in nodes where states[node.name] != node.resource.nodeStatus.overlay {
+    for node in nodes where states[node.name] != node.resource.status.overlay {
       do { try await store.report(.init(overlay: states[node.name]), ofNode: node.name) } catch {
         guard case .notFound = error else { throw error }
       }
@@ -111,7 +111,7 @@ actor OverlayDirectory {
   /// Computes the overlay status of every node from the reports, and assigns a free range to nodes that need one.
   private func states(of nodes: [NodeRecord]) -> [String: V1.Node.Status.Overlay] {
     let ranges = (0..<1 << Overlay.nodeBits).map { Overlay.range($0, of: pool).description }
-    var states = nodes.reduce(into: [String: V1.Node.Status.Overlay]()) { $0[$1.name] = $1.resource.nodeStatus.overlay }
+    var states = nodes.reduce(into: [String: V1.Node.Status.Overlay]()) { $0[$1.name] = $1.resource.status.overlay }
     let disconnected = Set(nodes.filter { !$0.isConnected }.map(\.name))
     let names = Set(nodes.map(\.name))
     for (name, report) in reports.sorted(by: { $0.key < $1.key }) where !disconnected.contains(name) {
@@ -144,7 +144,7 @@ actor OverlayDirectory {
     let peers = nodes.filter { $0.name != name }.compactMap { node -> JSON? in
       guard let state = states[node.name], let key = state.publicKey, let range = state.range.flatMap({ IPNetwork($0) })
       else { return nil }
-      let status = node.resource.nodeStatus
+      let status = node.resource.status
       let peer = OverlayPeer(
         name: node.name, range: "\(range)", publicKey: key, host: status.address ?? "",
         port: UInt16(clamping: state.port),

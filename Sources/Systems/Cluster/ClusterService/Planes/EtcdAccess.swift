@@ -65,7 +65,7 @@ struct EtcdAccess: Sendable {
 
   /// Prepares the deletion of a control plane's Node. It adds the finalizer, and an annotation if the etcd user cannot
   /// be deleted.
-  func prepareRemoval(of node: Resource) async throws {
+  func prepareRemoval(of node: Typed<V1.Node>) async throws {
     let obstacle = try await obstacle(to: try await user(of: node.metadata.name), of: node.metadata.name)
     var marked = try await context.store.get(node.key)
     marked.metadata.annotations[NodeKind.etcdAccessAnnotation] = obstacle
@@ -86,7 +86,7 @@ struct EtcdAccess: Sendable {
     case .present: break
     }
     guard user != "root" else { return "\(quoted) cannot be deleted" }
-    for other in try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner)
+    for other in try await context.store.all(V1.Node.self, owner: NodeRecord.owner)
     where other.isControlPlane && other.metadata.name != name && !other.isDeleting {
       let theirs = try await self.user(of: other.metadata.name)
       if theirs == user { return "\(quoted) is also that of \(other.metadata.name)" }
@@ -100,23 +100,23 @@ struct EtcdAccess: Sendable {
   func finishRemovals() async {
     guard await context.membership.leadership() else { return }
     await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: logger) {
-      for node in try await context.store.all(kind: NodeRecord.kind, owner: NodeRecord.owner) { try await finish(node) }
+      for node in try await context.store.all(V1.Node.self, owner: NodeRecord.owner) { try await finish(node) }
     } take: { changes in
-      for change in changes { try await finish(change.resource) }
+      for change in changes { try await finish(Typed(expecting: change.resource)) }
     }
   }
 
   /// Waits for a removed control plane to leave, deletes its user, and removes the finalizer.
   ///
   /// - Parameter node: The Node as it was when it was deleted, which says whether its daemon is running.
-  private func finish(_ node: Resource) async throws {
+  private func finish(_ node: Typed<V1.Node>) async throws {
     let name = node.metadata.name
     let uid = node.metadata.uid
     guard node.isDeleting, let present = try await context.store.find(node.key)?.metadata, present.uid == uid,
       present.finalizers.contains(Self.finalizer)
     else { return }
     let user = try await user(of: name)
-    if node.nodeStatus.connected == true, try await obstacle(to: user, of: name) == nil {
+    if node.status.connected == true, try await obstacle(to: user, of: name) == nil {
       let deadline = ContinuousClock.now + Self.leaveTime
       while try await etcd.client.get(key(ofDeparture: uid)) == nil, .now < deadline {
         try await Task.sleep(for: .milliseconds(200))
@@ -133,7 +133,7 @@ struct EtcdAccess: Sendable {
   }
 }
 
-extension Resource {
+extension Typed<V1.Node> {
   /// Whether this Node is a control plane.
-  var isControlPlane: Bool { [.leader, .follower].contains(nodeStatus.role) }
+  var isControlPlane: Bool { [.leader, .follower].contains(status.role) }
 }

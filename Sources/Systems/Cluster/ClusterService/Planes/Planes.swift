@@ -1,3 +1,4 @@
+import ClusterSchema
 import Control
 import Etcd
 import EtcdStore
@@ -183,7 +184,7 @@ final class Planes: Sendable {
   }
 
   /// Before the Node of a control plane is deleted.
-  func recordRemoval(of node: Resource) async throws {
+  func recordRemoval(of node: Typed<V1.Node>) async throws {
     try await Removal(context: context, etcd: etcd).record(node)
     if node.isControlPlane, !node.isDeleting { try await access.prepareRemoval(of: node) }
   }

@@ -29,7 +29,7 @@ struct Removal: Sendable {
   }
 
   /// Records the removal of a control plane in etcd. It does nothing for a worker.
-  func record(_ node: Resource) async throws {
+  func record(_ node: Typed<V1.Node>) async throws {
     guard node.isControlPlane else { return }
     try await etcd.client.txn(then: [.put(key(node.metadata.uid), [])])
   }
@@ -62,7 +62,7 @@ struct Removal: Sendable {
     await context.store.follow(ChangeFilter(kind: NodeRecord.kind), logger: Logger("cluster")) {
       try await leaveIfRemoved()
     } take: { changes in
-      let deleted = changes.map(\.resource).filter(\.isDeleting)
+      let deleted = changes.map { Typed<V1.Node>(expecting: $0.resource) }.filter(\.isDeleting)
       for node in deleted { try await record(node) }
       if !deleted.isEmpty { try await leaveIfRemoved() }
     }

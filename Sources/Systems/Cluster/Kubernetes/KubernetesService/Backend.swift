@@ -77,8 +77,8 @@ final class Backend: Sendable {
   /// - Returns: the id of the installation.
   private func register(_ store: ResourceStore) async throws -> String {
     let key = NodeRecord.key(settings.node)
-    if let node = try await store.find(key) {
-      guard node.nodeStatus.role ?? .kubernetes == .kubernetes else {
+    if let node = try await store.find(V1.Node.self, key) {
+      guard node.status.role ?? .kubernetes == .kubernetes else {
         throw APIError.invalid("kubernetes.node", "is the name of another node")
       }
       return node.metadata.uid
@@ -155,7 +155,7 @@ final class Backend: Sendable {
   private func report(away problem: String, _ store: ResourceStore) async {
     guard !Task.isCancelled else { return }
     do throws(StoreError) {
-      let status = try await store.find(NodeRecord.key(settings.node))?.nodeStatus
+      let status = try await store.find(V1.Node.self, NodeRecord.key(settings.node))?.status
       guard status?.refusal != problem else { return }
       logger.warning("the node is not connected", ["error": .string(problem)])
       guard status?.role ?? .kubernetes == .kubernetes else { return }

@@ -94,7 +94,8 @@ public struct KubernetesService: Service, NodeBackend, RemoteSandboxProvider {
     _ process: Resource, terminal: ProcessConfiguration.Terminal?, hasInput: Bool, _ client: any ExecClient,
     _ gateway: Gateway
   ) async throws -> JSON {
-    let run = try await AttachedRun(process, terminal: terminal, hasInput: hasInput, self.client(), gateway)
+    let run = try await AttachedRun(
+      Typed(expecting: process), terminal: terminal, hasInput: hasInput, self.client(), gateway)
     return await ExecConnection.run(run, client)
   }
 }

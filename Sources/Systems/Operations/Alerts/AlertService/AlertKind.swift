@@ -22,7 +22,8 @@ enum AlertKind {
     ],
     validate: { (resource, _) throws(APIError) in try AlertSpec(resource.spec).checkAuthorities() },
     rights: { resource in
-      [("webhook", resource.alertSpec.webhook?.private), ("mail", resource.alertSpec.mail?.private)].filter {
+      let spec = Typed<V1.Alert>(expecting: resource).spec
+      return [("webhook", spec.webhook?.private), ("mail", spec.mail?.private)].filter {
         $0.1 == true
       }
       .map { .init("spec.\($0.0).private", .namespace("network")) }

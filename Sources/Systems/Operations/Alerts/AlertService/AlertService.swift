@@ -32,8 +32,9 @@ public final class AlertService: Service {
   }
 
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
+    guard let alert = Typed<V1.Alert>(resource) else { return resource }
     let kinds = served.withLock { $0?.kinds } ?? []
-    for (index, kind) in (resource.alertSpec.watch?.kinds ?? []).enumerated() where !kinds.contains(kind) {
+    for (index, kind) in (alert.spec.watch?.kinds ?? []).enumerated() where !kinds.contains(kind) {
       throw .invalid("spec.watch.kinds[\(index)]", "is \"\(kind)\"", accepted: kinds.joined(separator: ", "))
     }
     return resource

@@ -8,9 +8,9 @@ extension Symptoms {
   private static let reminderTimeMax = Duration.seconds(3600)
 
   /// Replaces the symptoms of a swarm's initiatives with those that follow from its current status.
-  mutating func observeInitiatives(of swarm: Resource, at now: Timestamp) {
+  mutating func observeInitiatives(of swarm: Typed<V1.Swarm>, at now: Timestamp) {
     forgetInitiatives(ofSwarm: swarm.metadata.name)
-    for initiative in spec.votes ? swarm.swarmStatus.initiatives : [] {
+    for initiative in spec.votes ? swarm.status.initiatives : [] {
       let subject = Subject(kind: Subject.initiativeKind, name: "\(swarm.metadata.name)/\(initiative.id)")
       let summary = "\"\(initiative.title)\" by \(initiative.proposer)"
       guard ["validating", "voting"].contains(initiative.phase) else {

@@ -1,7 +1,10 @@
+import AppsSchema
+import AutomataSchema
 import ClusterSchema
 import CommonSchema
 import ContainersSchema
 import JSON
+import MachinesSchema
 import Model
 import OperationsSchema
 import SwarmSchema
@@ -82,7 +85,9 @@ struct Symptoms: Sendable {
       note(.phase, after: rule.duration, "is \(phase)", status.message ?? "")
     }
     // The runs of a job tell their ends as a process does.
-    let exits = resource.jobStatus.runs.map { V1.ProcessExit($0.json) } + [resource.processStatus.lastExit ?? .empty]
+    let runs = Typed<V1.Job>(resource)?.status.runs ?? []
+    let lastExit = Typed<V1.Process>(resource)?.status.lastExit
+    let exits = runs.map { V1.ProcessExit($0.json) } + [lastExit ?? .empty]
     if spec.outOfMemory, let exit = exits.last(where: { $0.reason == .oomKilled }),
       now < exit.finishedAt + Symptoms.outOfMemoryPeriod
     {
@@ -92,16 +97,16 @@ struct Symptoms: Sendable {
     if let rule = spec.restarts, let times = newRestarts(of: resource, subject, isListed: isListed, at: now),
       times.count(where: { now - $0 <= rule.within }) >= rule.count || before[.restarts] != nil
     {
-      note(.restarts, "keeps restarting", resource.processStatus.lastExit?.message ?? status.message ?? "")
+      note(.restarts, "keeps restarting", lastExit?.message ?? status.message ?? "")
       found[.restarts]?.until = now + rule.within
     }
-    if resource.kind == V1.Swarm.kind {
+    if let swarm = Typed<V1.Swarm>(resource) {
       found[.override] = nil
-      if spec.failed || spec.votes, let override = resource.swarmStatus.override, now < override.until {
+      if spec.failed || spec.votes, let override = swarm.status.override, now < override.until {
         note(.override, since: override.since, "is overridden by \(override.account)", override.reason)
         found[.override]?.until = override.until
       }
-      observeInitiatives(of: resource, at: now)
+      observeInitiatives(of: swarm, at: now)
     }
     all[subject] = found.isEmpty ? nil : found
   }
@@ -112,7 +117,7 @@ struct Symptoms: Sendable {
   {
     // The number of a cell is the sum of its processes'.
     guard let kept = spec.restarts?.count, resource.kind != V1.Cell.kind else { return nil }
-    let (uid, count) = (resource.metadata.uid, resource.processStatus.restarts)
+    let (uid, count) = (resource.metadata.uid, resource.restarts)
     var known =
       restarts[subject].flatMap { $0.uid == uid ? $0 : nil } ?? Restarts(uid: uid, count: isListed ? count : 0)
     let added = Int(max(0, min(count - known.count, Int64(kept))))
@@ -149,6 +154,20 @@ struct Symptoms: Sendable {
     for (subject, symptoms) in all {
       let left = symptoms.filter { $0.value.until.map { now < $0 } ?? true }
       all[subject] = left.isEmpty ? nil : left
+    }
+  }
+}
+
+extension Resource {
+  /// The number of restarts in the status, or 0 for a kind that does not count restarts of its own.
+  fileprivate var restarts: Int64 {
+    switch kind {
+    case V1.App.kind: Typed<V1.App>(expecting: self).status.restarts
+    case V1.Automaton.kind: Typed<V1.Automaton>(expecting: self).status.restarts
+    case V1.Machine.kind: Typed<V1.Machine>(expecting: self).status.restarts
+    case V1.Pod.kind: Typed<V1.Pod>(expecting: self).status.restarts
+    case V1.Process.kind: Typed<V1.Process>(expecting: self).status.restarts
+    default: 0
     }
   }
 }

@@ -40,8 +40,8 @@ extension Resource {
     let isRunning: Bool
     switch kind {
     case V1.Cell.kind, V1.Pod.kind, V1.Deployment.kind: return spec.with(["stopped": true])
-    case V1.Machine.kind: isRunning = machineSpec.state == .running
-    case V1.Agent.kind: isRunning = agentSpec.state == .running
+    case V1.Machine.kind: isRunning = Typed<V1.Machine>(expecting: self).spec.state == .running
+    case V1.Agent.kind: isRunning = Typed<V1.Agent>(expecting: self).spec.state == .running
     default: return .none
     }
     // Hibernating writes the memory to disk, and a stop would discard it.

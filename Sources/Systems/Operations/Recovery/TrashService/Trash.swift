@@ -8,7 +8,6 @@ import Glibc
 import Images
 import JSON
 import Logging
-import MachinesSchema
 import Model
 import Store
 import System
@@ -100,7 +99,7 @@ public actor Trash {
   func take(_ resource: Resource) async throws -> Bool {
     let uid = resource.metadata.uid
     guard let owner = owners[resource.kind], !owner.skipsTrash, !resource.metadata.skipsTrash, settings.keep > .zero,
-      resource.machineSpec.autoRemove != true, kinds[resource.kind]?.keepsData(resource) == true,
+      !resource.removesItself, kinds[resource.kind]?.keepsData(resource) == true,
       !membership.wouldRepresent(resource)
     else { return entries[uid] != nil }
     guard busy.insert(uid).inserted else { throw APIError(.conflict, "it is being restored") }

@@ -39,7 +39,8 @@ struct Arrivals {
   /// Before `changes` are recorded.
   static func raiseMark(for changes: [String: Int64?], of node: String, in store: ResourceStore) async throws {
     let highest = changes.values.compactMap { $0 }.max() ?? 0
-    guard let status = try await store.find(NodeRecord.key(node))?.nodeStatus, status.arrivalRevision ?? -1 < highest
+    guard let status = try await store.find(V1.Node.self, NodeRecord.key(node))?.status,
+      status.arrivalRevision ?? -1 < highest
     else { return }
     try await store.report(.init(arrivalRevision: highest), ofNode: node)
   }
@@ -47,7 +48,7 @@ struct Arrivals {
   /// Places those here again whose arrival the store lacks, and forgets those that are gone.
   mutating func reclaim(kinds: [String], for node: String, in store: ResourceStore) async throws {
     // A Node without one is new. If that is because it was removed, its data has been given up.
-    let mark = try await store.find(NodeRecord.key(node))?.nodeStatus.arrivalRevision ?? .max
+    let mark = try await store.find(V1.Node.self, NodeRecord.key(node))?.status.arrivalRevision ?? .max
     var (changes, lacking) = (revisions.mapValues { _ in Int64?.none }, [Resource]())
     for kind in kinds where !revisions.isEmpty {
       for resource in try await store.all(kind: kind) {

@@ -166,7 +166,7 @@ actor LeaderMoves: Mover {
         try await body(Frames($0))
       }
     }
-    let role = try await store.get(NodeRecord.key(node)).nodeStatus.role
+    let role = try await store.get(V1.Node.self, NodeRecord.key(node)).status.role
     guard role != .kubernetes else {
       throw APIError(.failedPrecondition, "data cannot be copied to or from Kubernetes (node \(node))")
     }

@@ -169,7 +169,8 @@ struct BackendCore {
   /// login for its image's registry, and the pod or deployment whose placement it has.
   private func dependencies(of resource: Resource) -> Set<ResourceKey> {
     var keys = allKinds.targets(of: resource) { !$0.approves }
-    if let registry = resource.registry { keys.insert(registry) }
+    let image = Typed<V1.Cell>(resource)?.spec.root.image ?? Typed<V1.Machine>(resource)?.spec.image
+    if let registry = resource.registry(ofImage: image) { keys.insert(registry) }
     if resource.kind == V1.Cell.kind, let maker = allKinds.maker(of: resource) { keys.insert(maker) }
     return keys
   }

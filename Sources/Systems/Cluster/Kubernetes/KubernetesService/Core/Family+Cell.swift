@@ -8,7 +8,7 @@ import Model
 extension Family {
   /// Plans a cell, the cells inside it and their processes.
   mutating func planCell() {
-    let cell = core.resources[key]
+    let cell = core.resources[key].flatMap(Part<V1.Cell>.init(_:))
     var reports = Reports()
     var obstacle: Progress?
     if let cell, !cell.isDeleting {
@@ -17,7 +17,7 @@ extension Family {
     let pod = cell.flatMap { $0.isPod ? Workload.key(ofPod: $0) : nil }
     obstacle = obstacle ?? reports.obstacle
     if let cell {
-      settle(cell, pod: pod, isLeaving: false, reports, obstacle)
+      settle(cell.untyped, pod: pod, isLeaving: false, reports, obstacle)
     } else {
       let missing = Progress(pending: "CellMissing", "cell \(key.name) is not declared")
       for process in children(of: key) where process.kind == V1.Process.kind {
@@ -37,7 +37,7 @@ extension Family {
     var flaw: Progress?
   }
 
-  private mutating func run(_ cell: Resource, _ reports: inout Reports) throws(Refusal) {
+  private mutating func run(_ cell: Part<V1.Cell>, _ reports: inout Reports) throws(Refusal) {
     guard cell.metadata.labels["aether/container"] == nil else {
       // Its pod arrives with a later change.
       return reports.obstacle = Progress(pending: CellWait.starting, "waiting for its parent cell")
@@ -49,7 +49,7 @@ extension Family {
     }
     let networking = try Networking(cell, networks: networks, core.tenancy)
     let workloads = cell.isPod ? try whole(cell, &reports).map { [$0] } ?? [] : singles(cell)
-    let holdsClients = !workloads.flatMap(\.containers).contains { $0.process.processSpec.probes?.holdClients == false }
+    let holdsClients = !workloads.flatMap(\.containers).contains { $0.process.spec.probes?.holdClients == false }
     let services = networking.services(holdsClients: holdsClients)
     for manifest in services + networking.zones + [networking.policy].compactMap({ $0 }) {
       want(manifest)
@@ -69,20 +69,23 @@ extension Family {
     reports.cells[key, default: .empty].kubernetes = record
   }
 
-  private func singles(_ cell: Resource) -> [Workload] {
-    children(of: key).filter { $0.kind == V1.Process.kind }.map {
+  private func singles(_ cell: Part<V1.Cell>) -> [Workload] {
+    children(of: key).compactMap(Part<V1.Process>.init(_:)).map {
       Workload(cell: cell, containers: [Workload.Container("main", cell: cell, process: $0)])
     }
   }
 
   /// - Returns: `nil` while a part is missing.
-  private func whole(_ cell: Resource, _ reports: inout Reports) throws(Refusal) -> Workload? {
-    let (initial, main) = (cell.cellSpec.initContainers, cell.cellSpec.containers)
+  private func whole(_ cell: Part<V1.Cell>, _ reports: inout Reports) throws(Refusal) -> Workload? {
+    let (initial, main) = (cell.spec.initContainers, cell.spec.containers)
     guard !main.isEmpty else { throw cell.fields["containers"].refusal("is missing", "use the kind Pod") }
     var containers: [Workload.Container] = []
     for name in initial + main {
-      guard let inner = core.resources[cell.sibling(V1.Cell.kind, "\(key.name)/\(name)")], !inner.isDeleting,
-        let process = core.resources[cell.sibling(V1.Process.kind, "\(key.name)/\(name)/main")], !process.isDeleting
+      guard
+        let inner = core.resources[cell.sibling(V1.Cell.kind, "\(key.name)/\(name)")].flatMap(Part<V1.Cell>.init(_:)),
+        !inner.isDeleting,
+        let process = core.resources[cell.sibling(V1.Process.kind, "\(key.name)/\(name)/main")].flatMap(
+          Part<V1.Process>.init(_:)), !process.isDeleting
       else {
         reports.obstacle = Progress(pending: "Waiting", "waiting for container \(name)")
         return nil
@@ -104,7 +107,7 @@ extension Family {
     let inner = resource.kind == V1.Cell.kind ? children(of: resource.key) : []
     let left = inner.filter { !settle($0, pod: pod, isLeaving: resource.isDeleting || isLeaving, reports, obstacle) }
     let own = pod ?? Workload.key(ofPod: resource)
-    let ended = resource.kind == V1.Process.kind && Workload.Container("", cell: resource, process: resource).hasEnded
+    let ended = Part<V1.Process>(resource)?.hasEnded == true
     if pod != nil || resource.kind == V1.Process.kind {
       remove(own)
       let uses = core.ledger.objects[own].flatMap { $0.isFinished ? nil : $0.annotation(PodManifest.usesAnnotation) }
@@ -117,13 +120,13 @@ extension Family {
         return true
       }
       let progress = Progress(phase: "Terminating", reason: "Deleted", message: departure(of: own))
-      var status = resource.processStatus.only(.restarts, .lastExit)
+      var status = Self.statusKeptWhileTerminating(resource)
       status.kubernetes = resource.record.only(.pod, .container)
       report(resource, progress, members: status)
     } else if isLeaving {
       delete(resource)
-    } else if resource.kind == V1.Cell.kind {
-      settle(cell: resource, inner, reports, obstacle)
+    } else if let cell = Part<V1.Cell>(resource) {
+      settle(cell: cell, inner, reports, obstacle)
     } else if let found = reports.processes[resource.key] {
       report(resource, found.progress, isReady: found.progress.phase == "Running", members: found.members)
     } else if ended {
@@ -136,12 +139,19 @@ extension Family {
     return false
   }
 
-  private mutating func settle(cell: Resource, _ inner: [Resource], _ reports: Reports, _ obstacle: Progress?) {
+  /// Returns the fields that stay in the status of a cell or process while it is being deleted.
+  private static func statusKeptWhileTerminating(_ resource: Resource) -> V1.ResourceStatus {
+    if let cell = Typed<V1.Cell>(resource) { return .init(cell.status.only(.restarts).json) }
+    if let process = Typed<V1.Process>(resource) { return .init(process.status.only(.restarts, .lastExit).json) }
+    return .empty
+  }
+
+  private mutating func settle(cell: Part<V1.Cell>, _ inner: [Resource], _ reports: Reports, _ obstacle: Progress?) {
     let isRoot = cell.key == key
-    let processes = inner.filter { $0.kind == V1.Process.kind }
-    let hasEnded = processes.allSatisfy { Workload.Container("", cell: cell, process: $0).hasEnded }
-    if cell.cellSpec.autoRemove == true, !processes.isEmpty, hasEnded, cell.metadata.annotations["aether/run"] == nil {
-      return delete(cell)
+    let processes = inner.compactMap(Part<V1.Process>.init(_:))
+    let hasEnded = processes.allSatisfy(\.hasEnded)
+    if cell.spec.autoRemove == true, !processes.isEmpty, hasEnded, cell.metadata.annotations["aether/run"] == nil {
+      return delete(cell.untyped)
     }
     var progress = obstacle ?? (isRoot ? reports.flaw : nil) ?? Progress(phase: "Running", reason: "Running")
     if obstacle == nil, !isRoot, reports.cells[cell.key] == nil {
@@ -153,7 +163,7 @@ extension Family {
     let restarts = reports.processes.filter { $0.key.name.hasPrefix(cell.key.name + "/") }
       .reduce(0) { $0 + $1.value.members.restarts }
     var members = reports.cells[cell.key] ?? .empty
-    members.readyAt = isReady ? cell.cellStatus.readyAt ?? now : nil
+    members.readyAt = isReady ? cell.status.readyAt ?? now : nil
     members.restarts = restarts
     members.processes = .init(total: Int64(processes.count), running: Int64(running))
     report(cell, progress, isReady: isReady, members: members)

@@ -7,12 +7,12 @@ import Model
 extension Family {
   /// A volume is a PersistentVolumeClaim, which nothing but the deletion of the volume removes.
   mutating func planVolume() {
-    guard let volume = core.resources[key] else { return }
+    guard let volume = core.resources[key].flatMap(Part<V1.Volume>.init(_:)) else { return }
     let name = ObjectKey(claimOf: volume)
     let claim = core.ledger.objects[name]
     let uid = claim?.objectUID ?? volume.record.uid
     let members = V1.Volume.Status(
-      kubernetes: .init(claim: name.name, uid: uid), size: volume.volumeSpec.size == nil ? nil : claim?.claimedBytes)
+      kubernetes: .init(claim: name.name, uid: uid), size: volume.spec.size == nil ? nil : claim?.claimedBytes)
     if volume.isDeleting {
       if let user = core.users[key]?.min() {
         keep(name)
@@ -20,7 +20,7 @@ extension Family {
         return report(volume, progress, members: members)
       }
       remove(name)
-      if core.ledger.isGone(name) { return release(volume) }
+      if core.ledger.isGone(name) { return release(volume.untyped) }
       let message = refusal(of: name, phase: "")?.message ?? "waiting for Kubernetes to remove \(name)"
       return report(volume, Progress(phase: "Terminating", reason: "Deleted", message: message), members: members)
     }
@@ -47,9 +47,9 @@ extension Family {
       members: members)
   }
 
-  func manifest(of volume: Resource) -> Manifest {
+  func manifest(of volume: Part<V1.Volume>) -> Manifest {
     let settings = core.tenancy.settings
-    let bytes = volume.volumeSpec.size ?? settings.volumeSize
+    let bytes = volume.spec.size ?? settings.volumeSize
     let spec: JSON = [
       "accessModes": [.string(settings.accessMode)], "resources": ["requests": ["storage": .string("\(bytes)")]],
     ]

@@ -20,7 +20,7 @@ extension Family {
   ///
   /// - Parameter other: a process of the same cell whose turn it is.
   mutating func run(
-    _ workload: Workload, _ networking: Networking, services: [ObjectKey], after other: Resource?,
+    _ workload: Workload, _ networking: Networking, services: [ObjectKey], after other: Part<V1.Process>?,
     _ reports: inout Reports
   ) {
     let pod = core.ledger.objects[workload.key]
@@ -119,7 +119,7 @@ extension Family {
       !working.isEmpty
       && working.allSatisfy { container, report in
         report.progress.phase == "Running"
-          || (report.isRunning && container.process.processSpec.probes?.holdClients == false)
+          || (report.isRunning && container.process.spec.probes?.holdClients == false)
       }
     for slice in networking.slices(of: pod, isReady: isServing) {
       want(slice)
@@ -136,8 +136,8 @@ extension Family {
     reports.cells[key] = .init(kubernetes: own, addresses: addresses.nonEmpty)
   }
 
-  private func placement(of cell: Resource) -> Placement {
-    if let maker = core.allKinds.maker(of: cell), case .placement(let placement?) = core.supplies[maker] {
+  private func placement(of cell: Part<V1.Cell>) -> Placement {
+    if let maker = core.allKinds.maker(of: cell.untyped), case .placement(let placement?) = core.supplies[maker] {
       return placement
     }
     // The store holds no placement that is not valid.
@@ -151,13 +151,15 @@ extension Family {
       needs.objects += [core.supplies[key]?.manifest(key, core.tenancy)].compactMap { $0 }
     }
     for container in workload.containers {
-      if let registry = container.cell.registry, case .credentials = core.supplies[registry] {
+      if let registry = container.cell.registry(ofImage: container.cell.spec.root.image),
+        case .credentials = core.supplies[registry]
+      {
         add(registry)
         let name = ObjectKey(values: registry).name
         if !needs.pullSecrets.contains(name) { needs.pullSecrets.append(name) }
       }
       let variables = container.process.variables.map(\.use)
-      for (index, use) in (variables + container.cell.cellSpec.mounts).enumerated() {
+      for (index, use) in (variables + container.cell.spec.mounts).enumerated() {
         guard let source = container.cell.source(of: use) else { continue }
         if source.kind == V1.Volume.kind, let claim = workload.ownClaim {
           needs.claims[source] = claim
@@ -184,7 +186,7 @@ extension Family {
         } else if index < variables.count, !values.values.allSatisfy(\.isText) {
           needs.missing = Progress(pending: "No" + source.kind, "\(name ?? "") of \(noun) is not text; mount it")
         }
-        guard container.process.processSpec.onChange == .restart else { continue }
+        guard container.process.spec.onChange == .restart else { continue }
         let key = Secret(salt.utf8)
         needs.digests.append(JSON(strings: values.mapValues { "\(hmacSHA256($0.exposed(), key: key))" }))
       }
@@ -194,11 +196,11 @@ extension Family {
 }
 
 extension Workload.Container {
-  var isStopped: Bool { process.processSpec.stopped == true }
+  var isStopped: Bool { process.spec.stopped == true }
 
   /// Whether it has started in a pod that is gone or going.
   fileprivate func isLost(run: String, in pod: JSON?) -> Bool {
-    let isRecorded = process.record.run == run && process.processStatus.startedAt != nil
+    let isRecorded = process.record.run == run && process.status.startedAt != nil
     guard let pod, pod.isDisrupted else { return isRecorded && process.record.uid ?? "" != pod?.objectUID }
     // The daemon may have been away for all of its life.
     let state = (pod["status"]?["containerStatuses"]).items.first { $0["name"].text == name }?["state"]

@@ -34,8 +34,9 @@ struct Family {
 
   /// Writes a status in the form of ``Declared/status(_:isReady:tellsUpdated:_:members:)``, if it has changed.
   mutating func report(
-    _ resource: Resource, _ progress: Progress, isReady: Bool = false, members: some Document = V1.ResourceStatus()
+    _ view: some ResourceView, _ progress: Progress, isReady: Bool = false, members: some Document = V1.ResourceStatus()
   ) {
+    let resource = view.untyped
     let message = String(decoding: progress.message.utf8.prefix(1000), as: UTF8.self)
     var conditions = resource.commonStatus.conditions
     conditions.set(

@@ -17,13 +17,13 @@ struct ProcessReport {
     let process = container.process
     self.progress = progress
     members = .init(
-      kubernetes: process.record.only(.turn), restarts: process.processStatus.restarts,
-      lastExit: process.processStatus.lastExit)
+      kubernetes: process.record.only(.turn), restarts: process.status.restarts,
+      lastExit: process.status.lastExit)
   }
 
   /// As it is stored.
   init(ended container: Workload.Container) {
-    members = container.process.processStatus
+    members = container.process.status
     progress = Progress(phase: members.phase ?? "", reason: members.reason ?? "", message: members.message ?? "")
   }
 }
@@ -46,7 +46,7 @@ struct PodView {
   let replacement: String?
 
   func report(on container: Workload.Container) -> ProcessReport {
-    let (status, record) = (container.process.processStatus, container.process.record)
+    let (status, record) = (container.process.status, container.process.record)
     let isSameRun = record.run == run
     if isSameRun, container.hasEnded, isLost || record.uid ?? "" == pod?.objectUID {
       return ProcessReport(ended: container)
@@ -126,7 +126,7 @@ struct PodView {
   private func waiting(_ state: JSON?, of container: Workload.Container) -> Progress {
     let (reason, message) = ((state?["reason"]).text, (state?["message"]).text)
     if Self.pullProblems.contains(reason) {
-      let image = container.cell.cellSpec.root.image ?? ""
+      let image = container.cell.spec.root.image ?? ""
       return Progress(
         pending: "ImageUnavailable",
         "Kubernetes cannot pull \(image), which must be in a registry: \(reason): \(message)")

@@ -26,7 +26,7 @@ extension ContainerRequests {
   private func machineLogs() throws -> HTTPResponse {
     let log = try LogRequest(request, further: ["console"])
     guard log.query.stream == nil else { throw APIError.notOnKubernetes("stream", "its logs mix both") }
-    guard try !request.queryFlag("console"), resource.machineSpec.process != nil else {
+    guard try !request.queryFlag("console"), Typed<V1.Machine>(resource)?.spec.process != nil else {
       throw APIError.notOnKubernetes("console", "a machine there has only the log of its spec.process")
     }
     return log.response(ContainerLog(of: resource, log.query, client, store)) { [self] in
@@ -51,19 +51,19 @@ extension ContainerRequests {
   }
 
   /// Waits while it starts.
-  private func running(_ peer: any ExecClient) async throws -> Resource {
+  private func running(_ peer: any ExecClient) async throws -> Typed<V1.Machine> {
     var machine = resource
     while machine.isStarting {
       try await peer.requirePresence()
       try await atMost(.seconds(1)) { try await store.wait(for: resource) { !$0.isStarting } }
       machine = try await store.get(resource.key)
     }
-    guard machine.machineStatus.booted != nil else {
+    guard let running = Typed<V1.Machine>(machine), running.status.booted != nil else {
       let reason = [machine.phase ?? "", machine.commonStatus.message ?? ""].filter { !$0.isEmpty }.joined(
         separator: ": ")
       throw APIError(.failedPrecondition, "machine \(machine.metadata.name) is not running: \(reason)")
     }
-    return machine
+    return running
   }
 }
 

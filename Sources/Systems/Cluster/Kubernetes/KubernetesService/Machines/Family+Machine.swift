@@ -9,15 +9,15 @@ import Model
 extension Family {
   /// A machine is a pod with the RuntimeClass for machines, and a claim.
   mutating func planMachine() {
-    guard let machine = core.resources[key] else { return }
+    guard let machine = core.resources[key].flatMap(Typed<V1.Machine>.init(_:)) else { return }
     let parts = MachineParts(machine: machine)
     let (pod, claim) = (parts.podKey, ObjectKey(claimOf: machine))
     defer { remove(pod) }
     if machine.isDeleting {
       remove(claim)
-      if core.ledger.isGone(pod), core.ledger.isGone(claim) { return release(machine) }
+      if core.ledger.isGone(pod), core.ledger.isGone(claim) { return release(machine.untyped) }
       let progress = Progress(phase: "Terminating", reason: "Deleted", message: departure(of: pod))
-      return report(machine, progress, members: machine.machineStatus.only(.restarts, .kubernetes))
+      return report(machine, progress, members: machine.status.only(.restarts, .kubernetes))
     }
     do throws(Refusal) { try run(parts) } catch {
       // A mistake in a change does not end what runs.
@@ -25,14 +25,14 @@ extension Family {
       for key in (uses ?? "").split(separator: ",").compactMap(ObjectKey.init) + [pod] { keep(key) }
       var progress = Progress(error)
       if core.ledger.objects[pod]?.isFinished == false { progress.phase = "Degraded" }
-      report(machine, progress, members: machine.machineStatus.only(.restarts, .booted, .process, .kubernetes))
+      report(machine, progress, members: machine.status.only(.restarts, .booted, .process, .kubernetes))
     }
   }
 
   private mutating func run(_ parts: MachineParts) throws(Refusal) {
     let (machine, workload) = (parts.machine, try parts.workload(core.tenancy.settings))
     var networks: [String: JSON] = [:]
-    for name in machine.networkNames {
+    for name in workload.cell.networkNames {
       if case .network(let spec) = core.supplies[machine.sibling(V1.Network.kind, name)] { networks[name] = spec }
     }
     let networking = try Networking(workload.cell, networks: networks, core.tenancy)
@@ -57,7 +57,7 @@ extension Family {
     process.reason = found.progress.reason
     process.message = found.progress.message
     process.observedGeneration = machine.metadata.generation
-    var (progress, loss) = (Self.progress(found.progress, flaw: reports.flaw), machine.machineStatus.lastLoss)
+    var (progress, loss) = (Self.progress(found.progress, flaw: reports.flaw), machine.status.lastLoss)
     if let installer = reports.processes[workload.containers[0].process.key]?.progress,
       installer.reason == "ImageUnavailable" || ["Failed", "BackOff"].contains(installer.phase),
       installer.reason != "Lost"
@@ -69,8 +69,8 @@ extension Family {
       process = .init(kubernetes: .init(turn: (process.kubernetes?.turn ?? 0) + 1))
       loss = .init(at: now, message: found.progress.message)
       progress = Progress(phase: "Starting", reason: "Lost", message: found.progress.message, isUpdated: false)
-    } else if process.finishedAt != nil, machine.machineSpec.autoRemove == true {
-      return delete(machine)
+    } else if process.finishedAt != nil, machine.spec.autoRemove == true {
+      return delete(machine.untyped)
     }
     let run = process.startedAt.map {
       V1.Machine.Status.Process(

@@ -11,22 +11,16 @@ struct MachineParts {
   static let diskPath = "/data"
   static let container = "machine"
 
-  let machine: Resource
+  let machine: Typed<V1.Machine>
 
-  private var spec: V1.Machine.Spec { machine.machineSpec }
+  private var spec: V1.Machine.Spec { machine.spec }
   var hasProcess: Bool { spec.process != nil }
   var memoryBytes: Int64 { spec.memory ?? 512 << 20 }
   var cpus: Int64 { spec.cpus ?? 1 }
 
-  private func part(_ kind: String? = nil, _ spec: JSON, status: JSON = [:]) -> Resource {
-    var part = machine
-    (part.kind, part.spec, part.status) = (kind ?? machine.kind, spec, status)
-    return part
-  }
-
   /// `nil` for one that goes with its process, unless it asks for a disk.
-  var volume: Resource? {
-    spec.autoRemove == true && spec.disk == nil ? nil : part(nil, V1.Volume.Spec(size: spec[.disk]).json)
+  var volume: Part<V1.Volume>? {
+    spec.autoRemove == true && spec.disk == nil ? nil : Part(of: machine, spec: V1.Volume.Spec(size: spec[.disk]))
   }
 
   /// The pod's name follows from this one, as from the first process of any workload.
@@ -47,19 +41,20 @@ struct MachineParts {
     own.mounts += volume == nil ? [] : [.init(target: Self.diskPath, volume: "disk")]
     own.mounts.append(.init(target: Toolbox.folder, mode: .readOnly, emptyDir: "aether"))
     own.hostname = Names.label(machine.metadata.name)
-    let cell = part(nil, own.json)
+    let cell = Part<V1.Cell>(of: machine, spec: own)
     try cell.checkCell()
     var process = spec.process.map { V1.Process.Spec($0.json) } ?? .init(command: [Sandbox.runtime, "idle"])
     process.restart.policy = hasProcess ? .never : .always
     process.stopped = spec.state == .stopped
     process.stop[.gracePeriod] = spec.stop?[.gracePeriod] ?? "30s"
+    let install: JSON = ["command": Toolbox.install, "restart": ["policy": hasProcess ? "never" : "onFailure"]]
     let installer = Workload.Container(
-      "aether", cell: part("Toolbox", V1.Cell.Spec(root: .init(image: toolbox), mounts: [shared]).json),
-      process: part(
-        "Toolbox", ["command": Toolbox.install, "restart": ["policy": hasProcess ? "never" : "onFailure"]]),
+      "aether",
+      cell: Part(of: machine, keyKind: "Toolbox", spec: V1.Cell.Spec(root: .init(image: toolbox), mounts: [shared])),
+      process: Part(of: machine, keyKind: "Toolbox", spec: V1.Process.Spec(install)),
       isInit: true)
     let main = Workload.Container(
-      Self.container, cell: cell, process: part(nil, process.json, status: machine.record.process ?? [:]))
+      Self.container, cell: cell, process: Part(of: machine, spec: process, status: machine.record.process ?? [:]))
     return Workload(cell: cell, containers: [installer, main], ownClaim: volume.map { ObjectKey(claimOf: $0).name })
   }
 

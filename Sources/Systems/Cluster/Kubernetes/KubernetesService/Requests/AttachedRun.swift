@@ -13,7 +13,7 @@ import Store
 /// Kubernetes attaches only to what runs already, and what was written before would be missing. So the output comes from the
 /// log, except with a terminal.
 actor AttachedRun: CommandSession {
-  private let process: Resource
+  private let process: Typed<V1.Process>
   private let client: KubernetesClient
   private let store: ResourceStore
   private let terminal: ProcessConfiguration.Terminal?
@@ -22,16 +22,17 @@ actor AttachedRun: CommandSession {
   private var ending = Ending()
 
   init(
-    _ process: Resource, terminal: ProcessConfiguration.Terminal?, hasInput: Bool, _ client: KubernetesClient,
+    _ process: Typed<V1.Process>, terminal: ProcessConfiguration.Terminal?, hasInput: Bool, _ client: KubernetesClient,
     _ gateway: Gateway
   ) async throws {
     var process = process
-    process.processSpec.restart = .init(policy: .never)
-    process.processSpec[.tty] = terminal.map { _ in true }
+    process.spec.restart = .init(policy: .never)
+    process.spec[.tty] = terminal.map { _ in true }
     process.metadata.finalizers = [KindDefinition.nodeFinalizer]
     if hasInput { process.metadata.annotations[Workload.Container.inputAnnotation] = "attached" }
     let quota = gateway.storeQuota(of: process.metadata.owner)
-    self.process = try await gateway.store.transaction([.create(process)], within: quota).first?.resource ?? process
+    let created = try await gateway.store.transaction([.create(process.untyped)], within: quota).first?.resource
+    self.process = created.map(Typed.init(expecting:)) ?? process
     (self.terminal, self.hasInput, self.client, store) = (terminal, hasInput, client, gateway.store)
   }
 
@@ -42,12 +43,12 @@ actor AttachedRun: CommandSession {
   }
 
   private func open() async throws -> (command: PodCommand?, log: ContainerLog?) {
-    let started = try await store.wait(for: process) {
-      $0.processStatus.startedAt != nil || $0.phase == "Failed"
-        || ($0.phase == "Pending" && !["", "Unschedulable", "Unavailable"].contains($0.processStatus.reason ?? ""))
+    let started = try await waitForProcess {
+      $0.status.startedAt != nil || $0.phase == "Failed"
+        || ($0.phase == "Pending" && !["", "Unschedulable", "Unavailable"].contains($0.status.reason ?? ""))
     }
-    guard let started, started.processStatus.startedAt != nil else {
-      throw APIError(.failedPrecondition, started?.processStatus.message ?? "the process was deleted")
+    guard let started, started.status.startedAt != nil else {
+      throw APIError(.failedPrecondition, started?.status.message ?? "the process was deleted")
     }
     let address = try ContainerAddress(started, client)
     var command: PodCommand?
@@ -66,7 +67,7 @@ actor AttachedRun: CommandSession {
     }
     // Unread output would stop the container.
     if let command { Task { while try await command.read() != nil {} } }
-    let log = ContainerLog(of: started, LogQuery(follow: true), client, store)
+    let log = ContainerLog(of: started.untyped, LogQuery(follow: true), client, store)
     Task {
       // If that fails, so does the next request for the log.
       _ = try? await untilEnded()
@@ -75,8 +76,14 @@ actor AttachedRun: CommandSession {
     return (command, log)
   }
 
-  private func untilEnded() async throws -> Resource? {
-    try await store.wait(for: process) { $0.phase == "Completed" || $0.phase == "Failed" }
+  /// Returns the process when it meets a condition, or `nil` if it is deleted first.
+  private func waitForProcess(until isDone: @Sendable (Typed<V1.Process>) -> Bool) async throws -> Typed<V1.Process>? {
+    let found = try await store.wait(for: process.untyped) { isDone(Typed(expecting: $0)) }
+    return found.map(Typed.init(expecting:))
+  }
+
+  private func untilEnded() async throws -> Typed<V1.Process>? {
+    try await waitForProcess { $0.phase == "Completed" || $0.phase == "Failed" }
   }
 
   func read() async -> ExecSession.Output? {
@@ -90,9 +97,9 @@ actor AttachedRun: CommandSession {
       if log == nil, let piece = try? await command?.read() { return .output(piece) }
       let ended = try await untilEnded()
       command?.close()
-      guard let code = ended?.processStatus.exitCode else {
-        ending.set(ended?.commonStatus.reason == "OOMKilled" ? .signal(9) : .code(125))
-        return .errors(Array("aether: \(ended?.commonStatus.message ?? "the process was deleted")\n".utf8))
+      guard let code = ended?.status.exitCode else {
+        ending.set(ended?.status.reason == "OOMKilled" ? .signal(9) : .code(125))
+        return .errors(Array("aether: \(ended?.status.message ?? "the process was deleted")\n".utf8))
       }
       ending.set(.code(Int32(clamping: code)))
       return nil

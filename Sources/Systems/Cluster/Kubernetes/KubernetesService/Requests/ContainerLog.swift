@@ -2,6 +2,7 @@ import Async
 import ContainersSchema
 import HTTPClient
 import JSON
+import MachinesSchema
 import Model
 
 import KubernetesClient
@@ -37,7 +38,7 @@ actor ContainerLog: LogSource {
   ) {
     (self.process, self.query, self.client, self.store) = (process, query, client, store)
     self.onlyPrevious = onlyPrevious
-    wantsPrevious = query.tail == nil && process.processStatus.restarts > 0
+    wantsPrevious = query.tail == nil && process.restarts > 0
     isFinishing = !query.follow
   }
 
@@ -119,4 +120,9 @@ actor ContainerLog: LogSource {
       time: UInt64(time.milliseconds / 1000) * 1_000_000_000 + nanoseconds, stream: .output, isPartial: false,
       bytes: Array(line.dropFirst(stamp.utf8.count + 1)))
   }
+}
+
+extension Resource {
+  /// The number of restarts of a process or machine, which are the kinds that have a log.
+  var restarts: Int64 { Typed<V1.Process>(self)?.status.restarts ?? Typed<V1.Machine>(self)?.status.restarts ?? 0 }
 }

@@ -19,7 +19,8 @@ struct ContainerAddress: Sendable {
   /// `nil`: the pod as a whole.
   let container: String?
 
-  init(_ resource: Resource, _ client: KubernetesClient) throws(APIError) {
+  init(_ view: some ResourceView, _ client: KubernetesClient) throws(APIError) {
+    let resource = view.untyped
     guard let pod = resource.record.pod else {
       let message = resource.commonStatus.message ?? "on Kubernetes it exists only while a process runs in it"
       throw APIError(
@@ -85,7 +86,7 @@ struct ContainerRequests: Sendable {
   private func logs() throws -> HTTPResponse {
     let log = try LogRequest(request, hasPrevious: true)
     guard log.query.stream == nil else { throw APIError.notOnKubernetes("stream", "its logs mix both") }
-    guard !log.isPrevious || resource.processStatus.restarts > 0 else {
+    guard !log.isPrevious || resource.restarts > 0 else {
       throw APIError(.failedPrecondition, "process \(resource.metadata.name) has no previous log: it has not restarted")
     }
     return log.response(ContainerLog(of: resource, log.query, onlyPrevious: log.isPrevious, client, store)) { [self] in
@@ -101,13 +102,13 @@ struct ContainerRequests: Sendable {
       throw APIError.notOnKubernetes("reload", "it sends no signals; use `aether restart`, or `aether exec` with kill")
     }
     for _ in 0..<20 {
-      let process = try await store.get(resource.key)
+      let process = try await store.get(V1.Process.self, resource.key)
       // In the store, so that the request outlasts this daemon.
       var record = process.record
       record.turn += 1
-      var status = process.processStatus
+      var status = process.status
       status.kubernetes = record
-      if process.processSpec.stopped != true {
+      if process.spec.stopped != true {
         status.phase = "Starting"
         status[.conditions] = nil
       }

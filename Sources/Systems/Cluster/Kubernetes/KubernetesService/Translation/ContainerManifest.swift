@@ -16,16 +16,24 @@ struct Limits: Equatable {
   }
 }
 
+/// The limits that both cells and processes have.
+private protocol CPUAndMemoryLimits {
+  var cpu: Int64? { get }
+  var memory: Int64? { get }
+}
+
+extension V1.Cell.Spec.Limits: CPUAndMemoryLimits {}
+extension V1.Process.Spec.Limits: CPUAndMemoryLimits {}
+
 extension Workload {
   /// Kubernetes limits containers, not pods: those without a limit of their own divide what the others leave.
   func limits(of container: Container) throws(Refusal) -> Limits {
-    func share(_ field: String, least: Int64, _ amount: (V1.Cell.Spec.Limits) -> Int64?) throws(Refusal) -> Int64? {
-      // A process has these limits of a cell, too.
-      let own = amount(container.process.cellSpec.limits)
-      let whole = [cell, container.cell].compactMap { amount($0.cellSpec.limits) }.min()
+    func share(_ field: String, least: Int64, _ amount: (any CPUAndMemoryLimits) -> Int64?) throws(Refusal) -> Int64? {
+      let own = amount(container.process.spec.limits)
+      let whole = [cell, container.cell].compactMap { amount($0.spec.limits) }.min()
       guard let whole else { return own }
       guard !container.isInit, main.count > 1 else { return min(own ?? whole, whole) }
-      let declared = main.compactMap { amount($0.process.cellSpec.limits) }
+      let declared = main.compactMap { amount($0.process.spec.limits) }
       let (left, others) = (declared.reduce(whole) { max(-1, $0 - $1) }, Int64(main.count - declared.count))
       guard left >= others * least else {
         throw cell.fields["limits"][field].refusal(
@@ -51,12 +59,12 @@ extension Workload.Container {
     if user == 0, isRestricted {
       throw field.refusal("is root, which kubernetes.podSecurity: restricted forbids", "use another, such as 1000")
     }
-    return (user, ids.dropFirst().first ?? process.processSpec.group ?? user)
+    return (user, ids.dropFirst().first ?? process.spec.group ?? user)
   }
 
   /// An item of `containers`, without its limits and mounts.
   func manifest(_ settings: KubernetesSettings) throws(Refusal) -> JSON {
-    let (spec, root) = (process.processSpec, cell.cellSpec.root)
+    let (spec, root) = (process.spec, cell.spec.root)
     let (user, group) = try identity(settings)
     let pull = root.pull == .always ? "Always" : root.pull == .never ? "Never" : "IfNotPresent"
     let variables = process.variables.map { name, text, use -> JSON in
@@ -86,7 +94,7 @@ extension Workload.Container {
 
   /// Where the process could be root anyway, a setuid program gives it nothing more.
   private func allowsSetuid(_ settings: KubernetesSettings) throws(Refusal) -> Bool {
-    let spec = cell.cellSpec
+    let spec = cell.spec
     guard spec.container == true else { return false }
     if settings.podSecurity == .baseline { return spec.noNewPrivileges != true && spec.namespaces.user }
     if spec.noNewPrivileges == false {
@@ -111,7 +119,7 @@ extension Workload.Container {
     }
     // `--cap-add` lists root's default set there, of which a pod gets what the standard allows, as it does without a list.
     let setuid = try names("setuidCapabilities", accepted: Hardening.baselineCapabilities + ["NET_RAW"])
-    guard process.processSpec.has(.capabilities) else {
+    guard process.spec.has(.capabilities) else {
       // Entry points of images expect them, to prepare files and become another user.
       return settings.podSecurity == .baseline ? allowed : []
     }
@@ -120,7 +128,7 @@ extension Workload.Container {
   }
 
   private func probe(_ role: V1.Process.Spec.Probes.Field) -> JSON? {
-    guard let json = process.processSpec.probes?[role] else { return nil }
+    guard let json = process.spec.probes?[role] else { return nil }
     let probe = V1.Process.Spec.Probes.Readiness(json)
     var (period, failures) = (probe.interval.wholeSeconds, probe.failures)
     // As on our own nodes, a start is noticed soon, and it is the time that counts.

@@ -46,7 +46,10 @@ struct ObjectKey: Hashable, Comparable, CustomStringConvertible {
 
   /// Of a Secret, a Config, or the credentials for a registry.
   init(values key: ResourceKey) { self.init(.secret, Names.object(key.name, key.owner, key.kind, key.name)) }
-  init(claimOf volume: Resource) { self.init(.claim, Names.object(volume.metadata.name, volume.metadata.uid)) }
+  init(claimOf volume: some ResourceView) {
+    let metadata = volume.untyped.metadata
+    self.init(.claim, Names.object(metadata.name, metadata.uid))
+  }
 }
 
 /// An object as we want it. A member that is `null` must be absent.

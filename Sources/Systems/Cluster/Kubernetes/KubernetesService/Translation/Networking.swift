@@ -12,7 +12,7 @@ struct Networking {
   private static let groupLabel = "aether/group"
   private static let policyLabel = "aether/policy"
 
-  private let cell: Resource
+  private let cell: Part<V1.Cell>
   private let tenancy: Tenancy
   /// `nil`: it may do nothing.
   private(set) var policy: Manifest?
@@ -32,12 +32,12 @@ struct Networking {
   }
 
   /// - Parameter networks: `spec` of those that are declared, by name.
-  init(_ cell: Resource, networks: [String: JSON], _ tenancy: Tenancy) throws(Refusal) {
+  init(_ cell: Part<V1.Cell>, networks: [String: JSON], _ tenancy: Tenancy) throws(Refusal) {
     (self.cell, self.tenancy) = (cell, tenancy)
     try check()
     labels[Self.groupLabel] = Names.digest(owner, cell.group)
     for name in cell.networkNames { labels[Self.label("network", owner, name)] = "member" }
-    if cell.cellSpec.network != nil {
+    if cell.spec.network != nil {
       for name in names() { labels[Self.label("name", owner, name)] = "named" }
       for (name, value) in cell.metadata.labels { labels[Self.label("label", name, value)] = "labelled" }
     }
@@ -71,7 +71,7 @@ struct Networking {
     }
   }
 
-  var hasClients: Bool { !cell.cellSpec.ports.isEmpty || !cell.memberships.isEmpty }
+  var hasClients: Bool { !cell.spec.ports.isEmpty || !cell.memberships.isEmpty }
 
   // MARK: Published ports
 
@@ -85,7 +85,7 @@ struct Networking {
   func services(holdsClients: Bool) -> [Manifest] {
     [false, true].compactMap { isPublic in
       var ports: [JSON] = []
-      for port in cell.cellSpec.ports where Self.isPublic(port) == isPublic {
+      for port in cell.spec.ports where Self.isPublic(port) == isPublic {
         let (transport, number) = (port.protocol == .udp ? "UDP" : "TCP", port[.hostPort] ?? port.port.json)
         let name = JSON.string("\(transport.lowercased())-\(number.text())")
         guard !ports.contains(where: { $0["name"] == name }) else { continue }
@@ -105,7 +105,7 @@ struct Networking {
   private var publishedRules: [JSON] {
     let foreign: JSON = ["key": .string(Tenancy.installationLabel), "operator": "DoesNotExist"]
     let cluster: JSON = [["namespaceSelector": [:], "podSelector": ["matchExpressions": [foreign]]]]
-    return cell.cellSpec.ports.map { port in
+    return cell.spec.ports.map { port in
       let rule: JSON = ["ports": [["protocol": port.protocol == .udp ? "UDP" : "TCP", "port": port.port.json]]]
       return Self.isPublic(port) ? rule : rule.with(["from": cluster])
     }
@@ -134,7 +134,7 @@ struct Networking {
   }
 
   var hosts: [JSON] {
-    (cell.cellSpec.network?.hosts ?? [:]).map { ["ip": $0.value.json, "hostnames": [.string($0.name.lowercased())]] }
+    (cell.spec.network?.hosts ?? [:]).map { ["ip": $0.value.json, "hostnames": [.string($0.name.lowercased())]] }
   }
 
   /// The names of a pod that has an address. The garbage collector removes them with the pod.
@@ -143,7 +143,7 @@ struct Networking {
     return cell.memberships.compactMap { membership in
       let endpoints = Set(names(in: membership).map { $0.lowercased() }).filter(Names.isLabel).sorted().map { name in
         // The name of a deployment stands for its ready replicas.
-        let conditions: JSON = ["ready": .bool(isReady || cell.cellSpec.replica != true)]
+        let conditions: JSON = ["ready": .bool(isReady || cell.spec.replica != true)]
         return JSON.object(["addresses": [.string(address)], "hostname": .string(name), "conditions": conditions])
       }
       guard !endpoints.isEmpty else { return nil }

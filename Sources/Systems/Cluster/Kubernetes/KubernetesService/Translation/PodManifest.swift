@@ -19,14 +19,14 @@ struct PodManifest {
   var claims: [ResourceKey: String] = [:]
   var pullSecrets: [String] = []
 
-  private var cell: Resource { workload.cell }
+  private var cell: Part<V1.Cell> { workload.cell }
   private var hasSidecars: Bool { workload.policy == "always" && tenancy.minorVersion >= 29 }
   private var settings: KubernetesSettings { tenancy.settings }
 
   /// `nil`: it waits for its node, since two that write to one volume would damage it.
   var patience: Int64? {
 
-    let hasVolumes = workload.containers.contains { $0.cell.cellSpec.mounts.contains { $0.volume != nil } }
+    let hasVolumes = workload.containers.contains { $0.cell.spec.mounts.contains { $0.volume != nil } }
     return placement.onNodeLoss ?? (hasVolumes ? .wait : .move) == .move ? placement.moveAfter.components.seconds : nil
   }
 
@@ -47,7 +47,7 @@ struct PodManifest {
     var (initial, main): ([JSON], [JSON]) = ([], [])
     let drain =
       networking.hasClients && tenancy.minorVersion >= 30
-      ? workload.containers.last?.process.processSpec.stop.drainPeriod.wholeSeconds ?? 0 : 0
+      ? workload.containers.last?.process.spec.stop.drainPeriod.wholeSeconds ?? 0 : 0
     for (index, container) in workload.containers.enumerated() {
       let json = try container.manifest(settings).with([
         "resources": try workload.limits(of: container).json, "volumeMounts": .list(mounts(of: container, &volumes)),
@@ -65,9 +65,9 @@ struct PodManifest {
         main.append(json)
       }
     }
-    let grace = workload.main.reduce(drain) { $0 + $1.process.processSpec.stop.gracePeriod.wholeSeconds }
-    let hostname = (cell.cellSpec.hostname ?? ResourceName.leaf(cell.metadata.name)).lowercased()
-    let hasInit = workload.containers.contains { $0.cell.cellSpec.hasInit == true }
+    let grace = workload.main.reduce(drain) { $0 + $1.process.spec.stop.gracePeriod.wholeSeconds }
+    let hostname = (cell.spec.hostname ?? ResourceName.leaf(cell.metadata.name)).lowercased()
+    let hasInit = workload.containers.contains { $0.cell.spec.hasInit == true }
     // The pause container is then process 1, and reaps orphans.
     let sharesPids: JSON? = hasInit ? .bool(true) : .none
     return try hardened().with([
@@ -76,7 +76,7 @@ struct PodManifest {
       "restartPolicy": .string(["always": "Always", "never": "Never"][workload.policy] ?? "OnFailure"),
       // With 0, Kubernetes forgets a pod before its containers have ended.
       "terminationGracePeriodSeconds": .integer(max(1, grace)),
-      "runtimeClassName": cell.cellSpec.isolation == .machine ? .string(settings.runtimeClass) : .none,
+      "runtimeClassName": cell.spec.isolation == .machine ? .string(settings.runtimeClass) : .none,
       "shareProcessNamespace": sharesPids,
       "imagePullSecrets": .list(pullSecrets.map { ["name": .string($0)] }),
       "tolerations": Self.tolerations(patience: patience),
@@ -101,14 +101,14 @@ struct PodManifest {
   }
 
   private func hardened() throws(Refusal) -> JSON {
-    let groups = workload.containers.first?.process.processSpec.supplementaryGroups ?? []
-    if let other = workload.containers.first(where: { $0.process.processSpec.supplementaryGroups != groups }) {
+    let groups = workload.containers.first?.process.spec.supplementaryGroups ?? []
+    if let other = workload.containers.first(where: { $0.process.spec.supplementaryGroups != groups }) {
       throw other.process.fields["supplementaryGroups"].refusal(
         "differs from that of the first container, and Kubernetes has one list for a pod", "use the same in all")
     }
     let group = claims.isEmpty ? nil : try workload.main.first?.identity(settings).group
     let spec = Hardening.pod(volumeGroup: group, mayBeRoot: settings.podSecurity == .baseline)
-    let sysctls = cell.cellSpec.sysctls.map { JSON.object(["name": .string($0.name), "value": $0.value.json]) }
+    let sysctls = cell.spec.sysctls.map { JSON.object(["name": .string($0.name), "value": $0.value.json]) }
     let context = spec["securityContext"]?.with([
       "supplementalGroups": groups.nonEmpty?.json, "sysctls": .list(sysctls),
     ])
@@ -121,7 +121,7 @@ struct PodManifest {
       return ["emptyDir": JSON.object(inMemory ? ["medium": "Memory"] : [:]).with(["sizeLimit": limit])]
     }
     var mounts: [JSON] = []
-    for mount in container.cell.cellSpec.mounts {
+    for mount in container.cell.spec.mounts {
       var (name, volume) = (Names.object("mount", container.name, mount.target), JSON.null)
       var (subPath, isReadOnly) = (mount[.subPath], mount.mode == .readOnly)
       if let source = container.cell.source(of: mount), source.kind == V1.Volume.kind {
@@ -133,7 +133,7 @@ struct PodManifest {
         volume = ["secret": secret.with(["items": mount[.key].map { [["key": $0, "path": $0]] }])]
         (subPath, isReadOnly) = (mount[.key], true)
       } else if let shared = mount.emptyDir {
-        let declared = cell.cellSpec.emptyDirs.first { $0.name == shared }
+        let declared = cell.spec.emptyDirs.first { $0.name == shared }
         name = Names.object("shared", shared)
         volume = directory(inMemory: declared?.medium == .memory, bytes: declared?.size)
       } else {
@@ -144,7 +144,7 @@ struct PodManifest {
         JSON.object(["name": .string(name), "readOnly": .bool(isReadOnly)])
           .with(["mountPath": mount[.target], "subPath": subPath]))
     }
-    if let bytes = cell.cellSpec.shmSize, !mounts.contains(where: { $0["mountPath"] == "/dev/shm" }) {
+    if let bytes = cell.spec.shmSize, !mounts.contains(where: { $0["mountPath"] == "/dev/shm" }) {
       volumes["shm"] = directory(inMemory: true, bytes: bytes)
       mounts.append(["name": "shm", "mountPath": "/dev/shm"])
     }

@@ -43,9 +43,11 @@ struct Fields {
   func refusal(_ problem: String, _ advice: String) -> Refusal { Refusal(resource, path, problem, advice) }
 }
 
-extension Resource {
-  var fields: Fields { Fields(key, spec) }
+extension ResourceView {
+  var fields: Fields { Fields(untyped.key, untyped.spec) }
+}
 
+extension Part<V1.Cell> {
   /// Refuses what no cell can have on Kubernetes.
   func checkCell() throws(Refusal) {
     try fields.allow(
@@ -72,7 +74,7 @@ extension Resource {
         "target", "mode", "volume", "subPath", "secret", "config", "key", "permissions", "emptyDir", "tmpfs",
         only: ["copy": false, "user": 0, "group": 0, "noexec": false])
     }
-    if let name = cellSpec.hostname, !Names.isLabel(name.lowercased()) {
+    if let name = spec.hostname, !Names.isLabel(name.lowercased()) {
       throw fields["hostname"].refusal("is not a host name for Kubernetes", "use up to 63 of a-z, 0-9 and -")
     }
     guard !isPod else { return }
@@ -84,19 +86,21 @@ extension Resource {
       throw image.refusal("names an image in the store of a daemon", "copy it to a registry, and use its name there")
     }
   }
+}
 
+extension Part<V1.Process> {
   func checkProcess() throws(Refusal) {
     try fields.allow(
       "command", "args", "environment", "directory", "user", "group", "supplementaryGroups", "tty", "limits",
       "capabilities", "setuidCapabilities", "restart", "stop", "stopped", "probes", "onChange", "stdinOpen",
       only: ["seccomp": "default", "keepDescendants": false])
-    if processSpec.onChange == .reload {
+    if spec.onChange == .reload {
       throw fields["onChange"].refusal("is reload, but Kubernetes sends no signals", "use restart or ignore")
     }
     try fields["limits"].allow("cpu", "memory", only: ["coreSize": 0])
     try fields["restart"].allow("policy")
     try fields["stop"].allow("gracePeriod", "drainPeriod", "signal")
-    if SignalName.number(processSpec.stop.signal) != SignalName.number("SIGTERM") {
+    if SignalName.number(spec.stop.signal) != SignalName.number("SIGTERM") {
       throw Refusal(key, "spec.stop.signal")
     }
   }

@@ -2,7 +2,6 @@ import CommonSchema
 import ContainersSchema
 import Images
 import JSON
-import MachinesSchema
 import Model
 import OperationsSchema
 
@@ -11,33 +10,20 @@ struct Workload {
   struct Container {
     /// As Kubernetes knows it.
     let name: String
-    let cell: Resource
-    let process: Resource
+    let cell: Part<V1.Cell>
+    let process: Part<V1.Process>
     var isInit = false
 
-    init(_ name: String, cell: Resource, process: Resource, isInit: Bool = false) {
+    init(_ name: String, cell: Part<V1.Cell>, process: Part<V1.Process>, isInit: Bool = false) {
       (self.name, self.cell, self.process, self.isInit) = (Names.label(name), cell, process, isInit)
     }
 
-    var policy: String { process.processSpec.restart.policy.rawValue }
-
-    /// Of what makes a process that has ended run again: its own specification, and requests to restart it.
-    var fingerprint: String {
-      Names.digest([process.processSpec.without(.stopped, .onChange).json, .integer(process.record.turn)])
-    }
-
-    /// Its status says that it has ended for good, which holds also when its pod is gone.
-    var hasEnded: Bool {
-      guard ["Completed", "Failed"].contains(process.phase) else { return false }
-      // Without a record it has ended on another node.
-      guard process.commonStatus.kubernetes != nil else {
-        return process.observedGeneration == process.metadata.generation
-      }
-      return process.record.fingerprint == fingerprint
-    }
+    var policy: String { process.spec.restart.policy.rawValue }
+    var fingerprint: String { process.fingerprint }
+    var hasEnded: Bool { process.hasEnded }
   }
 
-  let cell: Resource
+  let cell: Part<V1.Cell>
   /// In the order of their start.
   let containers: [Container]
   /// The claim of a machine, for which no resource of the kind Volume stands.
@@ -51,48 +37,67 @@ struct Workload {
   }
 
   /// Each process of a cell has a pod of its own, so that the logs of those that have ended stay.
-  static func key(ofPod named: Resource) -> ObjectKey {
-    ObjectKey(.pod, Names.object(named.metadata.name, named.metadata.uid))
+  static func key(ofPod named: some ResourceView) -> ObjectKey {
+    ObjectKey(.pod, Names.object(named.untyped.metadata.name, named.untyped.metadata.uid))
   }
 
-  var key: ObjectKey { Self.key(ofPod: cell.isPod ? cell : containers.first?.process ?? cell) }
+  var key: ObjectKey {
+    guard !cell.isPod, let process = containers.first?.process else { return Self.key(ofPod: cell) }
+    return Self.key(ofPod: process)
+  }
 
   /// Changes with all that needs a new pod. It is made from what users declare, so that neither an upgrade nor a changed
   /// setting replaces running pods.
   var fingerprint: String {
     var parts: [JSON] = [
-      cell.cellSpec.only(.limits, .hostname, .sysctls, .emptyDirs, .shmSize, .isolation).json, cell.networkNames.json,
-      cell.cellSpec.network?[.hosts] ?? [:],
+      cell.spec.only(.limits, .hostname, .sysctls, .emptyDirs, .shmSize, .isolation).json, cell.networkNames.json,
+      cell.spec.network?[.hosts] ?? [:],
     ]
     for container in containers {
-      let fixed = container.cell.cellSpec.only(.root, .mounts, .container, .hasInit, .noNewPrivileges)
+      let fixed = container.cell.spec.only(.root, .mounts, .container, .hasInit, .noNewPrivileges)
       parts += [fixed.json, .string(container.fingerprint)]
     }
     return Names.digest(.array(parts))
   }
 }
 
-extension Resource {
-  var isPod: Bool { kind == V1.Cell.kind && cellSpec.pod == true }
-  /// The member of a status in which we keep what must outlast the daemon.
-  var record: V1.KubernetesPlace { commonStatus.kubernetes ?? .empty }
+extension Part<V1.Cell> {
+  var isPod: Bool { spec.pod == true }
 
   /// The deployment or pod that this cell is a replica of, or else the cell itself.
-  var group: String { cellSpec.replica == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
+  var group: String { spec.replica == true ? ResourceName.parent(metadata.name) ?? metadata.name : metadata.name }
 
   var memberships: [V1.Cell.Spec.Network.Other] {
-    guard let network = cellSpec.network else { return [] }
+    guard let network = spec.network else { return [] }
     return (network.name == nil ? [] : [.init(network.json)]) + network.others
   }
   var networkNames: [String] { memberships.map(\.name) }
+}
 
-  /// Of a process, by name. One that refers to a secret or config has the fields of a mount that does.
-  var variables: [(name: String, text: String?, use: V1.Cell.Spec.Mount)] {
-    processSpec.environment.sorted { $0.name < $1.name }.map { ($0, $1.text, .init($1.json)) }
+extension Part<V1.Process> {
+  /// A digest of what makes a process that has ended run again: its own specification, and requests to restart it.
+  var fingerprint: String { Names.digest([spec.without(.stopped, .onChange).json, .integer(record.turn)]) }
+
+  /// Whether the status says that the process has ended permanently, which also holds when its pod is gone.
+  var hasEnded: Bool {
+    guard ["Completed", "Failed"].contains(phase) else { return false }
+    // Without a record it has ended on another node.
+    guard untyped.commonStatus.kubernetes != nil else { return untyped.observedGeneration == metadata.generation }
+    return record.fingerprint == fingerprint
   }
 
+  /// The environment, sorted by name. A variable that refers to a secret or config has the fields of a mount that does.
+  var variables: [(name: String, text: String?, use: V1.Cell.Spec.Mount)] {
+    spec.environment.sorted { $0.name < $1.name }.map { ($0, $1.text, .init($1.json)) }
+  }
+}
+
+extension ResourceView {
+  /// The member of a status in which we keep what must outlast the daemon.
+  var record: V1.KubernetesPlace { untyped.commonStatus.kubernetes ?? .empty }
+
   func sibling(_ kind: String, _ name: String) -> ResourceKey {
-    ResourceKey(owner: metadata.owner, kind: kind, name: name)
+    ResourceKey(owner: untyped.metadata.owner, kind: kind, name: name)
   }
 
   /// The secret, config or volume that a mount or a variable names.
@@ -101,10 +106,9 @@ extension Resource {
       ?? use.volume.map { sibling(V1.Volume.kind, $0) }
   }
 
-  var registry: ResourceKey? {
+  /// Returns the key of the owner's login for the registry of an image.
+  func registry(ofImage image: String?) -> ResourceKey? {
     // An image without a valid name is refused elsewhere.
-    (cellSpec.root.image ?? machineSpec.image).flatMap { try? ImageReference($0) }.map {
-      sibling(Supply.registry, $0.registry)
-    }
+    image.flatMap { try? ImageReference($0) }.map { sibling(Supply.registry, $0.registry) }
   }
 }
