@@ -55,8 +55,10 @@ struct Candidate: Sendable {
     allocated.memoryBytes += Int64(sign) * workload.memoryBytes
     allocated.workloads += Int64(sign)
     if sign > 0 { residents.insert(workload.key) } else { residents.remove(workload.key) }
+    assert(allocated.workloads == Int64(residents.count), "\(workload.key) was added or removed twice")
     for port in workload.needs.ports {
       let count = ports[port]?[workload.portHolder] ?? 0
+      assert(count + sign >= 0, "port \(port) was released more often than it was taken")
       ports[port, default: [:]][workload.portHolder] = count + sign == 0 ? nil : count + sign
       if ports[port]?.isEmpty == true { ports[port] = nil }
     }

@@ -75,8 +75,8 @@ struct Content: Sendable {
       case .leader: throw APIError(.forbidden, "only the leader knows of moves")
       case .worker(let node), .follower(let node):
         let frames = Frames(stream)
-        let held = try await frames.document().arrayValue ?? []
-        try await frames.send(.array(mover.abandoned(among: held.map(HeldResource.init), on: node).map(JSON.string)))
+        let held = try await (frames.document().arrayValue ?? []).map { try HeldResource($0) }
+        try await frames.send(.array(mover.abandoned(among: held, on: node).map(JSON.string)))
       }
     }
   }

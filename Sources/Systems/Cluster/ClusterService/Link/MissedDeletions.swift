@@ -13,11 +13,34 @@ enum MissedDeletions {
   private static let purpose = "missed-deletions"
   private static let resourcesMax = 1_000_000
 
+  /// A resource that a worker asks about.
+  private struct Candidate {
+    let owner: String
+    let kind: String
+    let uid: String
+
+    init(_ resource: Resource) {
+      owner = resource.metadata.owner
+      kind = resource.kind
+      uid = resource.metadata.uid
+    }
+
+    /// Throws if a field is missing, since a resource that cannot be looked up would count as deleted.
+    init(_ json: JSON) throws(APIError) {
+      guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+        let uid = json["uid"]?.stringValue
+      else { throw APIError(.invalid, "a resource in the question lacks its owner, kind or uid") }
+      self.owner = owner
+      self.kind = kind
+      self.uid = uid
+    }
+
+    var json: JSON { ["owner": .string(owner), "kind": .string(kind), "uid": .string(uid)] }
+  }
+
   /// Asks the leader which of these resources were deleted, and returns their uids. It runs on a worker.
   static func among(_ resources: [Resource], over links: any Links) async throws -> Set<String> {
-    let question: [JSON] = resources.map {
-      ["owner": .string($0.metadata.owner), "kind": .string($0.kind), "uid": .string($0.metadata.uid)]
-    }
+    let question = resources.map { Candidate($0).json }
     do {
       return try await links.open(purpose, [:], to: .leader) { stream in
         let frames = Frames(stream)
@@ -36,12 +59,12 @@ enum MissedDeletions {
     links.handle(purpose) { peer, _, stream in
       guard case .worker(let node) = peer else { throw APIError(.forbidden, "only a worker can ask this") }
       let frames = Frames(stream)
-      let asked = try await frames.list(countMax: resourcesMax)
-      var gone = Set(asked.compactMap { $0["uid"]?.stringValue }).subtracting(roster.discarded.value)
+      let asked = try await frames.list(countMax: resourcesMax).map { try Candidate($0) }
+      var gone = Set(asked.map(\.uid)).subtracting(roster.discarded.value)
       // Resources are compared by uid, because a restore from the trash can change a name.
       for kind in gateway.kinds.placed {
-        let ofKind = asked.filter { $0["kind"]?.stringValue == kind.kind }
-        for owner in Set(ofKind.compactMap { $0["owner"]?.stringValue }.map(ExactString.init)) {
+        let ofKind = asked.filter { $0.kind == kind.kind }
+        for owner in Set(ofKind.map(\.owner).map(ExactString.init)) {
           gone.subtract(try await gateway.store.all(kind: kind.kind, owner: owner.text).map(\.metadata.uid))
         }
       }

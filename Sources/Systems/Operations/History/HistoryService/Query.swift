@@ -41,11 +41,14 @@ extension Query {
     self.init(subject: subject, since: since, until: until, stepMilliseconds: shortest.rounded(upTo: unit))
   }
 
-  init(_ json: JSON) {
-    self.init(
-      subject: ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text),
-      createdAt: json["createdAt"].whole, since: json["since"].whole, until: json["until"].whole,
-      stepMilliseconds: max(1, json["step"].whole))
+  init(_ json: JSON) throws(APIError) {
+    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+      let name = json["name"]?.stringValue, let createdAt = json["createdAt"]?.integerValue,
+      let since = json["since"]?.integerValue, let until = json["until"]?.integerValue,
+      let step = json["step"]?.integerValue
+    else { throw APIError(.invalid, "the query for a history is incomplete") }
+    let subject = ResourceKey(owner: owner, kind: kind, name: name)
+    self.init(subject: subject, createdAt: createdAt, since: since, until: until, stepMilliseconds: max(1, step))
   }
 
   var json: JSON {

@@ -16,17 +16,18 @@ struct BackupCalls: Sendable {
 
   init(_ context: ServiceContext) {
     let local = NodeBackups(context)
-    backUp = NodeCall("backup") { try await local.backUp($0, $1) }
-    list = NodeCall("backup-list") { request, _ in try await local.list(request) }
-    verify = NodeCall("backup-verify") { try await local.verify($0, $1) }
-    fetch = NodeCall("backup-fetch") { try await local.fetch($0, $1) }
+    backUp = NodeCall("backup") { try await local.backUp(BackUpRequest($0), $1) }
+    list = NodeCall("backup-list") { request, _ in try await local.list(RepositoryRequest(request)) }
+    verify = NodeCall("backup-verify") { try await local.verify(RepositoryRequest($0), $1) }
+    fetch = NodeCall("backup-fetch") { try await local.fetch(FetchRequest($0), $1) }
     secrets = context.service((any SecretSource).self)
   }
 
   var routes: [Route] { [backUp, list, verify, fetch].map(\.route) }
 
   /// Returns the request with which each node opens its repository. This node comes last.
-  func requests(for backup: Resource, _ gateway: Gateway) async throws -> [(node: String?, request: JSON)] {
+  func requests(for backup: Resource, _ gateway: Gateway) async throws -> [(node: String?, request: RepositoryRequest)]
+  {
     let spec = try BackupSpec(backup.spec)
     var environment: [String: String] = [:]
     for (name, value) in try await secrets?.secret(spec.secret, owner: backup.metadata.owner) ?? [:] {
@@ -45,7 +46,7 @@ struct BackupCalls: Sendable {
       let nodeRestic = isWorker ? restic.forWorker(node ?? "") : restic
       return (
         node,
-        ["restic": nodeRestic.json, "spec": spec.json.with(["hooks": .none]), "plan": .string(backup.metadata.uid)]
+        RepositoryRequest(restic: nodeRestic, spec: spec.json.with(["hooks": .none]), plan: backup.metadata.uid)
       )
     }
   }

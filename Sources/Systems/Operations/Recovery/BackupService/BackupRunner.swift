@@ -150,7 +150,7 @@ actor BackupRunner {
       do { try await hook.run(hook.before, of: backup, gateway, on: loop) } catch { run.problems.append(error.message) }
     }
     // After a failed hook the backup is still made, but no old backup is pruned.
-    let failedHooks = JSON(texts: run.problems)
+    let failedHooks = run.problems
     do {
       if isInterrupted { throw APIError(.unavailable, "the daemon was killed during the backup") }
       // The leader comes last: a restored worker must not know more than its control plane.
@@ -159,8 +159,8 @@ actor BackupRunner {
         let repository = prefix + spec.repository
         let creates = histories[backup.metadata.uid]?.repositories.contains(repository) != true
         do {
-          let request = request.with(["run": .string(run.id), "creates": .bool(creates), "problems": failedHooks])
-          let result = V1.BackupRun(try await calls.backUp(request, on: node, gateway) { report(prefix + $0) })
+          let request = BackUpRequest(repository: request, run: run.id, creates: creates, problems: failedHooks)
+          let result = V1.BackupRun(try await calls.backUp(request.json, on: node, gateway) { report(prefix + $0) })
           histories[backup.metadata.uid]?.repositories.insert(repository)
           run.problems += result.problems.filter { !run.problems.contains($0) }.map { prefix + $0 }
           run.warnings += result.warnings.map { prefix + $0 }

@@ -72,7 +72,7 @@ public final class BackupService: Service {
         let requests = try await calls.requests(for: backup(request, context), gateway)
         return .progress { report in
           for (node, request) in requests {
-            try await calls.verify(request, on: node, gateway) { text in
+            try await calls.verify(request.json, on: node, gateway) { text in
               report((node.map { "node \($0): " } ?? "") + text)
             }
           }
@@ -92,7 +92,9 @@ public final class BackupService: Service {
     for (node, request) in try await calls.requests(for: backup, gateway) {
       do {
         items +=
-          try await calls.list(request, on: node, gateway).arrayValue?.map { $0.with(["node": node.map(JSON.string)]) }
+          try await calls.list(request.json, on: node, gateway).arrayValue?.map {
+            $0.with(["node": node.map(JSON.string)])
+          }
           ?? []
       } catch { problems.append((node.map { "node \($0): " } ?? "") + error.message) }
     }
@@ -128,12 +130,9 @@ public final class BackupService: Service {
     guard let request = requests.first(where: { $0.node == node })?.request else {
       throw APIError.invalid("node", "is \"\((node ?? "").prefix(80))\"", accepted: "a node of the cluster")
     }
-    let wanted = request.with([
-      "kind": .string(key.kind), "name": .string(key.name), "owner": .string(key.owner), "as": .string(name),
-      "from": run.map(JSON.string),
-    ])
+    let wanted = FetchRequest(repository: request, key: key, copyName: name, run: run)
     return .progress { [calls] report in
-      var resource = try Resource(json: await calls.fetch(wanted, on: node, gateway, onProgress: report))
+      var resource = try Resource(json: await calls.fetch(wanted.json, on: node, gateway, onProgress: report))
       guard resource.key == key else { throw APIError(.unavailable, "the node restored a different resource") }
       // A copy is not part of the original's set or Compose project, which would prune it.
       if name != key.name {

@@ -29,8 +29,8 @@ actor NodeBackups {
   }
 
   /// Returns the restic client for a request, after checking that the repository is not inside the state folder.
-  private func restic(_ request: JSON) throws -> Restic {
-    var restic = Restic(request["restic"] ?? .null)
+  private func restic(_ request: RepositoryRequest) throws -> Restic {
+    var restic = request.restic
     try Files.makeDirectories(layout.workFolder, mode: 0o700)
     restic.cache = layout.workFolder + "/cache"
     guard !Restic.isRemote(restic.repository) else { return restic }
@@ -54,10 +54,10 @@ actor NodeBackups {
   }
 
   /// Returns this node's snapshots. Outside a cluster, they include those from before the host was renamed.
-  private func ownSnapshots(_ restic: Restic, _ request: JSON) async throws -> [Snapshot] {
+  private func ownSnapshots(_ restic: Restic, _ request: RepositoryRequest) async throws -> [Snapshot] {
     let all = try await restic.snapshots()
     guard layout.context.membership.node == nil else { return all.filter { $0.host == host } }
-    let own = all.filter { $0.host == host || $0.plan == request["plan"].text }
+    let own = all.filter { $0.host == host || $0.plan == request.plan }
     return own.isEmpty && Set(all.map(\.host)).count == 1 ? all : own
   }
 
@@ -71,31 +71,30 @@ actor NodeBackups {
 
   // MARK: Backing up
 
-  /// Makes a backup, verifies the repository and prunes old backups. The request also has `run`, `problems` and
-  /// `creates`, which says whether a missing repository is created.
-  func backUp(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
+  /// Makes a backup, verifies the repository and prunes old backups.
+  func backUp(_ request: BackUpRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
     try await exclusively(report) {
-      let restic = try restic(request)
-      let spec = try BackupSpec(request["spec"] ?? .null)
-      let plan = request["plan"].text
+      let restic = try restic(request.repository)
+      let spec = try BackupSpec(request.repository.spec)
+      let plan = request.repository.plan
       guard DiskSpace(at: layout.state)?.isFull != true else {
         throw APIError(
           .failedPrecondition, "the disk of the state directory is full, and a backup needs room for its copies")
       }
       report("opening the repository")
       let usedMarker = try markerPath("used-by-" + plan, restic)
-      let earlier = try await open(restic, creates: request["creates"] == true && !Files.exists(usedMarker)).filter {
+      let earlier = try await open(restic, creates: request.creates && !Files.exists(usedMarker)).filter {
         $0.plan == plan && $0.host == host
       }
       if !Files.exists(usedMarker) { try Files.replace(usedMarker, with: [], durable: false) }
       let lastRun = earlier.last { $0.role == .complete }?.run
       var capture = Capture(
         layout, restic, pauseLimit: spec.pauseLimit,
-        arguments: { [host] in ["--host=" + host, "--tag=" + Snapshot.tags(plan: plan, run: request["run"].text, $0)] },
+        arguments: { [host] in ["--host=" + host, "--tag=" + Snapshot.tags(plan: plan, run: request.run, $0)] },
         onProgress: report)
       do {
         try await capture.run(
-          parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request["problems"].words)
+          parent: earlier.last { $0.run == lastRun && $0.role == .base }?.id, problems: request.problems)
       } catch {
         // Prune anyway, so that a smaller `keep` makes room for the next attempt. The first error is the one to report.
         if (error as? APIError)?.cause == .diskFull, try !Files.exists(markerPath("unverified", restic)) {
@@ -180,7 +179,7 @@ actor NodeBackups {
 
   // MARK: Reading
 
-  func verify(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
+  func verify(_ request: RepositoryRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
     try await exclusively(report) {
       _ = try await open(restic(request), creates: false)
       try await verify(restic(request), percent: 100, report)
@@ -188,28 +187,27 @@ actor NodeBackups {
     }
   }
 
-  func list(_ request: JSON) async throws -> JSON {
+  func list(_ request: RepositoryRequest) async throws -> JSON {
     .array(
       try await ownSnapshots(restic(request), request).filter(\.hasManifest).map {
         ["id": .string($0.run), "complete": .bool($0.role == .complete)]
       })
   }
 
-  /// Downloads a copy of one resource into the trash, under a new uid. The request also has `kind`, `name`, `owner`,
-  /// `as` and `from`.
+  /// Downloads a copy of one resource into the trash, under a new uid.
   ///
   /// - Returns: The resource of the copy, with the original's name.
-  func fetch(_ request: JSON, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
-    let key = ResourceKey(owner: request["owner"].text, kind: request["kind"].text, name: request["name"].text)
+  func fetch(_ request: FetchRequest, _ report: @escaping NodeCall.ProgressHandler) async throws -> JSON {
+    let key = request.key
     guard let owner = layout.owners[key.kind], let trash else { throw APIError(.invalid, "a \(key.kind) has no data") }
     return try await exclusively(report) {
-      let restic = try restic(request)
+      let restic = try restic(request.repository)
       // After a crash, the next daemon erases a folder of that name.
       let work = "\(owner.trash)/\(Trash.downloadName)"
       try await Thread.attempt(name: "backup") { try Files.removeTree(work) }
       defer { try? Files.removeTree(work) }
       let download = try await Download(
-        restic, run: request["from"]?.stringValue, among: ownSnapshots(restic, request), into: work + "/download")
+        restic, run: request.run, among: ownSnapshots(restic, request.repository), into: work + "/download")
       let folders = Dictionary(download.manifest.folders.map { ($0.path, $0) }) { $1 }
       guard let held = download.manifest.resources.first(where: { $0.resource.key == key }),
         case let parts = held.files.compactMapValues({ folders[$0] }), parts.count == held.files.count
@@ -231,7 +229,7 @@ actor NodeBackups {
       resource.metadata.createdAt = .now()
       if resource.metadata.deletedAt.take() != nil { resource.metadata.skipsTrash = false }
       var copy = resource
-      copy.metadata.name = request["as"].text
+      copy.metadata.name = request.copyName
       try await owner.reassign(work + "/data", to: copy)
       try await Thread.attempt(name: "backup") { try FileTree.syncFileSystem(of: work) }
       try await trash.put(work + "/data", for: resource)

@@ -30,13 +30,14 @@ public final class TrashService: Service, DataTrash {
     listCall = NodeCall("trash-list") { request, _ in
       .array(await trash.list(owner: request["owner"]?.stringValue, uid: request["id"]?.stringValue))
     }
-    claimCall = NodeCall("trash-claim") { request, _ in try await trash.claim(request["id"].text).json }
+    claimCall = NodeCall("trash-claim") { request, _ in try await trash.claim(ItemRequest(request).id).json }
     eraseCall = NodeCall("trash-erase") { request, _ in
-      try await trash.erase(request["id"].text, because: "it is purged")
+      try await trash.erase(ItemRequest(request).id, because: "it is purged")
       return true
     }
     restoreImageCall = NodeCall("trash-image") { request, _ in
-      try await trash.restoreImage(request["id"].text, as: request["name"]?.stringValue)
+      let request = try ItemRequest(request)
+      try await trash.restoreImage(request.id, as: request.name)
       return true
     }
     for owner in context.dataOwners.values { owner.use(self) }
@@ -77,13 +78,13 @@ public final class TrashService: Service, DataTrash {
         return try await withItem(context, gateway, .delete) { item, caller in
           if gateway.hasApprovals(caller.user) {
             do {
-              let entry = try TrashEntry(await claimCall(item.only(.id).json, on: item.node, gateway))
+              let entry = try TrashEntry(await claimCall(ItemRequest(id: item.id).json, on: item.node, gateway))
               try await gateway.requireApproval(toErase: entry.resource, by: caller)
             } catch let error as APIError where error.code == .notFound {
               // The entry has no data to lose, so no approval is needed.
             }
           }
-          try await eraseCall(item.only(.id).json, on: item.node, gateway)
+          try await eraseCall(ItemRequest(id: item.id).json, on: item.node, gateway)
           return HTTPResponse(status: .noContent)
         }
       },
@@ -95,14 +96,14 @@ public final class TrashService: Service, DataTrash {
   private func restore(_ item: V1.Trash.Item, as name: String?, _ gateway: Gateway, by caller: Caller) async throws
     -> Resource
   {
-    let entry = try TrashEntry(await claimCall(item.only(.id).json, on: item.node, gateway))
+    let entry = try TrashEntry(await claimCall(ItemRequest(id: item.id).json, on: item.node, gateway))
     var resource = entry.resource
     resource.metadata.owner = caller.user
     if entry.isImage {
       // This needs the same permission as loading an image, since any cell of the owner may use it.
       try gateway.authorize(
         .apply, kind: V1.Cell.kind, caller.user.isExactly(caller.account) ? .some : .every, by: caller)
-      try await restoreImageCall(item.only(.id).json.with(["name": name?.json]), on: item.node, gateway)
+      try await restoreImageCall(ItemRequest(id: item.id, name: name).json, on: item.node, gateway)
       resource.metadata.name = name ?? resource.metadata.name
       return resource
     }
@@ -169,5 +170,21 @@ public final class TrashService: Service, DataTrash {
     }
     defer { busy.withLock { _ = $0.remove(id) } }
     return try await body(item, caller)
+  }
+}
+
+/// A request to a node about one item in its trash.
+private struct ItemRequest {
+  let id: String
+  /// The name under which an image is restored, if that is not its own.
+  var name: String?
+
+  var json: JSON { JSON.object(["id": .string(id)]).with(["name": name?.json]) }
+}
+
+extension ItemRequest {
+  init(_ json: JSON) throws(APIError) {
+    guard let id = json["id"]?.stringValue else { throw APIError(.invalid, "the request names no item of the trash") }
+    self.init(id: id, name: json["name"]?.stringValue)
   }
 }

@@ -20,11 +20,14 @@ extension HeldResource {
       key: resource.key, uid: resource.metadata.uid, isArriving: isArriving, keepsData: keepsData, target: target)
   }
 
-  init(_ json: JSON) {
-    self.init(
-      key: ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text),
-      uid: json["uid"].text,
-      isArriving: json["arriving"] == true, keepsData: json["data"] == true, target: json["target"].text)
+  init(_ json: JSON) throws(APIError) {
+    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+      let name = json["name"]?.stringValue, let uid = json["uid"]?.stringValue,
+      let isArriving = json["arriving"]?.boolValue, let keepsData = json["data"]?.boolValue,
+      let target = json["target"]?.stringValue
+    else { throw APIError(.invalid, "the record of a resource that is being moved is incomplete") }
+    let key = ResourceKey(owner: owner, kind: kind, name: name)
+    self.init(key: key, uid: uid, isArriving: isArriving, keepsData: keepsData, target: target)
   }
 
   var json: JSON {

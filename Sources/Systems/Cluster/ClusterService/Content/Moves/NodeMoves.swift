@@ -49,7 +49,7 @@ actor NodeMoves {
     (store, membership, kinds) = (context.store, context.membership, MovableKinds(context))
     path = context.folders.state + "/moves.json"
     guard membership.node != nil, let bytes = try Files.readIfPresent(path, limit: 256 << 20) else { return }
-    let entries = (try JSON.parse(bytes).arrayValue ?? []).map(HeldResource.init)
+    let entries = try (JSON.parse(bytes).arrayValue ?? []).map { try HeldResource($0) }
     let held = Dictionary(entries.map { ($0.uid, $0) }) { $1 }
     self.held = held
     membership.initialHolds.withLock { $0.merge(held.mapValues(\.hold)) { $1 } }

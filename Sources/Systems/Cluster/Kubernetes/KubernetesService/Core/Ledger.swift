@@ -95,6 +95,7 @@ struct Ledger {
   mutating func finish(_ key: ObjectKey, failure: KubernetesError?, at now: Timestamp) {
     guard var attempt = attempts[key], let write = attempt.inFlight.take() else { return }
     inFlightCount -= 1
+    assert(inFlightCount >= 0, "more writes have finished than were started")
     attempt.failure = failure
     if let failure {
       attempt.failures += 1
@@ -149,6 +150,7 @@ struct Ledger {
       writes.append(write)
     }
     queue.removeFirst(taken)
+    assert(queue.count == queued.count, "the queue and its index differ")
     return writes
   }
 
