@@ -28,12 +28,12 @@ struct Candidate: Sendable {
 
     init(_ node: NodeRecord) {
       (labels, taints, kinds, capacity) = (node.labels, node.taints, Set(node.kinds), node.capacity)
-      limitsProcessorTime = node.resource.nodeSpec.capacity?.cpu != nil
+      limitsProcessorTime = node.resource.spec.capacity?.cpu != nil
       (runsOnlyReplicas, isCordoned, isDraining) = (node.runsOnlyReplicas, node.isCordoned, node.isDraining)
       awaitsRecovery = node.awaitsRecovery
       shortage = node.shortage?.what
       shortageDetail = node.shortage?.detail
-      canTunnel = node.resource.nodeStatus.overlay?.publicKey != nil
+      canTunnel = node.resource.status.overlay?.publicKey != nil
       peers = Set(node.peers)
       (isRemoved, awaySince) = (node.resource.isDeleting, node.isConnected ? nil : node.since)
     }
@@ -55,8 +55,10 @@ struct Candidate: Sendable {
     allocated.memoryBytes += Int64(sign) * workload.memoryBytes
     allocated.workloads += Int64(sign)
     if sign > 0 { residents.insert(workload.key) } else { residents.remove(workload.key) }
+    assert(allocated.workloads == Int64(residents.count), "\(workload.key) was added or removed twice")
     for port in workload.needs.ports {
       let count = ports[port]?[workload.portHolder] ?? 0
+      assert(count + sign >= 0, "port \(port) was released more often than it was taken")
       ports[port, default: [:]][workload.portHolder] = count + sign == 0 ? nil : count + sign
       if ports[port]?.isEmpty == true { ports[port] = nil }
     }
