@@ -2,6 +2,7 @@ import Arguments
 import Bytes
 import CommonSchema
 import Glibc
+import HTTP
 import HTTPClient
 import JSON
 import Model
@@ -274,19 +275,5 @@ public struct APIClient: Sendable {
   }
 
   /// `name` encoded as one path segment.
-  public static func segment(_ name: String) -> String {
-    var text = ""
-    for byte in name.utf8 {
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-        UInt8(ascii: "~"):
-        text.unicodeScalars.append(Unicode.Scalar(byte))
-      default:
-        let digits = String(byte, radix: 16, uppercase: true)
-        text += "%" + (digits.count == 1 ? "0" : "") + digits
-      }
-    }
-    return text
-  }
+  public static func segment(_ name: String) -> String { PercentCoding.encode(name) }
 }

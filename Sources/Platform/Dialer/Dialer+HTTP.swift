@@ -1,4 +1,4 @@
-import Bytes
+import HTTP
 import HTTPClient
 import Net
 
@@ -93,7 +93,7 @@ extension Dialer.Route {
       options.resolved = IPNetwork(host) == nil ? "\(host):\(port):\(list)" : nil
     case .through(let proxy):
       let percentEncoded = proxy.credentials?.split(separator: ":", maxSplits: 1).map {
-        $0.utf8.map { "%" + Hex.encode([$0]) }.joined()
+        PercentCoding.encode(String($0))
       }
       let userInfo: String = percentEncoded.map { $0.joined(separator: ":") + "@" } ?? ""
       options.proxy = "http://\(userInfo)\(Dialer.bracketed(proxy.host)):\(proxy.port)"

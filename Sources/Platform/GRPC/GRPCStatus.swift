@@ -1,3 +1,4 @@
+import HTTP
 import Protobuf
 
 /// The status of a call (github.com/grpc/grpc, doc/statuscodes.md).
@@ -46,48 +47,11 @@ extension GRPCError: CustomStringConvertible {
 enum StatusMessage {
   static func encode(_ message: String) -> String {
     guard message.utf8.contains(where: { !isPlain($0) }) else { return message }
-    var result: [UInt8] = []
-    for byte in message.utf8 {
-      if isPlain(byte) {
-        result.append(byte)
-      } else {
-        result.append(UInt8(ascii: "%"))
-        result.append(digit(byte >> 4))
-        result.append(digit(byte & 15))
-      }
-    }
-    return String(decoding: result, as: UTF8.self)
+    return PercentCoding.encode(message, keeping: isPlain)
   }
 
   /// Invalid percent-encoding is left unchanged.
-  static func decode(_ text: String) -> String {
-    let bytes = Array(text.utf8)
-    var result: [UInt8] = []
-    var index = 0
-    while index < bytes.count {
-      if bytes[index] == UInt8(ascii: "%"), index + 2 < bytes.count, let high = value(bytes[index + 1]),
-        let low = value(bytes[index + 2])
-      {
-        result.append(high << 4 | low)
-        index += 3
-      } else {
-        result.append(bytes[index])
-        index += 1
-      }
-    }
-    return String(decoding: result, as: UTF8.self)
-  }
+  static func decode(_ text: String) -> String { PercentCoding.decodeLeniently(text) }
 
   private static func isPlain(_ byte: UInt8) -> Bool { byte >= 0x20 && byte <= 0x7E && byte != UInt8(ascii: "%") }
-
-  private static func digit(_ value: UInt8) -> UInt8 { value < 10 ? 0x30 + value : 0x37 + value }
-
-  private static func value(_ digit: UInt8) -> UInt8? {
-    switch digit {
-    case 0x30...0x39: digit - 0x30
-    case 0x41...0x46: digit - 0x37
-    case 0x61...0x66: digit - 0x57
-    default: nil
-    }
-  }
 }

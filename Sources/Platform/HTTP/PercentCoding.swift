@@ -33,21 +33,55 @@ public enum PercentCoding {
     }
   }
 
+  /// Decodes the valid escapes and leaves the others unchanged. Bytes that are not UTF-8 become U+FFFD.
+  public static func decodeLeniently(_ text: String) -> String {
+    var decoded: [UInt8] = []
+    var rest = Array(text.utf8)[...]
+    while let byte = rest.popFirst() {
+      if byte == UInt8(ascii: "%"), let high = rest.first.flatMap(nibble),
+        let low = rest.dropFirst().first.flatMap(nibble)
+      {
+        decoded.append(high << 4 | low)
+        rest.removeFirst(2)
+      } else {
+        decoded.append(byte)
+      }
+    }
+    return String(decoding: decoded, as: UTF8.self)
+  }
+
   /// Encodes everything except unreserved characters, so that the result is a single path segment or query value.
-  public static func encode(_ text: String) -> String {
+  public static func encode(_ text: String) -> String { encode(text, keepingAlphanumericsAnd: "-._~") }
+
+  /// Encodes everything except ASCII letters, digits and the ASCII characters in `punctuation`.
+  public static func encode(_ text: String, keepingAlphanumericsAnd punctuation: String) -> String {
+    encode(text) { isAlphanumeric($0) || punctuation.utf8.contains($0) }
+  }
+
+  /// Encodes spaces, control characters and all that is not ASCII. The delimiters and escapes of a URL are unchanged.
+  public static func encodeAllButVisibleASCII(_ text: String) -> String {
+    encode(text) { (UInt8(ascii: "!")...UInt8(ascii: "~")).contains($0) }
+  }
+
+  /// Encodes each byte for which `isKept` is false, with upper-case digits. Only ASCII may be kept.
+  public static func encode(_ text: String, keeping isKept: (UInt8) -> Bool) -> String {
     var result = ""
     for byte in text.utf8 {
-      switch byte {
-      case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-        UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "_"),
-        UInt8(ascii: "~"):
+      if isKept(byte) {
         result.unicodeScalars.append(Unicode.Scalar(byte))
-      default:
-        let hex = String(byte, radix: 16, uppercase: true)
-        result += hex.utf8.count == 1 ? "%0\(hex)" : "%\(hex)"
+      } else {
+        result += (byte < 0x10 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
       }
     }
     return result
+  }
+
+  static func isAlphanumeric(_ byte: UInt8) -> Bool {
+    switch byte {
+    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"): true
+    case UInt8(ascii: "0")...UInt8(ascii: "9"): true
+    default: false
+    }
   }
 }
 

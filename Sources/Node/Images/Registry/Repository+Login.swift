@@ -1,4 +1,5 @@
 import Bytes
+import HTTP
 import HTTPClient
 import JSON
 
@@ -72,14 +73,6 @@ extension Repository {
   }
 
   private static func form(_ fields: [(String, String)]) -> String {
-    fields.map { "\($0)=\(escaped($1))" }.joined(separator: "&")
-  }
-
-  private static func escaped(_ text: String) -> String {
-    text.utf8.map { byte in
-      let character = Character(UnicodeScalar(byte))
-      let isPlain = character.isASCII && (character.isLetter || character.isNumber || "-._~".contains(character))
-      return isPlain ? String(character) : "%" + Hex.encode([byte]).uppercased()
-    }.joined()
+    fields.map { "\($0)=\(PercentCoding.encode($1))" }.joined(separator: "&")
   }
 }

@@ -1,3 +1,4 @@
+import HTTP
 import JSON
 import Model
 
@@ -38,6 +39,7 @@ struct HomeAssistantEntity {
 
   /// Only of the characters that discovery topics allow, and different for different parts.
   private static func identifier(_ parts: [String]) -> String {
-    parts.map { $0.escaping(with: "_", keeping: "-") }.joined(separator: "__")
+    let encoded = parts.map { PercentCoding.encode($0, keepingAlphanumericsAnd: "-") }
+    return encoded.joined(separator: "__").replacing("%", with: "_")
   }
 }

@@ -1,4 +1,5 @@
 import DeviceModel
+import HTTP
 import JSON
 import Logging
 import Model
@@ -161,16 +162,5 @@ final class MQTTExporter: Sendable {
   }
 
   /// Any text as one level of a topic.
-  private static func level(_ text: String) -> String { text.escaping(with: "%", keeping: "-_.@") }
-}
-
-extension String {
-  /// Writes all bytes but ASCII letters, digits and `kept` as the marker and two hexadecimal digits.
-  func escaping(with marker: String, keeping kept: String) -> String {
-    utf8.map { byte in
-      let character = Character(Unicode.Scalar(byte))
-      let isKept = character.isASCII && (character.isLetter || character.isNumber || kept.contains(character))
-      return isKept ? String(character) : marker + (byte < 16 ? "0" : "") + String(byte, radix: 16, uppercase: true)
-    }.joined()
-  }
+  private static func level(_ text: String) -> String { PercentCoding.encode(text, keepingAlphanumericsAnd: "-_.@") }
 }

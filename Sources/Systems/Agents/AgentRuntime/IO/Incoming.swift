@@ -19,10 +19,8 @@ struct Incoming {
     body: [UInt8] = [],
     to address: String, patience: Duration, cancel: Signal? = nil
   ) throws {
-    let escaped = target.unicodeScalars.prefix { $0 != "#" }.map {
-      (33..<127).contains($0.value) ? "\($0)" : PercentCoding.encode("\($0)")
-    }
-    var head = HTTPRequestHead(method: method, path: escaped.joined(), authority: address, headers: headers.endToEnd)
+    let escaped = PercentCoding.encodeAllButVisibleASCII(String(target.unicodeScalars.prefix { $0 != "#" }))
+    var head = HTTPRequestHead(method: method, path: escaped, authority: address, headers: headers.endToEnd)
     if method != .get || !body.isEmpty { head.headers.add("content-length", "\(body.count)") }
     head.headers.add("connection", "close")
     let stream = Stream(owning: try Stream.socket(address), patience: patience, cancel: cancel)

@@ -78,9 +78,7 @@ struct FileDownload: Sendable {
 
 extension WebAddress {
   /// The URL with spaces, control characters and non-ASCII characters percent-encoded.
-  var encoded: String {
-    description.utf8.map { (0x21...0x7E).contains($0) ? String(UnicodeScalar($0)) : "%" + Hex.encode([$0]) }.joined()
-  }
+  var encoded: String { PercentCoding.encodeAllButVisibleASCII(description) }
 }
 
 /// Writes a file and computes its SHA-256 digest. It runs on a queue of its own, which may block on the disk.
