@@ -4,7 +4,6 @@ import HTTP
 import HTTPServer
 import JSON
 import Model
-import Synchronization
 
 /// Calls the daemon's API within the process with the credentials of one request, so that access rules, quotas and the
 /// audit log apply as they do to the command line.
@@ -14,10 +13,7 @@ struct CallersAPI: ProjectAPI {
 
   /// The name of the project.
   var name: String
-  let router: Router
-  /// The request whose credentials are used.
-  let origin: HTTPRequestHead
-  let context: HTTPContext
+  let client: InProcessClient
 
   func call(_ method: String, _ path: String, body: JSON?) async throws -> JSON {
     let responseBody = try await send(method == "GET" ? .get : .post, path, body, accept: "application/json")
@@ -33,19 +29,14 @@ struct CallersAPI: ProjectAPI {
   /// Sends a request, and returns the body of a successful response. It retries if the caller is rate limited.
   private func send(_ method: HTTPMethod, _ path: String, _ body: JSON?, accept: String) async throws -> [UInt8] {
     let content = body == .none ? [] : try await Gateway.compute { body?.bytes() ?? [] }
-    var headers: HTTPHeaders = [
+    let headers: HTTPHeaders = [
       "content-type": "application/json", "content-length": String(content.count), "accept": accept,
     ]
-    for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
-    let parts = path.split(separator: "?", maxSplits: 1).map(String.init)
-    let head = HTTPRequestHead(
-      method: method, path: parts[0], query: parts.dropFirst().first, authority: origin.authority, headers: headers)
     var attempt = 1
     while true {
-      let response = try await router.respond(
-        to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,
-        admission: context[Admission.self])
-      let responseBody = try await Self.content(of: response)
+      let response = try await client.send(method, path, headers: headers, body: HTTPRequestBody(content: content))
+      let responseBody = try await response.collectBody(
+        bytesMax: Self.responseBytesMax, describedAs: "an answer of the API")
       if response.status.isSuccess { return responseBody }
       let error =
         APIError(envelope: try JSON.parse(responseBody)) ?? APIError(.internal, "the API answers \(response.status)")
@@ -54,18 +45,5 @@ struct CallersAPI: ProjectAPI {
       try await Task.sleep(for: .seconds(min(error.retryAfterSeconds ?? 1, 5)))
       attempt += 1
     }
-  }
-
-  private static func content(of response: HTTPResponse) async throws -> [UInt8] {
-    let content = Mutex<[UInt8]>([])
-    try await response.read { piece in
-      try content.withLock {
-        guard $0.count + piece.count <= responseBytesMax else {
-          throw APIError(.tooLarge, "an answer of the API exceeds \(responseBytesMax) bytes")
-        }
-        $0 += piece
-      }
-    }
-    return content.withLock { $0 }
   }
 }

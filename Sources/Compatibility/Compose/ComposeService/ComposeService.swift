@@ -41,7 +41,7 @@ public final class ComposeService: Service {
     guard let router = router.withLock({ $0 }) else {
       throw APIError(.unavailable, "the daemon is starting or stopping")
     }
-    return CallersAPI(name: project, router: router, origin: request.head, context: context)
+    return CallersAPI(name: project, client: InProcessClient(router, asSenderOf: request.head, context))
   }
 
   /// Responds with the steps that the requested action would take.

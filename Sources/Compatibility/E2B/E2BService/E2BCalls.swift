@@ -8,22 +8,22 @@ import Synchronization
 
 /// Calls the daemon's own API with the credentials of a request, so that access rules, quotas and the audit log apply.
 struct E2BCalls: Sendable {
-  let router: Router
+  private let client: InProcessClient
   /// The request whose credentials are used.
   let origin: HTTPRequestHead
   let context: HTTPContext
 
+  init(router: Router, origin: HTTPRequestHead, context: HTTPContext) {
+    client = InProcessClient(router, asSenderOf: origin, context)
+    self.origin = origin
+    self.context = context
+  }
+
   /// - Throws: The API's error if the response is not successful.
-  func send(_ method: HTTPMethod, _ target: String, _ extraHeaders: HTTPHeaders, body: HTTPRequestBody = .empty)
+  func send(_ method: HTTPMethod, _ target: String, _ headers: HTTPHeaders, body: HTTPRequestBody = .empty)
     async throws -> HTTPResponse
   {
-    var headers = extraHeaders
-    for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
-    let parts = target.split(separator: "?", maxSplits: 1).map(String.init)
-    let head = HTTPRequestHead(
-      method: method, path: parts[0], query: parts.dropFirst().first, authority: origin.authority, headers: headers)
-    let response = try await router.respond(
-      to: HTTPRequest(head: head, body: body), from: context.peer, admission: context[Admission.self])
+    let response = try await client.send(method, target, headers: headers, body: body)
     if response.status.isSuccess { return response }
     let answer = try await Self.json(of: response)
     throw APIError(envelope: answer) ?? APIError(.unavailable, answer["message"]?.stringValue ?? "\(response.status)")
@@ -96,9 +96,8 @@ struct E2BCalls: Sendable {
   }
 
   private static func json(of response: HTTPResponse) async throws -> JSON {
-    let content = Mutex<[UInt8]>([])
-    try await response.read { piece in content.withLock { $0 += piece } }
-    return content.withLock { try? JSON.parse($0, limits: JSONLimits(sizeMax: 64 << 20)) } ?? .null
+    let content = try await response.collectBody(bytesMax: .max)
+    return (try? JSON.parse(content, limits: JSONLimits(sizeMax: 64 << 20))) ?? .null
   }
 }
 

@@ -6,7 +6,6 @@ import HTTPServer
 import JSON
 import Model
 import Store
-import Synchronization
 
 /// The daemon's REST API, called within the process with the credentials of one request. Tools have no other way to
 /// resources, so owners, rules, quotas, approval and the audit log apply as for any client.
@@ -18,14 +17,12 @@ struct API: Sendable {
   let progress = Progress()
   /// Only to wait for changes, never to read them.
   let store: ResourceStore
-  private let router: Router
-  private let origin: HTTPRequestHead
+  private let client: InProcessClient
   private let context: HTTPContext
 
   init(_ router: Router, _ gateway: Gateway, as request: HTTPRequest, _ context: HTTPContext) {
-    self.router = router
     self.context = context
-    origin = request.head
+    client = InProcessClient(router, asSenderOf: request.head, context)
     kinds = gateway.kinds
     store = gateway.store
     workloads = gateway.workloads
@@ -67,16 +64,9 @@ struct API: Sendable {
     _ method: HTTPMethod, _ path: String, _ query: Query = [], content: [UInt8] = [],
     type: String = "application/json", accept: String = "application/json"
   ) async throws -> HTTPResponse {
-    var headers: HTTPHeaders = ["content-type": type, "content-length": String(content.count), "accept": accept]
-    for name in ["authorization", "aether-owner"] { if let value = origin.headers[name] { headers.add(name, value) } }
-    let parts = path.split(separator: "?", maxSplits: 1).map(String.init)
-    let pairs = parts.dropFirst() + query.map { "\($0.name)=\(PercentCoding.encode($0.value))" }
-    let head = HTTPRequestHead(
-      method: method, path: parts[0], query: pairs.isEmpty ? nil : pairs.joined(separator: "&"),
-      authority: origin.authority, headers: headers)
-    let response = try await router.respond(
-      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)), from: context.peer,
-      admission: context[Admission.self])
+    let headers: HTTPHeaders = ["content-type": type, "content-length": String(content.count), "accept": accept]
+    let response = try await client.send(
+      method, path, query: query, headers: headers, body: HTTPRequestBody(content: content))
     if response.status.isSuccess { return response }
     if let error = APIError(envelope: try await response.json()) { throw error }
     // The routes that agents share with Aura Swarm have its errors, and the cause in a header.
@@ -105,16 +95,5 @@ extension KindDefinition {
 }
 
 extension HTTPResponse {
-
-  func json() async throws -> JSON {
-    let content = Mutex<[UInt8]>([])
-    let limit = JSONLimits().sizeMax
-    try await read { piece in
-      try content.withLock {
-        guard $0.count + piece.count <= limit else { throw APIError(.tooLarge, "the answer exceeds \(limit) bytes") }
-        $0 += piece
-      }
-    }
-    return try JSON.parse(content.withLock { $0 })
-  }
+  func json() async throws -> JSON { try JSON.parse(await collectBody(bytesMax: JSONLimits().sizeMax)) }
 }

@@ -82,22 +82,10 @@ extension Router {
     _ method: HTTPMethod, _ path: String, content: [UInt8], for owner: String, from origin: String, on loop: EventLoop
   ) async throws -> (status: HTTPStatus, content: [UInt8]) {
     let head = HTTPRequestHead(method: method, path: path, headers: ["content-type": "application/json"])
-    let response = try await respond(
-      to: HTTPRequest(head: head, body: HTTPRequestBody(content: content)),
-      from: HTTPPeer(loop: loop, address: .unix(origin)), admission: .workload(owner: owner))
+    let client = InProcessClient(self, as: .workload(owner: owner), source: origin, on: loop)
+    let response = try await client.send(head, body: HTTPRequestBody(content: content))
     guard case .bytes(let bytes) = response.body else { return (response.status, []) }
     return (response.status, bytes)
-  }
-
-  /// A request within this process, through all middleware.
-  ///
-  /// - Parameter admission: `nil`: the caller is identified by the peer and the headers.
-  public func respond(to request: HTTPRequest, from peer: HTTPPeer, admission: Admission?) async throws -> HTTPResponse
-  {
-    let (handler, parameters) = match(request.head)
-    var context = HTTPContext(peer: peer, parameters: parameters)
-    context[Admission.self] = admission
-    return try await handler(request, context)
   }
 }
 

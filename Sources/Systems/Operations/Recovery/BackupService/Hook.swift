@@ -47,15 +47,12 @@ struct Hook: Sendable {
   /// Runs a command through the gateway's exec route. The error for a failed command quotes the end of its standard
   /// error.
   private func exec(_ command: [String], owner: String, _ gateway: Gateway, _ loop: EventLoop) async throws {
-    func encoded(_ text: String) -> String { text.utf8.map { "%" + Hex.encode([$0]) }.joined() }
     let name = try cell(among: await gateway.store.all(kind: V1.Cell.kind, owner: owner), gateway.kinds)
-    let head = HTTPRequestHead(
-      method: .post, path: "/v1/cells/\(name.replacing("/", with: "%2F"))/exec",
-      query: command.map { "command=" + encoded($0) }.joined(separator: "&"),
-      headers: ["accept": "application/x-ndjson"])
     let caller = Caller(user: owner, expiresAt: .now() + timeout, roles: [Caller.administrator])
-    let response = try await gateway.router().respond(
-      to: HTTPRequest(head: head), from: HTTPPeer(loop: loop, address: .unix("backup")), admission: .session { caller })
+    let client = InProcessClient(gateway.router(), as: .session { caller }, source: "backup", on: loop)
+    let response = try await client.send(
+      .post, "/v1/cells/\(PercentCoding.encode(name))/exec", query: command.map { (name: "command", value: $0) },
+      headers: ["accept": "application/x-ndjson"])
     let errors = Mutex<[UInt8]>([])
     let exit = try await response.readLines { line in
       errors.withLock { $0 = ($0 + ((try? Base64.decode(line["stderr"].text)) ?? [])).suffix(300) }
