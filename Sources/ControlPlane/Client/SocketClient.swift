@@ -68,20 +68,13 @@ public struct SocketClient: Sendable {
 
   private func address() throws(APIError) -> (isSecure: Bool, host: String, port: UInt16) {
     let server = client.context.server
-    let isSecure = server.hasPrefix("https://")
-    let rest = server.drop { $0 != "/" }.drop { $0 == "/" }.prefix { $0 != "/" }
-    let accepted = "https://ADDRESS:PORT"
-    if rest.hasPrefix("["), let end = rest.firstIndex(of: "]") {
-      let port = rest[rest.index(after: end)...].drop { $0 == ":" }
-      guard let number = port.isEmpty ? (isSecure ? 443 : 80) : UInt16(port) else {
-        throw .invalid("server", "is \"\(server)\"", accepted: accepted)
-      }
-      return (isSecure, String(rest[rest.index(after: rest.startIndex)..<end]), number)
-    }
-    let parts = rest.split(separator: ":", omittingEmptySubsequences: false)
-    guard let host = parts.first, !host.isEmpty, parts.count <= 2,
-      let port = parts.count == 2 ? UInt16(parts[1]) : (isSecure ? 443 : 80)
-    else { throw .invalid("server", "is \"\(server)\"", accepted: accepted) }
-    return (isSecure, String(host), port)
+    let invalid = APIError.invalid("server", "is \"\(server)\"", accepted: "https://ADDRESS:PORT")
+    guard let url = AbsoluteURL(server), url.userInfo == nil else { throw invalid }
+    // Further slashes before the host are skipped, as libcurl does for plain requests.
+    let address = HostAndPort((url.authority + url.path).split(separator: "/").first ?? "")
+    let hasPort = !address.portSuffix.isEmpty && !(address.isBracketed && address.portSuffix == ":")
+    let defaultPort: UInt16 = url.isHTTPS ? 443 : 80
+    guard !address.host.isEmpty, let port = hasPort ? address.writtenPort : defaultPort else { throw invalid }
+    return (url.isHTTPS, address.host, port)
   }
 }

@@ -31,19 +31,16 @@ public struct RemoteSource: Sendable, Equatable {
         "repositories are fetched over HTTP only; write https://HOST/PATH.git, and for a private one pass "
           + "--secret id=GIT_AUTH_TOKEN")
     }
-    guard let scheme = ["http://", "https://"].first(where: text.hasPrefix) else { return nil }
-    let (address, fragment) = String(text.dropFirst(scheme.count)).divided(at: "#")
-    var rest = address.scalars
-    if let at = rest.prefix(while: { $0 != "/" && $0 != "?" }).lastIndex(of: "@") {
-      let (user, password) = String(rest[..<at]).divided(at: ":")
+    guard var parts = AbsoluteURL(text), parts.isHTTPOrHTTPS else { return nil }
+    if let userInfo = parts.userInfo.take() {
+      let (user, password) = userInfo.divided(at: ":")
       login = Self.decoded(user) + ":".utf8 + Self.decoded(password ?? "")
-      rest = rest[(at + 1)...]
     }
-    let (hostAndPath, query) = String(rest).divided(at: "?")
-    url = scheme + String(rest)
-    guard hostAndPath.divided(at: "/").value?.hasSuffix(".git") == true else { return }
-    url = scheme + hostAndPath
-    try readRepository(fragment: fragment ?? "", query: query ?? "")
+    let fragment = parts.fragment.take()
+    url = parts.description
+    guard parts.path.hasSuffix(".git") else { return }
+    url = parts.origin + parts.path
+    try readRepository(fragment: fragment ?? "", query: parts.query ?? "")
   }
 
   /// The URL for use in messages. The query is left out, because it may contain a token.
@@ -51,7 +48,7 @@ public struct RemoteSource: Sendable, Equatable {
 
   /// The name that the file gets when it is added to a folder. URLs without a name get the one that Docker gives them.
   public var name: [UInt8] {
-    let path = url.divided(at: "?").name.scalars.split(separator: "/").dropFirst(2).last ?? []
+    let path = AbsoluteURL(url)?.path.scalars.split(separator: "/").last ?? []
     let last = Self.decoded(String(path)).split(separator: UInt8(ascii: "/")).last ?? []
     let isDots = last.elementsEqual(".".utf8) || last.elementsEqual("..".utf8)
     let isName = !last.isEmpty && !isDots && !last.contains(0)

@@ -43,7 +43,7 @@ extension Dialer {
   ///
   /// - Throws: A ``Refusal`` if the host is in `outbound.deny`.
   public func proxyURL(for url: String) async throws(Refusal) -> String? {
-    if !denied.isEmpty, let (host, port) = Self.split(Self.authority(of: url), standard: 443),
+    if !denied.isEmpty, let (host, port) = Self.split(AbsoluteURL(url)?.authority ?? "", standard: 443),
       let resolved = try? await Resolver.addresses(of: host, port: port, by: .now + .seconds(2)),
       resolved.compactMap({ IPNetwork($0.host) }).contains(where: denies)
     {
@@ -53,10 +53,11 @@ extension Dialer {
     return try? await confined(.init("GET", url), .init(), .init(.node)).options?.proxy
   }
 
-  /// Returns the `HOST` or `HOST:PORT` of a URL, without its user information.
-  private static func authority(of url: String) -> String {
-    String(
-      url.drop { $0 != "/" }.dropFirst(2).prefix { !"/?#".contains($0) }.split(separator: "@", maxSplits: 1).last ?? "")
+  /// Returns the `HOST` or `HOST:PORT` of a URL, without its user information. The result is empty if the text is not
+  /// a URL, or if it has several `@` before the host, since parsers disagree about which one counts.
+  private static func authority(of text: String) -> String {
+    guard let url = AbsoluteURL(text), url.userInfo?.utf8.contains(UInt8(ascii: "@")) != true else { return "" }
+    return url.authority
   }
 
   /// Puts an IPv6 address in brackets, as a URL needs it. Other hosts are returned unchanged.
@@ -67,16 +68,10 @@ extension Dialer {
   ///
   /// - Parameter standard: The port to use if the authority has none.
   public static func split(_ authority: String, standard: UInt16) -> (host: String, port: UInt16)? {
-    var rest = Substring(authority)
-    var port = standard
-    if !rest.hasSuffix("]"), let colon = rest.lastIndex(of: ":") {
-      let digits = rest[colon...].dropFirst()
-      guard digits.allSatisfy(\.isNumber), let number = UInt16(digits), number > 0 else { return nil }
-      port = number
-      rest = rest[..<colon]
-    }
-    let isBracketed = rest.hasPrefix("[") && rest.hasSuffix("]")
-    let host = String(isBracketed ? rest.dropFirst().dropLast() : rest)
+    let parts = HostAndPort(authority)
+    guard let port = parts.port(default: standard) else { return nil }
+    let host = parts.host
+    let isBracketed = parts.isBracketed
     guard (1...253).contains(host.count), !isBracketed || IPNetwork(host) != nil,
       host.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber) || (isBracketed ? ":." : "-._").contains($0) })
     else { return nil }

@@ -1,6 +1,7 @@
 import Crypto
 import Dialer
 import Glibc
+import HTTP
 import JSON
 import Model
 import System
@@ -18,8 +19,10 @@ struct OutboundSettings: Sendable {
   init(_ json: JSON, path: String) throws(APIError) {
     var reader = try FieldReader(json, path: path)
     if let url = try reader.optionalString("proxy") {
-      let authority = url.dropFirst("http://".count).dropLast(url.hasSuffix("/") ? 1 : 0)
-      guard url.hasPrefix("http://"), let (host, port) = Dialer.split(String(authority), standard: 80) else {
+      guard let parts = AbsoluteURL(url), parts.scheme == "http", parts.userInfo == nil,
+        ["", "/"].contains(parts.tail),
+        let (host, port) = Dialer.split(parts.authority, standard: 80)
+      else {
         throw .invalid(
           reader.path("proxy"), "is not valid", accepted: "http://HOST:PORT; a login goes in proxyLoginFile")
       }

@@ -1,3 +1,4 @@
+import HTTP
 import JSON
 import Testing
 
@@ -84,19 +85,19 @@ import Testing
   }
 
   @Test func resolvesRedirects() throws {
-    let base = try #require(WebAddress("https://Host:443/v2/a/b?c=/d"))
+    let base = try #require(AbsoluteURL(requestURL: "https://Host:443/v2/a/b?c=/d"))
     #expect(base.description == "https://host/v2/a/b?c=/d")
-    #expect(WebAddress("x", from: base)?.description == "https://host/v2/a/x")
-    #expect(WebAddress("?x", from: base)?.description == "https://host/v2/a/b?x")
-    #expect(WebAddress("/x", from: base)?.description == "https://host/x")
-    #expect(WebAddress("//other/x", from: base)?.description == "https://other/x")
-    #expect(WebAddress("http://other:80?x", from: base)?.description == "http://other/?x")
+    #expect(AbsoluteURL(requestURL: "x", relativeTo: base)?.description == "https://host/v2/a/x")
+    #expect(AbsoluteURL(requestURL: "?x", relativeTo: base)?.description == "https://host/v2/a/b?x")
+    #expect(AbsoluteURL(requestURL: "/x", relativeTo: base)?.description == "https://host/x")
+    #expect(AbsoluteURL(requestURL: "//other/x", relativeTo: base)?.description == "https://other/x")
+    #expect(AbsoluteURL(requestURL: "http://other:80?x", relativeTo: base)?.description == "http://other/?x")
     for text in ["ftp://a/b", "https://", "https://user@host/", "file:///etc/passwd"] {
-      #expect(WebAddress(text, from: base) == nil)
+      #expect(AbsoluteURL(requestURL: text, relativeTo: base) == nil)
     }
-    for host in ["localhost", "localhost:5000", "127.1.2.3", "[::1]:5000"] { #expect(WebAddress.isLoopback(host)) }
+    for host in ["localhost", "localhost:5000", "127.1.2.3", "[::1]:5000"] { #expect(HostAndPort(host).isLoopback) }
     for host in ["localhost.example", "127.0.0.1.example", "128.0.0.1", "1270.0.0.1", "::1"] {
-      #expect(!WebAddress.isLoopback(host))
+      #expect(!HostAndPort(host).isLoopback)
     }
   }
 }

@@ -1,5 +1,6 @@
 import Compression
 import Foundation
+import HTTP
 import JSON
 import PythonPeer
 import Testing
@@ -37,8 +38,9 @@ import Testing
       }
       _ = AuthenticationChallenge.all(
         in: String(decoding: random.damage(Array(#"Bearer realm="a",b=c, Basic"#.utf8)), as: UTF8.self))
-      _ = WebAddress(
-        String(decoding: random.damage(Array("https://a:1/b?c#d".utf8)), as: UTF8.self), from: WebAddress("http://x/y"))
+      _ = AbsoluteURL(
+        requestURL: String(decoding: random.damage(Array("https://a:1/b?c#d".utf8)), as: UTF8.self),
+        relativeTo: AbsoluteURL(requestURL: "http://x/y"))
     }
   }
 

@@ -5,6 +5,7 @@ import Consensus
 import Containerfile
 import DataItems
 import Glibc
+import HTTP
 import Identity
 import JSON
 import NodeProtocol
@@ -48,6 +49,21 @@ func roundTrip(
   _ = Claim(frame)
 }
 
+/// Splitting a URL loses nothing, and a relative reference never leads to another server.
+@Sendable func readURL(_ bytes: [UInt8]) {
+  let text = String(decoding: bytes, as: UTF8.self)
+  precondition(PercentCoding.decode(PercentCoding.encode(text)) == text)
+  precondition(PercentCoding.decodeLeniently(text) == PercentCoding.decode(text) || PercentCoding.decode(text) == nil)
+  if let url = AbsoluteURL(text) {
+    precondition(url.description.utf8.elementsEqual(text.utf8))
+    precondition(!url.normalized.authority.utf8.contains(where: "/?#@".utf8.contains))
+    precondition(HostAndPort(url.authority).port(default: 80) != 0)
+    _ = url.isLoopbackHTTP
+  } else if !bytes.starts(with: "//".utf8) {
+    precondition(AbsoluteURL(scheme: "https", authority: "a").resolving(text)?.origin == "https://a")
+  }
+}
+
 enum Targets {
   private static let cluster = Cluster(id: ID(1, 2), sha256: { _, _ in .zero }, verifies: { _, _ in true })
 
@@ -86,6 +102,7 @@ enum Targets {
       let encoded = bytes.split(separator: 10).map { Base64.encode($0, .url) }.joined(separator: ".")
       for token in [encoded, String(decoding: bytes, as: UTF8.self)] { _ = try? CompactJWS(token).claims() }
     },
+    "url": Target(sample: Array("https://u:p@[::1]:8443/a%2Fb?c=d#e".utf8), run: readURL),
     "cbor": roundTrip([0xA1, 0x61, 0x61, 0x82, 1, 0xF5], read: { try CBOR.decode($0) }, write: { CBOR.encode($0) }),
     "msgpack": roundTrip(
       [0x81, 0xA1, 0x61, 0x92, 1, 0xC3], read: { try MessagePack.decode($0) }, write: { MessagePack.encode($0) }),

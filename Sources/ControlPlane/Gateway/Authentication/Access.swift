@@ -1,6 +1,7 @@
 import Crypto
 import Dialer
 import Glibc
+import HTTP
 import HTTPClient
 import Identity
 import JSON
@@ -173,10 +174,7 @@ extension Access.Settings {
     }
     guard let keySet else { throw APIError.invalid("tokens.keySet", "is required with tokens.issuer") }
     let source: KeySetSource
-    let isLoopback = ["http://127.0.0.1:", "http://localhost:", "http://[::1]:"].contains {
-      keySet.hasPrefix($0) && UInt16(keySet.dropFirst($0.count).prefix { $0 != "/" }) != nil
-    }
-    if keySet.hasPrefix("https://") || isLoopback {
+    if keySet.hasPrefix("https://") || AbsoluteURL(keySet)?.isLoopbackHTTP == true {
       let client = try HTTPClient(options: HTTPClient.Options(totalTimeout: .seconds(10)))
       source = KeySetSource {
         let response = try await client.fetch(client.outbound(.init("GET", keySet)), bodyMax: KeySet.sizeMax)

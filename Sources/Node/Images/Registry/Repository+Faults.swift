@@ -1,5 +1,6 @@
 import Archive
 import Async
+import HTTP
 import HTTPClient
 import JSON
 
@@ -89,10 +90,11 @@ extension Repository {
   }
 
   /// Returns the fault for an unsuccessful response.
-  func fault(_ response: HTTPClient.Response, _ address: WebAddress, _ body: [UInt8]) -> Fault {
+  func fault(_ response: HTTPClient.Response, _ address: AbsoluteURL, _ body: [UInt8]) -> Fault {
     let isFromRegistry = address.hasSameOrigin(as: origin)
     let retryAfter = response.headers["Retry-After"].flatMap { Int32($0) }.map { Duration.seconds(max(0, $0)) }
-    var fault = Fault(ImageError(.unavailable, "\(address.host) answers \(response.status)" + Self.reason(in: body)))
+    var fault = Fault(
+      ImageError(.unavailable, "\(address.authority) answers \(response.status)" + Self.reason(in: body)))
     fault.retryAfter = retryAfter ?? .zero
     switch response.status {
     case 401 where isFromRegistry, 403 where isFromRegistry: return unauthorized(body)

@@ -24,7 +24,7 @@ extension Repository {
   /// https://distribution.github.io/distribution/spec/auth/token/ and, for identity tokens, in
   /// https://distribution.github.io/distribution/spec/auth/oauth/
   private func token(for challenge: AuthenticationChallenge) async throws(Fault) -> String {
-    guard var address = WebAddress(challenge.parameters["realm"] ?? ""), address.isEncrypted || !origin.isEncrypted
+    guard var address = AbsoluteURL(requestURL: challenge.parameters["realm"] ?? ""), address.isHTTPS || !origin.isHTTPS
     else {
       throw Fault(ImageError(.unavailable, "the registry names no token server with https"))
     }
@@ -41,7 +41,7 @@ extension Repository {
       fields += scopes(for: challenge).map { ("scope", $0) }
       if let credentials { fields.append(("account", credentials.user)) }
       if let basicAuthorization { headers.add("Authorization", basicAuthorization) }
-      address.target += (address.target.contains("?") ? "&" : "?") + Self.form(fields)
+      address.appendToQuery(Self.form(fields))
     }
     let response: HTTPClient.Response
     let text: [UInt8]
@@ -58,7 +58,8 @@ extension Repository {
     let json = status == 200 ? try? JSON.parse(text) : nil
     guard let token = json?["token"]?.stringValue ?? json?["access_token"]?.stringValue else {
       throw Fault(
-        ImageError(.unavailable, "the token server \(address.host) responded with status \(status), without a token"))
+        ImageError(
+          .unavailable, "the token server \(address.authority) responded with status \(status), without a token"))
     }
     return token
   }

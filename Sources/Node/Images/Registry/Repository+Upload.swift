@@ -1,3 +1,4 @@
+import HTTP
 import HTTPClient
 import JSON
 
@@ -10,7 +11,7 @@ extension Repository {
   }
 
   /// Starts an upload, and returns the URL to send the blob to.
-  private func beginUpload() async throws(Fault) -> WebAddress {
+  private func beginUpload() async throws(Fault) -> AbsoluteURL {
     let (response, source) = try await send("POST", address("blobs/uploads/"))
     _ = try? await response.body.collect(sizeMax: 64 << 10)
     return try location(in: response, from: source)
@@ -38,7 +39,7 @@ extension Repository {
     try await retrying(position: position) { () throws(Fault) in
       if try await has(blob: digest) { return }
       var upload = try await beginUpload()
-      upload.target += (upload.target.contains("?") ? "&" : "?") + "digest=" + digest.replacing(":", with: "%3A")
+      upload.appendToQuery("digest=" + PercentCoding.encode(digest))
       _ = try await send("PUT", upload, headers: ["Content-Type": "application/octet-stream"], body: body)
     }
   }

@@ -1,4 +1,5 @@
 import Dialer
+import HTTP
 import HTTPClient
 import Synchronization
 
@@ -43,22 +44,25 @@ final class Repository: Sendable {
       isTrusted ? .node : .privateNetwork, beyond: "an entry in images.registries of the daemon's configuration")
     let isPlain =
       options.plainHTTP.contains(registry)
-      || ((options.allowsPlainLoopback || mirror != nil) && WebAddress.isLoopback(registry) && options.authority == nil)
+      || ((options.allowsPlainLoopback || mirror != nil) && HostAndPort(registry).isLoopback
+        && options.authority == nil)
     state = Mutex(State(scheme: isPlain ? "http" : "https"))
   }
 
-  var origin: WebAddress {
+  var origin: AbsoluteURL {
     let host = registry == ImageReference.standardRegistry ? "registry-1.docker.io" : registry
     let scheme = state.withLock(\.scheme)
     // Parsed, so that it compares equal to the addresses that the registry names.
-    return WebAddress("\(scheme)://\(host)") ?? WebAddress(scheme: scheme, host: host, target: "/")
+    return AbsoluteURL(requestURL: "\(scheme)://\(host)") ?? AbsoluteURL(scheme: scheme, authority: host, path: "/")
   }
 
   var credentials: PullOptions.Credentials? { options.credentials[registry] }
   /// Whether a request has succeeded, which shows that the name is right.
   var hasServed: Bool { state.withLock(\.hasServed) }
 
-  func address(_ target: String) -> WebAddress { WebAddress("/v2/\(path)/\(target)", from: origin) ?? origin }
+  func address(_ target: String) -> AbsoluteURL {
+    AbsoluteURL(requestURL: "/v2/\(path)/\(target)", relativeTo: origin) ?? origin
+  }
 
   // MARK: Requests
 
@@ -66,9 +70,9 @@ final class Repository: Sendable {
   ///
   /// - Returns: a successful response, and the address that gave it.
   func send(
-    _ method: String, _ address: WebAddress, headers: HTTPClient.Headers = HTTPClient.Headers(),
+    _ method: String, _ address: AbsoluteURL, headers: HTTPClient.Headers = HTTPClient.Headers(),
     body: HTTPClient.RequestBody = .none
-  ) async throws(Fault) -> (response: HTTPClient.Response, address: WebAddress) {
+  ) async throws(Fault) -> (response: HTTPClient.Response, address: AbsoluteURL) {
     var address = address
     var redirects = 0
     var hasLoggedIn = false
@@ -81,7 +85,7 @@ final class Repository: Sendable {
         response = try await exchange(method, address, headers, body)
       } catch {
         guard isOwn, usesTLS(instead: address) else { throw Fault(error) }
-        address = WebAddress(address.target, from: origin) ?? origin
+        address = AbsoluteURL(requestURL: address.requestTarget, relativeTo: origin) ?? origin
         continue
       }
       if isOwn, response.status != 400 { state.withLock { $0.hasAnswered = true } }
@@ -95,10 +99,11 @@ final class Repository: Sendable {
       case 303 where method == "GET" || method == "HEAD", 301, 302, 307, 308:
         redirects += 1
         guard redirects <= Self.redirectsMax else {
-          throw Fault(ImageError(.unavailable, "\(address.host) redirects more than \(Self.redirectsMax) times"))
+          throw Fault(ImageError(.unavailable, "\(address.authority) redirects more than \(Self.redirectsMax) times"))
         }
         address = try location(in: response, from: address)
-      case 400 where isOwn && usesTLS(instead: address): address = WebAddress(address.target, from: origin) ?? origin
+      case 400 where isOwn && usesTLS(instead: address):
+        address = AbsoluteURL(requestURL: address.requestTarget, relativeTo: origin) ?? origin
       case 401 where isOwn && !hasLoggedIn:
         let authorization = try await logIn(response.headers.all("WWW-Authenticate"))
         state.withLock { $0.authorization = authorization }
@@ -109,19 +114,19 @@ final class Repository: Sendable {
   }
 
   /// Where a response sends the client, which may be relative to the address that gave it.
-  func location(in response: HTTPClient.Response, from address: WebAddress) throws(Fault) -> WebAddress {
-    guard let text = response.headers["Location"], let next = WebAddress(text, from: address) else {
-      throw Fault(ImageError(.unavailable, "\(address.host) redirects to an address that is not allowed"))
+  func location(in response: HTTPClient.Response, from address: AbsoluteURL) throws(Fault) -> AbsoluteURL {
+    guard let text = response.headers["Location"], let next = AbsoluteURL(requestURL: text, relativeTo: address) else {
+      throw Fault(ImageError(.unavailable, "\(address.authority) redirects to an address that is not allowed"))
     }
-    guard next.isEncrypted || !address.isEncrypted else {
-      throw Fault(ImageError(.unavailable, "\(address.host) redirects to an address without TLS"))
+    guard next.isHTTPS || !address.isHTTPS else {
+      throw Fault(ImageError(.unavailable, "\(address.authority) redirects to an address without TLS"))
     }
     return next
   }
 
   /// On loopback, registries are tried without TLS first: a server without it may wait for the end of a TLS greeting for
   /// ever, while one with TLS answers at once.
-  private func usesTLS(instead address: WebAddress) -> Bool {
+  private func usesTLS(instead address: AbsoluteURL) -> Bool {
     state.withLock { state in
       guard address.scheme == "http", !options.plainHTTP.contains(registry), !state.hasAnswered else { return false }
       state.scheme = "https"
@@ -131,7 +136,7 @@ final class Repository: Sendable {
 
   /// One request to any server, as far as the daemon's outbound policy allows it.
   func exchange(
-    _ method: String, _ address: WebAddress, _ headers: HTTPClient.Headers, _ body: HTTPClient.RequestBody
+    _ method: String, _ address: AbsoluteURL, _ headers: HTTPClient.Headers, _ body: HTTPClient.RequestBody
   ) async throws(HTTPClientError) -> HTTPClient.Response {
     // A registry is silent while it moves a large upload to its storage.
     let silenceMax = Duration.seconds(method == "PUT" ? 300 : 60)
@@ -139,7 +144,7 @@ final class Repository: Sendable {
     var confined = HTTPClient.Options(
       tls: HTTPClient.TLS(authority: options.authority), version: .http1,
       minimumRate: HTTPClient.Rate(bytesPerSecond: 1, over: silenceMax), proxy: options.proxy)
-    try await Dialer.shared.confine(&confined, to: address.host, isSecure: address.isEncrypted, scope)
+    try await Dialer.shared.confine(&confined, to: address.authority, isSecure: address.isHTTPS, scope)
     var request = HTTPClient.Request(method, address.description, headers: headers, body: body, options: confined)
     do throws(HTTPClientError) {
       return try await client.send(request)

@@ -3,6 +3,7 @@ import Arguments
 import Client
 import ContainersSchema
 import Glibc
+import HTTP
 import JSON
 import Model
 import NodeClient
@@ -77,7 +78,7 @@ enum Creation {
     var servers = try ToolServerOptions.servers(arguments)
     for (index, server) in servers.enumerated() {
       if let url = server["url"]?.stringValue, server["private"] == nil {
-        servers[index] = server.with(["private": isPrivate(url.drop { $0 != "/" }.dropFirst(2), arguments)])
+        servers[index] = server.with(["private": isPrivate(url: url, arguments)])
       } else if let source = server["image"]?.stringValue.map(ImageSource.init), source.isPath {
         servers[index] = server.with(["image": try await source.load(nil, client)["digest"]])
       }
@@ -172,6 +173,10 @@ enum Creation {
       throw error
     }
     try Output.write(printsJSON ? JSON.object(["items": .array(items)]).text(.pretty) + "\n" : report)
+  }
+
+  static func isPrivate(url: String, _ arguments: ParsedArguments) -> JSON? {
+    isPrivate(Substring(AbsoluteURL(url)?.authority ?? ""), arguments)
   }
 
   static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {

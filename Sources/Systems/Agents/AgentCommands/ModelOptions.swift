@@ -80,7 +80,7 @@ struct ModelOptions {
       "provider": .string(localURL == nil ? parts[0] : "openai"), "name": parts.dropFirst().first.map(JSON.string),
       "url": url.map(JSON.string), "secret": (key?.secret ?? secrets.first).map(JSON.string), "window": window,
       "instructions": arguments.value("instructions").map(JSON.string),
-      "private": url.flatMap { Creation.isPrivate($0.drop { $0 != "/" }.dropFirst(2), arguments) },
+      "private": url.flatMap { Creation.isPrivate(url: $0, arguments) },
     ])
   }
 

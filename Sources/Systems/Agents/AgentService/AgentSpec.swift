@@ -110,7 +110,7 @@ package struct ModelSpec {
     var rule = try EgressRule.of(
       url: url, Endpoint(model.json), path, header: model.provider == .anthropic ? "x-api-key" : "authorization",
       owner: owner)
-    let base = url.prefix { $0 != "?" }.split(separator: "/").dropFirst(2).map { "/" + $0 }.joined()
+    let base = (AbsoluteURL(url)?.tail ?? "").prefix { $0 != "?" }.split(separator: "/").map { "/" + $0 }.joined()
     // That API also reads what the account has stored, so a shared key reaches it only on request.
     let paths = ["/chat/completions", "/v1/messages"] + (model.api == .responses ? ["/responses"] : [])
     if isShared { rule.paths = paths.map { base + $0 } }
@@ -150,9 +150,9 @@ extension EgressRule {
   static func of(url: String, _ endpoint: Endpoint, _ path: String, header: String, owner: String) throws(APIError)
     -> EgressRule
   {
-    let (isTLS, rest) = (url.hasPrefix("https://"), url.drop { $0 != "/" }.dropFirst(2).prefix { $0 != "?" })
-    guard isTLS || url.hasPrefix("http://"),
-      var rule = EgressRule(String(rest.prefix { $0 != "/" }), port: isTLS ? 443 : 80), !rule.isWildcard,
+    let isTLS = url.hasPrefix("https://")
+    guard let parts = AbsoluteURL(url), parts.isHTTPOrHTTPS, parts.userInfo == nil, !parts.tail.hasPrefix("#"),
+      var rule = EgressRule(parts.authority, port: isTLS ? 443 : 80), !rule.isWildcard,
       url.utf8.allSatisfy({ (33..<127).contains($0) })
     else {
       throw .invalid(

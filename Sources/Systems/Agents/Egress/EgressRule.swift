@@ -1,3 +1,4 @@
+import HTTP
 import Model
 import Net
 
@@ -11,15 +12,15 @@ public struct Destination: Codable, Sendable, Equatable, CustomStringConvertible
   /// Reads `HOST` or `HOST:PORT`. Numbers that resolvers would take for an address, such as `0x7f.1`, are no names.
   public init?(_ text: some StringProtocol, port standard: UInt16? = nil) {
     guard text.utf8.allSatisfy({ (33..<127).contains($0) && $0 != UInt8(ascii: "%") }) else { return nil }
-    var name = text.lowercased()[...]
-    var port = standard
-    if !name.hasSuffix("]"), let colon = name.lastIndex(of: ":") {
-      guard let number = UInt16(name[colon...].dropFirst()), number > 0 else { return nil }
-      (name, port) = (name[..<colon], number)
+    let parts = HostAndPort(text.lowercased())
+    if parts.portSuffix.isEmpty {
+      port = standard
+    } else {
+      guard let number = parts.writtenPort, number > 0 else { return nil }
+      port = number
     }
-    self.port = port
-    let isBracketed = name.hasPrefix("[") && name.hasSuffix("]")
-    host = String(isBracketed ? name.dropFirst().dropLast() : name.dropLast(name.hasSuffix(".") ? 1 : 0))
+    let isBracketed = parts.isBracketed
+    host = !isBracketed && parts.host.hasSuffix(".") ? String(parts.host.dropLast()) : parts.host
     let labels = host.split(separator: ".", omittingEmptySubsequences: false)
     let isName =
       host.count <= 253 && labels.last?.first?.isLetter == true

@@ -1,3 +1,4 @@
+import HTTP
 import JSON
 import Model
 
@@ -58,7 +59,7 @@ public enum Feed {
   ///
   /// - Parameter category: for all items; `nil`: by keywords.
   /// - Returns: the best first, each URL once.
-  public static func read(_ bytes: [UInt8], from source: WebAddress, category: String? = nil, now: Timestamp)
+  public static func read(_ bytes: [UInt8], from source: AbsoluteURL, category: String? = nil, now: Timestamp)
     throws(APIError) -> [Discovery]
   {
     guard let json = try? JSON.parse(Array(bytes.trimmingPrefix([0xEF, 0xBB, 0xBF]))) else {
@@ -89,13 +90,13 @@ public enum Feed {
   }
 
   private static func discovery(
-    _ item: JSON, _ shape: Shape, _ source: WebAddress, _ category: String?, _ now: Timestamp
+    _ item: JSON, _ shape: Shape, _ source: AbsoluteURL, _ category: String?, _ now: Timestamp
   ) -> Discovery? {
     func texts(_ paths: [String]) -> [String] { paths.compactMap { item.at($0)?.stringValue }.filter { !$0.isEmpty } }
     let (title, description) = (line(texts(shape.title).first, 200), line(texts(shape.description).first, 500))
     let page = shape.page.map { page in texts([page.path]).map { page.prefix + $0 } } ?? []
-    guard !title.isEmpty, let address = (texts(shape.url) + page).compactMap(WebAddress.init).first,
-      case let url = address.removingParameters(of: source).text, url.utf8.count <= urlBytesMax
+    guard !title.isEmpty, let address = (texts(shape.url) + page).compactMap(AbsoluteURL.init(link:)).first,
+      case let url = address.removingParameters(of: source).description, url.utf8.count <= urlBytesMax
     else { return nil }
 
     let seconds = shape.time.compactMap { path in
@@ -110,7 +111,7 @@ public enum Feed {
       score += Double((description.isEmpty ? 0 : 10) + 5 * topics.count(where: valuedTopics.contains))
     } else {
       score = hours < 24 ? 80 : hours < 72 ? 65 : 50
-      if texts(shape.image).contains(where: { WebAddress($0) != nil }) { score += 10 }
+      if texts(shape.image).contains(where: { AbsoluteURL(link: $0) != nil }) { score += 10 }
       if texts(shape.content).contains(where: { $0.unicodeScalars.count > 500 }) { score += 10 }
     }
     let words = line((topics + [shape.isRepository ? "" : title, description]).joined(separator: " "), 2000)

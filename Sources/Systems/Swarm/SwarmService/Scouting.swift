@@ -2,6 +2,7 @@ import CommonSchema
 import Dialer
 import Gateway
 import Governance
+import HTTP
 import HTTPClient
 import JSON
 import Model
@@ -17,7 +18,7 @@ package struct Source: Sendable {
   package let fields: V1.Swarm.Spec.Source
 
   package var name: String { fields.name }
-  var address: WebAddress? { WebAddress(fields.url) }
+  var address: AbsoluteURL? { AbsoluteURL(link: fields.url) }
   var interval: Duration { fields.every }
   /// Its name among the swarm's problems.
   package var part: String { Activity.source(name).description }
@@ -90,10 +91,10 @@ package struct Source: Sendable {
     for _ in 0...redirectsMax {
       let response = try await client.fetch(
         request(url, within: max(.milliseconds(1), deadline - .now)), bodyMax: bytesMax)
-      guard response.status / 100 == 3,
-        let next = response.headers["Location"].flatMap({ WebAddress(url)?.resolve($0) })
-      else { return response }
-      guard WebAddress(next) != nil else {
+      guard response.status / 100 == 3, let location = response.headers["Location"] else { return response }
+      let hasScheme = location.first(where: ":/?#".contains) == ":"
+      let next = hasScheme ? location : AbsoluteURL(link: url)?.resolving(location)?.description ?? location
+      guard AbsoluteURL(link: next) != nil else {
         let scheme = next.prefix { $0 != ":" }.prefix(20)
         throw HTTPClientError(
           .invalidRequest, "a redirect to this \"\(scheme)\" URL is not followed; accepted: valid http and https URLs")
@@ -105,7 +106,7 @@ package struct Source: Sendable {
 
   /// Asks only the source's own server, since a feed must not choose where the daemon connects.
   package func reaches(_ discovery: Discovery) async -> Bool {
-    guard let address, WebAddress(discovery.url)?.origin == address.origin,
+    guard let address, AbsoluteURL(link: discovery.url)?.origin == address.origin,
       let client = try? HTTPClient()
     else { return false }
     defer { client.close() }

@@ -1,3 +1,4 @@
+import HTTP
 import JSON
 import Model
 import PythonPeer
@@ -26,7 +27,8 @@ struct FeedTests {
   ]
 
   func read(_ text: String, category: String? = nil) throws -> [Discovery] {
-    try Feed.read(Array(text.utf8), from: WebAddress("http://f.test/?key=secret")!, category: category, now: Self.now)
+    try Feed.read(
+      Array(text.utf8), from: AbsoluteURL(link: "http://f.test/?key=secret")!, category: category, now: Self.now)
   }
 
   @Test func readsEveryShape() throws {
@@ -64,16 +66,16 @@ struct FeedTests {
   }
 
   @Test(arguments: ["http://f.test@other.test/", "http://f.test:81/", "https://f.test/", "http://f.test\\@other.test/"])
-  func tellsOriginsApart(_ url: String) { #expect(WebAddress(url)?.origin != "http://f.test") }
+  func tellsOriginsApart(_ url: String) { #expect(AbsoluteURL(link: url)?.origin != "http://f.test") }
 
   @Test func survivesMutations() throws {
     var random = SeededNumbers.forTest("feeds")
     for _ in 0..<3000 {
       var bytes = try JSON.parse(Self.feeds.randomElement(using: &random)!).mutated(&random).bytes()
       if random.next() % 4 == 0 { bytes[Int.random(in: bytes.indices, using: &random)] = UInt8(random.next() % 256) }
-      for found in (try? Feed.read(bytes, from: WebAddress("http://f.test/")!, now: Self.now)) ?? [] {
+      for found in (try? Feed.read(bytes, from: AbsoluteURL(link: "http://f.test/")!, now: Self.now)) ?? [] {
         #expect((0...100).contains(found.score) && (1...200).contains(found.title.unicodeScalars.count))
-        #expect(WebAddress(found.url) != nil && found.json.bytes().count <= 3600)
+        #expect(AbsoluteURL(link: found.url) != nil && found.json.bytes().count <= 3600)
       }
     }
   }

@@ -157,10 +157,11 @@ actor HTTPTransport: ToolTransport {
   private func ownTarget(_ location: String) -> String? {
     guard location.utf8.allSatisfy({ (33..<127).contains($0) }) else { return nil }
     if location.hasPrefix("/"), !location.hasPrefix("//") { return location }
-    let rest = location.drop { $0 != "/" }.dropFirst(2)
-    let (authority, own) = (rest.prefix { $0 != "/" }, remote.rule.destination)
-    return Destination(authority, port: own.port) == own && authority.count < rest.count
-      ? String(rest.dropFirst(authority.count)) : nil
+    // The scheme does not matter, since only the host and port are compared.
+    guard let url = AbsoluteURL(location.hasPrefix("//") ? "http:" + location : location) else { return nil }
+    let own = remote.rule.destination
+    guard url.userInfo == nil, !url.path.isEmpty, Destination(url.authority, port: own.port) == own else { return nil }
+    return url.tail
   }
 }
 

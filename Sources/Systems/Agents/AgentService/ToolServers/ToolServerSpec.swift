@@ -90,10 +90,9 @@ struct ToolServerSpec: Sendable {
         "\(path).headers.\(member.name.prefix(80))", "cannot be sent",
         accepted: "the name of an end-to-end header, and one line of text")
     }
-    let target = url.drop { $0 != "/" }.dropFirst(2).drop { $0 != "/" && $0 != "?" }.prefix { $0 != "#" }
     remote = Remote(
       rule: try EgressRule.of(url: url, Endpoint(server.json), path, header: "authorization", owner: owner),
-      isTLS: url.hasPrefix("https://"), target: (target.hasPrefix("/") ? "" : "/") + target, headers: headers)
+      isTLS: url.hasPrefix("https://"), target: AbsoluteURL(url)?.requestTarget ?? "/", headers: headers)
   }
 
   private static func check(program server: Server, _ path: String) throws(APIError) {

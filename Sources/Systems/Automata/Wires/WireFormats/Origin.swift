@@ -18,20 +18,14 @@ public struct Origin: Sendable, Equatable {
   static func split(
     _ url: String, scheme: String, ports: (plain: UInt16, secure: UInt16)
   ) -> (origin: Origin, rest: String)? {
-    let isSecure = url.hasPrefix(scheme + "s://")
-    guard isSecure || url.hasPrefix(scheme + "://"), url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }) else { return nil }
-    let tail = url.dropFirst(scheme.count + (isSecure ? 4 : 3))
-    let authority = tail.prefix { $0 != "/" && $0 != "?" }
-    let isBracketed = authority.hasPrefix("[")
-    let host = isBracketed ? authority.dropFirst().prefix { $0 != "]" } : authority.prefix { $0 != ":" }
-    guard isHost(host), host.contains(":") == isBracketed, !isBracketed || authority.contains("]") else { return nil }
-    let suffix = authority.dropFirst(host.count + (isBracketed ? 2 : 0))
-    let written = suffix.hasPrefix(":") && suffix.dropFirst().allSatisfy(\.isNumber) ? UInt16(suffix.dropFirst()) : nil
-    guard let port = suffix.isEmpty ? (isSecure ? ports.secure : ports.plain) : written, port > 0 else { return nil }
-    return (
-      Origin(isSecure: isSecure, host: String(host), port: port, authority: String(authority)),
-      String(tail.dropFirst(authority.count))
-    )
+    guard url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F }), let parts = AbsoluteURL(url) else { return nil }
+    let isSecure = parts.scheme == scheme + "s"
+    guard isSecure || parts.scheme == scheme, parts.userInfo == nil, !parts.tail.hasPrefix("#") else { return nil }
+    let server = HostAndPort(parts.authority)
+    guard isHost(server.host), server.host.contains(":") == server.isBracketed,
+      let port = server.port(default: isSecure ? ports.secure : ports.plain)
+    else { return nil }
+    return (Origin(isSecure: isSecure, host: server.host, port: port, authority: parts.authority), parts.tail)
   }
 
   static func isHost(_ text: some StringProtocol) -> Bool {

@@ -1,6 +1,7 @@
 import Archive
 import Bytes
 import Containerfile
+import HTTP
 import Images
 import JSON
 import Model
@@ -59,7 +60,7 @@ extension Build {
   }
 
   private func download(_ source: RemoteSource) async throws -> FetchedSource {
-    guard let address = WebAddress(source.url) else { throw APIError(.invalid, "the URL has no host") }
+    guard let address = AbsoluteURL(requestURL: source.url) else { throw APIError(.invalid, "the URL has no host") }
     let policy = try DownloadPolicy(request)
     // A download reaches what a step of the build would, so it needs the same permissions.
     let cell = try await service.cells.admit(request.network, egress: request.egress, by: caller, gateway)
@@ -87,7 +88,7 @@ extension Build {
 
   /// Returns the `Authorization` header for a source, from the login in its URL or from the secrets that Docker reads
   /// for it (https://docs.docker.com/build/building/secrets/).
-  private func authorization(for source: RemoteSource, at address: WebAddress) throws(APIError) -> String? {
+  private func authorization(for source: RemoteSource, at address: AbsoluteURL) throws(APIError) -> String? {
     func secret(_ id: String) throws(APIError) -> String? {
       guard var value = request.secrets[id] else { return nil }
       // A secret that comes from a file usually ends with a line break.
@@ -98,7 +99,7 @@ extension Build {
       return value.isEmpty ? nil : String(decoding: value, as: UTF8.self)
     }
     if let login = source.login { return "Basic " + Base64.encode(login) }
-    let hosts = [address.host, String(address.host.prefix { $0 != ":" })]
+    let hosts = [address.authority, String(address.authority.prefix { $0 != ":" })]
     if source.repository == nil {
       for host in hosts {
         if let header = try secret("HTTP_AUTH_HEADER_" + host) { return header }

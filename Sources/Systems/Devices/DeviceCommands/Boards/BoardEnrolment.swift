@@ -2,6 +2,7 @@ import Arguments
 import Client
 import DeviceRuntime
 import DevicesSchema
+import HTTP
 import JSON
 import Model
 
@@ -74,21 +75,21 @@ struct BoardEnrolment {
   /// - Parameter loopback: how the board reaches this machine's loopback interface; `nil` if it cannot.
   func server(loopback: String?) throws(APIError) -> String {
     if link == "serial" { return link }
-    guard let url = url(link), let slash = url.firstIndex(of: "/") else {
+    guard let url = url(link), var parts = AbsoluteURL(url) else {
       throw APIError(.failedPrecondition, "the daemon has no \(link) for devices; configure devices.\(link)")
     }
-    let rest = url[slash...].dropFirst(2)
-    let host = rest.prefix { $0 != ":" && $0 != "/" }
-    guard !host.hasPrefix("["), !url.hasPrefix("wss"), !url.hasPrefix("mqtts") else {
+    let address = HostAndPort(parts.authority)
+    guard !address.isBracketed, parts.scheme != "wss", parts.scheme != "mqtts" else {
       throw APIError(.failedPrecondition, "devices.\(link) is \(url); boards have neither IPv6 nor TLS")
     }
-    guard host == "localhost" || host.hasPrefix("127.") else { return url }
+    guard address.host == "localhost" || address.host.hasPrefix("127.") else { return url }
     guard let loopback else {
       throw APIError(
         .failedPrecondition,
         "a board cannot reach \(url); configure another address as devices.\(link), or give --address or --link serial")
     }
-    return url[..<host.startIndex] + loopback + url[host.endIndex...]
+    parts.authority = loopback + address.portSuffix
+    return parts.description
   }
 
   /// For a token that is not needed after all; otherwise it expires.

@@ -43,7 +43,7 @@ struct AlertSpec: Sendable {
     rolledBack = spec.when.rolledBack == true
     votes = spec.when.votes == true
     console = spec.console.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
-    if let console, Webhook.URL(console) == nil || console.contains(where: "#?".contains) {
+    if let console, Webhook.Receiver(console) == nil || console.contains(where: "#?".contains) {
       throw .invalid("spec.console", "is not a URL", accepted: "https://HOST[:PORT][/PATH]")
     }
     restarts = spec.when.restarts.map { (Int($0.count), $0.within) }

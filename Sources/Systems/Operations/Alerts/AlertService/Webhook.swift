@@ -1,3 +1,4 @@
+import HTTP
 import HTTPClient
 import JSON
 import Model
@@ -6,29 +7,24 @@ import OperationsSchema
 
 /// `spec.webhook`
 struct Webhook: Sendable {
-  struct URL: Sendable, Equatable {
+  /// A URL that notices can be sent to, and the server that it names.
+  struct Receiver: Sendable, Equatable {
     static let accepted = "https://HOST/PATH or http://HOST/PATH, percent-encoded and without USER@"
 
-    var isTLS: Bool
-    /// Host and port as they were written.
-    var authority: String
-    var server: Server
-    var target: String
+    let url: AbsoluteURL
+    let server: Server
 
     init?(_ text: String) {
-      isTLS = text.lowercased().hasPrefix("https://")
-      guard isTLS || text.lowercased().hasPrefix("http://"), text.isVisibleASCII else { return nil }
-      let rest = text.dropFirst(isTLS ? 8 : 7).prefix { $0 != "#" }
-      authority = String(rest.prefix { $0 != "/" && $0 != "?" })
-      guard let server = Server(authority, port: isTLS ? 443 : 80) else { return nil }
+      guard text.isVisibleASCII, var url = AbsoluteURL(text), url.userInfo == nil else { return nil }
+      url.scheme = url.scheme.lowercased()
+      guard url.isHTTPOrHTTPS, let server = Server(url.authority, port: url.isHTTPS ? 443 : 80) else { return nil }
+      self.url = url
       self.server = server
-      let tail = rest.dropFirst(authority.count)
-      target = (tail.hasPrefix("/") ? "" : "/") + tail
     }
   }
 
   enum Address: Sendable {
-    case url(URL)
+    case url(Receiver)
     case secret(SecretReference)
   }
 
@@ -38,8 +34,8 @@ struct Webhook: Sendable {
   var path: NetworkPath
 
   init(_ spec: V1.Alert.Spec.Webhook) throws(APIError) {
-    guard let address = spec.url.value.map(Address.secret) ?? URL(spec.url.text ?? "").map(Address.url)
-    else { throw .invalid("spec.webhook.url", "is not a URL", accepted: URL.accepted) }
+    guard let address = spec.url.value.map(Address.secret) ?? Receiver(spec.url.text ?? "").map(Address.url)
+    else { throw .invalid("spec.webhook.url", "is not a URL", accepted: Receiver.accepted) }
     self.address = address
     token = spec.token
     isTextOnly = spec.format == .text
@@ -48,14 +44,15 @@ struct Webhook: Sendable {
 
   /// Redirects are not followed, and the body of the answer is not read: it may quote the URL.
   func send(_ notice: Notice, from origin: Notice.Origin, _ courier: Courier) async throws {
-    let url: URL
+    let receiver: Receiver
     switch address {
-    case .url(let given): url = given
+    case .url(let given): receiver = given
     case .secret(let reference):
-      guard let found = URL(try await courier.line(reference, owner: origin.alert.owner)) else {
-        throw DeliveryError("\(reference.key) of secret \(reference.secret) is not a URL; accepted: \(URL.accepted)")
+      guard let found = Receiver(try await courier.line(reference, owner: origin.alert.owner)) else {
+        throw DeliveryError(
+          "\(reference.key) of secret \(reference.secret) is not a URL; accepted: \(Receiver.accepted)")
       }
-      url = found
+      receiver = found
     }
     let body = (isTextOnly ? ["text": notice.text(origin)] : notice.body(origin)).bytes()
     var headers: HTTPClient.Headers = ["Content-Type": "application/json", "Connection": "close"]
@@ -67,8 +64,8 @@ struct Webhook: Sendable {
       headers.add("Authorization", "Bearer " + value)
     }
     let request = HTTPClient.Request(
-      "POST", "\(url.isTLS ? "https" : "http")://\(url.authority)\(url.target)", headers: headers, body: .bytes(body),
-      options: try await path.options(for: url.server))
+      "POST", receiver.url.origin + receiver.url.requestTarget, headers: headers, body: .bytes(body),
+      options: try await path.options(for: receiver.server))
     let status = try await courier.client().send(request).status
     guard status < 300 else {
       throw DeliveryError(

@@ -1,5 +1,6 @@
 import Control
 import Gateway
+import HTTP
 import JSON
 import Model
 import Net
@@ -112,10 +113,7 @@ struct ProviderSettings: Sendable {
 
   /// Whether nobody on a network can read or change what is sent to the URL.
   static func isProtected(_ url: String) -> Bool {
-    (url.hasPrefix("https://") && url.count > 8)
-      || ["http://127.0.0.1:", "http://localhost:", "http://[::1]:"].contains {
-        url.hasPrefix($0) && UInt16(url.dropFirst($0.count).prefix { $0 != "/" }) != nil
-      }
+    (url.hasPrefix("https://") && url.count > 8) || AbsoluteURL(url)?.isLoopbackHTTP == true
   }
 }
 

@@ -1,5 +1,6 @@
 import Gateway
 import Governance
+import HTTP
 import JSON
 import Model
 import SwarmFormats
@@ -103,7 +104,7 @@ actor AgentToolbox {
   }
 
   private func discover(_ arguments: JSON, by agent: SwarmAgent) async throws -> String {
-    guard WebAddress(arguments["url"].text) != nil else {
+    guard AbsoluteURL(link: arguments["url"].text) != nil else {
       throw APIError.invalid("arguments.url", "is not a URL", accepted: "http://… or https://…")
     }
     let score = arguments["score"]?.integerValue ?? Self.defaultDiscoveryScore

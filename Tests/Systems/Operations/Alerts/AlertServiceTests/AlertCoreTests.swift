@@ -1,4 +1,5 @@
 import Dialer
+import HTTP
 import JSON
 import Model
 import Net
@@ -128,8 +129,8 @@ private func status(_ phase: String, _ type: String = "Ready", reason: String = 
     var random = SeededNumbers.forTest("damagedTexts")
     func damaged(_ text: String) -> String { String(decoding: random.damage(Array(text.utf8)), as: UTF8.self) }
     for _ in 0..<2000 {
-      if let url = Webhook.URL(damaged("https://[2001:db8::1]:8443/a?b=c#d")) {
-        #expect((url.authority + url.target).isVisibleASCII && url.target.hasPrefix("/"))
+      if let url = Webhook.Receiver(damaged("https://[2001:db8::1]:8443/a?b=c#d"))?.url {
+        #expect((url.authority + url.requestTarget).isVisibleASCII && url.requestTarget.hasPrefix("/"))
       }
     }
     let lines = Mail.quotedPrintable(String(repeating: ".", count: 200) + "\r\n.\r\nü").split(separator: "\r\n")

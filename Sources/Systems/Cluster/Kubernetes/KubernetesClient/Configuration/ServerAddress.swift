@@ -1,3 +1,4 @@
+import HTTP
 import Net
 
 /// The URL of an API server. Behind a proxy such as Rancher's it has a path, which precedes those of the API.
@@ -12,21 +13,18 @@ public struct ServerAddress: Sendable, Equatable {
     // Not the URL itself, which may have a password.
     let invalid = KubernetesError.configuration("server: expected https://HOST[:PORT][/PATH]")
     guard url.utf8.allSatisfy({ $0 > 0x20 && $0 < 0x7F && !"?#@".utf8.contains($0) }) else { throw invalid }
-    usesTLS = !url.hasPrefix("http://")
-    let rest = url.dropFirst(url.hasPrefix("https://") ? 8 : usesTLS ? 0 : 7)
-    var authority = rest.prefix { $0 != "/" }
-    var path = rest.dropFirst(authority.count)
+    let hasScheme = url.hasPrefix("https://") || url.hasPrefix("http://")
+    guard let parts = AbsoluteURL(hasScheme ? url : "https://" + url) else { throw invalid }
+    usesTLS = parts.isHTTPS
+    var path = parts.path
     while path.last == "/" { path.removeLast() }
-    prefix = String(path)
-    if authority.last != "]", let colon = authority.lastIndex(of: ":") {
-      guard let number = UInt16(authority[colon...].dropFirst()), number > 0 else { throw invalid }
-      (port, authority) = (number, authority[..<colon])
-    } else {
-      port = usesTLS ? 443 : 80
-    }
-    let isBracketed = authority.first == "[" && authority.last == "]"
-    host = String(isBracketed ? authority.dropFirst().dropLast() : authority)
-    guard !host.isEmpty, host.contains(":") == isBracketed else { throw invalid }
+    prefix = path
+    let server = HostAndPort(parts.authority)
+    let defaultPort: UInt16 = usesTLS ? 443 : 80
+    guard let number = server.portSuffix.isEmpty ? defaultPort : server.writtenPort, number > 0 else { throw invalid }
+    port = number
+    host = server.host
+    guard !host.isEmpty, host.contains(":") == server.isBracketed else { throw invalid }
     guard usesTLS || isLoopback else {
       throw .configuration("server: http:// would send secrets unencrypted, and is only for loopback; use https://")
     }

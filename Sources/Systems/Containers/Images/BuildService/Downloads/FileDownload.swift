@@ -13,7 +13,7 @@ import System
 struct FileDownload: Sendable {
   private static let redirectsMax = 10
 
-  let address: WebAddress
+  let address: AbsoluteURL
   /// The value of the `Authorization` header. It is sent only to the origin of `address`.
   let authorization: String?
   /// Whether a checksum will verify the contents, in which case a redirect may lead from HTTPS to HTTP.
@@ -48,22 +48,23 @@ struct FileDownload: Sendable {
       let response = try await client.send(try await request(current))
       if response.isSuccess { return response }
       guard [301, 302, 303, 307, 308].contains(response.status), let location = response.headers["Location"] else {
-        throw APIError(.failedPrecondition, "\(current.host) answers with status \(response.status)")
+        throw APIError(.failedPrecondition, "\(current.authority) answers with status \(response.status)")
       }
-      guard let next = WebAddress(location, from: current) else {
-        throw APIError(.failedPrecondition, "\(current.host) redirects to something other than an HTTP or HTTPS URL")
+      guard let next = AbsoluteURL(requestURL: location, relativeTo: current) else {
+        throw APIError(
+          .failedPrecondition, "\(current.authority) redirects to something other than an HTTP or HTTPS URL")
       }
-      guard next.isEncrypted || !current.isEncrypted || isVerified else {
-        throw APIError(.failedPrecondition, "\(current.host) redirects from HTTPS to HTTP, which needs --checksum")
+      guard next.isHTTPS || !current.isHTTPS || isVerified else {
+        throw APIError(.failedPrecondition, "\(current.authority) redirects from HTTPS to HTTP, which needs --checksum")
       }
       current = next
     }
     throw APIError(.failedPrecondition, "there are more than \(Self.redirectsMax) redirects")
   }
 
-  private func request(_ target: WebAddress) async throws(APIError) -> HTTPClient.Request {
-    guard let (host, port) = Dialer.split(target.host, standard: target.isEncrypted ? 443 : 80) else {
-      throw APIError(.invalid, "\(String(showing: target.host.utf8)) is not a host with an optional port")
+  private func request(_ target: AbsoluteURL) async throws(APIError) -> HTTPClient.Request {
+    guard let (host, port) = Dialer.split(target.authority, standard: target.isHTTPS ? 443 : 80) else {
+      throw APIError(.invalid, "\(String(showing: target.authority.utf8)) is not a host with an optional port")
     }
     // With HTTP/2, libcurl would buffer in memory whatever a slow disk has not written yet.
     var options = HTTPClient.Options(
@@ -76,7 +77,7 @@ struct FileDownload: Sendable {
   }
 }
 
-extension WebAddress {
+extension AbsoluteURL {
   /// The URL with spaces, control characters and non-ASCII characters percent-encoded.
   var encoded: String { PercentCoding.encodeAllButVisibleASCII(description) }
 }

@@ -2,6 +2,7 @@ import Archive
 import Containerfile
 import Dialer
 import Glibc
+import HTTP
 import Images
 import Model
 import Node
@@ -34,7 +35,7 @@ struct GitCheckout: Sendable {
     if ! $KEEPS_GIT; then find . -name .git -prune -exec rm -rf {} +; fi
     """
 
-  let address: WebAddress
+  let address: AbsoluteURL
   let repository: RemoteSource.Repository
   /// The value of the `Authorization` header. It is sent only to the server of `address`.
   let authorization: String?
@@ -78,7 +79,7 @@ struct GitCheckout: Sendable {
     ]
     if Dialer.shared.authorities != nil { settings.append(("http.sslCAInfo", Self.caBundlePath)) }
     if let authorization {
-      let server = "http.\(address.scheme)://\(address.host)/"
+      let server = "http.\(address.origin)/"
       // After a redirect, Git would send the header to the other server.
       settings += [
         (server + ".extraHeader", "Authorization: \(authorization)"), (server + ".followRedirects", "false"),
