@@ -225,7 +225,7 @@ class Swift:
             lines.append(f"public typealias {name} = {first}")
         elif "enum" in schema:
             cases = [f"case {identifier(word)} = {literal(word)}" for word in schema["enum"]]
-            lines += block(f"public enum {name}: String, Word", cases)
+            lines += block(f"public enum {name}: String, StringEnum", cases)
         else:
             lines += block(f"public struct {name}: Fields", self.members(schema, path))
         return path
@@ -264,7 +264,7 @@ class Swift:
         return lines
 
     def specification(self, kind: str) -> list[str]:
-        """Returns the declarations of a kind: its schema, its Spec and Status, and the views of them on resources."""
+        """Returns the declarations of a kind: its schema, its Spec and its Status."""
         self.is_resource = True
         spec = self.contract.specs[kind]
         text = json.dumps(spec, ensure_ascii=False, separators=(",", ":"))
@@ -281,12 +281,7 @@ class Swift:
             else self.contract.components["schemas"][name]
         )
         members += [f'public static let kind = "{kind}"', *self.named_declaration(status, "Status", f"V1.{kind}")]
-        views = [
-            f"public var {identifier(kind)}{part}: V1.{kind}.{part} "
-            f"{{ get {{ .init({part.lower()}) }} set {{ {part.lower()} = newValue.json }} }}"
-            for part in ("Spec", "Status")
-        ]
-        return block("extension V1", block(f"public enum {kind}: ResourceKind", members)) + block("extension ResourceParts", views)
+        return block("extension V1", block(f"public enum {kind}: ResourceKind", members))
 
     def components(self, stem: str) -> list[str]:
         """Returns the declarations of the components and responses that one OpenAPI file defines."""

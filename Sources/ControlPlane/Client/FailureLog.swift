@@ -31,7 +31,7 @@ enum FailureLog {
   }
 
   private static func read(_ path: String, of resource: V1.Resource, _ client: APIClient) async -> [V1.LogEntry] {
-    let bytes = try? await atMost(timeout) {
+    let bytes = try? await withTimeout(timeout) {
       try await client.open("GET", path, headers: ["accept": "application/x-ndjson"]).body.collect(sizeMax: bytesMax)
     }
     let entries = (bytes ?? []).split(separator: 0x0A).compactMap { try? V1.LogEntry(JSON.parse(Array($0))) }

@@ -156,14 +156,6 @@ extension Gateway {
     try kinds.key(kind: kind, in: context)
   }
 
-  /// Returns a stored resource, like `store.get`.
-  ///
-  /// - Throws: ``StoreError`` `notFound`.
-  public func find(_ key: ResourceKey) async throws -> Resource { try await store.get(key) }
-
-  /// Returns a stored resource, or `nil` if it does not exist, like `store.find`.
-  public func present(_ key: ResourceKey) async throws -> Resource? { try await store.find(key) }
-
   /// Returns the keys of the resources inside one, at every depth, except those that are being deleted.
   public func keys(inside outer: ResourceKey) async throws -> [ResourceKey] {
     try await store.keys(inside: outer, among: kinds)

@@ -3,7 +3,7 @@ import JSON
 /// The types that `make generate` writes from `schemas/`, such as `V1.Cell.Spec`.
 public enum V1 {}
 
-/// A resource, as it is stored or as a client has read it. Each kind adds typed views, such as `cellSpec`.
+/// A resource of any kind, as it is stored or as a client has read it.
 public protocol ResourceParts {
   var spec: JSON { get set }
   var status: JSON { get set }

@@ -84,9 +84,9 @@ extension Array: JSONValue where Element: JSONValue {
 }
 
 /// A string field with a fixed set of values, which is an `enum` in the schema.
-public protocol Word: JSONValue, RawRepresentable<String>, CaseIterable, CustomStringConvertible {}
+public protocol StringEnum: JSONValue, RawRepresentable<String>, CaseIterable, CustomStringConvertible {}
 
-extension Word {
+extension StringEnum {
   public init?(json: JSON) { self.init(rawValue: json.stringValue ?? "") }
   public var json: JSON { .string(rawValue) }
   public static var empty: Self { allCases[allCases.startIndex] }

@@ -7,9 +7,9 @@ public enum LogMerge {
   private static let flushThresholdBytes = 64 << 10
 
   /// A function that passes a batch of lines to the merge.
-  public typealias Give = @Sendable ([TimedLine]) async throws -> Void
+  public typealias Output = @Sendable ([TimedLine]) async throws -> Void
   /// A function that reads one log, passes on its lines in order, and returns at the end of the log.
-  public typealias Log = @Sendable (_ give: @escaping Give) async throws -> Void
+  public typealias Log = @Sendable (_ output: @escaping Output) async throws -> Void
 
   /// The batch of one log that is waiting to be merged, and how the log ended.
   private struct Slot {

@@ -2,8 +2,7 @@ import JSON
 
 /// A declared object of any kind: its desired state (`spec`), observed state (`status`) and identity (`metadata`).
 ///
-/// The generic form that is stored, served and watched. The types of `spec` and `status` are
-/// generated for each kind (``ResourceParts``).
+/// The generic form that is stored, served and watched. ``Typed`` gives `spec` and `status` the types of one kind.
 public struct Resource: Sendable, Equatable {
   public static let apiVersion = "aether/v1"
 

@@ -7,7 +7,7 @@ import Async
 public func within<Value: Sendable>(
   _ time: Duration, _ responder: String? = nil, _ work: @escaping @Sendable () async throws -> Value
 ) async throws -> Value {
-  if let value = try await atMost(time, work) { return value }
+  if let value = try await withTimeout(time, work) { return value }
   let problem = responder.map { "\($0) did not answer within" } ?? "it has taken more than"
   throw APIError(.requestTimeout, "\(problem) \(time.components.seconds) s")
 }

@@ -40,13 +40,6 @@ public struct Typed<Kind: ResourceKind>: Sendable, Equatable {
     untyped = Resource(kind: Kind.kind, metadata: metadata, spec: spec.json)
   }
 
-  /// Creates the translation of a resource of another kind, such as the cell that runs a machine on Kubernetes.
-  ///
-  /// It keeps the original's key, so that messages name what the user has declared. It must not be stored.
-  public init(translating original: Resource, spec: Kind.Spec, status: Kind.Status = .empty) {
-    untyped = Resource(kind: original.kind, metadata: original.metadata, spec: spec.json, status: status.json)
-  }
-
   public var spec: Kind.Spec {
     get { Kind.Spec(untyped.spec) }
     set { untyped.spec = newValue.json }

@@ -62,9 +62,9 @@ actor Cell {
   var isPaused = false
   /// The ports that are open, by their declaration.
   var openPorts: [PublishedPort: OpenPort] = [:]
-  let openingPorts = Turns(1)
+  let openingPorts = AsyncSemaphore(1)
   /// The supervisor copies the secrets when it mounts a container again, and must not miss a change.
-  let changingFiles = Turns(1)
+  let changingFiles = AsyncSemaphore(1)
   var serving = CellStatus.Serving() { didSet { if let isOn = serving.isOn { context.clients.setServing(id, isOn) } } }
   /// Declared ports that another program occupies at present.
   var waitingPorts: [PublishedPort: NodeError] = [:]

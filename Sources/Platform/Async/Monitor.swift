@@ -65,7 +65,7 @@ public final class Monitor<Value: Sendable>: Sendable {
   @discardableResult
   public func wait(atMost time: Duration, until condition: @escaping @Sendable (Value) -> Bool) async -> Bool {
     if condition(value) { return true }
-    return (try? await atMost(time) { try await self.wait(until: condition) }) != nil
+    return (try? await withTimeout(time) { try await self.wait(until: condition) }) != nil
   }
 }
 

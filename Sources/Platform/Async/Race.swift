@@ -27,7 +27,7 @@ private func first<Value: Sendable>(
 ///
 /// - Returns: The result, or `nil` if the timeout expired and `work` was cancelled.
 @discardableResult
-public func atMost<Value: Sendable>(
+public func withTimeout<Value: Sendable>(
   _ time: Duration, _ work: @escaping @Sendable () async throws -> Value
 ) async throws -> Value? {
   let finished: @Sendable () async throws -> Value? = { .some(try await work()) }
@@ -40,7 +40,9 @@ public func atMost<Value: Sendable>(
 /// Runs `work` in a task of its own and waits for the result.
 ///
 /// If the caller is cancelled, it stops waiting but the work continues. Use this for work that others also wait for.
-public func leavable<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {
+public func shieldedFromCancellation<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws
+  -> Value
+{
   let (results, continuation) = AsyncThrowingStream.makeStream(of: Value.self)
   Task {
     do {

@@ -35,6 +35,11 @@ private final class RotatedLog {
 }
 
 @Suite struct LogChainTests {
+  private func inode(of file: consuming FileDescriptor?) -> UInt64? {
+    guard let file = consume file else { return nil }
+    return LogChain.inode(of: file.raw)
+  }
+
   @Test func aRotationBetweenListingAndOpeningDoesNotChangeWhichFileIsOpened() throws {
     let log = try RotatedLog(fileCount: 3)
     let chain = LogChain(process: "p", directory: log.directory)
@@ -47,8 +52,8 @@ private final class RotatedLog {
       }
       return LogChain.file(after: inodes[0], in: files)
     }
-    let inode = LogChain.inode(of: opened?.raw ?? -1)
-    #expect(inode == inodes[1])
+    let found = inode(of: opened)
+    #expect(found == inodes[1])
   }
 
   @Test func aSearchForTheLastLinesReachesTheOldestFileAcrossRotations() throws {
@@ -61,9 +66,8 @@ private final class RotatedLog {
       try log.rotate()
       stepCount += 1
     }
-    let start = search.takeFile()
-    let inode = LogChain.inode(of: start?.raw ?? -1)
-    #expect(inode == oldest)
+    let found = inode(of: search.takeFile())
+    #expect(found == oldest)
   }
 
   @Test func aLogThatIsOpenedEarlyBeginsWithItsOldestFile() async throws {

@@ -61,7 +61,7 @@ import Testing
 @Suite(.timeLimit(.minutes(1))) struct WaitingTests {
   @Test func aTimeoutCancelsTheWork() async throws {
     let wasCancelled = Latch()
-    let result = try await atMost(.milliseconds(1)) { () -> Int in
+    let result = try await withTimeout(.milliseconds(1)) { () -> Int in
       defer { wasCancelled.open() }
       try await untilCancelled()
       return 1
@@ -70,7 +70,7 @@ import Testing
   }
 
   @Test func anEmptyResultIsNoTimeout() async throws {
-    let result = try await atMost(.seconds(60)) { Int?.none }
+    let result = try await withTimeout(.seconds(60)) { Int?.none }
     #expect(result == .some(.none))
   }
 

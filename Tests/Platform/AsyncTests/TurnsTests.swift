@@ -3,7 +3,7 @@ import Testing
 
 @Suite struct TurnsTests {
   @Test func letsInNoMoreThanItsCountAndEverybodyInTheEnd() async throws {
-    let turns = Turns(3)
+    let turns = AsyncSemaphore(3)
     let seen = Monitor((inside: 0, most: 0, done: 0))
     let full = Latch()
     try await withThrowingDiscardingTaskGroup { group in

@@ -164,7 +164,7 @@ actor ACPAgent {
     }
   }
 
-  // MARK: Turns
+  // MARK: AsyncSemaphore
 
   private func prompt(_ parameters: JSON, id: JSON) async throws {
     let session = try known(parameters)

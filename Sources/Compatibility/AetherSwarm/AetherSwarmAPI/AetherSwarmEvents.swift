@@ -92,7 +92,7 @@ extension SwarmRoutes {
     case "execute": return try await swarm.execute(ScoutingOrder(parameters), by: caller)
     case "propose": return try await swarm.propose(parameters.text(), by: caller).summary
     case "stop":
-      let previous = try await gateway.find(swarm.key)
+      let previous = try await gateway.store.get(swarm.key)
       var stopped = previous
       stopped.spec = previous.spec.with(["stopped": true])
       _ = try await gateway.replace(previous, with: stopped, by: caller)

@@ -108,7 +108,7 @@ struct OperatorRequest: Sendable {
   }
 
   func ownDevice(_ name: String) async throws -> Resource? {
-    ResourceName.isValid(name, allowsUnderscores: true) ? try await gateway.present(key(V1.Device.kind, name)) : nil
+    ResourceName.isValid(name, allowsUnderscores: true) ? try await gateway.store.find(key(V1.Device.kind, name)) : nil
   }
 
   func contract(of deployment: Deployment, _ catalog: Catalog) -> JSON {
@@ -173,7 +173,7 @@ struct OperatorRequest: Sendable {
   func declare(_ automaton: JSON, id: String) async throws -> Resource {
     guard id.utf8.count <= 200 else { throw Outcome.invalid("the id has more than 200 bytes") }
     let key = key(V1.Automaton.kind, Definition.name(of: id))
-    guard try await gateway.present(key) == nil else {
+    guard try await gateway.store.find(key) == nil else {
       return try await change(key) { $0 = Definition.resource(automaton, id: id, owner: key.owner, over: $0) }
     }
     return try await gateway.create(Definition.resource(automaton, id: id, owner: key.owner, over: nil), by: caller)
@@ -183,7 +183,7 @@ struct OperatorRequest: Sendable {
   @discardableResult
   func change(_ key: ResourceKey, _ edit: (inout Resource) throws -> Void) async throws -> Resource {
     for _ in 0..<10 {
-      let previous = try await gateway.find(key)
+      let previous = try await gateway.store.get(key)
       var resource = previous
       try edit(&resource)
       guard resource != previous else { return previous }

@@ -33,7 +33,7 @@ struct NodeResources: Sendable {
   }
 
   func find(_ kind: String, _ name: String) async throws -> Resource? {
-    try await gateway.present(ResourceKey(owner: caller.user, kind: kind, name: name)).flatMap {
+    try await gateway.store.find(ResourceKey(owner: caller.user, kind: kind, name: name)).flatMap {
       $0.isDeleting ? nil : $0
     }
   }
@@ -56,7 +56,7 @@ struct NodeResources: Sendable {
       resource.metadata.declaredPlacement = ["node": .string(node)]
     }
     // Calls for one name take turns.
-    if let leaving = try await gateway.present(resource.key), leaving.isDeleting {
+    if let leaving = try await gateway.store.find(resource.key), leaving.isDeleting {
       try await gateway.store.wait(for: leaving)
     }
     let created = try await gateway.create(resource, by: caller)

@@ -56,7 +56,7 @@ struct E2BAPI: Sendable {
   ) {
     try gateway.authorize(action, kind: V1.Agent.kind, name: id, by: caller)
     guard ResourceName.isValid(id),
-      let resource = try await gateway.present(ResourceKey(owner: caller.user, kind: V1.Agent.kind, name: id)),
+      let resource = try await gateway.store.find(ResourceKey(owner: caller.user, kind: V1.Agent.kind, name: id)),
       let sandbox = E2BSandbox(resource)
     else { throw E2BSandbox.missing(id) }
     return (try await agents.authorized(fleet.agent(resource), for: action, by: caller, needsNode: needsNode), sandbox)

@@ -271,7 +271,7 @@ extension E2BAPI {
   func update(_ key: ResourceKey, by caller: Caller, _ change: (_ spec: JSON) throws -> JSON) async throws -> Resource {
     try gateway.authorize(.apply, kind: key.kind, name: key.name, by: caller)
     for _ in 0..<100 {
-      let stored = try await gateway.find(key)
+      let stored = try await gateway.store.get(key)
       var wanted = stored
       wanted.spec = try change(stored.spec)
       do {

@@ -98,7 +98,7 @@ struct MergedLog: Sendable {
   /// Writes new lines until the workload is deleted, and opens the logs of parts that appear in the meantime.
   private func follow(_ initialLogs: [Log], after cursors: [String: LogCursor], _ writer: HTTPBodyWriter) async throws {
     let isWriting = Monitor(false)
-    let write: LogMerge.Give = { lines in
+    let write: LogMerge.Output = { lines in
       guard !lines.isEmpty else { return }
       // Only one log writes at a time.
       try await isWriting.when { exchange(&$0, with: true) ? nil : true }
@@ -141,7 +141,7 @@ struct MergedLog: Sendable {
   }
 
   /// Reads a log to its end, and passes its lines to `output`.
-  private func read(_ log: Log, _ output: @escaping LogMerge.Give) async throws {
+  private func read(_ log: Log, _ output: @escaping LogMerge.Output) async throws {
     do {
       try await log.response.read { chunk in try await output(log.cursor.update { try $0.take(chunk) }) }
     } catch {

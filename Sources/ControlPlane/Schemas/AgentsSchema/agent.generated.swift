@@ -90,7 +90,7 @@ extension V1 {
       public var displayName: String? { get { object.value("displayName") } set { object.set("displayName", newValue) } }
       /// The runtime_version given at creation in Aura Swarm's API.
       public var runtimeVersion: String? { get { object.value("runtimeVersion") } set { object.set("runtimeVersion", newValue) } }
-      public enum Isolation: String, Word {
+      public enum Isolation: String, StringEnum {
         case auto = "auto"
         case machine = "machine"
         case cell = "cell"
@@ -109,7 +109,7 @@ extension V1 {
         /// Checkpoint to fork from. Default: the agent's current state.
         public var checkpoint: String? { get { object.value("checkpoint") } set { object.set("checkpoint", newValue) } }
       }
-      public enum State: String, Word {
+      public enum State: String, StringEnum {
         case running = "running"
         case hibernated = "hibernated"
         case stopped = "stopped"
@@ -166,12 +166,12 @@ extension V1 {
         public var key: String? { get { object.value("key") } set { object.set("key", newValue) } }
         /// Header that carries the API key. Default: authorization, or x-api-key for anthropic.
         public var header: String? { get { object.value("header") } set { object.set("header", newValue) } }
-        public enum Provider: String, Word {
+        public enum Provider: String, StringEnum {
           case scripted = "scripted"
           case openai = "openai"
           case anthropic = "anthropic"
         }
-        public enum Api: String, Word {
+        public enum Api: String, StringEnum {
           case chat = "chat"
           case responses = "responses"
         }
@@ -227,7 +227,7 @@ extension V1 {
         public var approval: V1.Agent.Spec.Tools.Approval? { get { object.value("approval") } set { object.set("approval", newValue) } }
         /// MCP servers, whose tools are exposed as NAME__TOOL. A server with command or image runs in its own cell while the agent is awake.
         public var servers: [V1.Agent.Spec.Tools.Server] { get { object.value("servers", or: nil) } set { object.set("servers", newValue) } }
-        public enum EnabledItem: String, Word {
+        public enum EnabledItem: String, StringEnum {
           case fsLs = "fs.ls"
           case fsRead = "fs.read"
           case fsWrite = "fs.write"
@@ -387,13 +387,13 @@ extension V1 {
         /// Text before the secret in the header. Default: "Basic " with user, otherwise "Bearer " in the authorization header.
         public var prefix: String? { get { object.value("prefix") } set { object.set("prefix", newValue) } }
       }
-      public enum Speaks: String, Word {
+      public enum Speaks: String, StringEnum {
         case text = "text"
         case json = "json"
         case acp = "acp"
         case websocket = "websocket"
       }
-      public enum Permissions: String, Word {
+      public enum Permissions: String, StringEnum {
         case allow = "allow"
         case ask = "ask"
       }
@@ -453,7 +453,7 @@ extension V1 {
         public var group: Int64? { get { object.value("group") } set { object.set("group", newValue) } }
         /// Name of a config, whose values become files in memory.
         public var config: String? { get { object.value("config") } set { object.set("config", newValue) } }
-        public enum Mode: String, Word {
+        public enum Mode: String, StringEnum {
           case readOnly = "readOnly"
           case readWrite = "readWrite"
         }
@@ -515,7 +515,7 @@ extension V1 {
         public var network: V1.Agent.Spec.E2b.Network? { get { object.value("network") } set { object.set("network", newValue) } }
         /// Hashes of the Idempotency-Key and the request that created it.
         public var request: String? { get { object.value("request") } set { object.set("request", newValue) } }
-        public enum OnTimeout: String, Word {
+        public enum OnTimeout: String, StringEnum {
           case deleted = "deleted"
           case hibernated = "hibernated"
           case stopped = "stopped"
@@ -653,7 +653,7 @@ extension V1 {
         /// Percent of the last ten seconds in which some process waited for cpu, memory or io
         public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
       }
-      public enum Isolation: String, Word {
+      public enum Isolation: String, StringEnum {
         case machine = "machine"
         case cell = "cell"
       }
@@ -671,8 +671,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var agentSpec: V1.Agent.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var agentStatus: V1.Agent.Status { get { .init(status) } set { status = newValue.json } }
 }

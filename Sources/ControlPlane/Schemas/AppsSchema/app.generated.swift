@@ -74,7 +74,7 @@ extension V1 {
         /// A file next to the resource's manifest, which aether apply uploads. The daemon itself reads no local files.
         public var file: String? { get { object.value("file") } set { object.set("file", newValue) } }
       }
-      public enum Node: String, Word {
+      public enum Node: String, StringEnum {
         case local = "local"
       }
       public struct Device: Fields {
@@ -142,7 +142,7 @@ extension V1 {
         public var maxRetries: Int64 { get { object.value("maxRetries", or: 3) } set { object.set("maxRetries", newValue) } }
         /// Delay before the first restart, up to 24h; doubles with each further one.
         public var delay: Duration { object.value("delay", or: "1s") }
-        public enum Policy: String, Word {
+        public enum Policy: String, StringEnum {
           case never = "never"
           case onFailure = "onFailure"
         }
@@ -168,7 +168,7 @@ extension V1 {
         public enum Field: String, CaseIterable, Sendable { case unsigned }
         /// allow: accept an unsigned app if the node accepts unsigned apps. refuse: one of the node's trusted keys must have signed it.
         public var unsigned: V1.App.Spec.Trust.Unsigned { get { object.value("unsigned", or: "allow") } set { object.set("unsigned", newValue) } }
-        public enum Unsigned: String, Word {
+        public enum Unsigned: String, StringEnum {
           case allow = "allow"
           case refuse = "refuse"
         }
@@ -271,8 +271,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var appSpec: V1.App.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var appStatus: V1.App.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -69,16 +69,16 @@ extension V1 {
       public var trace: V1.Automaton.Spec.Trace { get { object.value("trace", or: [:]) } set { object.set("trace", newValue) } }
       /// Connections from outputs of other automata to inputs of this one.
       public var connections: [V1.Automaton.Spec.Connection] { get { object.value("connections", or: []) } set { object.set("connections", newValue) } }
-      public enum OnChange: String, Word {
+      public enum OnChange: String, StringEnum {
         case keep = "keep"
         case restart = "restart"
         case reset = "reset"
       }
-      public enum Semantics: String, Word {
+      public enum Semantics: String, StringEnum {
         case strict = "strict"
         case compat = "compat"
       }
-      public enum Node: String, Word {
+      public enum Node: String, StringEnum {
         case local = "local"
       }
       public struct Device: Fields {
@@ -135,18 +135,18 @@ extension V1 {
         public var every: Duration? { object.value("every") }
         /// Of pwm, in hertz. Default: 1000.
         public var frequency: Int64? { get { object.value("frequency") } set { object.set("frequency", newValue) } }
-        public enum Sensor: String, Word {
+        public enum Sensor: String, StringEnum {
           case temperature = "temperature"
           case humidity = "humidity"
           case pressure = "pressure"
         }
-        public enum Chip: String, Word {
+        public enum Chip: String, StringEnum {
           case bme280 = "bme280"
           case sht3x = "sht3x"
           case sht4x = "sht4x"
           case tmp102 = "tmp102"
         }
-        public enum Pull: String, Word {
+        public enum Pull: String, StringEnum {
           case up = "up"
           case down = "down"
         }
@@ -178,7 +178,7 @@ extension V1 {
         public var action: V1.Automaton.Spec.ErrorPolicy.Action { get { object.value("action", or: nil) } set { object.set("action", newValue) } }
         /// For faultState: the state to enter.
         public var state: String? { get { object.value("state") } set { object.set("state", newValue) } }
-        public enum Action: String, Word {
+        public enum Action: String, StringEnum {
           case `continue` = "continue"
           case faultState = "faultState"
           case stop = "stop"
@@ -206,7 +206,7 @@ extension V1 {
         public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
         /// Maximum number of restarts, after which the automaton stays failed. Default: no limit.
         public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
-        public enum Policy: String, Word {
+        public enum Policy: String, StringEnum {
           case never = "never"
           case onFailure = "onFailure"
         }
@@ -250,7 +250,7 @@ extension V1 {
         public var amount: Double? { get { object.value("amount") } set { object.set("amount", newValue) } }
         /// Values arrive one tick later; every cycle of connections needs at least one delayed connection.
         public var delayed: Bool { get { object.value("delayed", or: false) } set { object.set("delayed", newValue) } }
-        public enum Transform: String, Word {
+        public enum Transform: String, StringEnum {
           case none = "none"
           case negate = "negate"
           case invert = "invert"
@@ -380,8 +380,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var automatonSpec: V1.Automaton.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var automatonStatus: V1.Automaton.Status { get { .init(status) } set { status = newValue.json } }
 }

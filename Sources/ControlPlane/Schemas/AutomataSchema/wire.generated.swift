@@ -147,7 +147,7 @@ extension V1 {
           public var headers: Members<String> { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
           /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-          public enum Method: String, Word {
+          public enum Method: String, StringEnum {
             case get = "GET"
             case post = "POST"
           }
@@ -192,25 +192,25 @@ extension V1 {
           public var type: V1.Wire.Spec.From.Modbus.TypeValue? { get { object.value("type") } set { object.set("type", newValue) } }
           /// Word order of two-register values. Default: highFirst.
           public var wordOrder: V1.Wire.Spec.From.Modbus.WordOrder? { get { object.value("wordOrder") } set { object.set("wordOrder", newValue) } }
-          public enum Parity: String, Word {
+          public enum Parity: String, StringEnum {
             case none = "none"
             case even = "even"
             case odd = "odd"
           }
-          public enum Table: String, Word {
+          public enum Table: String, StringEnum {
             case coil = "coil"
             case discreteInput = "discreteInput"
             case holdingRegister = "holdingRegister"
             case inputRegister = "inputRegister"
           }
-          public enum TypeValue: String, Word {
+          public enum TypeValue: String, StringEnum {
             case uint16 = "uint16"
             case int16 = "int16"
             case uint32 = "uint32"
             case int32 = "int32"
             case float32 = "float32"
           }
-          public enum WordOrder: String, Word {
+          public enum WordOrder: String, StringEnum {
             case highFirst = "highFirst"
             case lowFirst = "lowFirst"
           }
@@ -333,7 +333,7 @@ extension V1 {
             public var unit: String? { get { object.value("unit") } set { object.set("unit", newValue) } }
             /// Home Assistant state class, for statistics of a number. Default: measurement.
             public var stateClass: V1.Wire.Spec.To.Mqtt.HomeAssistant.StateClass? { get { object.value("stateClass") } set { object.set("stateClass", newValue) } }
-            public enum StateClass: String, Word {
+            public enum StateClass: String, StringEnum {
               case measurement = "measurement"
               case total = "total"
               case totalIncreasing = "total_increasing"
@@ -359,7 +359,7 @@ extension V1 {
           public var headers: Members<String> { get { object.value("headers", or: nil) } set { object.set("headers", newValue) } }
           /// A secret with token (Bearer), or username and password (Basic), or header and value; and with ca for a private CA.
           public var secret: String? { get { object.value("secret") } set { object.set("secret", newValue) } }
-          public enum Method: String, Word {
+          public enum Method: String, StringEnum {
             case get = "GET"
             case post = "POST"
             case put = "PUT"
@@ -410,7 +410,7 @@ extension V1 {
           /// Word order of two-register values. Default: highFirst.
           public var wordOrder: V1.Wire.Spec.To.Modbus.WordOrder? { get { object.value("wordOrder") } set { object.set("wordOrder", newValue) } }
           public typealias Parity = V1.Wire.Spec.From.Modbus.Parity
-          public enum Table: String, Word {
+          public enum Table: String, StringEnum {
             case coil = "coil"
             case holdingRegister = "holdingRegister"
           }
@@ -507,8 +507,4 @@ extension V1 {
       public typealias Usage = V1.Automaton.Status.Usage
     }
   }
-}
-extension ResourceParts {
-  public var wireSpec: V1.Wire.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var wireStatus: V1.Wire.Status { get { .init(status) } set { status = newValue.json } }
 }

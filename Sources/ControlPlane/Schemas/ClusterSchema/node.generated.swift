@@ -43,7 +43,7 @@ extension V1 {
         public var value: String? { get { object.value("value") } set { object.set("value", newValue) } }
         /// preferNoSchedule: use the node only if no other fits. noSchedule: place no new workloads. noExecute: also evict running workloads.
         public var effect: V1.Node.Spec.Taint.Effect { get { object.value("effect", or: "noSchedule") } set { object.set("effect", newValue) } }
-        public enum Effect: String, Word {
+        public enum Effect: String, StringEnum {
           case preferNoSchedule = "preferNoSchedule"
           case noSchedule = "noSchedule"
           case noExecute = "noExecute"
@@ -172,7 +172,7 @@ extension V1 {
         /// Percent of the last ten seconds in which some process waited for cpu, memory or io
         public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
       }
-      public enum Role: String, Word {
+      public enum Role: String, StringEnum {
         case leader = "leader"
         case follower = "follower"
         case worker = "worker"
@@ -217,8 +217,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var nodeSpec: V1.Node.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var nodeStatus: V1.Node.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -888,7 +888,7 @@ extension V1 {
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
     /// When status or reason last changed
     public var since: Timestamp { get { object.value("since", or: nil) } set { object.set("since", newValue) } }
-    public enum Status: String, Word {
+    public enum Status: String, StringEnum {
       case `false` = "False"
       case `true` = "True"
     }
@@ -965,7 +965,7 @@ extension V1 {
     public var `protocol`: V1.PortClaim.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
     /// If two workloads claim the same port, the earlier claim wins
     public var declaredAt: Timestamp { get { object.value("declaredAt", or: nil) } set { object.set("declaredAt", newValue) } }
-    public enum ProtocolValue: String, Word {
+    public enum ProtocolValue: String, StringEnum {
       case tcp = "tcp"
       case udp = "udp"
     }

@@ -220,12 +220,12 @@ extension V1 {
         public var pull: V1.Cell.Spec.Root.Pull? { get { object.value("pull") } set { object.set("pull", newValue) } }
         /// readOnly: no writes. overlay: writes go to a layer that lasts as long as the cell. readWrite: writes change the directory on the node. Default: overlay for images, otherwise readOnly.
         public var mode: V1.Cell.Spec.Root.Mode? { get { object.value("mode") } set { object.set("mode", newValue) } }
-        public enum Pull: String, Word {
+        public enum Pull: String, StringEnum {
           case missing = "missing"
           case always = "always"
           case never = "never"
         }
-        public enum Mode: String, Word {
+        public enum Mode: String, StringEnum {
           case readOnly = "readOnly"
           case overlay = "overlay"
           case readWrite = "readWrite"
@@ -285,7 +285,7 @@ extension V1 {
         public var tmpfs: Int64? { object.quantity("tmpfs", .bytes) }
         /// Programs in it cannot be run.
         public var noexec: Bool? { get { object.value("noexec") } set { object.set("noexec", newValue) } }
-        public enum Mode: String, Word {
+        public enum Mode: String, StringEnum {
           case readOnly = "readOnly"
           case readWrite = "readWrite"
         }
@@ -319,7 +319,7 @@ extension V1 {
         public var medium: V1.Cell.Spec.EmptyDir.Medium { get { object.value("medium", or: "disk") } set { object.set("medium", newValue) } }
         /// Size limit; writes beyond it fail. Required with memory. On disk, it is at least 16Mi, and unlimited by default. In bytes.
         public var size: Int64? { object.quantity("size", .bytes) }
-        public enum Medium: String, Word {
+        public enum Medium: String, StringEnum {
           case disk = "disk"
           case memory = "memory"
         }
@@ -342,7 +342,7 @@ extension V1 {
         public var `protocol`: V1.Cell.Spec.Service.ProtocolValue { get { object.value("protocol", or: "tcp") } set { object.set("protocol", newValue) } }
         /// Health check. Without http, grpc or exec, it checks that a TCP port accepts a connection.
         public var check: V1.Cell.Spec.Service.Check { get { object.value("check", or: [:]) } set { object.set("check", newValue) } }
-        public enum ProtocolValue: String, Word {
+        public enum ProtocolValue: String, StringEnum {
           case tcp = "tcp"
           case udp = "udp"
         }
@@ -404,12 +404,12 @@ extension V1 {
         public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
         /// Address on the node.
         public var hostAddress: String { get { object.value("hostAddress", or: "127.0.0.1") } set { object.set("hostAddress", newValue) } }
-        public enum ProtocolValue: String, Word {
+        public enum ProtocolValue: String, StringEnum {
           case tcp = "tcp"
           case udp = "udp"
           case http = "http"
         }
-        public enum ClientAddress: String, Word {
+        public enum ClientAddress: String, StringEnum {
           case hidden = "hidden"
           case keep = "keep"
           case proxyProtocol = "proxyProtocol"
@@ -501,7 +501,7 @@ extension V1 {
           public typealias ProtocolValue = V1.Cell.Spec.Service.ProtocolValue
         }
       }
-      public enum Isolation: String, Word {
+      public enum Isolation: String, StringEnum {
         case namespaces = "namespaces"
         case machine = "machine"
       }
@@ -597,8 +597,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var cellSpec: V1.Cell.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var cellStatus: V1.Cell.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -49,7 +49,7 @@ extension V1 {
     public var startedAt: Timestamp? { get { object.value("startedAt") } set { object.set("startedAt", newValue) } }
     public var finishedAt: Timestamp { get { object.value("finishedAt", or: nil) } set { object.set("finishedAt", newValue) } }
     public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
-    public enum Reason: String, Word {
+    public enum Reason: String, StringEnum {
       case completed = "Completed"
       case error = "Error"
       case signaled = "Signaled"
@@ -110,7 +110,7 @@ extension V1 {
     public var imagesResolvedAt: Timestamp? { get { object.value("imagesResolvedAt") } set { object.set("imagesResolvedAt", newValue) } }
     /// Whether a pod's cells with images get spec.container. Absent for templates from versions without that field
     public var containers: Bool? { get { object.value("containers") } set { object.set("containers", newValue) } }
-    public enum Outcome: String, Word {
+    public enum Outcome: String, StringEnum {
       case rollingOut = "RollingOut"
       case complete = "Complete"
       case rolledBack = "RolledBack"

@@ -223,7 +223,7 @@ extension V1 {
         public var timeout: Duration { object.value("timeout", or: "2m") }
         /// What happens when an update fails. rollback: return to the last complete revision. wait: keep trying.
         public var onFailure: V1.Deployment.Spec.Rollout.OnFailure { get { object.value("onFailure", or: "rollback") } set { object.set("onFailure", newValue) } }
-        public enum OnFailure: String, Word {
+        public enum OnFailure: String, StringEnum {
           case rollback = "rollback"
           case wait = "wait"
         }
@@ -292,8 +292,4 @@ extension V1 {
       public typealias Usage = V1.Cell.Status.Usage
     }
   }
-}
-extension ResourceParts {
-  public var deploymentSpec: V1.Deployment.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var deploymentStatus: V1.Deployment.Status { get { .init(status) } set { status = newValue.json } }
 }

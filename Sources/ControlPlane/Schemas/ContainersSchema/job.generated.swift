@@ -90,7 +90,7 @@ extension V1 {
       public var stop: V1.Job.Spec.Stop { get { object.value("stop", or: [:]) } set { object.set("stop", newValue) } }
       /// Log retention.
       public var log: V1.Job.Spec.Log { get { object.value("log", or: [:]) } set { object.set("log", newValue) } }
-      public enum Overlap: String, Word {
+      public enum Overlap: String, StringEnum {
         case skip = "skip"
         case queue = "queue"
         case replace = "replace"
@@ -180,8 +180,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var jobSpec: V1.Job.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var jobStatus: V1.Job.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -47,12 +47,12 @@ extension V1 {
     public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
     /// When the next attempt is due, until that starts
     public var retryAt: Timestamp? { get { object.value("retryAt") } set { object.set("retryAt", newValue) } }
-    public enum Trigger: String, Word {
+    public enum Trigger: String, StringEnum {
       case apply = "apply"
       case schedule = "schedule"
       case manual = "manual"
     }
-    public enum Phase: String, Word {
+    public enum Phase: String, StringEnum {
       case running = "Running"
       case completed = "Completed"
       case failed = "Failed"

@@ -50,7 +50,7 @@ extension V1 {
         public var `default`: V1.Network.Spec.Policy.Default? { get { object.value("default") } set { object.set("default", newValue) } }
         /// The first rule that matches decides.
         public var rules: [V1.Network.Spec.Policy.Rule] { get { object.value("rules", or: nil) } set { object.set("rules", newValue) } }
-        public enum Default: String, Word {
+        public enum Default: String, StringEnum {
           case allow = "allow"
           case deny = "deny"
         }
@@ -181,8 +181,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var networkSpec: V1.Network.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var networkStatus: V1.Network.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -194,7 +194,7 @@ extension V1 {
           public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
           /// Maximum number of restarts, after which the process stays failed. Default: no limit.
           public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
-          public enum Policy: String, Word {
+          public enum Policy: String, StringEnum {
             case onFailure = "onFailure"
             case never = "never"
           }
@@ -442,8 +442,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var podSpec: V1.Pod.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var podStatus: V1.Pod.Status { get { .init(status) } set { status = newValue.json } }
 }

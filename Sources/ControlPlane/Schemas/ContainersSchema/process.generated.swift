@@ -147,7 +147,7 @@ extension V1 {
           public var hard: Int64 { get { object.value("hard", or: nil) } set { object.set("hard", newValue) } }
         }
       }
-      public enum Seccomp: String, Word {
+      public enum Seccomp: String, StringEnum {
         case `default` = "default"
         case unconfined = "unconfined"
       }
@@ -173,7 +173,7 @@ extension V1 {
         public var resetAfter: Duration { object.value("resetAfter", or: "60s") }
         /// Maximum number of restarts, after which the process stays failed. Default: no limit.
         public var limit: Int64? { get { object.value("limit") } set { object.set("limit", newValue) } }
-        public enum Policy: String, Word {
+        public enum Policy: String, StringEnum {
           case always = "always"
           case onFailure = "onFailure"
           case never = "never"
@@ -207,7 +207,7 @@ extension V1 {
         /// Sent to the process itself, not to its children.
         public var signal: TextOr<Int64> { get { object.value("signal", or: "SIGHUP") } set { object.set("signal", newValue) } }
       }
-      public enum OnChange: String, Word {
+      public enum OnChange: String, StringEnum {
         case ignore = "ignore"
         case reload = "reload"
         case restart = "restart"
@@ -434,8 +434,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var processSpec: V1.Process.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var processStatus: V1.Process.Status { get { .init(status) } set { status = newValue.json } }
 }

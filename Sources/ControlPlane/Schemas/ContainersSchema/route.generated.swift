@@ -73,11 +73,11 @@ extension V1 {
         public var `protocol`: V1.Route.Spec.Path.ProtocolValue { get { object.value("protocol", or: "http1") } set { object.set("protocol", newValue) } }
         /// Serves this path without the login that auth asks for.
         public var `public`: Bool { get { object.value("public", or: false) } set { object.set("public", newValue) } }
-        public enum Match: String, Word {
+        public enum Match: String, StringEnum {
           case prefix = "prefix"
           case exact = "exact"
         }
-        public enum ProtocolValue: String, Word {
+        public enum ProtocolValue: String, StringEnum {
           case http1 = "http1"
           case h2c = "h2c"
         }
@@ -101,7 +101,7 @@ extension V1 {
         public var files: V1.Route.Spec.Tls.Files? { get { object.value("files") } set { object.set("files", newValue) } }
         /// Redirects HTTP to HTTPS. If false, both are served.
         public var redirect: Bool { get { object.value("redirect", or: true) } set { object.set("redirect", newValue) } }
-        public enum Issuer: String, Word {
+        public enum Issuer: String, StringEnum {
           case node = "node"
           case acme = "acme"
         }
@@ -264,7 +264,7 @@ extension V1 {
         public var retryAt: Timestamp? { get { object.value("retryAt") } set { object.set("retryAt", newValue) } }
         public var message: String? { get { object.value("message") } set { object.set("message", newValue) } }
         public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
-        public enum State: String, Word {
+        public enum State: String, StringEnum {
           case pending = "Pending"
           case valid = "Valid"
           case expired = "Expired"
@@ -273,8 +273,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var routeSpec: V1.Route.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var routeStatus: V1.Route.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -80,7 +80,3 @@ extension V1 {
     }
   }
 }
-extension ResourceParts {
-  public var volumeSpec: V1.Volume.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var volumeStatus: V1.Volume.Status { get { .init(status) } set { status = newValue.json } }
-}

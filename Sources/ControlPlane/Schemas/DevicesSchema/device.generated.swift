@@ -30,7 +30,7 @@ extension V1 {
       public var keyLifetime: Duration { object.value("keyLifetime", or: "90d") }
       /// Disconnects the device and refuses new sessions. It keeps its key.
       public var disabled: Bool { get { object.value("disabled", or: false) } set { object.set("disabled", newValue) } }
-      public enum Profile: String, Word {
+      public enum Profile: String, StringEnum {
         case desktopV1 = "desktop_v1"
         case esp32LuaV1 = "esp32_lua_v1"
         case esp32IrV1 = "esp32_ir_v1"
@@ -66,7 +66,7 @@ extension V1 {
           public var start: String { get { object.value("start", or: nil) } set { object.set("start", newValue) } }
           /// Length of the window, from 1s to 7d.
           public var duration: Duration { object.value("duration", or: nil) }
-          public enum Day: String, Word {
+          public enum Day: String, StringEnum {
             case mon = "mon"
             case tue = "tue"
             case wed = "wed"
@@ -166,7 +166,7 @@ extension V1 {
         /// Percent of the last ten seconds in which some process waited for cpu, memory or io
         public var pressure: Members<Double> { get { object.value("pressure", or: nil) } set { object.set("pressure", newValue) } }
       }
-      public enum Transport: String, Word {
+      public enum Transport: String, StringEnum {
         case serial = "serial"
         case udp = "udp"
         case websocket = "websocket"
@@ -177,8 +177,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var deviceSpec: V1.Device.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var deviceStatus: V1.Device.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -96,7 +96,3 @@ extension V1 {
     }
   }
 }
-extension ResourceParts {
-  public var firmwareSpec: V1.Firmware.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var firmwareStatus: V1.Firmware.Status { get { .init(status) } set { status = newValue.json } }
-}

@@ -140,7 +140,3 @@ extension V1 {
     }
   }
 }
-extension ResourceParts {
-  public var rolloutSpec: V1.Rollout.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var rolloutStatus: V1.Rollout.Status { get { .init(status) } set { status = newValue.json } }
-}

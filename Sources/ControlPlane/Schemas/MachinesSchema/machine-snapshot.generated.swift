@@ -95,7 +95,3 @@ extension V1 {
     }
   }
 }
-extension ResourceParts {
-  public var machineSnapshotSpec: V1.MachineSnapshot.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var machineSnapshotStatus: V1.MachineSnapshot.Status { get { .init(status) } set { status = newValue.json } }
-}

@@ -63,7 +63,7 @@ extension V1 {
       public var ports: [V1.Machine.Spec.Port] { get { object.value("ports", or: []) } set { object.set("ports", newValue) } }
       /// Network access beyond the machine's loopback. Default: none.
       public var network: V1.Machine.Spec.Network? { get { object.value("network") } set { object.set("network", newValue) } }
-      public enum Pull: String, Word {
+      public enum Pull: String, StringEnum {
         case missing = "missing"
         case always = "always"
         case never = "never"
@@ -85,12 +85,12 @@ extension V1 {
         /// Kernel command-line arguments.
         public var args: [String] { get { object.value("args", or: nil) } set { object.set("args", newValue) } }
       }
-      public enum Driver: String, Word {
+      public enum Driver: String, StringEnum {
         case qemu = "qemu"
         case firecracker = "firecracker"
         case cloudHypervisor = "cloud-hypervisor"
       }
-      public enum State: String, Word {
+      public enum State: String, StringEnum {
         case running = "running"
         case paused = "paused"
         case hibernated = "hibernated"
@@ -198,7 +198,7 @@ extension V1 {
         public var config: String? { get { object.value("config") } set { object.set("config", newValue) } }
         /// Size of an in-memory file system, empty at the start. In bytes.
         public var tmpfs: Int64? { object.quantity("tmpfs", .bytes) }
-        public enum Mode: String, Word {
+        public enum Mode: String, StringEnum {
           case readOnly = "readOnly"
           case readWrite = "readWrite"
         }
@@ -221,7 +221,7 @@ extension V1 {
         /// File system type. Default: detected automatically.
         public var format: V1.Machine.Spec.Disk.Format? { get { object.value("format") } set { object.set("format", newValue) } }
         public var mode: V1.Machine.Spec.Disk.Mode { get { object.value("mode", or: "readOnly") } set { object.set("mode", newValue) } }
-        public enum Format: String, Word {
+        public enum Format: String, StringEnum {
           case ext4 = "ext4"
           case xfs = "xfs"
           case vfat = "vfat"
@@ -249,7 +249,7 @@ extension V1 {
         public var hostPort: Int64 { get { object.value("hostPort", or: nil) } set { object.set("hostPort", newValue) } }
         /// Address on the node.
         public var hostAddress: String { get { object.value("hostAddress", or: "127.0.0.1") } set { object.set("hostAddress", newValue) } }
-        public enum ProtocolValue: String, Word {
+        public enum ProtocolValue: String, StringEnum {
           case tcp = "tcp"
           case udp = "udp"
         }
@@ -403,7 +403,7 @@ extension V1 {
         public var at: Timestamp { get { object.value("at", or: nil) } set { object.set("at", newValue) } }
         public var message: String { get { object.value("message", or: nil) } set { object.set("message", newValue) } }
       }
-      public enum Accelerator: String, Word {
+      public enum Accelerator: String, StringEnum {
         case kvm = "kvm"
         case emulation = "emulation"
       }
@@ -439,8 +439,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var machineSpec: V1.Machine.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var machineStatus: V1.Machine.Status { get { .init(status) } set { status = newValue.json } }
 }

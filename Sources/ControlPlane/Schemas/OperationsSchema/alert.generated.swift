@@ -147,7 +147,7 @@ extension V1 {
           public var key: String { get { object.value("key", or: nil) } set { object.set("key", newValue) } }
         }
         public typealias Token = V1.Alert.Spec.Webhook.Url
-        public enum Format: String, Word {
+        public enum Format: String, StringEnum {
           case alertmanager = "alertmanager"
           case text = "text"
         }
@@ -183,7 +183,7 @@ extension V1 {
         public var authority: String? { get { object.value("authority") } set { object.set("authority", newValue) } }
         /// Allows the server to be this node or on a private network. Needs permission to use the node's network.
         public var `private`: Bool { get { object.value("private", or: false) } set { object.set("private", newValue) } }
-        public enum Tls: String, Word {
+        public enum Tls: String, StringEnum {
           case starttls = "starttls"
           case implicit = "implicit"
           case none = "none"
@@ -282,7 +282,7 @@ extension V1 {
         public var until: Timestamp? { get { object.value("until") } set { object.set("until", newValue) } }
         /// What each receiver was last notified of
         public var told: Members<V1.Alert.Status.Problem.ToldValue> { get { object.value("told", or: nil) } set { object.set("told", newValue) } }
-        public enum Rule: String, Word {
+        public enum Rule: String, StringEnum {
           case failed = "Failed"
           case notReady = "NotReady"
           case restarts = "Restarts"
@@ -297,7 +297,7 @@ extension V1 {
           case override = "Override"
           case test = "Test"
         }
-        public enum State: String, Word {
+        public enum State: String, StringEnum {
           case firing = "firing"
           case resolved = "resolved"
         }
@@ -305,8 +305,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var alertSpec: V1.Alert.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var alertStatus: V1.Alert.Status { get { .init(status) } set { status = newValue.json } }
 }

@@ -146,7 +146,3 @@ extension V1 {
     }
   }
 }
-extension ResourceParts {
-  public var backupSpec: V1.Backup.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var backupStatus: V1.Backup.Status { get { .init(status) } set { status = newValue.json } }
-}

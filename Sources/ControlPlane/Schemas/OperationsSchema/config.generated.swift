@@ -26,7 +26,3 @@ extension V1 {
     public typealias Status = V1.ResourceStatus
   }
 }
-extension ResourceParts {
-  public var configSpec: V1.Config.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var configStatus: V1.Config.Status { get { .init(status) } set { status = newValue.json } }
-}

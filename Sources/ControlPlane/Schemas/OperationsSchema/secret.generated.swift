@@ -29,7 +29,3 @@ extension V1 {
     public typealias Status = V1.ResourceStatus
   }
 }
-extension ResourceParts {
-  public var secretSpec: V1.Secret.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var secretStatus: V1.Secret.Status { get { .init(status) } set { status = newValue.json } }
-}

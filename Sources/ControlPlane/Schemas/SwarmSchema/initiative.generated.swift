@@ -121,7 +121,7 @@ extension V1.Initiative {
         /// Cores, such as 500m. In thousandths of a core.
         public var cpu: Int64? { object.quantity("cpu", .cpu) }
       }
-      public enum Until: String, Word {
+      public enum Until: String, StringEnum {
         case stored = "stored"
         case ready = "ready"
         case completed = "completed"
@@ -156,7 +156,7 @@ extension V1.Initiative {
       public var invitation: String? { get { object.value("invitation") } set { object.set("invitation", newValue) } }
       /// Allows a change that moves more than a third of the stake, or gives one member a third.
       public var forced: Bool? { get { object.value("forced") } set { object.set("forced", newValue) } }
-      public enum Action: String, Word {
+      public enum Action: String, StringEnum {
         case add = "add"
         case remove = "remove"
         case change = "change"

@@ -160,7 +160,7 @@ extension V1 {
         public var turnsPerHour: Int64? { get { object.value("turnsPerHour") } set { object.set("turnsPerHour", newValue) } }
         /// For executors: makes this a pool of agents NAME-1, NAME-2 and so on, which follows the queue of tasks.
         public var scale: V1.Swarm.Spec.Agent.Scale? { get { object.value("scale") } set { object.set("scale", newValue) } }
-        public enum Role: String, Word {
+        public enum Role: String, StringEnum {
           case scout = "scout"
           case proposer = "proposer"
           case validator = "validator"
@@ -233,12 +233,12 @@ extension V1 {
         public var mode: V1.Swarm.Spec.Voting.Mode { get { object.value("mode", or: "exact") } set { object.set("mode", newValue) } }
         /// Time that voters have to vote.
         public var period: Duration { object.value("period", or: "24h") }
-        public enum Tally: String, Word {
+        public enum Tally: String, StringEnum {
           case pbft = "pbft"
           case stakeWeighted = "stake_weighted"
           case hybrid = "hybrid"
         }
-        public enum Mode: String, Word {
+        public enum Mode: String, StringEnum {
           case exact = "exact"
           case legacy = "legacy"
         }
@@ -274,7 +274,7 @@ extension V1 {
         /// Allows a member to hold a third of the stake or more, which makes the swarm depend on it.
         public var allowDominant: Bool { get { object.value("allowDominant", or: false) } set { object.set("allowDominant", newValue) } }
       }
-      public enum Network: String, Word {
+      public enum Network: String, StringEnum {
         case lan = "lan"
         case wan = "wan"
       }
@@ -370,8 +370,4 @@ extension V1 {
       }
     }
   }
-}
-extension ResourceParts {
-  public var swarmSpec: V1.Swarm.Spec { get { .init(spec) } set { spec = newValue.json } }
-  public var swarmStatus: V1.Swarm.Status { get { .init(status) } set { status = newValue.json } }
 }

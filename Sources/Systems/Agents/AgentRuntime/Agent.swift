@@ -78,7 +78,7 @@ final class Agent: Sendable {
     work.raise()
   }
 
-  // MARK: Turns
+  // MARK: AsyncSemaphore
 
   /// - Returns: the turn, and where it begins in the record; an earlier one if the prompt repeats its key.
   func submit(_ prompt: JSON) throws -> (turn: Int64, offset: Int) {

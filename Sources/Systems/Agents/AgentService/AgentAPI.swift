@@ -24,7 +24,7 @@ package struct AgentAPI: Sendable {
     try gateway.authorize(action, kind: V1.Agent.kind, name: text, by: caller)
     let agent: Agent
     do {
-      agent = try await fleet.agent(gateway.find(gateway.key(kind: V1.Agent.kind, context)))
+      agent = try await fleet.agent(gateway.store.get(gateway.key(kind: V1.Agent.kind, context)))
     } catch  where expectsID {
       throw APIError(.invalid, "invalid agent ID: \(text.prefix(200))")
     }

@@ -6,16 +6,16 @@ public final class Authority: Sendable {
   private static let day = Duration.seconds(86_400)
   private static let leavesMax = 64
 
-  private let root: ServerAuthority
+  private let root: ServerCA
   private let leaves = Mutex<[String: (leaf: Leaf, until: UnixTime)]>([:])
 
   public var certificate: Certificate { root.certificate }
   public var key: PrivateKey { root.key }
 
-  public init(certificate: Certificate, key: PrivateKey) { root = ServerAuthority(certificate: certificate, key: key) }
+  public init(certificate: Certificate, key: PrivateKey) { root = ServerCA(certificate: certificate, key: key) }
 
   public init() throws {
-    root = try ServerAuthority(
+    root = try ServerCA(
       named: "Aether egress proxy", from: .now().adding(Self.day * -1), until: .now().adding(Self.day * 7300))
   }
 

@@ -68,13 +68,13 @@ extension AppRoutes {
   ) async throws -> HTTPResponse {
     guard let key = try named(request, context) else { return missingName }
     try await gateway.requireApproval(toAccess: key, by: context.caller())
-    _ = try await perform(action, on: try await gateway.find(key))
+    _ = try await perform(action, on: try await gateway.store.get(key))
     return .json(["status": "ok", "name": .string(key.name)])
   }
 
   @Sendable private func deviceUninstall(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     guard let key = try named(request, context) else { return missingName }
-    _ = try await gateway.find(key)
+    _ = try await gateway.store.get(key)
     try await gateway.delete(key, by: context.caller())
     return .json(["status": "ok", "name": .string(key.name)])
   }

@@ -47,7 +47,7 @@ struct AppRoutes: Sendable {
   static let commandBytesMax = 4096
 
   private func app(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(try gateway.key(kind: V1.App.kind, context))
+    try await gateway.store.get(try gateway.key(kind: V1.App.kind, context))
   }
 
   // MARK: Reading
@@ -147,7 +147,7 @@ struct AppRoutes: Sendable {
       throw APIError.invalid(
         "action", "is \"\(word.prefix(80))\"", accepted: AppAction.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    let app = try await gateway.find(key)
+    let app = try await gateway.store.get(key)
     let device = try app.device(named: request.query("device"))
     guard let placements, app.isPlaced else { return .json(try await perform(action, on: app)) }
     let placed: PlacedAction =
@@ -202,7 +202,7 @@ struct AppRoutes: Sendable {
       throw APIError.invalid(
         "arguments", "make a message of \(bytes.count) bytes", accepted: "up to \(AppRoutes.commandBytesMax)")
     }
-    let app = try await gateway.find(key)
+    let app = try await gateway.store.get(key)
     let device = try app.device(named: request.query("device"))
     let answer =
       if let placements, app.isPlaced {

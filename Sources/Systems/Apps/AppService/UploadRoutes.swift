@@ -128,7 +128,7 @@ extension AppRoutes {
       // The first release replaced `_` in names; an app installed under such a name is updated, not duplicated.
       let older = AppNaming.plain(name, allowsUnderscores: false)
       if older != name,
-        try await gateway.present(ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)) == nil,
+        try await gateway.store.find(ResourceKey(owner: caller.user, kind: V1.App.kind, name: name)) == nil,
         let app = try await gateway.store.find(V1.App.self, V1.App.key(owner: caller.user, name: older)),
         let digest = app.spec.source.artifact?.split(separator: ":").last,
         let installed = try? await artifacts.bytes(of: String(digest), owner: caller.user),

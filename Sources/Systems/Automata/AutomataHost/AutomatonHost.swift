@@ -145,7 +145,7 @@ public actor AutomatonHost {
     for shard in shards { feeds += await shard.finishTraces() }
     await traces?.flush()
     // Readers have a second to take the last lines.
-    _ = try? await atMost(.seconds(1)) { [feeds] in for feed in feeds { try await feed.drained.wait() } }
+    _ = try? await withTimeout(.seconds(1)) { [feeds] in for feed in feeds { try await feed.drained.wait() } }
   }
 
   /// Halts, and stops the threads.

@@ -36,7 +36,7 @@ struct AutomatonRoutes: Sendable {
 
   /// One that runs on the node.
   func automaton(_ context: HTTPContext) async throws -> Resource {
-    let automaton = try await gateway.find(try gateway.key(kind: V1.Automaton.kind, context))
+    let automaton = try await gateway.store.get(try gateway.key(kind: V1.Automaton.kind, context))
     try automaton.requireOnNode()
     return automaton
   }
@@ -44,7 +44,7 @@ struct AutomatonRoutes: Sendable {
   @Sendable private func automatonState(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery(["device"])
     try request.requireAccept("application/json")
-    let automaton = try await gateway.find(try gateway.key(kind: V1.Automaton.kind, context))
+    let automaton = try await gateway.store.get(try gateway.key(kind: V1.Automaton.kind, context))
     let device = try automaton.device(named: request.query("device"))
     if let placements, automaton.isPlaced { return .json(try await placements.state(of: automaton, on: device)) }
     return .json(try await state(of: automaton))
@@ -148,7 +148,7 @@ struct AutomatonRoutes: Sendable {
     guard (1...AutomatonRoutes.valuesMax).contains(values.count) else {
       throw APIError.invalid("body", "has \(values.count) values", accepted: "1 to \(AutomatonRoutes.valuesMax)")
     }
-    let automaton = try await gateway.find(key)
+    let automaton = try await gateway.store.get(key)
     let device = try automaton.device(named: request.query("device"))
     if let placements, automaton.isPlaced {
       return .json(try await placements.perform(.set(values, areInputs: areInputs), on: automaton, device: device))
@@ -162,7 +162,7 @@ struct AutomatonRoutes: Sendable {
     try request.requireAccept("application/json")
     let key = try gateway.key(kind: V1.Automaton.kind, context)
     let document = try await request.document()
-    let automaton = try await gateway.find(key)
+    let automaton = try await gateway.store.get(key)
     let device = try automaton.device(named: request.query("device"))
     if let placements, automaton.isPlaced {
       return .json(try await placements.perform(try Self.action(document), on: automaton, device: device))

@@ -46,7 +46,7 @@ struct ClusterRoutes: Sendable {
       }
       if request.head.method == .delete, context.parameter("kinds") == NodeKind.definition.plural,
         try context.caller().isAdministrator,
-        let removed = try await gateway.present(NodeRecord.key(context.parameter("name"))).flatMap(
+        let removed = try await gateway.store.find(NodeRecord.key(context.parameter("name"))).flatMap(
           Typed<V1.Node>.init(_:))
       {
         guard removed.status.role != .leader else {

@@ -34,7 +34,7 @@ struct DeviceRoutes: Sendable {
   }
 
   private func device(_ context: HTTPContext) async throws -> Resource {
-    try await gateway.find(try gateway.key(kind: V1.Device.kind, context))
+    try await gateway.store.get(try gateway.key(kind: V1.Device.kind, context))
   }
 
   // MARK: Enrolment
@@ -60,7 +60,7 @@ struct DeviceRoutes: Sendable {
   /// Whoever has the token can become this device, which needs the same approval as a command inside of it.
   private func declare(_ name: String, labels: [String: String], by caller: Caller) async throws -> Resource {
     let key = DeviceKind.key(name, of: caller.user)
-    guard let present = try await gateway.present(key) else {
+    guard let present = try await gateway.store.find(key) else {
       return try await gateway.create(
         Resource(kind: key.kind, metadata: Metadata(name: name, owner: key.owner, labels: labels)), by: caller)
     }

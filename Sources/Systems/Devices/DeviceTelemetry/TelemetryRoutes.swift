@@ -31,7 +31,7 @@ struct TelemetryRoutes: Sendable {
   }
 
   private func device(_ context: HTTPContext) async throws -> ResourceKey {
-    try await gateway.find(try gateway.key(kind: V1.Device.kind, context)).key
+    try await gateway.store.get(try gateway.key(kind: V1.Device.kind, context)).key
   }
 
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

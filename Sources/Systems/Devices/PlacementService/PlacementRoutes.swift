@@ -37,14 +37,14 @@ struct PlacementRoutes: Sendable {
 
   private func devices(of kind: String, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
-    let work = try await gateway.find(try gateway.key(kind: kind, context))
+    let work = try await gateway.store.get(try gateway.key(kind: kind, context))
     return .json(["items": .array(await placers.existing(work.metadata.owner)?.devices(of: work) ?? [])])
   }
 
   @Sendable private func placements(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try check(request)
     let (key, caller) = (
-      try await gateway.find(try gateway.key(kind: V1.Device.kind, context)).key, try context.caller()
+      try await gateway.store.get(try gateway.key(kind: V1.Device.kind, context)).key, try context.caller()
     )
     let items = await placers[key.owner].placements(on: key.name)
     return .json([
@@ -107,7 +107,9 @@ struct PlacementRoutes: Sendable {
     var devices = await placers.existing(owner)?.devicesWithAutomata(Self.timelineDevicesMax) ?? []
     if let given = request.query("devices").first {
       devices = try Self.names(given.split(separator: ",").map(String.init), most: Self.timelineDevicesMax)
-      for name in devices { _ = try await gateway.find(ResourceKey(owner: owner, kind: V1.Device.kind, name: name)) }
+      for name in devices {
+        _ = try await gateway.store.get(ResourceKey(owner: owner, kind: V1.Device.kind, name: name))
+      }
     }
     var events: [(device: String, record: DeviceRecord)] = []
     for name in devices {
@@ -173,7 +175,7 @@ extension Placers {
       throw APIError.invalid("to", "is in the future", accepted: "a time in the past")
     }
     func key(_ kind: String, _ name: String) -> ResourceKey { ResourceKey(owner: caller.user, kind: kind, name: name) }
-    for name in request.devices { _ = try await gateway.find(key(V1.Device.kind, name)) }
+    for name in request.devices { _ = try await gateway.store.get(key(V1.Device.kind, name)) }
     let placer = self[caller.user]
     let members = try await placer.members(of: request)
     let keys = Set(members.flatMap { [key(V1.Device.kind, $0.device), key(V1.Automaton.kind, $0.automaton)] }).sorted()

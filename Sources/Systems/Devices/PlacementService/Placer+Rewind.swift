@@ -183,7 +183,7 @@ extension Placer {
       for member in members {
         // A value that is on its way arrives first.
         if let sender = member.inbox.sender {
-          _ = try? await atMost(.seconds(5)) { try await leavable { await sender.value } }
+          _ = try? await withTimeout(.seconds(5)) { try await shieldedFromCancellation { await sender.value } }
         }
         try await refresh(member)
         if member.execution == .running { _ = try await exchange(.pause(run: member.run), with: member.site) }

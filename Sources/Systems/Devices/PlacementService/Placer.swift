@@ -24,8 +24,8 @@ actor Placer {
   nonisolated let owner: String
   let surroundings: Surroundings
   /// Devices that are worked on, and that are sent a value, at a time.
-  let passes = Turns(256)
-  let deliveries = Turns(256)
+  let passes = AsyncSemaphore(256)
+  let deliveries = AsyncSemaphore(256)
   /// Work without content so far.
   private let uncompiled = Monitor<Set<WorkloadID>>([])
   private nonisolated let intake = Mutex(Intake())

@@ -46,7 +46,7 @@ struct RolloutRoutes: Sendable {
     }
     let offset = Int(try request.queryInteger("offset", 0...1_000_000) ?? 0)
     let limit = Int(try request.queryInteger("limit", 1...10_000) ?? 500)
-    let members = await runner.members(of: try await gateway.find(key)).filter {
+    let members = await runner.members(of: try await gateway.store.get(key)).filter {
       wanted == nil || wanted == $0.state.rawValue || wanted == "Failed" && $0.failure != nil
     }
     let items = members.dropFirst(offset).prefix(limit).map { member -> JSON in
@@ -80,7 +80,8 @@ struct RolloutRoutes: Sendable {
       }
       rollout.spec[action == "abort" ? .aborted : .paused] = action == "resume" ? .none : true
       do {
-        return .resource(try await gateway.declare(rollout.untyped, expected: rollout.metadata.revision, isControl: true))
+        return .resource(
+          try await gateway.declare(rollout.untyped, expected: rollout.metadata.revision, isControl: true))
       } catch StoreError.conflict { continue }
     }
     throw APIError(.conflict, "rollout \(key.name) keeps changing")

@@ -52,7 +52,7 @@ struct TokenRoutes: Sendable {
     var grant = Grant(digest: Grant.digest(of: token), owner: caller.user)
     if let name {
       try await gateway.requireApproval(toAccess: wanted.key, by: caller)
-      var device = try await gateway.present(wanted.key)
+      var device = try await gateway.store.find(wanted.key)
       if var present = device, labels.contains(where: { present.metadata.labels[$0] != $1 }) {
         let previous = present
         present.metadata.labels.merge(labels) { $1 }

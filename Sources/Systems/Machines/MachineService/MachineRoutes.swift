@@ -108,14 +108,14 @@ struct MachineRoutes: Sendable {
 
   private func state(of kind: String, _ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
-    return .resource(try await settling(gateway.find(gateway.key(kind: kind, context))))
+    return .resource(try await settling(gateway.store.get(gateway.key(kind: kind, context))))
   }
 
   /// The resource when it has settled, or after a second.
   private func settling(_ resource: Resource) async throws -> Resource {
     if resource.isSettled { return resource }
-    try await atMost(.seconds(1)) { try await gateway.store.wait(for: resource) { $0.isSettled } }
-    return try await gateway.find(resource.key)
+    try await withTimeout(.seconds(1)) { try await gateway.store.wait(for: resource) { $0.isSettled } }
+    return try await gateway.store.get(resource.key)
   }
 
   @Sendable private func logs(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

@@ -170,17 +170,17 @@ extension GuardedChange {
     switch self {
     case .apply(let resources):
       for key in try await resources.map(\.key) + gateway.values(usedBy: resources, notGuardedBy: approval) {
-        versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key).version)
+        versions["\(key.kind)/\(key.name)"] = .string(try await gateway.store.find(key).version)
       }
     case .delete(let key), .purge(let key):
-      versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key).version)
+      versions["\(key.kind)/\(key.name)"] = .string(try await gateway.store.find(key).version)
       for inner in try await gateway.keys(inside: key) where versions.count < Self.versionsMax {
-        let part = try await gateway.present(inner)
+        let part = try await gateway.store.find(inner)
         guard part?.isDeleting == false, part?.metadata.annotations[Gateway.madeBy] == nil else { continue }
         versions["\(inner.kind)/\(inner.name)"] = .string(part.version)
       }
     case .access(let key):
-      versions["\(key.kind)/\(key.name)"] = .string(try await gateway.present(key)?.metadata.uid ?? "none")
+      versions["\(key.kind)/\(key.name)"] = .string(try await gateway.store.find(key)?.metadata.uid ?? "none")
     }
     guard versions.count <= Self.versionsMax else {
       throw APIError(

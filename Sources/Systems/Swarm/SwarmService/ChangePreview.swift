@@ -53,7 +53,7 @@ struct ChangePreview: Sendable {
       resource.metadata.owner = owner
       resource.spec = (try? kind.resolvingAliases(in: resource.spec)) ?? resource.spec
       let changes = try await gateway.changes(to: resource, by: caller)
-      let exists = try await gateway.present(resource.key) != nil
+      let exists = try await gateway.store.find(resource.key) != nil
       if !exists || !changes.isEmpty { lines.append((exists ? "~ " : "+ ") + resource.key.label) }
       lines += changes.flatMap(\.lines).map { "    " + $0 }
     }

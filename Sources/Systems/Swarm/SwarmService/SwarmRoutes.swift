@@ -49,7 +49,7 @@ package struct SwarmRoutes: Sendable {
   {
     try request.checkQuery(query)
     try request.requireAccept("application/json")
-    return try await swarms.running(gateway.find(gateway.key(kind: V1.Swarm.kind, context)))
+    return try await swarms.running(gateway.store.get(gateway.key(kind: V1.Swarm.kind, context)))
   }
 
   package func list(_ items: [JSON], _ state: SwarmState) -> HTTPResponse {
@@ -180,10 +180,10 @@ package struct SwarmRoutes: Sendable {
       let key = try gateway.key(kind: V1.Swarm.kind, context)
       return .resource(
         try await gateway.change(key, by: try context.caller()) { resource in
-      var swarm = Typed<V1.Swarm>(expecting: resource)
-      swarm.spec.stopped = action == "stop" ? true : nil
-      resource = swarm.untyped
-    }
+          var swarm = Typed<V1.Swarm>(expecting: resource)
+          swarm.spec.stopped = action == "stop" ? true : nil
+          resource = swarm.untyped
+        }
       )
     }
     let swarm = try await find(request, context)

@@ -87,7 +87,7 @@ struct WorkloadValidators: Sendable {
         \(initiative.proposal.fields.text())
         End with one line that begins with APPROVE or REJECT and goes on with your reason.
         """
-      let reply = try await atMost(AgentTurns.timeout) {
+      let reply = try await withTimeout(AgentTurns.timeout) {
         try await node.call(.post, "/v1/agents/\(segment)/prompts", ["prompt": .string(prompt)])
       }
       guard let reply else { throw APIError(.requestTimeout, "agent \(name) has not answered") }
@@ -102,7 +102,7 @@ struct WorkloadValidators: Sendable {
       let address = PortAddress(owner: key.owner, automaton: name, name: "answered", isInput: false)
       let answers = try? await node.gateway().service((any AutomatonPorts).self)?.changes(of: address, buffered: 1)
       _ = try await node.call(.post, path + "/inputs", .object(JSONObject(uniqueMembers: inputs)))
-      let outputs = try await atMost(Self.automatonTime) {
+      let outputs = try await withTimeout(Self.automatonTime) {
         try await self.outputs(of: path, answering: initiative.id, answers)
       }
       guard let outputs else {

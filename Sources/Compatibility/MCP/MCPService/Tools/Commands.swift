@@ -63,7 +63,7 @@ extension API {
         progress.set(String(decoding: last, as: UTF8.self))
       }
     }
-    let isInTime = try await atMost(timeout) { try await response.read(take) } != nil
+    let isInTime = try await withTimeout(timeout) { try await response.read(take) } != nil
     try Task.checkCancellation()
     var outcome = collected.withLock { $0 }
     if !isInTime { outcome.exit = .none }

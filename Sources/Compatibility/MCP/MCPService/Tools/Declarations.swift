@@ -48,7 +48,7 @@ extension API {
     progress.set("deleting \(target)")
     let filter = ChangeFilter(kind: deleted.kind, owner: deleted.metadata.owner, name: deleted.metadata.name)
     do {
-      let replaced: Void? = try await atMost(API.removalTime) {
+      let replaced: Void? = try await withTimeout(API.removalTime) {
         try await store.wait(on: filter) {
           V1.Resource(try await call(.get, target.resource)).metadata.uid != deleted.metadata.uid
         }

@@ -96,7 +96,7 @@ extension API {
       return isCurrent && !isLagging && !API.busyPhases.contains(phase)
     }
     let filter = ChangeFilter(kind: part.kind, owner: try owner, name: part.name)
-    _ = try await atMost(max(deadline - .now, .seconds(1))) { try await store.wait(on: filter, until: isDone) }
+    _ = try await withTimeout(max(deadline - .now, .seconds(1))) { try await store.wait(on: filter, until: isDone) }
     return latest.withLock { $0 }
   }
 }

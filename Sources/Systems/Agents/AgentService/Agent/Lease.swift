@@ -38,7 +38,9 @@ package final class Lease: Sendable {
 
   package func release() async { await agent.releaseLease(number) }
 
-  func untilEnded() async throws -> StreamEnd { try await leavable { [ending] in await ending.value } ?? .closed }
+  func untilEnded() async throws -> StreamEnd {
+    try await shieldedFromCancellation { [ending] in await ending.value } ?? .closed
+  }
 
   /// A machine that is gone closes no connection, so work on one is cancelled.
   package func run<Value: Sendable>(_ work: @escaping @Sendable () async throws -> Value) async throws -> Value {

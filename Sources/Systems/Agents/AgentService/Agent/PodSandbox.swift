@@ -59,7 +59,7 @@ struct PodSandbox {
     // Kubernetes does not tell which command an image would run, so the daemon reads the image itself.
     let runsImageCommand = spec.fields.speaks != nil && !spec.fields.has(.command)
     if let name = spec.fields.image, runsImageCommand, recordFile.record.lineage?.command == [] {
-      let image = try await leavable { [context] in
+      let image = try await shieldedFromCancellation { [context] in
         try await context.fleet.images.image(name, owner: context.key.owner, pull: .missing)
       }
       let defaults = ProcessDefaults(image.configuration)

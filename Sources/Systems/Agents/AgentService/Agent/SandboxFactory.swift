@@ -20,7 +20,9 @@ struct SandboxFactory: Sendable {
     var lineage = try await chooseIsolation()
     var origin = Templates.Origin(owner: owner, size: spec.size, diskBytes: spec.diskBytes)
     if let name = spec.fields.image {
-      let image = try await leavable { try await fleet.images.image(name, owner: owner, pull: .missing) }
+      let image = try await shieldedFromCancellation {
+        try await fleet.images.image(name, owner: owner, pull: .missing)
+      }
       let defaults = ProcessDefaults(image.configuration)
       origin.image = image
       lineage.command = defaults.entryPoint + defaults.arguments

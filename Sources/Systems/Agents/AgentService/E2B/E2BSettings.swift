@@ -73,9 +73,7 @@ package struct E2BSettings: Sendable {
 
   private static func check(_ spec: JSON, from field: String, as setting: String) throws(APIError) {
     do { try AgentKind.check(spec, against: .none) } catch {
-      throw APIError(
-        error.code, error.message.replacing(field, with: setting), field: error.field?.replacing(field, with: setting),
-        accepted: error.accepted)
+      throw error.movingFields { $0.hasPrefix(field) ? setting + $0.dropFirst(field.count) : $0 }
     }
   }
 }

@@ -39,7 +39,7 @@ package final class RemoteTurn: Sendable {
     Task {
       // A runtime that is gone or deaf cannot be told.
       try? await within(.seconds(10)) {
-        try await leavable {
+        try await shieldedFromCancellation {
           try await self.socket.send((["type": "cancel", "request_id": self.request] as JSON).text())
           await self.socket.close()
         }

@@ -59,7 +59,7 @@ package struct RuntimeLink {
     _ open: @escaping @Sendable () async throws -> Value, close: @escaping @Sendable (Value) -> Void
   ) async throws -> Value {
     let attempt = Task(executorPreference: loop, operation: open)
-    do { return try await leavable { try await attempt.value } } catch {
+    do { return try await shieldedFromCancellation { try await attempt.value } } catch {
       Task { close(try await attempt.value) }
       throw error
     }

@@ -67,7 +67,7 @@ package actor Templates {
       let (made, task) =
         making[ExactString(origin.owner)] ?? (template: template, task: Task { try await make(template, origin) })
       making[ExactString(origin.owner)] = (made, task)
-      do { try await leavable { try await task.value } } catch  where made != template {}
+      do { try await shieldedFromCancellation { try await task.value } } catch  where made != template {}
     }
     defer { keepSpare(of: template, origin) }
     if let spare = spares.removeValue(forKey: template) {

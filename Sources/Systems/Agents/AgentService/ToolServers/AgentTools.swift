@@ -44,7 +44,7 @@ final class AgentTools {
     }
     for (name, attempt) in attempts {
       do {
-        var list = try await leavable { try await attempt.value }
+        var list = try await shieldedFromCancellation { try await attempt.value }
         for tool in list.tools { if let reason = all.add(tool) { list.note(reason) } }
         if let problem = declaration.spec.fields.tools?.unmatchedRuleMessage(server: name, tools: list.tools) {
           list.note(problem)

@@ -90,7 +90,7 @@ actor CellTransport: ToolTransport {
     if let program = program.take() {
       Task { await program.closeInput() }
       // Many servers ignore the end of their input.
-      _ = try? await within(Self.grace) { try await leavable { await program.waitForExit() } }
+      _ = try? await within(Self.grace) { try await shieldedFromCancellation { await program.waitForExit() } }
     }
     let proxy = proxy.take()
     proxy?.cancel()

@@ -122,7 +122,7 @@ actor HTTPTransport: ToolTransport {
       try await proxy.send(head, content: message?.json.bytes(), by: remote.rule, isTLS: remote.isTLS)
     }
     let response: MessageReader
-    do { response = try await leavable { try await attempt.value } } catch {
+    do { response = try await shieldedFromCancellation { try await attempt.value } } catch {
       attempt.cancel()
       Task { try await attempt.value.stream.abort() }
       throw error is NetError ? APIError(.unavailable, "\(remote.rule.destination) cannot be reached: \(error)") : error

@@ -36,7 +36,7 @@ actor ToolServer {
         return try await refresh()
       }
     listing = task
-    return try await leavable { try await task.value }
+    return try await shieldedFromCancellation { try await task.value }
   }
 
   /// - Parameter name: as the model knows it.
@@ -138,7 +138,7 @@ actor ToolServer {
     let (images, owner) = (agent.fleet.images, agent.key.owner)
     do {
       return try await within(spec.timeout) {
-        try await leavable { try await images.image(name, owner: owner, pull: .missing) }
+        try await shieldedFromCancellation { try await images.image(name, owner: owner, pull: .missing) }
       }
     } catch let error as APIError where error.code == .requestTimeout {
       throw APIError(.unavailable, images.progress(of: name, owner: owner) ?? "its image is still being pulled")

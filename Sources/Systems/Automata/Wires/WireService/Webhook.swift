@@ -46,7 +46,7 @@ struct WebhookRoutes: Sendable {
   private func take(_ request: HTTPRequest, _ context: HTTPContext, _ gateway: Gateway) async throws -> HTTPResponse {
     try request.checkQuery([])
     try request.requireAccept("application/json")
-    let resource = try await gateway.find(try gateway.key(kind: V1.Wire.kind, context))
+    let resource = try await gateway.store.get(try gateway.key(kind: V1.Wire.kind, context))
     let name = resource.metadata.name
     guard Typed<V1.Wire>(resource)?.spec.from.webhook != nil else {
       throw APIError(.failedPrecondition, "wire \(name) has no from.webhook")

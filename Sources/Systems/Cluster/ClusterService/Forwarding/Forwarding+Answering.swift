@@ -111,7 +111,7 @@ extension Forwarding {
     }
     if try await isStored() { return }
     let filter = ChangeFilter(kind: wanted.key.kind, owner: wanted.key.owner, name: wanted.key.name)
-    guard try await atMost(Self.patience, { try await self.store.wait(on: filter, until: isStored) }) != nil else {
+    guard try await withTimeout(Self.patience, { try await self.store.wait(on: filter, until: isStored) }) != nil else {
       throw APIError(
         .unavailable,
         "\(wanted.key.kind.lowercased()) \(wanted.key.name) has not arrived on node \(membership.node ?? "")",

@@ -150,7 +150,8 @@ extension Forwarding: OtherNodes {
       for peer in peers where silent.withLock({ !$0.contains(peer.title) }) {
         group.addTask { [self] in
           do {
-            if let value = try await atMost(Question.timeout * (peer == .leader ? 2 : 1), { try await ask(peer) }) {
+            if let value = try await withTimeout(Question.timeout * (peer == .leader ? 2 : 1), { try await ask(peer) })
+            {
               return (peer, value)
             }
             awaitSign(of: peer)
@@ -166,7 +167,7 @@ extension Forwarding: OtherNodes {
     guard silent.withLock({ $0.insert(peer.title).inserted }) else { return }
     Task {
       // It fails when the link is given up, after which questions fail at once.
-      _ = try? await atMost(.seconds(60)) { try await self.ask(peer, .status, []) }
+      _ = try? await withTimeout(.seconds(60)) { try await self.ask(peer, .status, []) }
       silent.withLock { _ = $0.remove(peer.title) }
     }
   }

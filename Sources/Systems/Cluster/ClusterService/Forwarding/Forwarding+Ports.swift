@@ -39,7 +39,7 @@ extension Forwarding {
     -> Int32
   {
     let ends = try Descriptor.pair()
-    guard let stream = try await atMost(Self.connectTimeout, open) else { throw NetError.connectTimeout }
+    guard let stream = try await withTimeout(Self.connectTimeout, open) else { throw NetError.connectTimeout }
     let far = try await ByteStream(adopting: ends.1.duplicate(), on: loop)
     Task(executorPreference: loop) { await far.carry(over: stream, isClient: true) }
     return ends.0.duplicate()

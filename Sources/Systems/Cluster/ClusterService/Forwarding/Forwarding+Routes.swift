@@ -18,7 +18,7 @@ extension Forwarding {
     case let pattern:
       if let kind = gateway.kinds.kinds.first(where: { $0.approves && pattern.hasPrefix("/v1/\($0.plural)/{name}/") }) {
         route.handler = route.handler.wrapped { [self] request, context, next in
-          guard let approver = try await gateway.present(gateway.key(kind: kind.kind, context)) else {
+          guard let approver = try await gateway.store.find(gateway.key(kind: kind.kind, context)) else {
             return try await next(request, context)
           }
           return try await toPlane(of: approver, request, context, next)
@@ -34,7 +34,7 @@ extension Forwarding {
         if traits.contains(.needsNodeOnlyToUpgrade), !request.headers.contains("upgrade") {
           return try await next(request, context)
         }
-        if let resource = try await gateway.present(gateway.key(kind: kind.kind, context)),
+        if let resource = try await gateway.store.find(gateway.key(kind: kind.kind, context)),
           let response = try await respond(to: request, context, route: pattern, about: resource)
         {
           return response
@@ -50,7 +50,7 @@ extension Forwarding {
     try request.checkQuery([])
     let caller = try context.caller()
     try caller.requireAdministrator()
-    let node = try await gateway.find(gateway.key(kind: NodeRecord.kind, context)).metadata.name
+    let node = try await gateway.store.get(gateway.key(kind: NodeRecord.kind, context)).metadata.name
     guard backend(of: node) == nil else {
       throw APIError(.failedPrecondition, "node \(node) has no daemon; the metrics about it are the leader's")
     }

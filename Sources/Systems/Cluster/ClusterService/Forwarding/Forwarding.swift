@@ -138,7 +138,7 @@ final class Forwarding: Sendable {
   private func wait(for resource: Resource, atMost time: Duration, until isDone: @escaping @Sendable (Resource) -> Bool)
     async throws -> Resource
   {
-    _ = try await atMost(time) { [store] in try await store.wait(for: resource, until: isDone) }
+    _ = try await withTimeout(time) { [store] in try await store.wait(for: resource, until: isDone) }
     return try await store.get(resource.key)
   }
 }

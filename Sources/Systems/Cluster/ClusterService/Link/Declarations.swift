@@ -54,7 +54,7 @@ struct Declarations: Sendable {
         event: resource.isDeleting || outcome.action == .removed ? "deleted" : outcome.action.rawValue,
         detail: "by node \(node)"))
     guard outcome.action == .created else { return }
-    try await atMost(Self.placementWait) {
+    try await withTimeout(Self.placementWait) {
       try await gateway.store.wait(for: resource) { $0.metadata.node != nil }
     }
   }

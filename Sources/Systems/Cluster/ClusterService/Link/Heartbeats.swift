@@ -30,7 +30,7 @@ final class Heartbeats: Sendable {
     while true {
       beat()
       let timeout = timeout.value
-      try await atMost(timeout / Self.beatsPerTimeout) { try await self.timeout.wait { $0 != timeout } }
+      try await withTimeout(timeout / Self.beatsPerTimeout) { try await self.timeout.wait { $0 != timeout } }
       let missed = state.withLock { state in
         if state.isListening { state.missed += 1 }
         return state.missed

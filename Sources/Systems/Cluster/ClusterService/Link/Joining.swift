@@ -88,7 +88,7 @@ final class Joining: Sendable {
 
   private func restartSoon(_ why: String) {
     Task { [isAnswered] in
-      try await atMost(Self.answerTimeMax) { try await isAnswered.wait { $0 } }
+      try await withTimeout(Self.answerTimeMax) { try await isAnswered.wait { $0 } }
       try await Task.sleep(for: .milliseconds(100))
       context.restart(why)
     }

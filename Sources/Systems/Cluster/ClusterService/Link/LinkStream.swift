@@ -113,7 +113,7 @@ final class LinkStream: Tunnel {
   }
 
   func requireAttached(within time: Duration) async throws {
-    try await atMost(time) { [state] in try await state.wait { $0.isAttached || $0.outcome != nil } }
+    try await withTimeout(time) { [state] in try await state.wait { $0.isAttached || $0.outcome != nil } }
     guard state.value.isAttached else { throw lost }
   }
 

@@ -161,7 +161,7 @@ struct NodeServer: Link.ClusterService {
     let renew: Job = {
       var told = first
       while true {
-        try await atMost(min(settings.certificateLifetime / 3, .seconds(86_400))) { [told] in
+        try await withTimeout(min(settings.certificateLifetime / 3, .seconds(86_400))) { [told] in
           try await roster.addresses.wait { $0 != told }
         }
         told = try await greet()
@@ -187,7 +187,7 @@ struct NodeServer: Link.ClusterService {
         throw peer.notConnected
       }
       let first = Monitor<Link.Frame?>(nil)
-      try await atMost(settings.timeout) {
+      try await withTimeout(settings.timeout) {
         let frame = try await requests.next()
         first.update { $0 = frame }
       }
@@ -210,7 +210,7 @@ struct NodeServer: Link.ClusterService {
     try await leading {
       let (peer, node, _) = try await caller(call)
       // The node has ended its own session before. One that goes on belongs to the machine of which this is a copy.
-      try await atMost(settings.timeout * 2) { try await roster.untilAbsent(node.metadata.name) }
+      try await withTimeout(settings.timeout * 2) { try await roster.untilAbsent(node.metadata.name) }
       guard peer == .worker(node.metadata.name), roster[node.metadata.name] == nil else {
         throw APIError(.alreadyExists, "another host is connected as node \(node.metadata.name)")
       }

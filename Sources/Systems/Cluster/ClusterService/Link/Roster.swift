@@ -44,7 +44,7 @@ final class Roster: Sendable {
     if let earlier = self[name], earlier.hello.instance == session.hello.instance {
       earlier.end(APIError(.unavailable, "the node has reconnected"))
     }
-    try await atMost(timeout * 2) { try await self.untilAbsent(name) }
+    try await withTimeout(timeout * 2) { try await self.untilAbsent(name) }
     try state.update { state in
       guard name != self.name, state.sessions[name] == nil else {
         throw APIError(
@@ -84,7 +84,7 @@ final class Roster: Sendable {
               while true {
                 state.update { $0.isStale = false }
                 try await reconcile(own)
-                try await atMost(timeout) { [state] in try await state.wait(until: \.isStale) }
+                try await withTimeout(timeout) { [state] in try await state.wait(until: \.isStale) }
               }
             },
           ])

@@ -80,7 +80,7 @@ final class Uplink: Sendable {
   @Sendable func declare(_ writes: [Write]) async throws(StoreError) -> [WriteOutcome] {
     do {
       // A daemon that has just started gets the time to dial.
-      try await atMost(settings.timeout) { [state] in
+      try await withTimeout(settings.timeout) { [state] in
         try await state.wait { $0.session != nil || $0.problem != nil }
       }
       guard let session = state.value.session else {
@@ -129,7 +129,7 @@ final class Uplink: Sendable {
       if refusal?.code == .notFound, authority == nil { await endRemovedWork(kinds) }
       failures += 1
       let pause = Backoff(first: .milliseconds(100), last: .seconds(refusal == nil ? 2 : 10)).delay(failures: failures)
-      try await atMost(pause * Double.random(in: 0.5...1), redialled)
+      try await withTimeout(pause * Double.random(in: 0.5...1), redialled)
     }
   }
 

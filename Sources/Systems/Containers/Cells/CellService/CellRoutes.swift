@@ -30,12 +30,12 @@ struct CellRoutes: Sendable {
 
   @Sendable func forwardPort(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let key = try gateway.key(kind: V1.Cell.kind, context)
-    return try await PortRequest(request).response(in: gateway.find(key).metadata.uid, of: node)
+    return try await PortRequest(request).response(in: gateway.store.get(key).metadata.uid, of: node)
   }
 
   /// The cell in which a command is to run; if the node does not have it, the error says why.
   func startedCell(_ key: ResourceKey) async throws -> Resource {
-    let resource = try await gateway.find(key)
+    let resource = try await gateway.store.get(key)
     let uid = resource.metadata.uid
     if resource.phase == "Running" { return resource }
     // The status may be older than the cell.

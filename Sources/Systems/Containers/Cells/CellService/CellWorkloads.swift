@@ -24,7 +24,8 @@ extension CellRoutes {
       usage: .parts)
     process.parts = { process, verb, _ in
       guard verb.action == .exec, let cell = ResourceName.parent(process.metadata.name) else { return .one(process) }
-      return .one(try await gateway.find(ResourceKey(owner: process.metadata.owner, kind: V1.Cell.kind, name: cell)))
+      return .one(
+        try await gateway.store.get(ResourceKey(owner: process.metadata.owner, kind: V1.Cell.kind, name: cell)))
     }
     process.describe = { row, process, _ in WorkloadRows.process(&row, Typed(expecting: process)) }
     process.alternatives[.scale] = "declare a deployment to run replicas of a process"
@@ -50,7 +51,7 @@ extension CellRoutes {
     case .exec:
       guard let first = cell.spec.containers.first else { return .one(cell.untyped) }
       return .one(
-        try await gateway.find(ResourceKey(owner: cell.key.owner, kind: V1.Cell.kind, name: "\(name)/\(first)")))
+        try await gateway.store.get(ResourceKey(owner: cell.key.owner, kind: V1.Cell.kind, name: "\(name)/\(first)")))
     case .logs, .control:
       if verb == .start, cell.spec.stopped == true, ResourceName.parent(name) == nil {
         throw APIError(.failedPrecondition, "cell \(name) is stopped; remove spec.stopped, as aether start does")
@@ -85,7 +86,7 @@ extension CellRoutes {
       for replica in replicas.filter({ $0.hasPrefix(current) }) + replicas.filter({ !$0.hasPrefix(current) }) {
         let key = ResourceKey(
           owner: workload.key.owner, kind: V1.Cell.kind, name: replica + (container.map { "/" + $0 } ?? ""))
-        if let cell = try await gateway.present(key) { cells.append(cell) }
+        if let cell = try await gateway.store.find(key) { cells.append(cell) }
       }
       return cells
     }
@@ -117,7 +118,7 @@ extension CellRoutes {
     var idle: Resource?
     for cell in cells {
       let main = ResourceKey(owner: cell.key.owner, kind: V1.Process.kind, name: cell.key.name + "/main")
-      let process = try await gateway.present(main)
+      let process = try await gateway.store.find(main)
       if process?.isDeleting == true { continue }
       if process?.phase == "Running" { return cell }
       idle = idle ?? cell

@@ -34,7 +34,7 @@ extension CellRoutes {
       throw APIError.invalid(
         "action", "is \"\(word.prefix(80))\"", accepted: Action.allCases.map(\.rawValue).joined(separator: ", "))
     }
-    let resource = try await gateway.find(key)
+    let resource = try await gateway.store.get(key)
     // A container of a pod may be stopped where it is, which keeps its files and logs.
     if action == .stop, kind == V1.Process.kind, let whole = resource.replicated, whole.kind != V1.Pod.kind {
       throw APIError(

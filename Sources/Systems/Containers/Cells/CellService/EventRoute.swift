@@ -22,10 +22,12 @@ extension CellRoutes {
       // The cells of deployments and pods have names below theirs.
       var kind = V1.Cell.kind
       for other in [V1.Deployment.kind, V1.Pod.kind] where gateway.allows(.get, kind: other, name: cell, by: caller) {
-        if try await gateway.present(ResourceKey(owner: caller.user, kind: other, name: cell)) != nil { kind = other }
+        if try await gateway.store.find(ResourceKey(owner: caller.user, kind: other, name: cell)) != nil {
+          kind = other
+        }
       }
       try gateway.authorize(.get, kind: kind, name: cell, by: caller)
-      _ = try await gateway.find(ResourceKey(owner: caller.user, kind: kind, name: cell))
+      _ = try await gateway.store.get(ResourceKey(owner: caller.user, kind: kind, name: cell))
     }
     let wants = gateway.eventFilter(cell: cell, for: caller)
     guard try request.queryFlag("follow") else {

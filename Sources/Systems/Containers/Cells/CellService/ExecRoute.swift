@@ -29,7 +29,7 @@ extension CellRoutes {
   /// The process of a pod's container, with the values of its variables and the privileges that the caller could grant.
   private func process(ofContainer key: ResourceKey, for caller: Caller) async throws -> ProcessConfiguration? {
     let main = ResourceKey(owner: key.owner, kind: V1.Process.kind, name: key.name + "/main")
-    guard let resource = try await gateway.present(main) else { return nil }
+    guard let resource = try await gateway.store.find(main) else { return nil }
     var spec = try ProcessSpec(resource.spec)
     // An administrator may have granted them to that program, not to whatever its owner runs.
     func mayGrant(_ right: NodeRight) -> Bool {

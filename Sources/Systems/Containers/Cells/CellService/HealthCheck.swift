@@ -25,7 +25,9 @@ public struct HealthCheck: Sendable {
   /// - Returns: why the check failed; `nil`: it passed.
   public func problem() async -> String? {
     do {
-      guard let problem = try await atMost(probe.timeout, check) else { return "no answer within \(probe.timeout)" }
+      guard let problem = try await withTimeout(probe.timeout, check) else {
+        return "no answer within \(probe.timeout)"
+      }
       return problem
     } catch {
       return String("\(error)".prefix(HealthCheck.outputBytesMax))

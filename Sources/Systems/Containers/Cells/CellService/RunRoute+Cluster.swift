@@ -93,7 +93,7 @@ extension CellRoutes {
     async throws -> JSON
   {
     guard let relayed = RelayedRun(json) else { throw APIError(.invalid, "the relayed run is not valid") }
-    let cell = try await gateway.find(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: relayed.cell))
+    let cell = try await gateway.store.get(ResourceKey(owner: caller.user, kind: V1.Cell.kind, name: relayed.cell))
     let process = ResourceKey(owner: caller.user, kind: V1.Process.kind, name: cell.metadata.name + "/main")
     var command = try driver.configuration("run", process, ProcessSpec(relayed.process))
     command.secrets.merge(relayed.secrets) { $1 }

@@ -66,7 +66,7 @@ public final class JobService<Processes: Service>: Service {
       let latest = job.status.runs.last.map {
         ResourceKey(owner: job.key.owner, kind: V1.Process.kind, name: $0.process)
       }
-      if let latest, let process = try await gateway.present(latest) { return .one(process) }
+      if let latest, let process = try await gateway.store.find(latest) { return .one(process) }
       guard verb != .logs else { throw APIError(.notFound, "job \(job.key.name) has no run yet") }
       return .all([])
     }

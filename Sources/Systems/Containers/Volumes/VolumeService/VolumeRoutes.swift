@@ -24,7 +24,7 @@ struct VolumeRoutes: Sendable {
   }
 
   private func volume(_ context: HTTPContext) async throws -> Volume {
-    let resource = try await gateway.find(try gateway.key(kind: VolumeMount.kind, context))
+    let resource = try await gateway.store.get(try gateway.key(kind: VolumeMount.kind, context))
     guard let volume = driver[resource.metadata.uid] else {
       throw APIError(.failedPrecondition, "volume \(resource.metadata.name) is not ready")
     }
@@ -86,7 +86,7 @@ struct VolumeRoutes: Sendable {
   private func untilPaused(_ volume: Volume) async throws {
     // The phase alone could still be that of the last backup, after which the cell runs again.
     let backup = volume.state.transfer ?? ""
-    let arePaused: Void? = try await atMost(.seconds(60)) {
+    let arePaused: Void? = try await withTimeout(.seconds(60)) {
       try await gateway.store.wait(on: ChangeFilter(kind: V1.Cell.kind, owner: volume.key.owner)) {
         for writer in writers(of: volume).values where writer.isCell {
           let cell = ResourceKey(owner: volume.key.owner, kind: writer.kind, name: writer.name)

@@ -142,14 +142,15 @@ extension Hub {
   private func vacancy(_ key: ResourceKey, for terms: TokenTerms) async throws(APIError) -> Entry? {
     guard let gateway else { throw APIError(.unavailable, "the daemon is stopping") }
     do {
-      guard var resource = try await gateway.present(key) else {
+      guard var resource = try await gateway.store.find(key) else {
         return terms.name == nil ? try await create(key, labels: terms.labels) : nil
       }
       guard !resource.isDeleting else { throw APIError(.unavailable, "device \(key.name) is being deleted") }
       let device = try adopt(resource)
       guard terms.name == nil else { return device.uid == terms.uid ? device : nil }
       // Only one that was declared ahead, and that nothing else is meant to become.
-      guard device.credential == nil, device.lastSeen == nil, Typed<V1.Device>(expecting: resource).status.lastSeen == nil,
+      guard device.credential == nil, device.lastSeen == nil,
+        Typed<V1.Device>(expecting: resource).status.lastSeen == nil,
         !isReserved(device),
         resource.metadata.approval == nil, gateway.configuration.policy.approvals.approval(of: key) == nil
       else { return nil }

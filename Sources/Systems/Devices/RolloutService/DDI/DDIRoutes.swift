@@ -111,7 +111,7 @@ struct DDIRoutes: Sendable {
     guard ResourceName.isValid(name, allowsUnderscores: true) else {
       throw APIError.invalid("controllerId", "is \"\(name.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    var device = try await gateway.present(.device(name, of: grant.owner))
+    var device = try await gateway.store.find(.device(name, of: grant.owner))
     if let granted = grant.device, device?.metadata.uid != granted.uid { throw refusal }
     if device == nil, creates {
       let metadata = Metadata(name: name, owner: grant.owner, labels: grant.labels)
@@ -120,7 +120,9 @@ struct DDIRoutes: Sendable {
         by: Caller(user: grant.owner, expiresAt: .now() + .seconds(60)))
     }
     guard let device, !device.isDeleting else { throw APIError(.notFound, "there is no target \(name)") }
-    guard !Typed<V1.Device>(expecting: device).spec.disabled else { throw APIError(.forbidden, "device \(name) is disabled") }
+    guard !Typed<V1.Device>(expecting: device).spec.disabled else {
+      throw APIError(.forbidden, "device \(name) is disabled")
+    }
     // Whoever answers for a guarded device needs a token of its own, which needs approval.
     let approval = device.metadata.approval ?? gateway.configuration.policy.approvals.approval(of: device.key)
     guard grant.device != nil || approval == nil else { throw refusal }

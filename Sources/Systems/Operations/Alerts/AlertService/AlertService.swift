@@ -61,7 +61,7 @@ public final class AlertService: Service {
         guard action == "test" else {
           throw APIError.invalid("action", "is \"\(action.prefix(80))\"", accepted: "test")
         }
-        return .json(["items": .array(try await test(try await gateway.find(key)))])
+        return .json(["items": .array(try await test(try await gateway.store.get(key)))])
       }
     ]
   }

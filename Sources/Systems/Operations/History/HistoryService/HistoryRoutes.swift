@@ -42,7 +42,7 @@ struct HistoryRoutes: Sendable {
     let key = try gateway.key(kind: kind(plural: context.parameter("kinds")), context)
     guard key.kind != NodeRecord.kind else { return try await nodeHistory(key, request, context) }
     var query = try Query(request, about: key, settings)
-    let metadata = try await gateway.find(key).metadata
+    let metadata = try await gateway.store.get(key).metadata
     if let maker = gateway.kinds.maker(of: key, annotations: metadata.annotations) {
       throw APIError(
         .failedPrecondition,
@@ -68,7 +68,7 @@ struct HistoryRoutes: Sendable {
   {
     try context.caller().requireAdministrator()
     let query = try Query(request, about: Recorder.host, settings)
-    _ = try await gateway.find(key)
+    _ = try await gateway.store.get(key)
     guard try await gateway.daemons().contains(where: { $0.name == key.name }) else {
       throw APIError(.failedPrecondition, "node \(key.name) has no daemon that records a history")
     }
@@ -98,7 +98,7 @@ struct HistoryRoutes: Sendable {
 
   /// Returns the samples of another node.
   private func answer(_ query: Query, on node: String) async throws -> QueryResult {
-    guard let json = try await atMost(Self.timeout, { try await call(query.json, on: node, gateway) }) else {
+    guard let json = try await withTimeout(Self.timeout, { try await call(query.json, on: node, gateway) }) else {
       throw APIError(.unavailable, "node \(node) does not answer", retryAfterSeconds: 1)
     }
     return QueryResult(json)

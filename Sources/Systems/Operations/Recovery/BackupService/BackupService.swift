@@ -56,7 +56,7 @@ public final class BackupService: Service {
     @Sendable func backup(_ request: HTTPRequest, _ context: HTTPContext) async throws -> Resource {
       try context.caller().requireAdministrator()
       try request.checkQuery([])
-      return try await gateway.find(gateway.key(kind: BackupSpec.kind, context))
+      return try await gateway.store.get(gateway.key(kind: BackupSpec.kind, context))
     }
     return calls.routes + [
       Route(.get, "/v1/backups/{name}/runs") { [self] request, context in
@@ -121,10 +121,10 @@ public final class BackupService: Service {
       throw APIError.invalid(
         name == key.name ? "name" : "as", "is \"\(name.prefix(80))\"", accepted: ResourceName.accepted)
     }
-    guard try await gateway.present(ResourceKey(owner: key.owner, kind: key.kind, name: name)) == nil else {
+    guard try await gateway.store.find(ResourceKey(owner: key.owner, kind: key.kind, name: name)) == nil else {
       throw APIError(.alreadyExists, "\(key.kind.lowercased()) \(name) exists; delete it, or use --as NAME")
     }
-    let presentNode = try await gateway.present(key)?.metadata.node
+    let presentNode = try await gateway.store.find(key)?.metadata.node
     let node = wantedNode ?? presentNode ?? gateway.membership.node
     let requests = try await calls.requests(for: backup, gateway)
     guard let request = requests.first(where: { $0.node == node })?.request else {

@@ -38,7 +38,7 @@ struct Hook: Sendable {
     guard !command.isEmpty else { return }
     do {
       let ended: Void? = try await withTaskExecutorPreference(loop) {
-        try await atMost(timeout) { try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop) }
+        try await withTimeout(timeout) { try await exec(command, owner: owner ?? backup.metadata.owner, gateway, loop) }
       }
       if ended == nil { throw APIError(.requestTimeout, "it did not finish within \(timeout)") }
     } catch { throw APIError(.failedPrecondition, "hook \(command[0]) in \(target): \(error.message)") }

@@ -108,7 +108,7 @@ actor AgentTurns {
       let state = try await client.member(agent.member).state
       guard pendingRequests(for: agent, group, in: state).contains(where: { $0.name == request.name }) else { return }
       schedule.recordPrompt(of: agent.name, at: .now)
-      let reply = try await atMost(Self.timeout) { try await self.prompt(agent, group, with: request) }
+      let reply = try await withTimeout(Self.timeout) { try await self.prompt(agent, group, with: request) }
       guard let reply else { throw APIError(.requestTimeout, "it has not answered in time") }
       try await complete(request, answer: reply.text, as: agent)
       if case .search = request { schedule.pause(request, of: agent.name, until: .now + group.searchInterval) }

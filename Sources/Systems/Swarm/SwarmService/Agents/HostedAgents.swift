@@ -163,7 +163,7 @@ actor HostedAgents {
     let gateway = try node.gateway()
     let desired = AgentManifest(agent.name, template: template, of: swarm).resource
     let digest = AgentManifest.digest(of: template)
-    let stored = try await gateway.present(desired.key)
+    let stored = try await gateway.store.find(desired.key)
     if let stored, stored.isDeleting || !resource.owns(stored) {
       let reason = stored.isDeleting ? "is being deleted" : "is not the swarm's"
       throw APIError(.alreadyExists, "agent \(stored.metadata.name) \(reason)")
@@ -193,7 +193,9 @@ actor HostedAgents {
   private func wake(_ agent: SwarmAgent) async throws {
     let name = resourceName(of: agent)
     let stored = try await storedAgent(named: name)
-    guard stored.flatMap(Typed<V1.Agent>.init)?.spec.state == .hibernated, activeTurns[agent.name] == nil else { return }
+    guard stored.flatMap(Typed<V1.Agent>.init)?.spec.state == .hibernated, activeTurns[agent.name] == nil else {
+      return
+    }
     _ = try await node.call(.post, "/v1/agents/\(name)/control", ["action": "wake"])
   }
 

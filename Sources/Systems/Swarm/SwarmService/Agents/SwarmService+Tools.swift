@@ -23,7 +23,7 @@ extension SwarmService: SwarmTools {
   private func running(_ name: String, of agent: Resource) async throws -> LocalSwarm {
     guard let gateway = swarms.gateway else { throw APIError(.unavailable, "the daemon is starting or stopping") }
     let key = ResourceKey(owner: agent.metadata.owner, kind: V1.Swarm.kind, name: name)
-    guard let swarm = try await gateway.present(key) else {
+    guard let swarm = try await gateway.store.find(key) else {
       throw APIError(.failedPrecondition, "swarm \(name) does not exist on the agent's node")
     }
     return try await swarms.running(swarm)

@@ -50,7 +50,7 @@ struct ConsensusClient: Sendable {
   /// Returns the newest state once it meets the condition, or when the time is up.
   func state(within time: Duration, where isMet: @escaping @Sendable (SwarmState) -> Bool) async throws -> SwarmState {
     if time > .zero {
-      try await atMost(time) {
+      try await withTimeout(time) {
         while case let seen = changes.value, !isMet(try await newest().state) {
           try await changes.wait { $0 != seen }
         }
@@ -69,7 +69,7 @@ struct ConsensusClient: Sendable {
     let (answer, receipt) = try await send(payload, to: host, wantsReceipt: operation == .certify)
     var state = await host.read(\.state)
     if state.height < answer.seq {
-      try await atMost(.seconds(1)) { [seq = answer.seq] in try await waitUntilExecuted(seq, by: host) }
+      try await withTimeout(.seconds(1)) { [seq = answer.seq] in try await waitUntilExecuted(seq, by: host) }
       state = await host.read(\.state)
     }
     guard answer.outcome.code != .ok else { return (try JSON.parse(answer.outcome.value), receipt) }

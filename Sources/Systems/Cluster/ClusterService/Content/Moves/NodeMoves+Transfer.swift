@@ -45,7 +45,7 @@ extension NodeMoves {
         rest + resources.filter { busy.contains($0.metadata.uid) || held[$0.metadata.uid]?.isArriving == !asTarget }
       if late.isEmpty { return busy.formUnion(resources.map(\.metadata.uid)) }
       late = Array(Dictionary(late.map { ($0.metadata.uid, $0) }) { $1 }.values)
-      try await atMost(deadline - .now) { [changes, store] in
+      try await withTimeout(deadline - .now) { [changes, store] in
         try await race([
           { try await changes.wait { $0 != seen } }, { try await store.nextChange(after: revision, ChangeFilter()) },
         ])

@@ -55,7 +55,7 @@ extension ContainerRequests {
     var machine = resource
     while machine.isStarting {
       try await peer.requirePresence()
-      try await atMost(.seconds(1)) { try await store.wait(for: resource) { !$0.isStarting } }
+      try await withTimeout(.seconds(1)) { try await store.wait(for: resource) { !$0.isStarting } }
       machine = try await store.get(resource.key)
     }
     guard let running = Typed<V1.Machine>(machine), running.status.booted != nil else {

@@ -65,7 +65,7 @@ actor ContainerLog: LogSource {
 
   /// - Returns: `nil` after a long silence; a piece that is `nil` at the end.
   private static func read(_ body: HTTPClient.ResponseBody) async throws -> [UInt8]?? {
-    try await atMost(silenceMax) { () -> [UInt8]? in
+    try await withTimeout(silenceMax) { () -> [UInt8]? in
       // The position is kept by the response, not by its iterator.
       var iterator = body.makeAsyncIterator()
       return try await iterator.next()

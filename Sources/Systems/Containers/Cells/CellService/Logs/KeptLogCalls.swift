@@ -86,7 +86,7 @@ struct KeptLogCalls: Sendable {
   }
 
   private func ask(_ call: NodeCall, _ request: JSON, on node: String?, _ gateway: Gateway) async throws -> JSON? {
-    guard let answer = try await atMost(Self.timeout, { try await call(request, on: node, gateway) }) else {
+    guard let answer = try await withTimeout(Self.timeout, { try await call(request, on: node, gateway) }) else {
       throw APIError(.unavailable, "\(node.map { "node \($0)" } ?? "the node") does not answer")
     }
     return answer

@@ -69,7 +69,7 @@ final class KeptLogFiles: Sendable {
   private let directory: String
   /// The logs of each holder, oldest first.
   private let index: Mutex<[LogHolder: [KeptLog]]>
-  private let writeLock = Turns(1)
+  private let writeLock = AsyncSemaphore(1)
 
   init(directory: String) {
     self.directory = directory

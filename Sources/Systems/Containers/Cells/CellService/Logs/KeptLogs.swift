@@ -70,7 +70,7 @@ final class KeptLogs: Sendable {
         let holder = try await holder(of: resource), try await store.find(holder.key)?.isDeleting != true,
         !files.logs(of: holder).contains(where: { $0.run == status.run })
       else { return }
-      let bytes = try await atMost(Self.readTimeout) {
+      let bytes = try await withTimeout(Self.readTimeout) {
         try await Self.lastLines(of: host.readLog(cell: cell.id, process: process.id, LogQuery(tail: Self.linesMax)))
       }
       guard let bytes else { throw APIError(.unavailable, "reading it takes too long") }

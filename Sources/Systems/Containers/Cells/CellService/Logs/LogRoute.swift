@@ -18,7 +18,7 @@ extension CellRoutes {
     let key = try gateway.key(kind: V1.Process.kind, context)
     let log = try LogRequest(request, hasPrevious: true)
     if log.isPrevious { return try await previousLog(of: key, log, request, context) }
-    return try await currentLog(of: gateway.find(key), log, request, context)
+    return try await currentLog(of: gateway.store.get(key), log, request, context)
   }
 
   func currentLog(of process: Resource, _ log: LogRequest, _ request: HTTPRequest, _ context: HTTPContext)

@@ -69,7 +69,7 @@ extension CellRoutes {
     for (kind, depth) in [(V1.Deployment.kind, 2), (V1.Pod.kind, 3)] {
       let name = process.name.split(separator: "/").dropLast(depth).joined(separator: "/")
       guard !name.isEmpty else { continue }
-      if let workload = try await gateway.present(ResourceKey(owner: process.owner, kind: kind, name: name)) {
+      if let workload = try await gateway.store.find(ResourceKey(owner: process.owner, kind: kind, name: name)) {
         return ReplicatedWorkload(workload)
       }
     }
@@ -115,7 +115,7 @@ extension CellRoutes {
     -> [Resource]
   {
     let leaving = present.filter { workload.hasRolledBack($0.metadata.name) }
-    try await atMost(Self.removalTimeout) {
+    try await withTimeout(Self.removalTimeout) {
       for process in leaving { try await gateway.store.wait(for: process.untyped) }
     }
     let found = try await driver.supplies.logs?.calls.find(LogHolder(workload.untyped), gateway)

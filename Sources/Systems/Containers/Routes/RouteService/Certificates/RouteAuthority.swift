@@ -12,7 +12,7 @@ struct RouteAuthority: Sendable {
   /// For clients whose clocks are behind.
   private static let backdating = Duration.seconds(-3600)
 
-  private let root: ServerAuthority
+  private let root: ServerCA
   var certificate: Certificate { root.certificate }
 
   /// Makes a new one if the file is missing, or its authority would expire before a new certificate. Blocks.
@@ -20,12 +20,12 @@ struct RouteAuthority: Sendable {
     if let stored = try ProtectedFile.read(file, ownerOnly: true) {
       let certificate = try Certificate(pem: String(decoding: stored.exposed(), as: UTF8.self))
       if now.adding(Self.leafLifetime) < certificate.notAfter {
-        root = ServerAuthority(certificate: certificate, key: try PrivateKey(pem: stored))
+        root = ServerCA(certificate: certificate, key: try PrivateKey(pem: stored))
         return
       }
     }
     // Those of several nodes may be in one trust store.
-    root = try ServerAuthority(
+    root = try ServerCA(
       named: "Aether routes \(Hex.encode(SecureRandom.bytes(4)))", from: now.adding(Self.backdating),
       until: now.adding(Self.lifetime))
     try root.key.store(file, with: root.certificate)

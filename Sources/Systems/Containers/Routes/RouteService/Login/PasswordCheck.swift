@@ -42,7 +42,7 @@ final class PasswordCheck: Sendable {
     /// The fingerprints of the attempts that had the correct password.
     var verified: Set<[UInt8]> = []
     /// Each client's queue and the number of attempts in it, by address.
-    var clients: [String: (turns: Turns, count: Int)] = [:]
+    var clients: [String: (turns: AsyncSemaphore, count: Int)] = [:]
     var waitingCount = 0
   }
 
@@ -51,12 +51,12 @@ final class PasswordCheck: Sendable {
   private static let waitingPerClientMax = 128
   private static let waitingMax = 1024
   /// Limits how many hashes are computed at once, across all routes.
-  private static let threads = Turns(max(1, ProxyProcess.threadCount / 2))
+  private static let threads = AsyncSemaphore(max(1, ProxyProcess.threadCount / 2))
 
   private let file: PasswordFile
   private let key = Secret.random(32)
   /// Lets this route compute one hash at a time.
-  private let turns = Turns(1)
+  private let turns = AsyncSemaphore(1)
   private let state = Mutex(State())
 
   init(_ file: PasswordFile) { self.file = file }
@@ -101,9 +101,9 @@ final class PasswordCheck: Sendable {
   }
 
   /// Counts a waiting attempt and returns its client's queue, or `nil` if too many attempts are waiting.
-  private func join(_ client: String) -> Turns? {
+  private func join(_ client: String) -> AsyncSemaphore? {
     state.withLock { state in
-      let queue = state.clients[client] ?? (Turns(1), 0)
+      let queue = state.clients[client] ?? (AsyncSemaphore(1), 0)
       guard queue.count < Self.waitingPerClientMax, state.waitingCount < Self.waitingMax else { return nil }
       state.clients[client] = (queue.turns, queue.count + 1)
       state.waitingCount += 1

@@ -170,7 +170,7 @@ final class Peers: Sendable {
     try await stream.write(request)
     var input: [UInt8] = []
     var isAccepted = false
-    while case let piece?? = try await atMost(Self.silenceMax, { try await stream.read() }),
+    while case let piece?? = try await withTimeout(Self.silenceMax, { try await stream.read() }),
       input.count < Self.bufferedBytesMax
     {
       input += piece

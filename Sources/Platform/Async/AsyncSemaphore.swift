@@ -1,7 +1,7 @@
 import Synchronization
 
 /// An asynchronous counting semaphore that admits tasks in the order of their arrival. A cancelled task keeps waiting.
-public final class Turns: Sendable {
+public final class AsyncSemaphore: Sendable {
   private struct State {
     var freePermits: Int
     /// The back of the queue, with the oldest waiter first.

@@ -1,5 +1,5 @@
 /// A root CA that issues only server certificates. The keys that it generates are P-256 keys.
-public struct ServerAuthority: Sendable {
+public struct ServerCA: Sendable {
   public let certificate: Certificate
   public let key: PrivateKey
 
