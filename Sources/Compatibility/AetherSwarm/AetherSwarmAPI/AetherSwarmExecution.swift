@@ -16,7 +16,8 @@ extension SwarmRoutes {
 
   /// - Parameter name: `nil`: the caller's only swarm, or the only one with sources.
   func swarm(_ name: JSON?, to action: AccessAction, by caller: Caller) async throws -> LocalSwarm {
-    var all = try await gateway.store.list(kind: V1.Swarm.kind, owner: caller.user).items
+    var all = try await gateway.store.list(kind: V1.Swarm.kind, owner: caller.user).items.compactMap(
+      Typed<V1.Swarm>.init)
     all.removeAll { !gateway.allows(.get, kind: V1.Swarm.kind, name: $0.metadata.name, by: caller) }
     let names = all.map(\.metadata.name).joined(separator: ", ")
     guard !all.isEmpty else { throw APIError(.notFound, "there is no swarm; aether swarm init founds one") }
@@ -29,7 +30,7 @@ extension SwarmRoutes {
     if all.count > 1 { all.removeAll { Source.all(of: $0).isEmpty } }
     guard all.count == 1 else { throw APIError.invalid("swarm_id", "is missing", accepted: names) }
     try gateway.authorize(action, kind: V1.Swarm.kind, name: all[0].metadata.name, by: caller)
-    return try await swarms.running(all[0])
+    return try await swarms.running(all[0].untyped)
   }
 
   @Sendable private func execute(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {

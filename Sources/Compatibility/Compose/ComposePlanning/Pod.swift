@@ -64,9 +64,11 @@ package struct Pod: Sendable {
     services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
   }
 
-  /// That of its replica, from 1.
+  /// Returns the number of the replica that a process runs in, counted from 1.
   package static func number(of process: Fetched<V1.Process>) -> Int {
-    process.name.split(separator: "/").dropFirst().first?.split(separator: "-").last.flatMap { Int($0) } ?? 1
+    let container = ResourceName.parent(process.name)
+    let replica = container.flatMap(ResourceName.parent)
+    return replica?.split(separator: "-").last.flatMap { Int($0) } ?? 1
   }
 
   /// `web`, or `web-2` for one of several replicas.
@@ -98,7 +100,9 @@ package struct Pod: Sendable {
       ? .reached : .waiting("is starting: \(message)", isChecked: false, process: nil)
   }
 
-  private static func verdict(of process: Fetched<V1.Process>, _ condition: Dependency.Condition, _ mayEnd: Bool) -> Verdict {
+  private static func verdict(of process: Fetched<V1.Process>, _ condition: Dependency.Condition, _ mayEnd: Bool)
+    -> Verdict
+  {
     let exit = process.status.lastExit
     let message = process.message
     let ending = exit?[.message]?.stringValue ?? message

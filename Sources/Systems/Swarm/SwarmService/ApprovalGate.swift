@@ -98,7 +98,7 @@ struct ApprovalGate: Sendable {
         let id = earlier.id
         _ = try await client.state(within: Self.executionTimeout) { (try? $0.initiative(id))?.phase.isOpen != true }
       }
-      return try await node.gateway().present(target)
+      return try await node.gateway().store.find(target)
     }
     switch change {
     case .delete(let target):

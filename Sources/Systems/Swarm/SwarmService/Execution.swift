@@ -141,14 +141,14 @@ extension Gateway {
     try await requireVersions(of: task, declaring: resources, owner: caller.user)
     var lines: [String] = []
     for (key, item) in try zip(deletions(of: task.spec, by: caller), task.fields.delete) {
-      guard let resource = try await present(key) else { continue }
+      guard let resource = try await store.find(key) else { continue }
       try await delete(key, purges: item.purge == true, by: caller)
       if until != "stored" || resources.contains(where: { $0.key == key }) { try await store.wait(for: resource) }
       lines.append("\(key.kind.lowercased()) \(key.name) deleted")
     }
     // A process that has failed for good runs again only if it is declared anew. It has no data of its own.
     for resource in resources where task.holders.count > 1 && kinds[resource.kind]?.parentKind != nil {
-      guard let earlier = try await present(resource.key), earlier.phase == "Failed" else { continue }
+      guard let earlier = try await store.find(resource.key), earlier.phase == "Failed" else { continue }
       try await delete(resource.key, by: caller)
       try await store.wait(for: earlier)
     }
@@ -166,7 +166,7 @@ extension Gateway {
       guard let key = ResourceKey(expected: expected.name, owner: owner) else {
         throw APIError.invalid("expect", "has \"\(expected.name.prefix(80))\"", accepted: "KIND/NAME")
       }
-      let (now, wanted) = (try await present(key), resources.first { $0.key == key })
+      let (now, wanted) = (try await store.find(key), resources.first { $0.key == key })
       let isLeaving = now.isDeleting(after: expected.value)
       // An earlier attempt may have done it. But if it is to be purged, another deletion may have left its data in the trash.
       let isDone =

@@ -48,7 +48,7 @@ actor OvertakenChanges {
     for task in V1.Initiative.Spec(initiative.proposal.fields).tasks where task.member == initiative.member {
       for (name, version) in task.expect {
         guard let target = ResourceKey(expected: name, owner: owner) else { continue }
-        let current = try await node.gateway().present(target)
+        let current = try await node.gateway().store.find(target)
         if current.isVersion(version) { continue }
         // A resource that is being deleted can still be purged.
         if !task.delete.isEmpty, current.isDeleting(after: version) { continue }

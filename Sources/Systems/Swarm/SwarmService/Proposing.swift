@@ -153,7 +153,7 @@ actor Proposer {
       let subject = member.state.unplacedSubject(of: task).flatMap({
         ResourceKey(expected: $0, owner: resource.key.owner)
       }),
-      try await node.gateway().present(subject) != nil
+      try await node.gateway().store.find(subject) != nil
     else { return }
     throw APIError.invalid(
       path + ".member", "is missing, and \(subject.label) is on this node",

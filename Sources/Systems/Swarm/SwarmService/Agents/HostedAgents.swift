@@ -206,7 +206,7 @@ actor HostedAgents {
   }
 
   private func storedAgent(named name: String) async throws -> Resource? {
-    try await node.gateway().present(ResourceKey(owner: resource.key.owner, kind: V1.Agent.kind, name: name))
+    try await node.gateway().store.find(ResourceKey(owner: resource.key.owner, kind: V1.Agent.kind, name: name))
   }
 
   private func storedAgents(in gateway: Gateway) async throws -> [Typed<V1.Agent>] {

@@ -19,13 +19,13 @@ extension CellRoutes {
   func previousLog(of key: ResourceKey, _ log: LogRequest, _ request: HTTPRequest, _ context: HTTPContext)
     async throws -> HTTPResponse
   {
-    let workload = try await replicated(around: key)
     guard let named = try await gateway.store.find(V1.Process.self, key) else {
-      if let workload, let kept = try await keptLog(of: key.name, LogHolder(workload.untyped), since: nil, log) {
-        return kept
+      for workload in try await possibleMakers(ofRemoved: key) {
+        if let kept = try await keptLog(of: key.name, LogHolder(workload), since: nil, log) { return kept }
       }
       throw StoreError.notFound(key).apiError
     }
+    let workload = try await gateway.store.find(gateway.store.workload(of: key)).flatMap(ReplicatedWorkload.init)
     if workload?.hasRolledBack(key.name) == true {
       let request = request.forCurrentLog
       return try await currentLog(of: named.untyped, LogRequest(request), request, context)
@@ -64,16 +64,16 @@ extension CellRoutes {
     return log.response(try await SelectedLog.open(log.query) { _ in KeptLines(entries) }) {}
   }
 
-  /// Returns the deployment or pod whose replicas have a process of that name.
-  private func replicated(around process: ResourceKey) async throws -> ReplicatedWorkload? {
-    for (kind, depth) in [(V1.Deployment.kind, 2), (V1.Pod.kind, 3)] {
-      let name = process.name.split(separator: "/").dropLast(depth).joined(separator: "/")
-      guard !name.isEmpty else { continue }
-      if let workload = try await gateway.store.find(ResourceKey(owner: process.owner, kind: kind, name: name)) {
-        return ReplicatedWorkload(workload)
+  /// Returns the deployments and pods that may have made a process which no longer exists. Their kept logs tell which did.
+  private func possibleMakers(ofRemoved process: ResourceKey) async throws -> [Resource] {
+    var makers: [Resource] = []
+    for container in gateway.kinds.possibleContainers(of: process) {
+      for kind in [V1.Deployment.kind, V1.Pod.kind] {
+        let key = ResourceKey(owner: process.owner, kind: kind, name: container.name)
+        if let maker = try await gateway.store.find(key) { makers.append(maker) }
       }
     }
-    return nil
+    return makers
   }
 
   /// Returns the previous run of a job. Each run is a process of its own.
