@@ -1,10 +1,8 @@
 import Async
-import Bytes
 import Gateway
 import Glibc
 import HTTP
 import HTTPServer
-import JSON
 import Logging
 import Model
 import Net
@@ -37,10 +35,10 @@ extension Forwarding {
         line += piece
         guard line.count <= RelayedRequest.lineBytesMax else { throw APIError(.tooLarge, "the request is above 2 MiB") }
         guard line.last == 10 else { continue }
-        let json = try JSON.parse(exchange(&line, with: []))
-        let content = Self.readableOnce(try Base64.decode(json["content"].text))
+        let short = try ShortRequest(line: exchange(&line, with: []))
+        let content = Self.readableOnce(short.content)
         // Ending a request cancels its task.
-        async let isOpen = answer(RelayedRequest(json), content, of: peer, on: stream, loop)
+        async let isOpen = answer(short.request, content, of: peer, on: stream, loop)
         guard try await isOpen else { return }
       }
     }
@@ -57,9 +55,9 @@ extension Forwarding {
     _ request: RelayedRequest, _ content: HTTPRequestBody, of peer: Peer, on stream: any Tunnel, _ loop: EventLoop
   ) async throws -> Bool {
     let isAdmitted: Check = { [links] in
-      let ticket: JSON = ["ticket": .string(request.ticket)]
+      let question = AdmissionRequest(ticket: request.ticket).json
       // Without the link, the request ends anyway.
-      return (try? await links.open(Self.admissionPurpose, ticket, to: peer) { try await $0.read() }) != [0]
+      return (try? await links.open(Self.admissionPurpose, question, to: peer) { try await $0.read() }) != [0]
     }
     let session = RelayedSession()
     let checks = request.identified.map { _ in
@@ -94,7 +92,7 @@ extension Forwarding {
     let (handler, parameters) = serving.router.match(request.head)
     var context = HTTPContext(peer: client, parameters: parameters)
     context[RelayMark.self] = true
-    if let caller = relayed.identified.map(Caller.init(identified:)) {
+    if let caller = relayed.identified?.caller {
       context[Admission.self] = .session { () throws(APIError) in
         guard session.hasEnded.load(ordering: .relaxed) else { return caller }
         throw APIError(.unauthenticated, "the certificate or session is no longer valid")
@@ -152,19 +150,3 @@ extension Forwarding {
 }
 
 private final class RelayedSession: Sendable { let hasEnded = Atomic(false) }
-
-extension Caller {
-  /// As a follower has identified them, before the leader chooses the owner and looks up their rights.
-  var identified: JSON {
-    JSON.null.with([
-      "account": .string(account), "roles": .array(roles.map(JSON.string)), "spiffeID": spiffeID.map(JSON.string),
-      "expiresAt": .integer(expiresAt.milliseconds),
-    ])
-  }
-
-  fileprivate init(identified json: JSON) {
-    self.init(
-      user: json["account"].text, expiresAt: Timestamp(milliseconds: json["expiresAt"].whole),
-      roles: Set(json["roles"].words), spiffeID: json["spiffeID"]?.stringValue)
-  }
-}

@@ -7,16 +7,6 @@ import Store
 import Synchronization
 import Tunnels
 
-/// What a control plane asks other daemons, with one JSON value each way.
-enum Question: String {
-  case status, usage, events, serving
-
-  static let purpose = "question"
-  static let bytesMax = 8 << 20
-  /// A follower waits twice as long, since the leader asks others in turn.
-  static let timeout = Duration.seconds(1)
-}
-
 /// What only the control loops of other nodes know. The leader asks the nodes, and a follower asks the leader.
 extension Forwarding: OtherNodes {
   func withLiveStatus(_ resources: [Resource]) async -> [Resource] {
@@ -31,10 +21,8 @@ extension Forwarding: OtherNodes {
     guard !places.isEmpty else { return resources }
     let peers = isFollower ? [.leader] : await peers().filter { places[$0.nodeName ?? ""] != nil }
     let answers = await gather(from: peers) { [self, places] peer in
-      let asked = (places[peer.nodeName ?? ""] ?? []).map { index in
-        ResourceVersion(resources[index]).json.with(["node": resources[index].metadata.node.map(JSON.string)])
-      }
-      return try await ask(peer, .status, .array(asked))
+      let subjects = (places[peer.nodeName ?? ""] ?? []).map { StatusSubject(resources[$0]) }
+      return try await ask(peer, .status(subjects))
     }
     var result = resources
     func add(_ members: JSON, to index: Int) {
@@ -43,7 +31,7 @@ extension Forwarding: OtherNodes {
       result[index].status = .object(status)
     }
     for (peer, answer) in answers {
-      for (index, members) in zip(places[peer.nodeName ?? ""] ?? [], answer.arrayValue ?? []) {
+      for (index, members) in zip(places[peer.nodeName ?? ""] ?? [], answer) {
         add(members, to: index)
       }
     }
@@ -75,13 +63,8 @@ extension Forwarding: OtherNodes {
   }
 
   private func usage(owner: String, except asker: Peer?) async -> [Controller.Usage] {
-    var all = await items(.usage, of: owner, nil, from: sources(except: asker)).map { key, json -> Controller.Usage in
-      let usage = WorkloadUsage(
-        cpuNanoseconds: UInt64(clamping: json["cpuNanoseconds"].whole),
-        memoryBytes: UInt64(clamping: json["memory"].whole),
-        memoryLimitBytes: json["limit"]?.integerValue.map(UInt64.init(clamping:)), taskCount: Int(json["tasks"].whole))
-      return (key, usage, json["cpu"]?.integerValue)
-    }
+    let reports: [UsageReport] = await reports(.usage(owner: owner), of: owner, nil, from: sources(except: asker))
+    var all: [Controller.Usage] = reports.map { ($0.key, $0.usage, $0.cpuMillicores) }
     for backend in backends { all += await backend.usage(owner: owner) }
     return all
   }
@@ -92,35 +75,27 @@ extension Forwarding: OtherNodes {
       let node = try? await store.find(key)?.metadata.node
       peers.removeAll { $0.nodeName != node }
     }
-    return await items(.events, of: owner, key, from: peers).compactMap { key, json in
-      Timestamp(json["time"].text).map {
-        EventRecord(
-          at: $0, key: key, workload: json["uid"].text, isWarning: json["warning"] == true, reason: json["reason"].text,
-          message: json["message"].text)
-      }
-    }
+    let reports: [EventReport] = await reports(.events(owner: owner, key: key), of: owner, key, from: peers)
+    return reports.map(\.event)
   }
 
-  /// Only what a node says about the resources that are placed on it.
-  private func items(_ question: Question, of owner: String, _ only: ResourceKey?, from peers: [Peer]) async
-    -> [(ResourceKey, JSON)]
-  {
-    let about = JSON.null.with([
-      "owner": .string(owner), "kind": only.map { .string($0.kind) }, "name": only.map { .string($0.name) },
-    ])
-    var all: [(ResourceKey, JSON)] = []
-    for (peer, answer) in await gather(from: peers, { [self] in try await ask($0, question, about) }) {
+  /// Returns what the nodes report about the resources that are placed on them. Malformed reports are left out.
+  private func reports<Report: ResourceReport>(
+    _ question: Question, of owner: String, _ only: ResourceKey?, from peers: [Peer]
+  ) async -> [Report] {
+    var all: [Report] = []
+    for (peer, answer) in await gather(from: peers, { [self] in try await ask($0, question) }) {
+      var reports = answer.compactMap { Report($0, owner: owner) }
       if let only {
-        all += (answer.arrayValue ?? []).map { (only, $0) }
-        continue
-      }
-      for (kind, items) in Dictionary(grouping: answer.arrayValue ?? [], by: { $0["kind"].text }) {
-        guard
-          let placed = peer == .leader
-            ? Set(items.map { $0["name"].text }) : try? await names(of: kind, owner: owner, on: peer)
-        else { continue }
-        all += items.filter { placed.contains($0["name"].text) }.map {
-          (ResourceKey(owner: owner, kind: kind, name: $0["name"].text), $0)
+        // A node must not report on a resource that it was not asked about.
+        for index in reports.indices { reports[index].key = only }
+        all += reports
+      } else if peer == .leader {
+        all += reports
+      } else {
+        for (kind, ofKind) in Dictionary(grouping: reports, by: \.key.kind) {
+          guard let placed = try? await names(of: kind, owner: owner, on: peer) else { continue }
+          all += ofKind.filter { placed.contains($0.key.name) }
         }
       }
     }
@@ -167,17 +142,19 @@ extension Forwarding: OtherNodes {
     guard silent.withLock({ $0.insert(peer.title).inserted }) else { return }
     Task {
       // It fails when the link is given up, after which questions fail at once.
-      _ = try? await withTimeout(.seconds(60)) { try await self.ask(peer, .status, []) }
+      _ = try? await withTimeout(.seconds(60)) { try await self.ask(peer, .status([])) }
       silent.withLock { _ = $0.remove(peer.title) }
     }
   }
 
-  func ask(_ peer: Peer, _ question: Question, _ content: JSON) async throws -> JSON {
-    let request: JSON = ["about": .string(question.rawValue)]
-    return try await links.open(Question.purpose, request, to: peer) { stream in
-      try await stream.write(content.bytes())
+  /// Returns the items of the answer.
+  func ask(_ peer: Peer, _ question: Question) async throws -> [JSON] {
+    try await links.open(Question.purpose, question.request, to: peer) { stream in
+      try await stream.write(question.content.bytes())
       await stream.endOutput()
-      return try JSON.parse(await stream.readAll(bytesMax: Question.bytesMax))
+      let answer = try JSON.parse(await stream.readAll(bytesMax: Question.bytesMax))
+      guard let items = answer.arrayValue else { throw APIError.malformed("an answer") }
+      return items
     }
   }
 
@@ -185,45 +162,24 @@ extension Forwarding: OtherNodes {
 
   func answer(question request: JSON, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
-    let (controller, isForAll) = (try serving().gateway.controller, peer != .leader)
+    let controller = try serving().gateway.controller
+    let isForAll = peer != .leader
     let content = try JSON.parse(await stream.readAll(bytesMax: Question.bytesMax))
-    let owner = content["owner"].text
     let items: [JSON]
-    switch Question(rawValue: request["about"].text) {
-    case .status:
-      let asked = (content.arrayValue ?? []).map { json in
-        let version = ResourceVersion(json)
-        var resource = Resource(
-          kind: version.key.kind, metadata: Metadata(name: version.key.name, owner: version.key.owner), spec: [:])
-        (resource.metadata.uid, resource.metadata.node, resource.status) = (version.uid, json["node"]?.stringValue, [:])
-        return resource
-      }
-      items = (isForAll ? await controller.withLiveStatus(asked) : await controller.withLocalStatus(asked)).map(
-        \.status)
-    case .usage:
+    switch try Question(request: request, content: content) {
+    case .status(let subjects):
+      let asked = subjects.map(\.resource)
+      let found = isForAll ? await controller.withLiveStatus(asked) : await controller.withLocalStatus(asked)
+      items = found.map(\.status)
+    case .usage(let owner):
       var usage = await controller.localUsage(owner: owner)
       if isForAll { usage += await self.usage(owner: owner, except: peer) }
-      items = usage.map { key, usage, millicores in
-        JSON.null.with([
-          "kind": .string(key.kind), "name": .string(key.name), "cpu": millicores.map(JSON.integer),
-          "cpuNanoseconds": .integer(Int64(clamping: usage.cpuNanoseconds)), "tasks": .integer(Int64(usage.taskCount)),
-          "memory": .integer(Int64(clamping: usage.memoryBytes)),
-          "limit": usage.memoryLimitBytes.map { .integer(Int64(clamping: $0)) },
-        ])
-      }
-    case .events:
-      let key = content["kind"]?.stringValue.map { ResourceKey(owner: owner, kind: $0, name: content["name"].text) }
+      items = usage.map { UsageReport($0).json }
+    case .events(let owner, let key):
       var events = await controller.localEvents(owner: owner, of: key)
       if isForAll { events += await self.events(owner: owner, of: key, except: peer) }
-      items = events.sorted { $0.at < $1.at }.suffix(Self.eventsMax).map { event in
-        [
-          "kind": .string(event.key?.kind ?? ""), "name": .string(event.key?.name ?? ""),
-          "uid": .string(event.workload),
-          "time": .string(event.at.description), "warning": .bool(event.isWarning), "reason": .string(event.reason),
-          "message": .string(event.message),
-        ]
-      }
-    case .serving: items = Optional(content).words.filter { runtime?.clients.isServing($0) == true }.map(JSON.string)
+      items = events.sorted { $0.at < $1.at }.suffix(Self.eventsMax).map { EventReport($0).json }
+    case .serving(let cellUIDs): items = cellUIDs.filter { runtime?.clients.isServing($0) == true }.map(JSON.string)
     case nil: throw APIError(.unimplemented, "node \(membership.node ?? "") is too old for this request")
     }
     try await stream.write(JSON.array(items).bytes())

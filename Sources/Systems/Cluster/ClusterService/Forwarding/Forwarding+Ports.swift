@@ -19,7 +19,7 @@ extension Forwarding {
     let byNode = Dictionary(grouping: cells) { $0.metadata.node ?? "" }.mapValues { $0.map(\.metadata.uid) }
     let answers = await gather(from: peers().filter { byNode[$0.nodeName ?? ""] != nil }) { [self] peer in
       let asked = byNode[peer.nodeName ?? ""] ?? []
-      return Set(try await Optional(ask(peer, .serving, .array(asked.map(JSON.string)))).words).intersection(asked)
+      return Set(try await ask(peer, .serving(cellUIDs: asked)).compactMap(\.stringValue)).intersection(asked)
     }
     let represented = cells.filter {
       backend(of: $0.metadata.node) != nil && $0.commonStatus.kubernetes?.serving == true
@@ -47,7 +47,7 @@ extension Forwarding {
 
   private func stream(toPort port: UInt16, of cell: Resource) async throws -> any Tunnel {
     if let backend = backend(of: cell.metadata.node) { return try await backend.connect(toPort: port, of: cell) }
-    let request: JSON = ["cell": .string(cell.metadata.uid), "port": .integer(Int64(port))]
+    let request = PortRequest(cellUID: cell.metadata.uid, port: port).json
     return try await stream(Self.portPurpose, request, to: peer(cell.metadata.node ?? ""))
   }
 
@@ -58,13 +58,13 @@ extension Forwarding {
     return stream
   }
 
-  func answer(port request: JSON, of peer: Peer, on stream: any Tunnel) async throws {
+  func answer(port json: JSON, of peer: Peer, on stream: any Tunnel) async throws {
     try requireControlPlane(peer)
-    guard let runtime, let port = UInt16(exactly: request["port"].whole),
-      let client = runtime.clients.admit(to: request["cell"].text)
+    let request = try PortRequest(json)
+    guard let runtime, let client = runtime.clients.admit(to: request.cellUID)
     else { throw APIError(.unavailable, "the cell accepts no connections") }
     defer { withExtendedLifetime(client) {} }
-    let target = try await connect(toPort: port, of: client.cell, in: runtime)
+    let target = try await connect(toPort: request.port, of: client.cell, in: runtime)
     defer { target.close() }
     try await stream.write([10])
     await target.carry(over: stream, isClient: false)

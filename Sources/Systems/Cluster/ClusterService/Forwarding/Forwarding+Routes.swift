@@ -149,7 +149,7 @@ extension Forwarding {
   ) async -> HTTPResponse {
     do {
       var relayed = RelayedRequest(request.head, from: context.peer)
-      relayed.identified = try await identify()?.identified
+      relayed.identified = try await identify().map(IdentifiedCaller.init)
       return try await send(relayed, request.body, to: plane) { (try? await identify()) != nil }
     } catch { return APIError(wrapping: error).response }
   }

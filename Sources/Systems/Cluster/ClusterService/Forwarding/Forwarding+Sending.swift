@@ -97,7 +97,9 @@ extension Forwarding: Relay {
     let short = request.isShort ? try await content.collect(upTo: RelayedRequest.shortBytesMax) : nil
     let seat = try seats.take(request.authorized != nil || peer == .leader ? .requests : .visitors, to: peer)
     let (stream, line, isSeries) = try await reaching(peer) {
-      if let short, let (stream, line) = try await begin(series: request.line(with: short), to: peer) {
+      if let short,
+        let (stream, line) = try await begin(series: ShortRequest(request: request, content: short).line, to: peer)
+      {
         return (stream, line, true)
       }
       let stream = try await open(for: request, short.map(HTTPRequestBody.init(content:)) ?? content, to: peer)
@@ -177,8 +179,12 @@ extension Forwarding: Relay {
   }
 
   /// Only the client's gateway can tell whether a token is still valid.
-  func tellAdmission(of ticket: String, to peer: Peer, on stream: any Tunnel) async throws {
-    guard let found = admissions.withLock({ $0[ticket] }), found.peer == peer, await found.check() else {
+  ///
+  /// A malformed request is answered with a refusal, since the asking node does not take an error for one.
+  func tellAdmission(_ request: JSON, to peer: Peer, on stream: any Tunnel) async throws {
+    guard let ticket = AdmissionRequest(request)?.ticket, let found = admissions.withLock({ $0[ticket] }),
+      found.peer == peer, await found.check()
+    else {
       return try await stream.write([0])
     }
     try await stream.write([1])

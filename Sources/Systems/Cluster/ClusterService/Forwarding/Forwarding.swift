@@ -60,7 +60,7 @@ final class Forwarding: Sendable {
     current.withLock { $0 = serving }
     links.handle(RelayedRequest.purpose) { try await self.answer(RelayedRequest($1), of: $0, on: $2) }
     links.handle(RelayedRequest.seriesPurpose) { peer, _, stream in try await self.answerEach(of: peer, on: stream) }
-    links.handle(Self.admissionPurpose) { try await self.tellAdmission(of: $1["ticket"].text, to: $0, on: $2) }
+    links.handle(Self.admissionPurpose) { try await self.tellAdmission($1, to: $0, on: $2) }
     links.handle(Question.purpose) { try await self.answer(question: $1, of: $0, on: $2) }
     links.handle(Self.portPurpose) { try await self.answer(port: $1, of: $0, on: $2) }
     if isControlPlane { membership.others = self }

@@ -1,4 +1,5 @@
 import Bytes
+import Gateway
 import HTTP
 import HTTPServer
 import JSON
@@ -20,7 +21,7 @@ struct RelayedRequest: Sendable {
   /// From `Gateway.describe`: the request has been authorized. Otherwise it passes the whole gateway of the other side.
   var authorized: JSON?
   /// Whom a follower has identified, where the request itself does not tell.
-  var identified: JSON?
+  var identified: IdentifiedCaller?
   /// With which the other side asks whether the caller is still admitted.
   var ticket = ""
   /// What the other side must have in its store first.
@@ -30,15 +31,21 @@ struct RelayedRequest: Sendable {
     (self.head, address, isSecure) = (head, peer.address, peer.isSecure)
   }
 
-  init(_ json: JSON) {
+  init(_ json: JSON) throws(APIError) {
+    guard let method = json["method"]?.stringValue, let path = json["path"]?.stringValue,
+      let authority = json["authority"]?.stringValue, let headers = json["headers"]?.arrayValue,
+      let isHTTP2 = json["http2"]?.boolValue, let address = json["address"]?.stringValue,
+      let isSecure = json["secure"]?.boolValue, let ticket = json["ticket"]?.stringValue
+    else { throw .malformed("a relayed request") }
     head = HTTPRequestHead(
-      method: HTTPMethod(json["method"].text), path: json["path"].text, query: json["query"]?.stringValue,
-      authority: json["authority"].text, headers: HTTPHeaders(relayed: json["headers"]),
-      version: json["http2"] == true ? .http2 : .http1_1)
-    address = (try? SocketAddress(parsing: json["address"].text)) ?? .unix(json["address"].text)
-    (isSecure, ticket) = (json["secure"] == true, json["ticket"].text)
-    (authorized, identified) = (json["authorized"], json["identified"])
-    resource = json["resource"].map(ResourceVersion.init)
+      method: HTTPMethod(method), path: path, query: json["query"]?.stringValue, authority: authority,
+      headers: HTTPHeaders(relayed: headers), version: isHTTP2 ? .http2 : .http1_1)
+    self.address = (try? SocketAddress(parsing: address)) ?? .unix(address)
+    self.isSecure = isSecure
+    self.ticket = ticket
+    authorized = json["authorized"]
+    identified = try json["identified"].map(IdentifiedCaller.init)
+    resource = try json["resource"].map(ResourceVersion.init)
   }
 
   var json: JSON {
@@ -46,11 +53,9 @@ struct RelayedRequest: Sendable {
       "method": .string(head.method.name), "path": .string(head.path), "query": head.query.map(JSON.string),
       "authority": .string(head.authority), "headers": head.headers.relayed, "http2": .bool(head.version == .http2),
       "address": .string(address.description), "secure": .bool(isSecure), "ticket": .string(ticket),
-      "authorized": authorized, "identified": identified, "resource": resource?.json,
+      "authorized": authorized, "identified": identified?.json, "resource": resource?.json,
     ])
   }
-
-  func line(with content: [UInt8]) -> [UInt8] { json.with(["content": .string(Base64.encode(content))]).bytes() + [10] }
 
   /// Its content can be read before it is sent.
   var isShort: Bool {
@@ -60,6 +65,87 @@ struct RelayedRequest: Sendable {
 
   /// The stream then stays open in both directions.
   var asksForUpgrade: Bool { head.method == .get && head.headers.contains("upgrade", token: "websocket") }
+}
+
+/// A request together with its content, as one line on a stream for a series of requests.
+struct ShortRequest: Sendable {
+  var request: RelayedRequest
+  var content: [UInt8]
+
+  var line: [UInt8] { request.json.with(["content": .string(Base64.encode(content))]).bytes() + [10] }
+}
+
+extension ShortRequest {
+  init(line: [UInt8]) throws {
+    let json = try JSON.parse(line)
+    guard let content = json["content"]?.stringValue else { throw APIError.malformed("a relayed request") }
+    self.init(request: try RelayedRequest(json), content: try Base64.decode(content))
+  }
+}
+
+/// A caller as a follower has identified them, before the leader chooses the owner and looks up their permissions.
+struct IdentifiedCaller: Sendable {
+  private let account: String
+  private let roles: [String]
+  private let spiffeID: String?
+  private let expiresAt: Timestamp
+
+  init(_ caller: Caller) {
+    account = caller.account
+    roles = Array(caller.roles)
+    spiffeID = caller.spiffeID
+    expiresAt = caller.expiresAt
+  }
+
+  init(_ json: JSON) throws(APIError) {
+    guard let account = json["account"]?.stringValue, let roles = [String](strings: json["roles"]),
+      let expiresAt = json["expiresAt"]?.integerValue
+    else { throw .malformed("the caller of a relayed request") }
+    self.account = account
+    self.roles = roles
+    self.expiresAt = Timestamp(milliseconds: expiresAt)
+    spiffeID = json["spiffeID"]?.stringValue
+  }
+
+  var json: JSON {
+    JSON.null.with([
+      "account": .string(account), "roles": JSON(words: roles), "spiffeID": spiffeID.map(JSON.string),
+      "expiresAt": .integer(expiresAt.milliseconds),
+    ])
+  }
+
+  var caller: Caller { Caller(user: account, expiresAt: expiresAt, roles: Set(roles), spiffeID: spiffeID) }
+}
+
+/// Asks the client's gateway whether the caller of a relayed request is still admitted.
+struct AdmissionRequest: Sendable {
+  var ticket: String
+
+  var json: JSON { ["ticket": .string(ticket)] }
+}
+
+extension AdmissionRequest {
+  init?(_ json: JSON) {
+    guard let ticket = json["ticket"]?.stringValue else { return nil }
+    self.init(ticket: ticket)
+  }
+}
+
+/// Asks a node for a connection to a port of one of its cells.
+struct PortRequest: Sendable {
+  var cellUID: String
+  var port: UInt16
+
+  var json: JSON { ["cell": .string(cellUID), "port": .integer(Int64(port))] }
+}
+
+extension PortRequest {
+  init(_ json: JSON) throws(APIError) {
+    guard let cellUID = json["cell"]?.stringValue, let port = UInt16(port: json["port"]) else {
+      throw .malformed("a request for a port")
+    }
+    self.init(cellUID: cellUID, port: port)
+  }
 }
 
 /// A generation of a resource. Revisions differ from store to store.
@@ -72,9 +158,14 @@ struct ResourceVersion: Sendable {
     (key, uid, generation) = (resource.key, resource.metadata.uid, resource.metadata.generation)
   }
 
-  init(_ json: JSON) {
-    key = ResourceKey(owner: json["owner"].text, kind: json["kind"].text, name: json["name"].text)
-    (uid, generation) = (json["uid"].text, json["generation"].whole)
+  init(_ json: JSON) throws(APIError) {
+    guard let owner = json["owner"]?.stringValue, let kind = json["kind"]?.stringValue,
+      let name = json["name"]?.stringValue, let uid = json["uid"]?.stringValue,
+      let generation = json["generation"]?.integerValue
+    else { throw .malformed("the version of a resource") }
+    key = ResourceKey(owner: owner, kind: kind, name: name)
+    self.uid = uid
+    self.generation = generation
   }
 
   var json: JSON {
@@ -118,19 +209,22 @@ struct RelayedHead: Sendable {
   init?(line: [UInt8]) throws {
     guard let json = try? JSON.parse(line) else { return nil }
     if let error = APIError(envelope: json) { throw error }
-    guard case let code = json["status"].whole, code == 101 || (200...599).contains(code),
-      json["headers"].items.count <= Self.headersMax
+    guard let code = json["status"]?.integerValue, code == 101 || (200...599).contains(code),
+      let fields = json["headers"]?.arrayValue, fields.count <= Self.headersMax
     else { return nil }
-    (status, headers) = (HTTPStatus(Int(code)), HTTPHeaders(relayed: json["headers"]))
+    status = HTTPStatus(Int(code))
+    headers = HTTPHeaders(relayed: fields)
     if let message = json["failure"]?.stringValue {
       guard code >= 400 else { return nil }
       let kept = headers.filter { ["allow", "upgrade", "sec-websocket-version"].contains($0.name) }
       throw HTTPFailure(status, message, headers: HTTPHeaders(kept.map { ($0.name, $0.value) }))
     }
-    guard let content = Content(rawValue: json["content"].text), (content == .upgrade) == (code == 101) else {
+    guard let content = json["content"]?.stringValue.flatMap(Content.init), (content == .upgrade) == (code == 101)
+    else {
       return nil
     }
-    (self.content, length) = (content, json["length"]?.integerValue.map(Int.init(clamping:)))
+    self.content = content
+    length = json["length"]?.integerValue.map(Int.init(clamping:))
     guard length ?? 0 >= 0, content != .whole || length ?? .max <= Self.wholeBytesMax else { return nil }
     headers = headers.endToEnd
     if content == .upgrade {
@@ -158,9 +252,12 @@ struct RelayedHead: Sendable {
 
 extension HTTPHeaders {
   /// Fields that are not valid are left out.
-  fileprivate init(relayed json: JSON?) {
+  fileprivate init(relayed fields: [JSON]) {
     self.init()
-    for field in json.items { if case let words = Optional(field).words, words.count == 2 { add(words[0], words[1]) } }
+    for field in fields {
+      guard let pair = [String](strings: field), pair.count == 2 else { continue }
+      add(pair[0], pair[1])
+    }
   }
 
   fileprivate var relayed: JSON { .array(map { [.string($0.name), .string($0.value)] }) }

@@ -59,6 +59,23 @@ extension JSON {
   }
 }
 
+extension [String] {
+  /// Returns `nil` unless the value is an array that holds only strings.
+  init?(strings json: JSON?) {
+    guard let items = json?.arrayValue else { return nil }
+    self = items.compactMap(\.stringValue)
+    guard count == items.count else { return nil }
+  }
+}
+
+extension UInt16 {
+  /// Returns `nil` unless the value is an integer in the range of port numbers.
+  init?(port json: JSON?) {
+    guard let number = json?.integerValue else { return nil }
+    self.init(exactly: number)
+  }
+}
+
 extension [String: String] {
   init(labels: JSON?) {
     self.init((labels?.objectValue?.members ?? []).map { ($0.name, $0.value.stringValue ?? "") }) { $1 }
@@ -66,6 +83,11 @@ extension [String: String] {
 }
 
 extension APIError {
+  /// Returns the error for a message from another node that cannot be decoded.
+  static func malformed(_ message: String) -> APIError {
+    APIError(.invalid, "\(message) from another node lacks a field, or has one that is not valid")
+  }
+
   /// `nil` without bytes.
   init?(sent bytes: [UInt8]) {
     guard !bytes.isEmpty else { return nil }
