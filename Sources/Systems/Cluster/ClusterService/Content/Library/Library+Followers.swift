@@ -13,19 +13,6 @@ extension Library {
   static let comparing = "library"
   private static let itemsMax = 1_000_000
 
-  /// A name of an image with its digest, or an artifact.
-  struct Item: Sendable, Hashable {
-    /// The service that has the artifact; empty for an image.
-    var store = ""
-    var owner = ""
-    var name: String
-    var digest = ""
-
-    var json: JSON {
-      ["store": .string(store), "owner": .string(owner), "name": .string(name), "digest": .string(digest)]
-    }
-  }
-
   /// - Returns: with the times at which the images were made, in milliseconds.
   private func items() async -> [Item: Int64] {
     var items: [Item: Int64] = [:]
@@ -62,16 +49,18 @@ extension Library {
     let own = await items()
     let (missing, removed) = try await links.open(Self.comparing, Self.summary(of: own), to: .leader) { stream in
       let frames = Frames(stream)
-      guard try await frames.document() == true else { return ([JSON](), [JSON]()) }
-      try await frames.send(list: own.map { $0.json.with(["at": .integer($1)]) })
-      return (try await frames.list(countMax: Self.itemsMax), try await frames.list(countMax: Self.itemsMax))
+      guard try await frames.document() == true else { return ([Item](), [Item]()) }
+      try await frames.send(list: own.map { ListedItem(item: $0, createdAtMilliseconds: $1).json })
+      let missing = try await frames.list(countMax: Self.itemsMax).map(Item.init)
+      let removed = try await frames.list(countMax: Self.itemsMax).map(Item.init)
+      return (missing, removed)
     }
-    for item in removed.map(Item.init) { await artifacts[item.store]?.remove(named: item.name) }
+    for item in removed { await artifacts[item.store]?.remove(named: item.name) }
     // Before names are removed, so that layers which the new images share stay.
-    for item in missing.map(Item.init) { await fetch(item, from: .leader) }
+    for item in missing { await fetch(item, from: .leader) }
     guard !removed.isEmpty else { return }
     let present = await items()
-    for item in removed.map(Item.init) where item.store.isEmpty && present[item] != nil {
+    for item in removed where item.store.isEmpty && present[item] != nil {
       try await images?.remove(item.name, owner: item.owner)
     }
   }
@@ -87,14 +76,14 @@ extension Library {
     let differs = Self.summary(of: own) != summary
     try await frames.send(.bool(differs))
     guard differs else { return }
-    let listed = try await frames.list(countMax: Self.itemsMax)
-    for json in listed where !seen.withLock({ $0.contains(Item(json)) }) {
-      let item = Item(json)
+    let listed = try await frames.list(countMax: Self.itemsMax).map(ListedItem.init)
+    for entry in listed where !seen.withLock({ $0.contains(entry.item) }) {
+      let item = entry.item
       let rival = item.store.isEmpty ? try? images?.image(item.name, owner: item.owner) : nil
-      if rival?.createdAt.milliseconds ?? .min < json["at"].whole { await fetch(item, from: peer) }
+      if rival?.createdAt.milliseconds ?? .min < entry.createdAtMilliseconds { await fetch(item, from: peer) }
     }
     own = await items()
-    let theirs = Set(listed.map(Item.init))
+    let theirs = Set(listed.map(\.item))
     try await frames.send(list: own.keys.filter { !theirs.contains($0) }.map(\.json))
     try await frames.send(list: seen.withLock { theirs.intersection($0) }.filter { own[$0] == nil }.map(\.json))
   }
@@ -104,12 +93,5 @@ extension Library {
     for image in images?.images() ?? [] where image.names.isEmpty {
       try await images?.remove(image.digest, owner: image.owner)
     }
-  }
-}
-
-extension Library.Item {
-  init(_ json: JSON) {
-    self.init(
-      store: json["store"].text, owner: json["owner"].text, name: json["name"].text, digest: json["digest"].text)
   }
 }

@@ -104,17 +104,14 @@ final class Library: ImageOrigin {
   /// Asks another node which image a name stands for, and takes the layers that are missing here.
   func fetch(_ name: String, owner: String, pull: PullPolicy, from peer: Peer) async throws -> Found {
     guard let images else { return (nil, nil) }
-    let request: JSON = [
-      "name": .string(name), "owner": .string(owner), "pull": .string(pull.rawValue),
-      "architecture": .string(Workspace.architecture),
-    ]
+    let request = ImageRequest(name: name, owner: owner, pull: pull, architecture: Workspace.architecture).json
     return try await inTurn([owner, name]) { [self] in
       try await links.open(Self.images, request, to: peer) { stream in
         let frames = Frames(stream)
-        let answer = try await frames.document()
-        guard let shared = answer["image"].map({ SharedImage(owner: owner, $0) }), shared.isForThisMachine,
-          peer == .leader || !wasRemoved(shared)
-        else { return (nil, answer["login"].map { .init(user: $0["user"].text, password: $0["password"].text) }) }
+        let answer = try ImageAnswer(await frames.document(), owner: owner)
+        guard let shared = answer.image, shared.isForThisMachine, peer == .leader || !wasRemoved(shared) else {
+          return (nil, answer.login)
+        }
         let image = try await images.add(shared) { layer, folder in
           try await frames.send(.string(layer))
           try await TarStream.read(from: frames.pieces()) {
@@ -127,24 +124,26 @@ final class Library: ImageOrigin {
   }
 
   /// Describes an image, and then sends each layer that is asked for.
-  func serveImage(to peer: Peer, _ request: JSON, _ frames: Frames) async throws {
-    let (name, owner, pull) = (request["name"].text, request["owner"].text, PullPolicy(rawValue: request["pull"].text))
+  func serveImage(to peer: Peer, _ json: JSON, _ frames: Frames) async throws {
+    let request = try ImageRequest(json)
+    let name = request.name
+    let owner = request.owner
+    let pull = request.pull
     try await entitlements.require(name, field: "image", owner: owner, for: peer)
     var shared = pull == .always ? nil : try? images?.share(name, owner: owner)
     if shared == nil, pull != .always, case .worker = peer, try await imageOfFollowers(name, owner: owner) != nil {
       shared = try images?.share(name, owner: owner)
     }
-    var answer: JSONObject = [:]
-    answer["image"] = shared?.json
+    var answer = ImageAnswer(image: shared)
     // With an image as well, which may be for another architecture.
-    if pull != .never, shared == nil || request["architecture"] != shared?.json["architecture"],
+    if pull != .never, shared?.json["architecture"]?.stringValue != request.architecture,
       let registry = (try? ImageReference(name))?.registry,
       let login = try await secrets?.credentials(registry: registry, owner: owner)
     {
       let password = String(decoding: login.password.exposed(), as: UTF8.self)
-      answer["login"] = ["user": .string(login.username), "password": .string(password)]
+      answer.login = PullOptions.Credentials(user: login.username, password: password)
     }
-    try await frames.send(.object(answer))
+    try await frames.send(answer.json)
     guard let shared else { return }
     for _ in shared.json["layers"].items {
       // The other side leaves when it has all.
@@ -167,7 +166,7 @@ final class Library: ImageOrigin {
   /// - Parameter owner: needed by workers only.
   func fetch(_ artifact: Item, owner: String = "", from peer: Peer) async throws {
     guard let store = artifacts[artifact.store] else { return }
-    let request = artifact.json.with(["owner": .string(owner)])
+    let request = Item(store: artifact.store, owner: owner, name: artifact.name, digest: artifact.digest).json
     try await inTurn([artifact.store, artifact.name]) { [links] in
       guard store.path(named: artifact.name) == nil else { return }
       try await links.open(Self.artifacts, request, to: peer) { stream in
@@ -178,7 +177,7 @@ final class Library: ImageOrigin {
   }
 
   func serveArtifact(to peer: Peer, _ request: JSON, _ frames: Frames) async throws {
-    var item = Item(request)
+    var item = try Item(request)
     if case .worker = peer {
       let digest = String(item.name.suffix(64))
       try await entitlements.require("sha256:" + digest, field: "artifact", owner: item.owner, for: peer)

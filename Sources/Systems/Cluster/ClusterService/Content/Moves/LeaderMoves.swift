@@ -130,7 +130,7 @@ actor LeaderMoves: Mover {
     async throws
   {
     let (all, withData) = (resources.map(\.json), resources.filter(kinds.keepsData).map(\.json))
-    let request: JSON = ["target": .string(target)]
+    let request = MoveRequest(target: target).json
     try await open(NodeMoves.receiving, request, on: target) { receiver in
       try await receiver.send(list: withData)
       // It has found no reason against them.

@@ -13,17 +13,17 @@ import TarStreams
 /// resource with data the names of its parts, and an archive of each.
 extension NodeMoves {
   private static let resourcesMax = 1_000_000
-  private static let partsMax = 256
   /// What a node keeps free for its own work, whatever another one sends.
   private static let reserveBytes: UInt = 256 << 20
 
   func answer(_ purpose: String, _ request: JSON, _ frames: Frames) async throws {
+    let target = try MoveRequest(request).target
     let resources = try await frames.list(countMax: Self.resourcesMax).map { try Resource(json: $0) }
     let (isTarget, uids) = (purpose == Self.receiving, resources.map(\.metadata.uid))
     try await claim(resources, asTarget: isTarget)
     defer { busy.subtract(uids) }
     let entries = resources.map {
-      HeldResource($0, isArriving: isTarget, keepsData: kinds.keepsData($0), target: request["target"].text)
+      HeldResource($0, isArriving: isTarget, keepsData: kinds.keepsData($0), target: target)
     }
     do {
       try await isTarget ? receive(resources, entries, frames) : send(resources, entries, frames)
@@ -79,8 +79,7 @@ extension NodeMoves {
     }
     for entry in entries where entry.keepsData {
       let own = (parts[entry.uid] ?? [:]).sorted { $0.key < $1.key }
-      let header: JSON = ["uid": .string(entry.uid), "parts": .array(own.map { .string($0.key) })]
-      try await frames.send(header)
+      try await frames.send(MoveHeader(uid: entry.uid, parts: own.map(\.key)).json)
       for (_, path) in own { try await frames.send(archiveOf: path) }
     }
   }
@@ -118,12 +117,13 @@ extension NodeMoves {
   }
 
   private func receive(_ resource: Resource, into folder: String, _ frames: Frames) async throws {
-    let (keeper, header) = (try keeper(of: resource), try await frames.document())
-    let names = header["parts"].words
-    guard header["uid"].text == resource.metadata.uid, names.count <= Self.partsMax else { throw Frames.broken }
+    let keeper = try keeper(of: resource)
+    guard let header = MoveHeader(try await frames.document()), header.uid == resource.metadata.uid else {
+      throw Frames.broken
+    }
     try await discard(folder, of: keeper)
     try Files.makeDirectories(folder, mode: 0o700)
-    let parts = names.map { name in
+    let parts = header.parts.map { name in
       ArrivingPart(name: name) { try await Self.unpack(frames, into: $0, as: $1, on: keeper.staging) }
     }
     try await keeper.receive(resource, parts, into: folder)
