@@ -139,8 +139,8 @@ final class ClusterNode: Sendable {
       try await race(
         on: globalConcurrentExecutor,
         [
-          { try await stream.receiveDocuments { await directory.take(OverlayReport($0), of: node) } },
-          { try await stream.sendDocuments(of: directory.documents) { $0[node] } },
+          { try await stream.receiveDocuments { try await directory.take(OverlayReport($0), of: node) } },
+          { try await stream.sendDocuments(of: directory.documents) { $0[node]?.json } },
         ])
     }
     return Task { [self] in

@@ -2,7 +2,6 @@ import Async
 import ClusterAPI
 import ClusterSchema
 import Dialer
-import JSON
 import Logging
 import Model
 import Node
@@ -14,7 +13,7 @@ actor OverlayDirectory {
   static let purpose = "overlay"
 
   /// The overlay configuration to send to each node, by the node's name.
-  nonisolated let documents = Monitor<[String: JSON]>([:])
+  nonisolated let documents = Monitor<[String: OverlayDocument]>([:])
   private let store: ResourceStore
   private let kinds: KindRegistry
   private let pool: IPNetwork
@@ -140,8 +139,8 @@ actor OverlayDirectory {
   private func document(
     for name: String, _ nodes: [NodeRecord], _ states: [String: V1.Node.Status.Overlay],
     _ networks: [String: Set<NetworkKey>]
-  ) -> JSON {
-    let peers = nodes.filter { $0.name != name }.compactMap { node -> JSON? in
+  ) -> OverlayDocument {
+    let peers = nodes.filter { $0.name != name }.compactMap { node -> OverlayDocument.Entry? in
       guard let state = states[node.name], let key = state.publicKey, let range = state.range.flatMap({ IPNetwork($0) })
       else { return nil }
       let status = node.resource.status
@@ -154,10 +153,9 @@ actor OverlayDirectory {
       let members = shared.isEmpty ? [] : reports[node.name]?.members
       // A member keeps all its networks, since it may send from any of its addresses and policies may refer to them.
       let visibleMembers = members?.filter { $0.networks.contains(where: shared.contains) }
-        .compactMap { $0.limited(to: range, isAllowed: networks[node.name, default: []].contains)?.json }
-      return peer.json.with(["away": .bool(!node.isConnected), "members": visibleMembers.map(JSON.array)])
+        .compactMap { $0.limited(to: range, isAllowed: networks[node.name, default: []].contains) }
+      return OverlayDocument.Entry(peer: peer, isDisconnected: !node.isConnected, members: visibleMembers)
     }
-    return JSON.object(["pool": .string("\(pool)"), "nodes": .array(peers)])
-      .with(["range": states[name]?.range.map(JSON.string)])
+    return OverlayDocument(pool: pool, range: states[name]?.range.flatMap { IPNetwork($0) }, nodes: peers)
   }
 }

@@ -1,5 +1,6 @@
 import Dialer
 import JSON
+import Model
 import Node
 
 /// The overlay state that a node reports to the leader.
@@ -17,11 +18,14 @@ struct OverlayReport: Sendable, Equatable {
 
   init() {}
 
-  init(_ json: JSON) {
+  init(_ json: JSON) throws(APIError) {
+    guard let port = UInt16(port: json["port"]), let peers = [String](strings: json["peers"]) else {
+      throw .malformed("an overlay report")
+    }
+    self.port = port
+    self.peers = peers
     publicKey = json["publicKey"]?.stringValue.flatMap { WireGuard.isKey($0) ? $0 : nil }
-    port = UInt16(clamping: json["port"].whole)
-    range = IPNetwork(json["range"].text)
-    peers = json["peers"].words
+    range = json["range"]?.stringValue.flatMap { IPNetwork($0) }
     problem = json["problem"]?.stringValue.map { String($0.prefix(1000)) }
     members = json["members"]?.arrayValue?.compactMap(NetworkMember.init)
   }
@@ -53,10 +57,75 @@ struct OverlayPeer: Sendable, Equatable {
 }
 
 extension OverlayPeer {
-  init(_ json: JSON) {
+  init(_ json: JSON) throws(APIError) {
+    guard let name = json["name"]?.stringValue, let range = json["range"]?.stringValue,
+      let publicKey = json["publicKey"]?.stringValue, let host = json["host"]?.stringValue,
+      let port = UInt16(port: json["port"])
+    else { throw .malformed("the description of a peer") }
     self.init(
-      name: json["name"].text, range: json["range"].text, publicKey: json["publicKey"].text, host: json["host"].text,
-      port: UInt16(clamping: json["port"].whole),
-      planePort: json["planePort"]?.integerValue.map { UInt16(clamping: $0) })
+      name: name, range: range, publicKey: publicKey, host: host, port: port, planePort: UInt16(port: json["planePort"])
+    )
+  }
+}
+
+/// The overlay configuration that the leader sends to one node.
+struct OverlayDocument: Sendable, Equatable {
+  /// Another node with its members in the receiver's networks.
+  struct Entry: Sendable, Equatable {
+    var peer: OverlayPeer
+    /// Whether the leader has lost its link to the node.
+    var isDisconnected: Bool
+    /// The node's members, or `nil` if the receiver is to keep those that it knows.
+    var members: [NetworkMember]?
+
+    var json: JSON {
+      peer.json.with(["away": .bool(isDisconnected), "members": members.map { .array($0.map(\.json)) }])
+    }
+  }
+
+  var pool: IPNetwork
+  /// The receiver's part of the pool, or `nil` if it has none yet.
+  var range: IPNetwork?
+  var nodes: [Entry]
+
+  var json: JSON {
+    JSON.object(["pool": .string("\(pool)"), "nodes": .array(nodes.map(\.json))])
+      .with(["range": range.map { .string("\($0)") }])
+  }
+}
+
+extension OverlayDocument {
+  /// Throws if the list of nodes is missing or malformed, since peers that it does not name are removed from the tunnel.
+  init(_ json: JSON) throws(APIError) {
+    guard let pool = json["pool"]?.stringValue.flatMap({ IPNetwork($0) }), let nodes = json["nodes"]?.arrayValue else {
+      throw .malformed("an overlay configuration")
+    }
+    let range = json["range"]?.stringValue.flatMap { IPNetwork($0) }
+    self.init(pool: pool, range: range, nodes: try nodes.map(Entry.init))
+  }
+}
+
+extension OverlayDocument.Entry {
+  init(_ json: JSON) throws(APIError) {
+    guard let isDisconnected = json["away"]?.boolValue else { throw .malformed("the description of a peer") }
+    let members = json["members"]?.arrayValue?.compactMap(NetworkMember.init)
+    self.init(peer: try OverlayPeer(json), isDisconnected: isDisconnected, members: members)
+  }
+}
+
+/// The contents of `peers.json`, with which a restarted daemon maintains its tunnel before it reaches the leader.
+struct SavedPeers: Sendable, Equatable {
+  /// The name of the tunnel's network link.
+  var link: String
+  var peers: [OverlayPeer]
+
+  var json: JSON { ["link": .string(link), "peers": .array(peers.map(\.json))] }
+}
+
+extension SavedPeers {
+  init?(_ json: JSON) {
+    guard let link = json["link"]?.stringValue, let peers = try? json["peers"]?.arrayValue?.map(OverlayPeer.init)
+    else { return nil }
+    self.init(link: link, peers: peers)
   }
 }

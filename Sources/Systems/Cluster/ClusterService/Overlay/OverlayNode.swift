@@ -53,7 +53,7 @@ actor OverlayNode {
   /// Whether this node is exchanging reports and documents with the leader.
   private var isConnectedToLeader = false
   /// The leader's latest document, until it has been applied.
-  private var pendingDocument: JSON?
+  private var pendingDocument: OverlayDocument?
   private var problems: (pool: String?, members: String?, tunnel: String?)
   /// The time of the next check of the tunnel, and the current backoff between checks.
   private var nextCheck: (at: ContinuousClock.Instant, pause: Duration) = (.now, .zero)
@@ -64,16 +64,18 @@ actor OverlayNode {
     self.networks = networks
     self.port = port
     folder = SavedNode.folder(in: state)
-    peers = Self.saved(in: folder)?["peers"].items.map(OverlayPeer.init) ?? []
+    peers = Self.saved(in: folder)?.peers ?? []
     configuredPeers = peers
     knowsMembersAt = .now + (networks.members.isEmpty ? .zero : Self.startupDelay)
   }
 
-  private static func saved(in folder: String) -> JSON? { try? JSON.parse(Files.read(folder + "/peers.json")) }
+  private static func saved(in folder: String) -> SavedPeers? {
+    try? SavedPeers(JSON.parse(Files.read(folder + "/peers.json")))
+  }
 
   /// Removes the tunnel's network link, for `aetherd end-work` and for a control plane that was removed.
   static func removeTunnel(state: String) {
-    if let link = saved(in: SavedNode.folder(in: state))?["link"]?.stringValue { try? NetworkLinks().remove(link) }
+    if let link = saved(in: SavedNode.folder(in: state))?.link { try? NetworkLinks().remove(link) }
   }
 
   /// Closes the tunnel and forgets the other nodes, for a daemon that is not or no longer in a cluster.
@@ -102,7 +104,7 @@ actor OverlayNode {
       on: globalConcurrentExecutor,
       [
         { [report] in try await stream.sendDocuments(of: report) { $0?.json } },
-        { try await stream.receiveDocuments { await self.take($0, from: leader) } },
+        { try await stream.receiveDocuments { try await self.take(OverlayDocument($0), from: leader) } },
       ])
   }
 
@@ -117,9 +119,9 @@ actor OverlayNode {
       }
     }
     let following: Job = {
-      var received: JSON?
+      var received: OverlayDocument?
       while true {
-        let next = try await directory.documents.when { all -> JSON? in
+        let next = try await directory.documents.when { all -> OverlayDocument? in
           guard let own = all[name], own != received else { return .none }
           return own
         }
@@ -130,10 +132,10 @@ actor OverlayNode {
     try await race(on: globalConcurrentExecutor, [reporting, following])
   }
 
-  private func take(_ document: JSON, from leader: (name: String, host: String)?) {
+  private func take(_ document: OverlayDocument, from leader: (name: String, host: String)?) {
     pendingDocument = document
     isConnectedToLeader = true
-    var describedPeers = document["nodes"].items.map(OverlayPeer.init)
+    var describedPeers = document.nodes.map(\.peer)
     // Behind a NAT, the leader does not know its own address.
     for index in describedPeers.indices where describedPeers[index].name == leader?.name {
       describedPeers[index].host = leader?.host ?? ""
@@ -146,7 +148,7 @@ actor OverlayNode {
   /// Forgets all peers, because this node is no longer a member of the cluster.
   func forgetOthers() {
     guard let overlay = networks.overlay, !peers.isEmpty else { return }
-    take(["pool": .string("\(overlay.pool)"), "range": .string("\(overlay.range)")], from: nil)
+    take(OverlayDocument(pool: overlay.pool, range: overlay.range, nodes: []), from: nil)
   }
 
   // MARK: The node
@@ -242,19 +244,19 @@ actor OverlayNode {
   }
 
   /// Updates the node's networks from a document of the leader. After a failure the document stays pending.
-  private func apply(_ document: JSON) {
+  private func apply(_ document: OverlayDocument) {
     let earlier = networks.overlay
-    guard let pool = IPNetwork(document["pool"].text) else { return }
+    let pool = document.pool
     problems.pool = pool == earlier?.pool ? nil : networks.obstacle(to: pool)
     // The next step checks the pool again.
     if problems.pool != nil { pendingDocument = document }
-    guard problems.pool == nil, var overlay = Overlay(pool: pool, range: IPNetwork(document["range"].text)) else {
+    guard problems.pool == nil, var overlay = Overlay(pool: pool, range: document.range) else {
       return
     }
-    for node in document["nodes"].items {
-      let name = node["name"].text
-      overlay.members[name] = node["members"]?.arrayValue?.compactMap(NetworkMember.init) ?? earlier?.members[name]
-      if node["away"] == true { overlay.unreachableNodes.insert(name) }
+    for node in document.nodes {
+      let name = node.peer.name
+      overlay.members[name] = node.members ?? earlier?.members[name]
+      if node.isDisconnected { overlay.unreachableNodes.insert(name) }
     }
     disconnected = overlay.unreachableNodes
     overlay.unreachableNodes.formUnion(silentPeers)
@@ -285,8 +287,8 @@ actor OverlayNode {
     }
     do {
       if wanted != configuredPeers {
-        let saved: JSON = ["link": .string(networks.tunnel), "peers": .array(wanted.map(\.json))]
-        try Files.replace(folder + "/peers.json", with: saved.bytes(), durable: true)
+        let saved = SavedPeers(link: networks.tunnel, peers: wanted)
+        try Files.replace(folder + "/peers.json", with: saved.json.bytes(), durable: true)
       }
       guard let wireGuard, networks.overlay != nil, problems.pool == nil, !isAlone else {
         networks.closeTunnel()
