@@ -1,6 +1,5 @@
 import Bytes
 import ClusterAPI
-import ClusterSchema
 import Crypto
 import JSON
 import Model
@@ -34,12 +33,13 @@ extension JoinToken {
     guard word.hasPrefix(Self.prefix), word.utf8.count <= Self.bytesMax,
       let bytes = try? Base64.decode(String(word.dropFirst(Self.prefix.count)), .url),
       let parts = (try? JSON.parse(bytes))?.arrayValue, parts.count >= 5, let authority = parts[1].stringValue,
-      let id = parts[2].stringValue, let secret = try? Base64.decode(parts[3].stringValue ?? ""),
-      case let addresses = Optional(parts[0]).words, !addresses.isEmpty
+      let id = parts[2].stringValue, let encodedSecret = parts[3].stringValue,
+      let secret = try? Base64.decode(encodedSecret), let isForControlPlane = parts[4].boolValue,
+      let addresses = [String](strings: parts[0]), !addresses.isEmpty
     else { throw .invalid("token", "is not a complete join token", accepted: "what `aether node token` prints") }
     try NodeNames.check(addresses: addresses, field: "token")
     self.init(
-      addresses: addresses, authority: authority, id: id, secret: Secret(secret), isForControlPlane: parts[4] == true)
+      addresses: addresses, authority: authority, id: id, secret: Secret(secret), isForControlPlane: isForControlPlane)
   }
 }
 
@@ -48,25 +48,44 @@ struct TokenRecord: Sendable {
   private static let kind = "JoinToken"
   private static let countMax = 1000
 
-  private(set) var resource: Resource
+  /// The spec of the stored resource.
+  struct Spec: Sendable, Equatable {
+    /// The SHA-256 of the secret, in hexadecimal.
+    var hash: String
+    var usesLeft: Int64
+    var expiresAt: Timestamp
+    var labels: [String: String]
+    var isForControlPlane: Bool
+    var creator: String
+
+    var json: JSON {
+      [
+        "hash": .string(hash), "uses": .integer(usesLeft), "expiresAt": .string(expiresAt.description),
+        "labels": JSON(labels: labels), "controlPlane": .bool(isForControlPlane), "createdBy": .string(creator),
+      ]
+    }
+  }
+
+  let resource: Resource
+  private let spec: Spec
 
   static func key(_ id: String) -> ResourceKey { ResourceKey(owner: NodeRecord.owner, kind: kind, name: id) }
 
-  private var token: V1.JoinToken { .init(resource.spec) }
-  var usesLeft: Int64 { token.uses }
-  var isForControlPlane: Bool { token.controlPlane }
-  var labels: [String: String] { token.labels.dictionary }
-  var creator: String { token.createdBy }
-  var hasExpired: Bool { token.expiresAt <= .now() }
+  var usesLeft: Int64 { spec.usesLeft }
+  var isForControlPlane: Bool { spec.isForControlPlane }
+  var labels: [String: String] { spec.labels }
+  var creator: String { spec.creator }
+  var hasExpired: Bool { spec.expiresAt <= .now() }
   var json: JSON { resource.spec.with(["hash": nil, "id": .string(resource.metadata.name)]) }
 
   func matches(_ secret: [UInt8]) -> Bool {
-    constantTimeEqual(Hex.encode(Digest.sha256(secret)).utf8, resource.spec["hash"].text.utf8)
+    constantTimeEqual(Hex.encode(Digest.sha256(secret)).utf8, spec.hash.utf8)
   }
 
   /// Fails if somebody else has used it in the meantime.
   var use: Write {
     var used = resource
+    // Only the count is replaced, so that the fields of a newer version are kept.
     used.spec = resource.spec.with(["uses": .integer(usesLeft - 1)])
     return .update(used, expected: resource.metadata.revision)
   }
@@ -78,24 +97,42 @@ struct TokenRecord: Sendable {
     guard try await all(in: store).count < countMax else {
       throw APIError(.failedPrecondition, "there are \(countMax) join tokens; revoke some, or wait until they expire")
     }
-    let spec: JSON = [
-      "hash": .string(Hex.encode(Digest.sha256(token.secret.exposed()))), "uses": .integer(uses),
-      "expiresAt": .string((Timestamp.now() + lifetime).description), "labels": JSON(labels: labels),
-      "controlPlane": .bool(token.isForControlPlane), "createdBy": .string(user),
-    ]
-    let resource = Resource(kind: kind, metadata: Metadata(name: token.id, owner: NodeRecord.owner), spec: spec)
-    return TokenRecord(resource: try await store.create(resource))
+    let spec = Spec(
+      hash: Hex.encode(Digest.sha256(token.secret.exposed())), usesLeft: uses, expiresAt: .now() + lifetime,
+      labels: labels, isForControlPlane: token.isForControlPlane, creator: user)
+    let resource = Resource(kind: kind, metadata: Metadata(name: token.id, owner: NodeRecord.owner), spec: spec.json)
+    return TokenRecord(resource: try await store.create(resource), spec: spec)
   }
 
-  /// Removes those that have expired.
+  /// Returns the valid tokens and removes the expired ones. A malformed record is neither returned nor removed.
   static func all(in store: ResourceStore) async throws -> [TokenRecord] {
-    let all = try await store.all(kind: kind, owner: NodeRecord.owner).map { TokenRecord(resource: $0) }
+    let all = try await store.all(kind: kind, owner: NodeRecord.owner).compactMap { TokenRecord($0) }
     let expired = all.filter(\.hasExpired)
     try await store.writeEach(expired.map { .delete($0.resource.key) })
     return all.filter { !$0.hasExpired }
   }
 
   static func find(_ id: String, in store: ResourceStore) async throws -> TokenRecord? {
-    try await store.find(key(id)).map { TokenRecord(resource: $0) }
+    try await store.find(key(id)).flatMap { TokenRecord($0) }
+  }
+}
+
+extension TokenRecord {
+  init?(_ resource: Resource) {
+    guard let spec = Spec(resource.spec) else { return nil }
+    self.init(resource: resource, spec: spec)
+  }
+}
+
+extension TokenRecord.Spec {
+  init?(_ json: JSON) {
+    guard let hash = json["hash"]?.stringValue, let usesLeft = json["uses"]?.integerValue,
+      let expiresAt = json["expiresAt"]?.stringValue.flatMap({ Timestamp($0) }), let labels = json["labels"],
+      labels.objectValue != nil, let isForControlPlane = json["controlPlane"]?.boolValue,
+      let creator = json["createdBy"]?.stringValue
+    else { return nil }
+    self.init(
+      hash: hash, usesLeft: usesLeft, expiresAt: expiresAt, labels: [String: String](labels: labels),
+      isForControlPlane: isForControlPlane, creator: creator)
   }
 }

@@ -42,30 +42,15 @@ struct SavedNode: Sendable, Equatable {
       guard let bytes = try ProtectedFile.read(path(state), sizeMax: 4 << 20) else { return nil }
       json = try JSON.parse(bytes.exposed())
     } catch { throw APIError(.internal, "\(path(state)) cannot be read: \(error)") }
-    try NodeNames.check(json["name"].text, field: "name in \(path(state))")
-    let worker = json["worker"].map { json in
-      Worker(
-        certificate: json["certificate"].text, authority: json["authority"].text, addresses: json["addresses"].words,
-        firstAddresses: json["firstAddresses"].words, through: json["through"].words,
-        labels: [String: String](labels: json["labels"]), epoch: json["epoch"].whole)
+    guard let saved = SavedNode(json) else {
+      throw APIError(.internal, "\(path(state)) cannot be read: a field is missing or not valid")
     }
-    return SavedNode(
-      name: json["name"].text, worker: worker, configuration: json["configuration"] ?? [:],
-      uid: json["uid"]?.stringValue, isRemoved: json["removed"] == true)
+    try NodeNames.check(saved.name, field: "name in \(path(state))")
+    return saved
   }
 
   func write(in state: String) async throws {
-    var json: JSONObject = ["name": .string(name), "configuration": configuration]
-    json["uid"] = uid.map(JSON.string)
-    if isRemoved { json["removed"] = true }
-    if let worker {
-      json["worker"] = [
-        "certificate": .string(worker.certificate), "authority": .string(worker.authority),
-        "addresses": JSON(words: worker.addresses), "firstAddresses": JSON(words: worker.firstAddresses),
-        "through": JSON(words: worker.through), "labels": JSON(labels: worker.labels), "epoch": .integer(worker.epoch),
-      ]
-    }
-    let bytes = JSON.object(json).bytes()
+    let bytes = json.bytes()
     try await Thread.attempt(name: "cluster") {
       try ProtectedFile.makeDirectory(Self.folder(in: state), mode: 0o700)
       try ProtectedFile.write(bytes, to: Self.path(state), mode: 0o600)
@@ -90,5 +75,46 @@ struct SavedNode: Sendable, Equatable {
       try key.store(keyPath(state))
       return key
     }
+  }
+}
+
+extension SavedNode {
+  /// Returns `nil` if a required field is missing. A worker with a malformed record is never taken for a control plane.
+  init?(_ json: JSON) {
+    guard let name = json["name"]?.stringValue, let configuration = json["configuration"] else { return nil }
+    self.init(
+      name: name, configuration: configuration, uid: json["uid"]?.stringValue, isRemoved: json["removed"] == true)
+    guard let record = json["worker"] else { return }
+    guard let worker = Worker(record) else { return nil }
+    self.worker = worker
+  }
+
+  var json: JSON {
+    var json: JSONObject = ["name": .string(name), "configuration": configuration]
+    json["uid"] = uid.map(JSON.string)
+    if isRemoved { json["removed"] = true }
+    if let worker { json["worker"] = worker.json }
+    return .object(json)
+  }
+}
+
+extension SavedNode.Worker {
+  init?(_ json: JSON) {
+    guard let certificate = json["certificate"]?.stringValue, let authority = json["authority"]?.stringValue,
+      let addresses = [String](strings: json["addresses"]),
+      let firstAddresses = [String](strings: json["firstAddresses"]), let through = [String](strings: json["through"]),
+      let labels = json["labels"], labels.objectValue != nil, let epoch = json["epoch"]?.integerValue
+    else { return nil }
+    self.init(
+      certificate: certificate, authority: authority, addresses: addresses, firstAddresses: firstAddresses,
+      through: through, labels: [String: String](labels: labels), epoch: epoch)
+  }
+
+  var json: JSON {
+    [
+      "certificate": .string(certificate), "authority": .string(authority), "addresses": JSON(words: addresses),
+      "firstAddresses": JSON(words: firstAddresses), "through": JSON(words: through), "labels": JSON(labels: labels),
+      "epoch": .integer(epoch),
+    ]
   }
 }

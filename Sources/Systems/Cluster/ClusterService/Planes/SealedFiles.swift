@@ -16,6 +16,21 @@ struct SealedFiles: Sendable {
     var pieces: [String]
   }
 
+  /// The spec of the head.
+  fileprivate struct Head {
+    /// The encrypted list of the pieces of the index.
+    var sealedNames: String
+
+    var json: JSON { ["index": .string(sealedNames)] }
+  }
+
+  /// The spec of a piece.
+  fileprivate struct Piece {
+    var sealed: String
+
+    var json: JSON { ["value": .string(sealed)] }
+  }
+
   /// By their paths below the state.
   typealias Index = [String: File]
   /// Sealed text by its name.
@@ -42,24 +57,21 @@ struct SealedFiles: Sendable {
   // MARK: Reading
 
   /// Whether it was written with this cluster key.
-  func opens(_ head: Resource) -> Bool { (try? keys.open(head.spec["index"].text, in: Self.headField)) != nil }
+  func opens(_ head: Resource) -> Bool { (try? keys.open(Head(head.spec).sealedNames, in: Self.headField)) != nil }
 
-  /// - Throws: ``StoreError`` `notFound` if the head has been replaced in the meantime.
+  /// - Throws: ``StoreError`` `notFound` if the head has been replaced in the meantime, or `corrupted` if the index is
+  ///   malformed.
   func index(of head: Resource) async throws -> Index {
-    let names =
-      try JSON.parse(keys.open(head.spec["index"].text, in: Self.headField).exposed()).arrayValue?.compactMap(
-        \.stringValue) ?? []
+    let list = try JSON.parse(keys.open(Head(head.spec).sealedNames, in: Self.headField).exposed())
+    guard let names = [String](strings: list) else { throw StoreError.corrupted("the head of the shared files") }
     let json = try JSON.parse(try await content(names).exposed(), limits: JSONLimits(depthMax: 8, sizeMax: 64 << 20))
-    return (json.objectValue?.members ?? []).reduce(into: [:]) { index, member in
-      index[member.name] = File(
-        mode: UInt32(truncatingIfNeeded: member.value["mode"].whole) & 0o666, pieces: member.value["pieces"].words)
-    }
+    return try Index(json)
   }
 
   func content(_ names: [String]) async throws -> Secret {
     var bytes: [UInt8] = []
     for name in names {
-      let sealed = try await store.get(Self.key(ofPiece: name)).spec["value"].text
+      let sealed = try Piece(await store.get(Self.key(ofPiece: name)).spec).sealed
       guard Self.name(of: sealed) == name else { throw StoreError.corrupted("piece \(name) of the shared files") }
       bytes += try keys.open(sealed, in: Self.pieceField).exposed()
     }
@@ -86,16 +98,13 @@ struct SealedFiles: Sendable {
   ///   - head: the one that is replaced.
   /// - Throws: ``StoreError`` `conflict` or `alreadyExists` if that is not the present one.
   func write(_ index: Index, _ pieces: Pieces, replacing head: Resource?) async throws {
-    var (json, pieces) = (JSONObject(), pieces)
-    for (path, file) in index.sorted(by: { $0.key < $1.key }) {
-      json[path] = ["mode": .integer(Int64(file.mode)), "pieces": .array(file.pieces.map(JSON.string))]
-    }
-    let names = try cut(Secret(JSON.object(json).bytes()), into: &pieces)
+    var pieces = pieces
+    let names = try cut(Secret(index.json.bytes()), into: &pieces)
     for (name, sealed) in pieces where try await store.find(Self.key(ofPiece: name)) == nil {
-      try await store.apply(Self.record(Self.key(ofPiece: name), ["value": .string(sealed)]))
+      try await store.apply(Self.record(Self.key(ofPiece: name), Piece(sealed: sealed).json))
     }
     let sealed = try keys.seal(Secret(JSON.array(names.map(JSON.string)).bytes()), in: Self.headField)
-    let record = Self.record(Self.headKey, ["index": .string(sealed)])
+    let record = Self.record(Self.headKey, Head(sealedNames: sealed).json)
     guard let head else {
       // Others may be writing the first head, too, and need their pieces.
       try await store.create(record)
@@ -118,4 +127,43 @@ struct SealedFiles: Sendable {
   private static func record(_ key: ResourceKey, _ spec: JSON) -> Resource {
     Resource(kind: key.kind, metadata: Metadata(name: key.name, owner: key.owner), spec: spec)
   }
+}
+
+extension SealedFiles.Head {
+  init(_ json: JSON) throws(StoreError) {
+    guard let sealedNames = json["index"]?.stringValue else { throw .corrupted("the head of the shared files") }
+    self.init(sealedNames: sealedNames)
+  }
+}
+
+extension SealedFiles.Piece {
+  init(_ json: JSON) throws(StoreError) {
+    guard let sealed = json["value"]?.stringValue else { throw .corrupted("a piece of the shared files") }
+    self.init(sealed: sealed)
+  }
+}
+
+extension SealedFiles.File {
+  init?(_ json: JSON) {
+    guard let mode = json["mode"]?.integerValue, let pieces = [String](strings: json["pieces"]) else { return nil }
+    self.init(mode: UInt32(truncatingIfNeeded: mode) & 0o666, pieces: pieces)
+  }
+
+  var json: JSON { ["mode": .integer(Int64(mode)), "pieces": JSON(words: pieces)] }
+}
+
+extension SealedFiles.Index {
+  /// Throws if any entry is malformed, since a control plane deletes the files that the index does not list.
+  init(_ json: JSON) throws(StoreError) {
+    guard let members = json.objectValue?.members else { throw .corrupted("the index of the shared files") }
+    self.init()
+    for member in members {
+      guard let file = SealedFiles.File(member.value) else {
+        throw .corrupted("the entry for \(member.name) in the index of the shared files")
+      }
+      self[member.name] = file
+    }
+  }
+
+  var json: JSON { .object(JSONObject(sorted { $0.key < $1.key }.map { ($0.key, $0.value.json) })) }
 }
