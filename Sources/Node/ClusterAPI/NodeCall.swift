@@ -45,12 +45,36 @@ public struct NodeCall: Sendable {
     let head = HTTPRequestHead(method: .post, path: path, headers: ["content-type": "application/json"])
     let response = try await relay.ask(node, HTTPRequest(head: head, body: HTTPRequestBody(content: request.bytes())))
     let last = try await response.readLines {
-      if let text = $0["progress"]?.stringValue { onProgress(String(text.prefix(500))) }
+      if case .progress(let text) = ProgressLine($0) { onProgress(String(text.prefix(500))) }
     }
-    guard let result = last["result"] else {
+    guard case .result(let result) = ProgressLine(last) else {
       throw APIError(.unavailable, "the response of node \(node) is incomplete")
     }
     return result
+  }
+}
+
+/// A line of a response that reports progress. A failure is sent as the envelope of an `APIError` instead.
+enum ProgressLine: Equatable {
+  case progress(String)
+  case result(JSON)
+
+  /// Returns `nil` for a line that holds neither progress nor a result.
+  init?(_ json: JSON) {
+    if let result = json["result"] {
+      self = .result(result)
+    } else if let text = json["progress"]?.stringValue {
+      self = .progress(text)
+    } else {
+      return nil
+    }
+  }
+
+  var json: JSON {
+    switch self {
+    case .progress(let text): ["progress": .string(text)]
+    case .result(let result): ["result": result]
+    }
   }
 }
 
@@ -75,7 +99,8 @@ extension HTTPResponse {
       let (lines, sink) = AsyncStream.makeStream(of: JSON.self, bufferingPolicy: .bufferingNewest(16))
       let task = Task.detached {
         do {
-          sink.yield(["result": try await work { sink.yield(["progress": .string($0)]) }])
+          let result = try await work { sink.yield(ProgressLine.progress($0).json) }
+          sink.yield(ProgressLine.result(result).json)
         } catch { sink.yield((error as? APIError ?? APIError(.failedPrecondition, "\(error)")).json()) }
         sink.finish()
       }
