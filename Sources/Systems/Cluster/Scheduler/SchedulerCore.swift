@@ -163,6 +163,7 @@ struct SchedulerCore: Sendable {
   }
 
   private mutating func refresh(_ key: ResourceKey) {
+    assert(targets[key] == nil || busy.contains(key), "only a workload with a step in progress has a target")
     var workload = stored[key]?.workload
     if let target = targets[key] { workload?.node = target }
     inventory.set(workload, for: key)
@@ -198,11 +199,13 @@ struct SchedulerCore: Sendable {
         steps.append(step)
       }
     }
+    assert(wakes.keys.allSatisfy { $0 * 1000 > now.milliseconds }, "a plan leaves no timer that is already due")
     return steps
   }
 
   private mutating func begin(_ step: Step) {
     for var workload in step.workloads {
+      assert(!busy.contains(workload.key), "a workload takes part in one step at a time")
       busy.insert(workload.key)
       switch step.action {
       case .place(let node), .move(let node):
@@ -215,6 +218,7 @@ struct SchedulerCore: Sendable {
 
   private mutating func plan(_ whole: Group, _ now: Timestamp) -> [Step] {
     guard let first = whole.keys.first else { return [] }
+    assert(whole.members.allSatisfy { stored[$0.key] != nil }, "the inventory holds only stored workloads")
     /// Whether a time has come; if not, the group is looked at again then.
     func hasCome(_ time: Timestamp) -> Bool {
       if time > now { wakes[(time.milliseconds + 999) / 1000, default: []].insert(first) }

@@ -25,8 +25,11 @@ struct InformerCore {
   mutating func listed(_ items: [JSON], version: String) -> [Informer.Event] {
     let names = Set(items.map(\.objectName))
     let gone = objects.keys.filter { !names.contains($0) }.sorted().compactMap { objects.removeValue(forKey: $0) }
-    (self.version, silences) = (version, 0)
-    return gone.map { .deleted($0) } + items.flatMap { store($0) } + [.synced]
+    self.version = version
+    silences = 0
+    let changes = items.flatMap { store($0) }
+    assert(Set(objects.keys) == names, "after a list, exactly the listed objects are known")
+    return gone.map { .deleted($0) } + changes + [.synced]
   }
 
   /// Takes one line of a watch.
@@ -51,6 +54,7 @@ struct InformerCore {
 
   /// The server has ended a watch. One that ends at once must not be repeated at full speed.
   mutating func ended(after duration: Duration) {
+    assert(version == nil || silences <= Self.silencesMax, "a version is given up after too many silent watches")
     failures = duration < .seconds(1) ? failures + 1 : 0
     silences += 1
     // After etcd was restored, a server accepts a watch from a version that it has not reached, and says nothing.

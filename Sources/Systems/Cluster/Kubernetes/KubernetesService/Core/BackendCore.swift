@@ -94,6 +94,8 @@ struct BackendCore {
 
   mutating func supply(_ key: ResourceKey, _ supply: Supply) {
     guard unread.remove(key) != nil, supplies[key] != supply else { return }
+    assert(users[key] != nil, "a supply is read only while a resource refers to it")
+    assert(key.kind != V1.Volume.kind, "a volume is planned as a family, and is never a supply")
     supplies[key] = supply
     changed.formUnion(users[key] ?? [])
   }
@@ -145,6 +147,7 @@ struct BackendCore {
       if !outcome.writes.isEmpty { step.transactions.append((root, outcome.writes)) }
       step.events += outcome.events
     }
+    assert(retries.values.allSatisfy { $0 > now }, "a step leaves no retry that is already due")
     step.writes = ledger.writes(at: now)
     step.wakeAt = [step.wakeAt, ledger.wakeAt, retries.values.min()].compactMap { $0 }.min() ?? now
     return step
