@@ -66,6 +66,9 @@ struct DeviceCore: WorkloadCore {
     var plan = Plan()
     let device = view.observation as? DeviceObservation
     let status = status(device, stored: Typed<V1.Device>(expecting: view.resource).status)
+    // The stored status must not make a device that is away look connected.
+    assert(!status.healthy || device?.isOnline == true, "a device that is offline is reported as healthy")
+    assert(status.instance == nil || device?.isOnline == true, "a device that is offline has an instance")
     var progress = progress(device, wasSeen: status.lastSeen != nil)
     if declared.isDeleting {
       progress = plan.delete(view)

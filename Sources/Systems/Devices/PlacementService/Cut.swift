@@ -61,6 +61,7 @@ enum Cut {
         isShrinking = true
       }
     }
+    assert(cut.allSatisfy { log in log.records.allSatisfy { $0.at <= time } }, "the cut has a record after its time")
     return cut
   }
 

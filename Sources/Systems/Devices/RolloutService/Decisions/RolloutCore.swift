@@ -221,6 +221,17 @@ struct RolloutCore: Sendable {
       let isDone = tally.slots == 0 && returns.first == nil && (tally[.reverting] == 0 || !isPatient)
       if isDone, head.phase == .withdrawing, due.isEmpty { (head.phase, head.finishedAt) = (.withdrawn, now) }
     }
+    assertInvariants()
+  }
+
+  /// Checks what can be checked without visiting every member.
+  private func assertInvariants() {
+    assert(head.targets.indices.contains(head.stage), "the current stage does not exist")
+    assert(tally.stages.count == head.targets.count, "the tally has other stages than the rollout")
+    assert(Member.State.allCases.reduce(0) { $0 + tally[$1] } == members.count, "a member is not counted exactly once")
+    assert(
+      (0...tally[.sending] + tally[.installing] + tally[.reverting]).contains(tally.slots),
+      "a slot is held by a member that is not being changed")
   }
 
   // MARK: Devices

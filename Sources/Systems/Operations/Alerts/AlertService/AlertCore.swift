@@ -94,6 +94,9 @@ struct AlertCore: Sendable {
       }
       if dueAt(channel) == nil { receivers[channel] = Receiver(sentAt: receivers[channel]?.sentAt) }
     }
+    assert(truncated == 0 || problems.count >= AlertCore.problemsMax, "a problem is left out although there is room")
+    assert(problems.allSatisfy { $0.changedAt <= now }, "a problem has changed in the future")
+    assert(Set(receivers.keys) == Set(spec.channels), "the receivers differ from the channels")
   }
 
   private func dueAt(_ channel: Channel) -> Timestamp? {

@@ -50,6 +50,7 @@ extension HostRecord {
       previous = nil
     }
     if let release = previous?.release, release.version < installed { previous = nil }
+    assert(!releases.contains { $0.version < installed }, "a release older than the installed one could start")
     return nextStart()
   }
 }
