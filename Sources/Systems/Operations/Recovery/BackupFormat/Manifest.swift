@@ -39,30 +39,51 @@ public struct Manifest: Sendable {
     guard json["format"] == 1 else {
       throw APIError(.failedPrecondition, "this backup was made by a newer version; upgrade aetherd")
     }
-    snapshots = json["snapshots"].words
-    folders = json["folders"].items.map { item in
-      var folder = Folder(path: item["path"].text, source: item["source"].text)
-      folder.changes = item["changes"]?.stringValue
-      folder.shared = item["shared"].words
-      return folder
+    guard let snapshots = json["snapshots"]?.strings, let folders = json["folders"]?.arrayValue,
+      let omitted = json["omitted"]?.strings, let resources = json["resources"]?.arrayValue
+    else { throw Self.damaged("a list is missing") }
+    self.snapshots = snapshots
+    self.folders = try folders.map(Folder.init)
+    self.omitted = omitted
+    self.resources = try resources.map { item in
+      guard let resource = item["resource"], let files = item["files"]?.stringsByName else {
+        throw Self.damaged("a resource is incomplete")
+      }
+      return (try Resource(json: resource), files)
     }
-    omitted = json["omitted"].words
-    resources = try json["resources"].items.map { (try Resource(json: $0["resource"] ?? .null), $0["files"].texts) }
-    problems = json["problems"].words
-    warnings = json["warnings"].words
+    // These two are only shown to the user, so a restore can do without them.
+    problems = json["problems"]?.strings ?? []
+    warnings = json["warnings"]?.strings ?? []
   }
 
   public var json: JSON {
-    let folders = folders.map { folder -> JSON in
-      [
-        "path": .string(folder.path), "source": .string(folder.source),
-        "changes": folder.changes.map(JSON.string) ?? .null, "shared": JSON(texts: folder.shared),
-      ]
-    }
-    return [
-      "format": 1, "snapshots": JSON(texts: snapshots), "folders": .array(folders), "omitted": JSON(texts: omitted),
+    [
+      "format": 1, "snapshots": JSON(texts: snapshots), "folders": .array(folders.map(\.json)),
+      "omitted": JSON(texts: omitted),
       "resources": .array(resources.map { ["resource": $0.resource.json, "files": JSON(texts: $0.files)] }),
       "problems": JSON(texts: problems), "warnings": JSON(texts: warnings),
+    ]
+  }
+
+  fileprivate static func damaged(_ reason: String) -> APIError {
+    APIError(.internal, "the manifest of this backup is damaged: \(reason)")
+  }
+}
+
+extension Manifest.Folder {
+  fileprivate init(_ json: JSON) throws(APIError) {
+    guard let path = json["path"]?.stringValue, let source = json["source"]?.stringValue,
+      let changes = json["changes"], changes.isNull || changes.stringValue != nil, let shared = json["shared"]?.strings
+    else { throw Manifest.damaged("a folder is incomplete") }
+    self.init(path: path, source: source)
+    self.changes = changes.stringValue
+    self.shared = shared
+  }
+
+  fileprivate var json: JSON {
+    [
+      "path": .string(path), "source": .string(source), "changes": changes.map(JSON.string) ?? .null,
+      "shared": JSON(texts: shared),
     ]
   }
 }

@@ -28,9 +28,11 @@ public struct Restic: Sendable {
     self.options = options
   }
 
-  public init(_ json: JSON) {
-    self.init(
-      repository: json["repository"].text, environment: json["environment"].texts, options: json["options"].words)
+  public init?(_ json: JSON) {
+    guard let repository = json["repository"]?.stringValue, let environment = json["environment"]?.stringsByName,
+      let options = json["options"]?.strings
+    else { return nil }
+    self.init(repository: repository, environment: environment, options: options)
   }
 
   public var json: JSON {
@@ -174,11 +176,22 @@ public final class Cancellation: Sendable {
 extension JSON {
   public init(texts: some Sequence<String>) { self = .array(texts.map(JSON.string)) }
   init(texts: [String: String]) { self = .object(JSONObject(texts.map { ($0.key, .string($0.value)) })) }
-}
 
-extension JSON? {
-  /// The members of an object whose values are strings.
-  var texts: [String: String] {
-    (self?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
+  /// The items of an array of strings, or `nil` for any other value.
+  var strings: [String]? {
+    guard let items = arrayValue else { return nil }
+    let strings = items.compactMap(\.stringValue)
+    return strings.count == items.count ? strings : nil
+  }
+
+  /// The members of an object whose values are all strings, or `nil` for any other value.
+  var stringsByName: [String: String]? {
+    guard let object = objectValue else { return nil }
+    var strings: [String: String] = [:]
+    for member in object.members {
+      guard let string = member.value.stringValue else { return nil }
+      strings[member.name] = string
+    }
+    return strings
   }
 }

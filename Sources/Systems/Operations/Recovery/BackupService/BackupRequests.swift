@@ -15,10 +15,10 @@ struct RepositoryRequest: Sendable {
 
 extension RepositoryRequest {
   init(_ json: JSON) throws(APIError) {
-    guard let restic = json["restic"], restic["repository"]?.stringValue != nil, let spec = json["spec"],
+    guard let restic = json["restic"].flatMap(Restic.init), let spec = json["spec"],
       let plan = json["plan"]?.stringValue
     else { throw APIError(.invalid, "the request lacks its repository or its backup") }
-    self.init(restic: Restic(restic), spec: spec, plan: plan)
+    self.init(restic: restic, spec: spec, plan: plan)
   }
 }
 
