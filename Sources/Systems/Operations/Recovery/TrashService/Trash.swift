@@ -188,7 +188,7 @@ public actor Trash {
   /// Writes an entry durably, and holds the image that it needs.
   private func record(_ item: TrashItem) throws {
     var entry = TrashEntry(
-      resource: item.resource, deletedAt: .now(), parts: item.parts.map(\.json), name: item.name)
+      resource: item.resource, deletedAt: .now(), parts: item.parts.map(TrashEntry.Part.resource), name: item.name)
     if let digest = item.image { try images?.hold(digest, for: entry) }
     entry.resource.status = [:]
     try Files.makeDirectories(directory, mode: 0o700)

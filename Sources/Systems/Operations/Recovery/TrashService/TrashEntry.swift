@@ -5,12 +5,30 @@ import System
 
 /// A resource whose data is in the trash.
 struct TrashEntry: Sendable {
+  /// A resource that is restored with the entry's own.
+  enum Part: Sendable {
+    case resource(Resource)
+    /// A part that cannot be decoded. It is kept as it was stored, and does not prevent the restore of the data.
+    case unreadable(JSON, APIError)
+
+    init(_ json: JSON) {
+      do { self = .resource(try Resource(json: json)) } catch { self = .unreadable(json, error) }
+    }
+
+    var json: JSON {
+      switch self {
+      case .resource(let resource): resource.json
+      case .unreadable(let json, _): json
+      }
+    }
+  }
+
   var resource: Resource
   var deletedAt: Timestamp
   /// The size of the data, or `nil` until it has been measured.
   var bytes: Int64?
   /// The resources that are restored with this one. See ``TrashItem/parts``.
-  var parts: [JSON] = []
+  var parts: [Part] = []
   /// The name under which the resource is restored, if that is not its own.
   var name: String?
 
@@ -22,7 +40,8 @@ struct TrashEntry: Sendable {
 
   var json: JSON {
     [
-      "format": 1, "resource": resource.json, "deletedAt": .string(deletedAt.description), "parts": .array(parts),
+      "format": 1, "resource": resource.json, "deletedAt": .string(deletedAt.description),
+      "parts": .array(parts.map(\.json)),
       "name": name.map(JSON.string) ?? .null,
     ]
   }
@@ -30,11 +49,11 @@ struct TrashEntry: Sendable {
 
 extension TrashEntry {
   init(_ json: JSON) throws(APIError) {
-    guard json["format"] == 1, let deletedAt = Timestamp(json["deletedAt"].text) else {
-      throw APIError(.internal, "it is damaged, or of a later version")
-    }
-    self.init(resource: try Resource(json: json["resource"] ?? .null), deletedAt: deletedAt)
-    parts = json["parts"].items
+    guard json["format"] == 1, let deletedAt = json["deletedAt"]?.stringValue.flatMap(Timestamp.init),
+      let resource = json["resource"], let parts = json["parts"]?.arrayValue
+    else { throw APIError(.internal, "it is damaged, or of a later version") }
+    self.init(resource: try Resource(json: resource), deletedAt: deletedAt)
+    self.parts = parts.map(Part.init)
     name = json["name"]?.stringValue
   }
 }

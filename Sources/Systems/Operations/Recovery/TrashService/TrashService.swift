@@ -28,7 +28,8 @@ public final class TrashService: Service, DataTrash {
     self.trash = trash
     await trash.finishDeletions()
     listCall = NodeCall("trash-list") { request, _ in
-      .array(await trash.list(owner: request["owner"]?.stringValue, uid: request["id"]?.stringValue))
+      let request = try ListRequest(request)
+      return .array(await trash.list(owner: request.owner, uid: request.id))
     }
     claimCall = NodeCall("trash-claim") { request, _ in try await trash.claim(ItemRequest(request).id).json }
     eraseCall = NodeCall("trash-erase") { request, _ in
@@ -111,8 +112,10 @@ public final class TrashService: Service, DataTrash {
     let declared = try await gateway.redeclare(resource, as: name, on: item.node, by: caller)
     // The entry is gone by now, so a part that fails or waits for approval must not keep the others from being created.
     var failures: [APIError] = []
-    for var part in try entry.parts.map({ try Resource(json: $0) })
-    where gateway.kinds[part.kind]?.parentKind == resource.kind {
+    for case .unreadable(_, let cause) in entry.parts {
+      failures.append(APIError(cause.code, "without a part that cannot be read: \(cause.message)"))
+    }
+    for case .resource(var part) in entry.parts where gateway.kinds[part.kind]?.parentKind == resource.kind {
       part.metadata = Metadata(name: "\(name)/\(part.metadata.name)", owner: caller.user, labels: part.metadata.labels)
       do { _ = try await gateway.create(part, by: caller) } catch {
         let cause = APIError(wrapping: error)
@@ -133,7 +136,7 @@ public final class TrashService: Service, DataTrash {
   private func list(for caller: Caller, id: String? = nil, _ gateway: Gateway) async throws -> (
     items: [JSON], unreachable: [String]
   ) {
-    let request: JSON = ["owner": caller.listedOwner.map(JSON.string) ?? .null, "id": id.map(JSON.string) ?? .null]
+    let request = ListRequest(owner: caller.listedOwner, id: id).json
     var items: [JSON] = []
     var unreachable: [String] = []
     for (node, _) in try await gateway.daemons() {
@@ -170,21 +173,5 @@ public final class TrashService: Service, DataTrash {
     }
     defer { busy.withLock { _ = $0.remove(id) } }
     return try await body(item, caller)
-  }
-}
-
-/// A request to a node about one item in its trash.
-private struct ItemRequest {
-  let id: String
-  /// The name under which an image is restored, if that is not its own.
-  var name: String?
-
-  var json: JSON { JSON.object(["id": .string(id)]).with(["name": name?.json]) }
-}
-
-extension ItemRequest {
-  init(_ json: JSON) throws(APIError) {
-    guard let id = json["id"]?.stringValue else { throw APIError(.invalid, "the request names no item of the trash") }
-    self.init(id: id, name: json["name"]?.stringValue)
   }
 }
