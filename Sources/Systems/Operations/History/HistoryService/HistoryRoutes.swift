@@ -101,7 +101,7 @@ struct HistoryRoutes: Sendable {
     guard let json = try await withTimeout(Self.timeout, { try await call(query.json, on: node, gateway) }) else {
       throw APIError(.unavailable, "node \(node) does not answer", retryAfterSeconds: 1)
     }
-    return QueryResult(json)
+    return try QueryResult(json)
   }
 
   private func response(_ query: Query, _ answers: [QueryResult], isComplete: Bool = true) throws(APIError)

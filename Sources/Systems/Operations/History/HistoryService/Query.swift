@@ -86,9 +86,16 @@ struct QueryResult: Sendable {
 }
 
 extension QueryResult {
-  init(_ json: JSON) {
-    samples = json["samples"].items.compactMap { Sample(start: $0["start"].whole, fields: $0.objectValue ?? [:]) }
-    for measure in Measure.allCases { capacity[measure] = json["capacity"]?[measure.code]?.integerValue }
+  /// Decodes the answer of another node, and leaves out samples that are not valid.
+  init(_ json: JSON) throws(APIError) {
+    guard let items = json["samples"]?.arrayValue, let amounts = json["capacity"]?.objectValue else {
+      throw APIError(.internal, "the history that a node has sent is incomplete")
+    }
+    samples = items.compactMap { item in
+      guard let fields = item.objectValue, let start = fields["start"]?.integerValue else { return nil }
+      return Sample(start: start, fields: fields)
+    }
+    for measure in Measure.allCases { capacity[measure] = amounts[measure.code]?.integerValue }
   }
 
   var json: JSON {
