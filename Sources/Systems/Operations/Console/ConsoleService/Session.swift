@@ -52,15 +52,17 @@ extension Session {
   var stored: JSON { json.with(["secretHash": .string(secretHash), "basis": basis.stored]) }
 
   init?(stored json: JSON) {
-    guard let method = Method(rawValue: json["method"].text), let basis = json["basis"].flatMap(Basis.init(stored:)),
-      let createdAt = Timestamp(json["createdAt"].text), let usedAt = Timestamp(json["usedAt"].text),
-      let expiresAt = Timestamp(json["expiresAt"].text)
+    guard let id = json["id"]?.stringValue, let secretHash = json["secretHash"]?.stringValue,
+      let user = json["user"]?.stringValue, let method = json["method"]?.stringValue.flatMap(Method.init),
+      let basis = json["basis"].flatMap(Basis.init(stored:)), let origin = json["origin"]?.stringValue,
+      let remote = json["remote"]?.stringValue, let browser = json["browser"]?.stringValue,
+      let createdAt = json["createdAt"]?.stringValue.flatMap(Timestamp.init),
+      let usedAt = json["usedAt"]?.stringValue.flatMap(Timestamp.init),
+      let expiresAt = json["expiresAt"]?.stringValue.flatMap(Timestamp.init)
     else { return nil }
     self.init(
-      id: json["id"].text, secretHash: json["secretHash"].text, user: json["user"].text, method: method, basis: basis,
-      origin: json["origin"].text,
-      remote: json["remote"].text, browser: json["browser"].text, createdAt: createdAt, usedAt: usedAt,
-      expiresAt: expiresAt)
+      id: id, secretHash: secretHash, user: user, method: method, basis: basis, origin: origin, remote: remote,
+      browser: browser, createdAt: createdAt, usedAt: usedAt, expiresAt: expiresAt)
   }
 }
 
@@ -84,19 +86,43 @@ extension Session.Basis {
   }
 
   init?(stored json: JSON) {
-    let (issuer, user, roles) = (json["issuer"].text, json["user"].text, Set(json["roles"].words))
-    let until = Timestamp(milliseconds: json["until"].whole)
-    switch json["type"].text {
+    let issuer = json["issuer"]?.stringValue
+    let user = json["user"]?.stringValue
+    let roles = json["roles"]?.arrayValue.map { Set($0.compactMap(\.stringValue)) }
+    let until = json["until"]?.integerValue.map(Timestamp.init(milliseconds:))
+    switch json["type"]?.stringValue {
     case "account":
       guard let uid = json["uid"]?.integerValue.flatMap({ UInt32(exactly: $0) }) else { return nil }
       self = .credential(.account(uid: uid))
-    case "userToken": self = .credential(.userToken(user: user, id: json["id"].text, expiresAt: until))
-    case "issuerToken": self = .credential(.issuerToken(issuer: issuer, user: user, roles: roles, expiresAt: until))
+    case "userToken":
+      guard let user, let id = json["id"]?.stringValue, let until else { return nil }
+      self = .credential(.userToken(user: user, id: id, expiresAt: until))
+    case "issuerToken":
+      guard let issuer, let user, let roles, let until else { return nil }
+      self = .credential(.issuerToken(issuer: issuer, user: user, roles: roles, expiresAt: until))
     case "certificate":
-      guard let der = try? Base64.decode(json["der"].text) else { return nil }
+      guard let text = json["der"]?.stringValue, let der = try? Base64.decode(text) else { return nil }
       self = .credential(.certificate(der: der))
-    case "provider": self = .provider(issuer: issuer, roles: roles, tenure: json["tenure"]?.stringValue)
+    case "provider":
+      guard let issuer, let roles else { return nil }
+      self = .provider(issuer: issuer, roles: roles, tenure: json["tenure"]?.stringValue)
     default: return nil
     }
+  }
+}
+
+extension SessionTable.Ticket {
+  var stored: JSON {
+    [
+      "user": .string(user), "ticket": Session.Basis.credential(credential).stored,
+      "expiresAt": .integer(expiresAt.milliseconds),
+    ]
+  }
+
+  init?(stored json: JSON) {
+    guard let user = json["user"]?.stringValue, let expiresAt = json["expiresAt"]?.integerValue,
+      case .credential(let credential) = json["ticket"].flatMap(Session.Basis.init(stored:))
+    else { return nil }
+    self.init(user: user, credential: credential, expiresAt: Timestamp(milliseconds: expiresAt))
   }
 }

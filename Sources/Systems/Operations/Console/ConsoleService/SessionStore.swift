@@ -10,7 +10,6 @@ import Synchronization
 /// The sessions, in memory and in the file `sessions.json`, from which they are read after a restart. Several
 /// control planes keep them in their store instead.
 final class SessionStore: Sendable {
-  private static let format: Int64 = 1
   /// After a crash, the last use of a session is known this exactly.
   private static let savingInterval = Duration.seconds(60)
 
@@ -19,6 +18,8 @@ final class SessionStore: Sendable {
   let port = Mutex<UInt16?>(nil)
   private let folder: String
   private let shared: SharedSessions?
+  /// The records in the file that cannot be decoded. They are written back unchanged.
+  private let unreadable: [JSON]
   private let savedAt = Mutex(Timestamp.now())
   private let writing = DispatchQueue(label: "aether.console")
   private let logger = Logger("console")
@@ -29,11 +30,11 @@ final class SessionStore: Sendable {
     table = Mutex(SessionTable(idleTimeout: settings.idleTimeout, lifetime: settings.lifetime))
     do {
       let file = try Self.read(in: folder)
+      unreadable = file.unreadable
       port.withLock { $0 = file.port }
-      for case let session? in file.sessions.map(Session.init(stored:)) {
-        table.withLock { $0.restore(session) }
-      }
+      for session in file.sessions { table.withLock { $0.restore(session) } }
     } catch {
+      unreadable = []
       guard (error as? SystemError)?.errno != ENOENT else { return }
       logger.warning("all sessions have ended: cannot read their file", ["file": .string(path), "error": .init(error)])
     }
@@ -41,10 +42,8 @@ final class SessionStore: Sendable {
 
   static func lastPort(in folder: String) -> UInt16? { try? read(in: folder).port }
 
-  private static func read(in folder: String) throws -> (port: UInt16?, sessions: [JSON]) {
-    let json = try JSON.parse(Files.read(path(in: folder), limit: 16 << 20))
-    guard json["format"] == .integer(format) else { throw APIError(.invalid, "its format is not known") }
-    return (json["port"]?.integerValue.flatMap { UInt16(exactly: $0) }, json["sessions"].items)
+  private static func read(in folder: String) throws -> SessionFile {
+    try SessionFile(JSON.parse(Files.read(path(in: folder), limit: 16 << 20)))
   }
 
   private static func path(in folder: String) -> String { folder + "/sessions.json" }
@@ -102,16 +101,13 @@ final class SessionStore: Sendable {
   }
 
   private func write() -> Bool {
-    let sessions = shared == nil ? table.withLock { $0.live(now: .now()) }.values.map(\.stored) : []
+    let sessions = shared == nil ? Array(table.withLock { $0.live(now: .now()) }.values) : []
     let port = port.withLock { $0 }
     guard !sessions.isEmpty || port != nil || Files.exists(path) else { return true }
-    let json: JSON = [
-      "format": .integer(Self.format), "port": port.map { .integer(Int64($0)) } ?? .null,
-      "sessions": .array(sessions),
-    ]
+    let file = SessionFile(port: port, sessions: sessions, unreadable: unreadable)
     do {
       try Files.makeDirectories(folder, mode: 0o700)
-      try Files.replace(path, with: json.bytes(), mode: 0o600, durable: true)
+      try Files.replace(path, with: file.json.bytes(), mode: 0o600, durable: true)
       return true
     } catch {
       logger.error("cannot store the sessions", ["error": .init(error)])

@@ -84,25 +84,18 @@ struct SessionTable: Sendable {
 
   /// By the id of a session, or the key of a ticket.
   var records: [String: JSON] {
-    sessions.mapValues(\.stored).merging(
-      tickets.mapValues { ticket in
-        [
-          "user": .string(ticket.user), "ticket": Session.Basis.credential(ticket.credential).stored,
-          "expiresAt": .integer(ticket.expiresAt.milliseconds),
-        ]
-      }
-    ) { session, _ in session }
+    sessions.mapValues(\.stored).merging(tickets.mapValues(\.stored)) { session, _ in session }
   }
 
+  /// Returns a table with the sessions and tickets of these records. It leaves out those that cannot be decoded.
   func replacing(with records: [(name: String, json: JSON)]) -> SessionTable {
+    let names = Set(records.map(\.name))
     var table = self
-    (table.sessions, table.tickets) = (
-      sessions.filter { [names = Set(records.map(\.name))] in names.contains($0.key) }, [:]
-    )
+    table.sessions = sessions.filter { names.contains($0.key) }
+    table.tickets = [:]
     for (name, json) in records {
-      if case .credential(let credential) = json["ticket"].flatMap(Session.Basis.init(stored:)) {
-        table.tickets[name] = Ticket(
-          user: json["user"].text, credential: credential, expiresAt: Timestamp(milliseconds: json["expiresAt"].whole))
+      if let ticket = Ticket(stored: json) {
+        table.tickets[name] = ticket
       } else {
         table.take(Session(stored: json), id: name)
       }

@@ -1,0 +1,35 @@
+import JSON
+import Model
+
+/// The contents of `sessions.json`.
+struct SessionFile: Equatable {
+  private static let format: Int64 = 1
+
+  var port: UInt16?
+  var sessions: [Session] = []
+  /// The records that cannot be decoded as sessions.
+  var unreadable: [JSON] = []
+
+  var json: JSON {
+    [
+      "format": .integer(Self.format), "port": port.map { .integer(Int64($0)) } ?? .null,
+      "sessions": .array(sessions.map(\.stored) + unreadable),
+    ]
+  }
+}
+
+extension SessionFile {
+  init(_ json: JSON) throws(APIError) {
+    guard json["format"] == .integer(Self.format), let records = json["sessions"]?.arrayValue else {
+      throw APIError(.invalid, "its format is not known")
+    }
+    self.init(port: json["port"]?.integerValue.flatMap { UInt16(exactly: $0) })
+    for record in records {
+      if let session = Session(stored: record) {
+        sessions.append(session)
+      } else {
+        unreadable.append(record)
+      }
+    }
+  }
+}
