@@ -79,12 +79,20 @@ struct QueuedCommand: Sendable {
   }
 
   init?(stored: JSON) {
-    guard let action = Action(rawValue: stored["action"].text), let state = State(rawValue: stored["state"].text),
-      let createdAt = Timestamp(stored["createdAt"].text), let expiresAt = Timestamp(stored["expiresAt"].text)
+    guard let id = stored["id"]?.integerValue, let action = stored["action"]?.stringValue.flatMap(Action.init),
+      let state = stored["state"]?.stringValue.flatMap(State.init),
+      let waitsForWindow = stored["waitsForWindow"]?.boolValue,
+      let createdAt = stored["createdAt"]?.stringValue.flatMap(Timestamp.init),
+      let expiresAt = stored["expiresAt"]?.stringValue.flatMap(Timestamp.init)
     else { return nil }
-    (self.action, self.state, self.createdAt, self.expiresAt) = (action, state, createdAt, expiresAt)
-    (id, line, key) = (stored["id"].whole, stored["line"]?.stringValue, stored["key"]?.stringValue)
-    waitsForWindow = stored["waitsForWindow"] == true
+    self.id = id
+    self.action = action
+    line = stored["line"]?.stringValue
+    key = stored["key"]?.stringValue
+    self.waitsForWindow = waitsForWindow
+    self.state = state
+    self.createdAt = createdAt
+    self.expiresAt = expiresAt
     result = stored.members("finishedAt", "output", "status", "message")
     let numbers = stored["delivery"].words.compactMap { UInt64($0) }
     if numbers.count == 2 { delivery = (numbers[0], numbers[1]) }
@@ -149,7 +157,7 @@ extension Hub {
     {
       commands.remove(at: oldest)
     }
-    try await vault.put(.array(commands.map(\.stored)), .commands, device.uid)
+    try await vault.put(.array(device.unreadableCommands + commands.map(\.stored)), .commands, device.uid)
     device.commands = commands
   }
 

@@ -24,6 +24,8 @@ final class Entry: @unchecked Sendable {
   /// For those who wait for the device to use a new key.
   let keyInUse = Monitor<[UInt8]?>(nil)
   var commands: [QueuedCommand] = []
+  /// The stored commands that cannot be decoded. They are written back unchanged, and are not carried out.
+  var unreadableCommands: [JSON] = []
   /// The session that is open.
   var peer: Peer?
   /// Sessions of version 2, also those that are beginning or may be resumed; oldest first.

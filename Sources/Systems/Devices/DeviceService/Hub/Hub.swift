@@ -79,7 +79,13 @@ actor Hub: Driver {
     for resource in try await vault.store.all(kind: V1.Device.kind) {
       let device = try adopt(resource)
       device.credential = credentials[device.uid].map(Credential.init)
-      device.commands = commands[device.uid].items.compactMap(QueuedCommand.init(stored:))
+      for stored in commands[device.uid].items {
+        if let command = QueuedCommand(stored: stored) {
+          device.commands.append(command)
+        } else {
+          device.unreadableCommands.append(stored)
+        }
+      }
       if let token = device.credential?.token.flatMap({ tokens[$0] }) {
         token.used += 1
         if device.credential?.claimant != nil { token.claims[device.uid] = now }

@@ -68,15 +68,25 @@ struct TokenTerms: Sendable {
   }
 
   init?(stored: JSON) {
-    guard let key = try? Hex.decode(stored["key"].text), let createdAt = Timestamp(stored["createdAt"].text),
-      let expiresAt = Timestamp(stored["expiresAt"].text)
+    guard let id = stored["id"]?.stringValue, let owner = stored["owner"]?.stringValue,
+      let keyText = stored["key"]?.stringValue, let key = try? Hex.decode(keyText),
+      let labels = stored["labels"]?.objectValue, let uses = stored["uses"]?.integerValue,
+      let released = stored["used"]?.integerValue,
+      let createdAt = stored["createdAt"]?.stringValue.flatMap(Timestamp.init),
+      let expiresAt = stored["expiresAt"]?.stringValue.flatMap(Timestamp.init)
     else { return nil }
-    (self.key, self.createdAt, self.expiresAt) = (key, createdAt, expiresAt)
-    (id, owner, prefix) = (stored["id"].text, stored["owner"].text, stored["prefix"].text)
-    (name, uid) = (stored["name"]?.stringValue, stored["uid"]?.stringValue)
+    self.id = id
+    self.key = key
+    self.owner = owner
+    name = stored["name"]?.stringValue
+    uid = stored["uid"]?.stringValue
     tenure = stored["tenure"]?.stringValue
-    (uses, released) = (Int(stored["uses"].whole), Int(stored["used"].whole))
-    labels = (stored["labels"]?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
+    prefix = stored["prefix"]?.stringValue ?? ""
+    self.labels = labels.members.reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
+    self.uses = Int(uses)
+    self.released = Int(released)
+    self.createdAt = createdAt
+    self.expiresAt = expiresAt
   }
 }
 
