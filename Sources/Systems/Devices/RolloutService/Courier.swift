@@ -41,7 +41,7 @@ final class Courier: Sendable {
       var offer: Offer?
       switch order.action {
       case .apply(let release) where isPolling, .restore(let release) where isPolling:
-        offer = firmware(release).flatMap(Offer.init)
+        offer = firmware(release).map(Offer.init(firmware:))
       default: break
       }
       let number = count.add(1, ordering: .relaxed).newValue

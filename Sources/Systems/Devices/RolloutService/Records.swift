@@ -58,29 +58,53 @@ extension RolloutCore {
     }
   }
 
-  var headRecord: JSON {
+  var headRecord: JSON { HeadRecord(head: head, memberCount: members.count).json }
+
+  /// Continues a rollout from its records. Returns `nil` if one of them is missing or cannot be decoded.
+  init?(id: String, _ spec: RolloutSpec, approval: String?, head json: JSON, pages: [String: JSON], at now: Timestamp) {
+    guard let record = HeadRecord(json) else { return nil }
+    var members: [Member] = []
+    for start in stride(from: 0, to: record.memberCount, by: Self.pageMembers) {
+      guard let page = pages["\(id)/\(start / Self.pageMembers)"]?["members"]?.arrayValue else { return nil }
+      members += page.compactMap(Member.init)
+    }
+    // A page is stored before the head that counts its new member.
+    guard members.count >= record.memberCount else { return nil }
+    self.init(id: id, spec, approval: approval, record.head, members, at: now)
+  }
+}
+
+/// The stored form of a rollout without its members.
+struct HeadRecord: Equatable {
+  let head: RolloutCore.Head
+  let memberCount: Int
+
+  var json: JSON {
     [
       "release": head.release.json, "targets": .array(head.targets.map { .integer(Int64($0)) }),
       "startedAt": .integer(head.startedAt.milliseconds),
       "finishedAt": head.finishedAt.map { .integer($0.milliseconds) } ?? .null, "phase": .string(head.phase.rawValue),
       "stage": .integer(Int64(head.stage)), "reason": .string(head.reason), "cause": .string(head.cause),
-      "members": .integer(Int64(members.count)), "joined": head.joined.map { .integer(Int64($0)) } ?? .null,
+      "members": .integer(Int64(memberCount)), "joined": head.joined.map { .integer(Int64($0)) } ?? .null,
     ]
   }
+}
 
-  init?(id: String, _ spec: RolloutSpec, approval: String?, head json: JSON, pages: [String: JSON], at now: Timestamp) {
-    guard let phase = Phase(rawValue: json["phase"].text), !json["targets"].items.isEmpty else { return nil }
-    let head = Head(
-      release: Release(json["release"] ?? [:]), targets: json["targets"].items.map { Int($0.integerValue ?? 0) },
-      startedAt: Timestamp(milliseconds: json["startedAt"].whole),
-      finishedAt: json["finishedAt"]?.integerValue.map(Timestamp.init), phase: phase, stage: Int(json["stage"].whole),
-      reason: json["reason"].text, cause: json["cause"].text, joined: json["joined"]?.integerValue.map { Int($0) })
-    let members = stride(from: 0, to: Int(json["members"].whole), by: Self.pageMembers).flatMap { start in
-      (pages["\(id)/\(start / Self.pageMembers)"]?["members"]).items.compactMap(Member.init)
-    }
-    // A page is stored before the head that counts its new member.
-    guard members.count >= json["members"].whole else { return nil }
-    self.init(id: id, spec, approval: approval, head, members, at: now)
+extension HeadRecord {
+  init?(_ json: JSON) {
+    guard let release = json["release"].flatMap(Release.init(stored:)), let items = json["targets"]?.arrayValue,
+      let startedAt = json["startedAt"]?.integerValue,
+      let phase = json["phase"]?.stringValue.flatMap(RolloutCore.Phase.init), let stage = json["stage"]?.integerValue,
+      let reason = json["reason"]?.stringValue, let cause = json["cause"]?.stringValue,
+      let memberCount = json["members"]?.integerValue
+    else { return nil }
+    let targets = items.compactMap(\.integerValue).map { Int($0) }
+    guard targets.count == items.count, targets.indices.contains(Int(stage)) else { return nil }
+    let head = RolloutCore.Head(
+      release: release, targets: targets, startedAt: Timestamp(milliseconds: startedAt),
+      finishedAt: json["finishedAt"]?.integerValue.map(Timestamp.init), phase: phase, stage: Int(stage),
+      reason: reason, cause: cause, joined: json["joined"]?.integerValue.map { Int($0) })
+    self.init(head: head, memberCount: Int(memberCount))
   }
 }
 
@@ -92,16 +116,27 @@ extension Release {
     ]).with(["board": board.map(JSON.string)])
   }
 
-  init(_ json: JSON) {
+  init?(stored json: JSON) {
+    guard let artifact = json["artifact"]?.stringValue, let identity = json["sha256"]?.stringValue,
+      let version = json["version"]?.stringValue, let securityCounter = json["securityCounter"]?.integerValue,
+      let format = json["format"]?.stringValue
+    else { return nil }
     self.init(
-      artifact: json["artifact"].text, identity: json["sha256"].text, version: json["version"].text,
-      securityCounter: json["securityCounter"].whole, isImage: json["format"] == "image",
-      board: json["board"]?.stringValue)
+      artifact: artifact, identity: identity, version: version, securityCounter: securityCounter,
+      isImage: format == "image", board: json["board"]?.stringValue)
+  }
+
+  init(artifact: String, status: V1.Firmware.Status) {
+    // The status holds the board of an image, but its schema does not declare that field.
+    let board = status.json["board"]?.stringValue
+    self.init(
+      artifact: artifact, identity: status.sha256 ?? "", version: status.version ?? "",
+      securityCounter: status.securityCounter, isImage: status.format == "image", board: board)
   }
 
   /// - Returns: `nil` until its file has been read.
   init?(firmware: Typed<V1.Firmware>) {
     guard firmware.status.sha256 != nil else { return nil }
-    self.init(firmware.status.json.with(["artifact": .string(FirmwareKind.digest(of: firmware))]).json)
+    self.init(artifact: FirmwareKind.digest(of: firmware), status: firmware.status)
   }
 }

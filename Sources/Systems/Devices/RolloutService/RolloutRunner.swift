@@ -67,6 +67,12 @@ actor RolloutRunner {
         heads[core.id] = nil
         for name in core.pageNames { pages[name] = nil }
       }
+      // Records that cannot be decoded are kept for as long as their rollout exists.
+      for uid in holdings.rollouts.values.map(\.metadata.uid) where heads[uid] != nil {
+        logger.error("the records of a rollout cannot be read; they are kept", ["uid": .string(uid)])
+        heads[uid] = nil
+        pages = pages.filter { !$0.key.hasPrefix(uid + "/") }
+      }
     }
     // Left by a start or a removal that was interrupted.
     for name in heads.keys { try await records.remove(.head, name) }
@@ -250,7 +256,8 @@ actor RolloutRunner {
     // Later than the others, since that is their order after a restart.
     let time = max(now, queue.cores.last.map { $0.head.startedAt + .milliseconds(1) } ?? now)
     let core = RolloutCore(
-      id: rollout.metadata.uid, spec, approval: approval(of: rollout.untyped), release, devices: devices, fleet, at: time)
+      id: rollout.metadata.uid, spec, approval: approval(of: rollout.untyped), release, devices: devices, fleet,
+      at: time)
     if core.tally[.skipped] == devices.count, let first = core.members.first {
       return ("Failed", "NoDevices", "no device can install it; \(first.name): \(first.note)")
     }
@@ -299,7 +306,8 @@ actor RolloutRunner {
     if let user {
       let message = "rollout \(user.key) still needs it"
       return try await write(
-        firmware.untyped.status("Terminating", "InUse", message, firmware.status.json, at: .now()), to: firmware.untyped)
+        firmware.untyped.status("Terminating", "InUse", message, firmware.status.json, at: .now()), to: firmware.untyped
+      )
     }
     let isShared = owners[owner]?.allFirmwares.contains {
       $0.key != firmware.key && FirmwareKind.digest(of: $0) == digest

@@ -172,7 +172,7 @@ struct DDIRoutes: Sendable {
   private func deployment(_ action: Target.Action, _ call: Call) -> JSON {
     let chunk: JSON = [
       "part": action.offer.release.isImage ? "bApp" : "os", "version": .string(action.offer.release.version),
-      "name": .string(action.offer.json["name"].text), "artifacts": [artifact(action, call)],
+      "name": .string(action.offer.name), "artifacts": [artifact(action, call)],
     ]
     return [
       "id": .string(String(action.id)), "deployment": ["download": "forced", "update": "forced", "chunks": [chunk]],
@@ -193,8 +193,8 @@ struct DDIRoutes: Sendable {
     let version = try reader.string("version")
     guard call.target.action == nil else { throw APIError(.conflict, "an action is open; close it first") }
     let offers = try await gateway.store.all(V1.Firmware.self, owner: call.target.key.owner)
-      .filter { $0.status.sha256 != nil && !$0.isDeleting }.compactMap(Offer.init(firmware:))
-    guard let offer = offers.first(where: { $0.json["name"].text == name && $0.release.version == version }) else {
+      .filter { $0.status.sha256 != nil && !$0.isDeleting }.map(Offer.init(firmware:))
+    guard let offer = offers.first(where: { $0.name == name && $0.release.version == version }) else {
       throw APIError(.notFound, "there is no firmware \(name.prefix(80)) of version \(version.prefix(80))")
     }
     try await targets.change(call.target.key) { target in
@@ -266,8 +266,8 @@ struct DDIRoutes: Sendable {
   private func artifact(_ action: Target.Action, _ call: Call) -> JSON {
     let (offer, path) = (action.offer, "softwaremodules/\(action.id)/artifacts/\(action.offer.fileName)")
     return [
-      "filename": .string(offer.fileName), "size": .integer(offer.json["size"].whole),
-      "hashes": offer.json.members("sha1", "md5").with(["sha256": .string(offer.release.artifact)]),
+      "filename": .string(offer.fileName), "size": .integer(offer.status.size ?? 0),
+      "hashes": offer.status.only(.sha1, .md5).json.with(["sha256": .string(offer.artifact)]),
       "_links": [
         "download": call.link(path), "md5sum": call.link(path + ".MD5SUM"), "download-http": call.link(path),
         "md5sum-http": call.link(path + ".MD5SUM"),
@@ -277,7 +277,7 @@ struct DDIRoutes: Sendable {
 
   @Sendable private func download(_ call: Call) async throws -> HTTPResponse {
     let (offer, name) = (try call.module().offer, call.context.parameter("file"))
-    if name == offer.fileName + ".MD5SUM" { return .text("\(offer.json["md5"].text)  \(offer.fileName)\n") }
+    if name == offer.fileName + ".MD5SUM" { return .text("\(offer.status.md5 ?? "")  \(offer.fileName)\n") }
     let digest = offer.release.artifact
     guard name == offer.fileName, let path = artifacts.path(of: digest, owner: call.target.key.owner) else {
       throw APIError(.notFound, "there is no such artifact")

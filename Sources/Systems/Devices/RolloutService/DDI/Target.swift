@@ -8,21 +8,37 @@ import Model
 
 /// A firmware as DDI describes it.
 struct Offer: Sendable, Equatable {
-  /// The status of the resource, with `artifact`, `name` and `fileName`.
-  let json: JSON
+  private static let statusFields: [V1.Firmware.Status.Field] = [.version, .sha256, .format, .size, .sha1, .md5]
 
-  init(json: JSON) { self.json = json }
+  /// The part of the firmware's status that describes its file.
+  let status: V1.Firmware.Status
+  /// The SHA-256 of the file.
+  let artifact: String
+  let name: String
+  let fileName: String
 
-  init?(firmware: Typed<V1.Firmware>) {
-    let name = JSON.string(ResourceName.leaf(firmware.metadata.name))
-    json = firmware.status.only(.version, .sha256, .format, .size, .sha1, .md5).json.with([
-      "artifact": .string(FirmwareKind.digest(of: firmware)), "name": name,
-      "fileName": firmware.spec[.fileName] ?? name,
-    ])
+  init(firmware: Typed<V1.Firmware>) {
+    status = firmware.status.only(Self.statusFields)
+    artifact = FirmwareKind.digest(of: firmware)
+    name = ResourceName.leaf(firmware.metadata.name)
+    fileName = firmware.spec.fileName ?? name
   }
 
-  var release: Release { Release(json) }
-  var fileName: String { json["fileName"].text }
+  init?(stored json: JSON) {
+    guard let artifact = json["artifact"]?.stringValue, let name = json["name"]?.stringValue,
+      let fileName = json["fileName"]?.stringValue
+    else { return nil }
+    status = V1.Firmware.Status(json).only(Self.statusFields)
+    self.artifact = artifact
+    self.name = name
+    self.fileName = fileName
+  }
+
+  var json: JSON {
+    status.json.with(["artifact": .string(artifact), "name": .string(name), "fileName": .string(fileName)])
+  }
+
+  var release: Release { Release(artifact: artifact, status: status) }
 }
 
 /// A device that polls hawkBit's device API.
@@ -88,18 +104,31 @@ struct Target: Sendable, Equatable {
   }
 }
 
+extension Target.Action {
+  init?(stored json: JSON) {
+    guard let id = json["id"]?.integerValue, let offer = json["offer"].flatMap(Offer.init(stored:)),
+      let isCancelled = json["cancelled"]?.boolValue
+    else { return nil }
+    self.init(id: id, offer: offer, isCancelled: isCancelled)
+  }
+}
+
 extension Target {
-  init(uid: String, json: JSON) {
-    func action(_ json: JSON?) -> Action? {
-      guard let json, let offer = json["offer"] else { return nil }
-      return Action(id: json["id"].whole, offer: Offer(json: offer), isCancelled: json["cancelled"] == true)
-    }
+  init?(uid: String, stored json: JSON) {
+    guard let owner = json["owner"]?.stringValue, let name = json["name"]?.stringValue,
+      let lastID = json["lastID"]?.integerValue, let action = json["action"], let installed = json["installed"],
+      let rejected = json["rejected"], let reason = json["reason"]?.stringValue,
+      let instance = json["instance"]?.integerValue, instance >= 0, let attributes = json["attributes"]?.objectValue,
+      let wantsAttributes = json["wantsAttributes"]?.boolValue
+    else { return nil }
     self.init(
-      key: .device(json["name"].text, of: json["owner"].text), uid: uid, lastID: json["lastID"].whole,
-      action: action(json["action"]), installed: action(json["installed"]),
-      rejected: json["rejected"]?.objectValue.map { Offer(json: .object($0)) }, reason: json["reason"].text,
-      instance: json["instance"].whole, attributes: json["attributes"].texts,
-      wantsAttributes: json["wantsAttributes"] == true)
+      key: .device(name, of: owner), uid: uid, lastID: lastID, action: Action(stored: action),
+      installed: Action(stored: installed), rejected: Offer(stored: rejected), reason: reason, instance: instance,
+      attributes: attributes.texts, wantsAttributes: wantsAttributes)
+    // Each of these three is either null or complete.
+    guard action.isNull || self.action != nil, installed.isNull || self.installed != nil,
+      rejected.isNull || self.rejected != nil
+    else { return nil }
   }
 }
 
@@ -126,12 +155,30 @@ struct Grant: Sendable {
   }
 }
 
+extension Grant {
+  var stored: JSON {
+    json.with(["owner": .string(owner), "uid": device.map { .string($0.uid) }, "tenure": tenure.map(JSON.string)])
+  }
+
+  init?(digest: String, stored json: JSON) {
+    guard let owner = json["owner"]?.stringValue,
+      let createdAt = json["createdAt"]?.stringValue.flatMap(Timestamp.init)
+    else { return nil }
+    self.init(
+      digest: digest, owner: owner, labels: json["labels"]?.objectValue?.texts ?? [:], createdAt: createdAt,
+      tenure: json["tenure"]?.stringValue)
+    // A damaged token of one device must not become that of a gateway, which answers for all devices.
+    guard json["device"] != nil || json["uid"] != nil else { return }
+    guard let name = json["device"]?.stringValue, let uid = json["uid"]?.stringValue else { return nil }
+    device = (name, uid)
+  }
+}
+
 extension JSON {
   init(_ texts: [String: String]) { self = .object(JSONObject(texts.sorted(by: <).map { ($0, .string($1)) })) }
 }
 
-extension JSON? {
-  var texts: [String: String] {
-    (self?.objectValue?.members ?? []).reduce(into: [:]) { $0[$1.name] = $1.value.stringValue }
-  }
+extension JSONObject {
+  /// The members whose values are strings.
+  fileprivate var texts: [String: String] { members.reduce(into: [:]) { $0[$1.name] = $1.value.stringValue } }
 }

@@ -1,6 +1,7 @@
 import DeviceModel
 import DevicesSchema
 import JSON
+import Logging
 import Model
 import Store
 import Synchronization
@@ -23,6 +24,7 @@ final class Targets: Sendable {
   private let records: Records
   private let statuses: (any PolledDevices)?
   private let changed: @Sendable (ResourceKey) -> Void
+  private let logger = Logger("rollouts")
   private let state = Mutex(State())
 
   init(
@@ -32,10 +34,16 @@ final class Targets: Sendable {
     (self.records, self.pollInterval, self.statuses, self.changed) = (records, pollInterval, statuses, changed)
   }
 
+  /// Reads the records, and removes those of devices that no longer exist. It keeps those that cannot be decoded.
   func load() async throws(StoreError) {
     var state = State()
+    var unreadableUIDs: Set<String> = []
     for (uid, json) in try await records.all(.target) {
-      let target = Target(uid: uid, json: json)
+      guard let target = Target(uid: uid, stored: json) else {
+        logger.error("the record of a DDI target cannot be read", ["uid": .string(uid)])
+        unreadableUIDs.insert(uid)
+        continue
+      }
       if try await records.store.find(target.key)?.metadata.uid == uid {
         state.targets[target.key] = target
       } else {
@@ -43,12 +51,13 @@ final class Targets: Sendable {
       }
     }
     for (digest, json) in try await records.all(.token) {
-      let grant = Grant(
-        digest: digest, owner: json["owner"].text, device: json["uid"]?.stringValue.map { (json["device"].text, $0) },
-        labels: json["labels"].texts, createdAt: Timestamp(json["createdAt"].text) ?? .now(),
-        tenure: json["tenure"]?.stringValue)
+      guard let grant = Grant(digest: digest, stored: json) else {
+        logger.error("the record of a DDI token cannot be read", ["id": .string(String(digest.prefix(12)))])
+        continue
+      }
       if let device = grant.device {
-        guard state.targets[.device(device.name, of: grant.owner)]?.uid == device.uid else {
+        let hasTarget = state.targets[.device(device.name, of: grant.owner)]?.uid == device.uid
+        guard hasTarget || unreadableUIDs.contains(device.uid) else {
           try await records.remove(.token, digest)
           continue
         }
@@ -171,14 +180,10 @@ final class Targets: Sendable {
 
   /// A device's previous token ends.
   func add(_ grant: Grant) async throws(StoreError) {
-    let record = grant.json.with([
-      "owner": .string(grant.owner), "uid": grant.device.map { .string($0.uid) },
-      "tenure": grant.tenure.map(JSON.string),
-    ])
     if let previous = state.withLock({ state in grant.device.flatMap { state.tokens[$0.uid] } }) {
       try await revoke(previous)
     }
-    try await records.put([(.token, grant.digest, record)])
+    try await records.put([(.token, grant.digest, grant.stored)])
     let rival = state.withLock { state in
       state.grants[grant.digest] = grant
       return grant.device.flatMap { state.tokens.updateValue(grant.digest, forKey: $0.uid) }
