@@ -236,16 +236,21 @@ extension NodeApps.Record {
   }
 
   init?(json: JSON, owner: String) {
-    guard let workload = json["uid"]?.stringValue, let name = json["name"]?.stringValue else { return nil }
+    guard let workload = json["uid"]?.stringValue, let name = json["name"]?.stringValue,
+      let fingerprint = json["fingerprint"]?.stringValue, let source = json["source"]?.stringValue,
+      let version = json["version"]?.stringValue, let rollback = json["rollback"]?.stringValue,
+      let allowsLocalAddresses = json["allowsLocalAddresses"]?.boolValue
+    else { return nil }
     self.init(workload: workload, owner: owner, name: name)
-    fingerprint = json["fingerprint"]?.stringValue ?? ""
-    source = json["source"]?.stringValue ?? ""
-    version = json["version"]?.stringValue ?? ""
-    rollback = json["rollback"]?.stringValue ?? ""
-    allowsLocalAddresses = json["allowsLocalAddresses"]?.boolValue ?? false
+    self.fingerprint = fingerprint
+    self.source = source
+    self.version = version
+    self.rollback = rollback
+    self.allowsLocalAddresses = allowsLocalAddresses
+    // Earlier releases did not write the remaining fields.
     isHalted = json["halted"] == true
     isSetAside = json["setAside"] == true
-    ceiling = UInt64(json["ceiling"].text, radix: 16).map(CapabilitySet.init(mask:))
+    ceiling = json["ceiling"]?.stringValue.flatMap { UInt64($0, radix: 16) }.map(CapabilitySet.init(mask:))
   }
 }
 
