@@ -19,29 +19,61 @@ struct NodePlan {
   var settings: JSON?
   /// The ready cells on other nodes, as far as the leader knows.
   var serving: Set<String> = []
+  /// The pending ACME challenges by host name. They change on their own, so ``json`` leaves them to
+  /// ``message(_:challenges:)``.
+  private(set) var challenges: [String: ChallengeAnswer] = [:]
+
+  /// The document of a node that was removed from the cluster. It stands for the empty plan.
+  static let emptyDocument: JSON = [:]
 
   init() {}
 
-  /// Decodes a plan. A route with a field that this version does not know is left out, since the field may restrict it.
-  init(_ json: JSON) {
-    for route in Self.decode("routes", in: json, ServedRoute.init(json:)) { routes[route.plan.uid] = route }
-    peers.nodes = Self.decode("nodes", in: json, PeerPlan.Node.init(json:))
-    peers.own = Set(Self.decode("targets", in: json, Target.init(json:)))
-    peers.token = json["token"].text
-    peers.origins = Set(json["origins"].words)
+  /// Decodes a plan, or returns `nil` if a required field is missing.
+  ///
+  /// A route with a field that this version does not know is left out, since the field may restrict it.
+  init?(json: JSON) {
+    guard json != Self.emptyDocument else { return }
+    guard let routes = json["routes"]?.arrayValue, let nodes = json["nodes"]?.arrayValue,
+      let targets = json["targets"]?.arrayValue, let token = json["token"]?.stringValue,
+      let origins = json["origins"]?.arrayValue
+    else { return nil }
+    for route in Self.decode(routes, of: "routes", ServedRoute.init(json:)) { self.routes[route.plan.uid] = route }
+    peers.nodes = Self.decode(nodes, of: "nodes", PeerPlan.Node.init(json:))
+    peers.own = Set(Self.decode(targets, of: "targets", Target.init(json:)))
+    peers.token = token
+    peers.origins = Set(Self.decode(origins, of: "origins", \.stringValue))
     settings = json["settings"]
-    serving = Set(json["serving"].words)
+    // A saved plan has neither of the following fields.
+    serving = Set(Self.decode(json["serving"]?.arrayValue ?? [], of: "serving", \.stringValue))
+    for member in json["challenges"]?.objectValue?.members ?? [] {
+      guard let answer = ChallengeAnswer(json: member.value) else {
+        Logger("routes").warning("an ACME challenge from the leader cannot be read", ["host": .string(member.name)])
+        continue
+      }
+      challenges[member.name] = answer
+    }
   }
 
-  /// Decodes the items of a list, and leaves out those that cannot be read. The empty plan has no lists.
-  private static func decode<Item>(_ field: String, in plan: JSON, _ decodeItem: (JSON) -> Item?) -> [Item] {
-    let items = plan[field].items
+  /// Decodes the items of a list, and leaves out those that cannot be read.
+  private static func decode<Item>(_ items: [JSON], of field: String, _ decodeItem: (JSON) -> Item?) -> [Item] {
     let decoded = items.compactMap(decodeItem)
     if decoded.count < items.count {
       Logger("routes").warning("parts of the leader's plan cannot be read and are left out", ["field": .string(field)])
     }
     return decoded
   }
+
+  /// Returns the message that carries an encoded plan to a node.
+  ///
+  /// - Parameter challenges: The pending ACME challenges, or `nil` for a node that serves no routes.
+  static func message(_ document: JSON, challenges: [String: ChallengeAnswer]?) -> JSON {
+    guard let challenges else { return document }
+    return document.with(["challenges": .object(JSONObject(challenges.map { ($0.key, $0.value.json) }))])
+  }
+
+  /// Returns an encoded plan without the parts that are out of date after a restart. Fields that this version does not
+  /// know are kept for the next one.
+  static func savedForm(of document: JSON) -> JSON { document.with(["serving": .none, "challenges": .none]) }
 
   var json: JSON {
     func strings(_ values: some Sequence<String>) -> JSON { .array(values.map(JSON.string)) }

@@ -30,7 +30,6 @@ actor RouteMirror {
   /// The plan as it was last received, without the parts that are not saved.
   private var latestDocument: JSON?
   private var plan: NodePlan
-  private var challenges: [String: ChallengeAnswer] = [:]
   /// The host ports that workloads on this node publish. The proxy does not inherit listen addresses with these ports.
   private var publishedPorts: [ResourceKey: [Int64]] = [:]
   /// The current listener problem, kept so that it is logged only once.
@@ -47,7 +46,7 @@ actor RouteMirror {
     saved = SavedPlan(context)
     let document = SavedPlan(context).read()
     savedDocument = document
-    plan = document.map(NodePlan.init) ?? NodePlan()
+    plan = document.flatMap(NodePlan.init(json:)) ?? NodePlan()
   }
 
   /// Applies the listener settings that this node inherits from the leader. Call it before the proxy is adopted.
@@ -66,7 +65,7 @@ actor RouteMirror {
     await withDiscardingTaskGroup { tasks in
       tasks.addTask { await self.keepServing(over: relay, on: group) }
       // A node that was removed from the cluster drops all routes.
-      tasks.addTask { while (try? await relay.untilRemoved()) != nil { await self.apply([:]) } }
+      tasks.addTask { while (try? await relay.untilRemoved()) != nil { await self.apply(NodePlan.emptyDocument) } }
       if inheritsAddresses { tasks.addTask { await self.followPorts() } } else { steps.wake() }
       await relay.subscribe(NodePlan.purpose, ["listens": .bool(!inheritsAddresses)]) { [self] stream in
         // The stream ends when the session with the leader does.
@@ -79,18 +78,12 @@ actor RouteMirror {
 
   /// Makes a plan from the leader the current one, and schedules an update of the proxy.
   private func apply(_ document: JSON) {
-    plan = NodePlan(document)
-    let members = document["challenges"]?.objectValue?.members ?? []
-    challenges = [:]
-    for member in members {
-      guard let answer = ChallengeAnswer(json: member.value) else {
-        logger.warning("an ACME challenge from the leader cannot be read", ["host": .string(member.name)])
-        continue
-      }
-      challenges[member.name] = answer
+    guard let received = NodePlan(json: document) else {
+      return logger.warning("the leader's plan cannot be read; the routes stay as they are")
     }
+    plan = received
     steps.wake()
-    latestDocument = document.with(["serving": .none, "challenges": .none])
+    latestDocument = NodePlan.savedForm(of: document)
   }
 
   /// Stops counting on cells that are reached through the leader, after the connection to it has ended.
@@ -136,8 +129,8 @@ actor RouteMirror {
       let problems = await proxy.serve(plan.routes.mapValues(\.plan), peers: plan.peers)
       if let new = problems.http ?? problems.https, new != problem { logger.warning("\(new)") }
       problem = problems.http ?? problems.https
-      for host in link.challenges.value.keys where challenges[host] == nil { link.removeChallenge(of: host) }
-      for (host, answer) in challenges where link.challenges.value[host] != answer {
+      for host in link.challenges.value.keys where self.plan.challenges[host] == nil { link.removeChallenge(of: host) }
+      for (host, answer) in self.plan.challenges where link.challenges.value[host] != answer {
         try? await link.addChallenge(answer, for: host)
       }
       return plan.routes.isEmpty && plan.peers.own.isEmpty ? nil : Self.retryInterval

@@ -25,7 +25,7 @@ actor RoutePublisher {
     /// The names of the nodes that serve routes.
     var serving: Set<String> = []
     /// The pending ACME challenges by host name.
-    var challenges: JSON = [:]
+    var challenges: [String: ChallengeAnswer] = [:]
   }
 
   /// How the proxies of other nodes reach one node's proxy through the overlay network.
@@ -70,8 +70,9 @@ actor RoutePublisher {
       await subscribe(node, listens: request["listens"] == true)
       wake()
       let sending: @Sendable () async throws -> Void = { [published] in
-        try await stream.sendDocuments(of: published) {
-          $0.plans[node]?.with(["challenges": $0.serving.contains(node) ? $0.challenges : nil])
+        try await stream.sendDocuments(of: published) { current in
+          let challenges = current.serving.contains(node) ? current.challenges : nil
+          return current.plans[node].map { NodePlan.message($0, challenges: challenges) }
         }
       }
       try await race(on: globalConcurrentExecutor, [sending, { while try await stream.read() != nil {} }])
@@ -92,7 +93,7 @@ actor RoutePublisher {
     var previous: [String: ChallengeAnswer] = [:]
     while let current = try? await link.challenges.when({ $0 == previous ? nil : $0 }) {
       previous = current
-      published.update { $0.challenges = .object(JSONObject(current.map { ($0.key, $0.value.json) })) }
+      published.update { $0.challenges = current }
     }
   }
 
@@ -141,7 +142,7 @@ actor RoutePublisher {
       $0.plans = documents
       $0.serving = Set(plans.filter { !$0.value.routes.isEmpty }.keys)
     }
-    await save(documents[name]?.with(["serving": .none]))
+    await save(documents[name].map(NodePlan.savedForm))
     return plans[name]?.peers ?? PeerPlan()
   }
 
