@@ -1,5 +1,6 @@
 import Dialer
 import JSON
+import Net
 
 /// This node's part in the networks that span a cluster (docs/internals/overlay.md).
 public struct Overlay: Sendable, Equatable {
@@ -71,11 +72,16 @@ public struct Overlay: Sendable, Equatable {
     ]
   }
 
+  /// Decodes the stored form, or returns `nil` if it has no valid pool and range.
+  ///
+  /// What cannot be read of the other nodes is left out, and the leader sends it again. Refusing the whole record would
+  /// take the range from the workloads on this node.
   init?(json: JSON) {
-    self.init(pool: IPNetwork(json["pool"].text), range: IPNetwork(json["range"].text))
-    unreachableNodes = Set(json["away"].words)
+    guard let pool = json["pool"]?.stringValue, let range = json["range"]?.stringValue else { return nil }
+    self.init(pool: IPNetwork(pool), range: IPNetwork(range))
+    unreachableNodes = Set(json["away"]?.arrayValue?.compactMap(\.stringValue) ?? [])
     for node in json["members"]?.objectValue?.members ?? [] {
-      members[node.name] = Optional(node.value).items.compactMap(NetworkMember.init)
+      members[node.name] = node.value.arrayValue?.compactMap(NetworkMember.init)
     }
   }
 }
@@ -121,33 +127,41 @@ public struct NetworkMember: Sendable, Equatable {
   }
 
   public var json: JSON {
-    let announced = services.map { service -> JSON in
-      [
-        "name": .string(service.name), "port": .integer(Int64(service.port)),
-        "protocol": .string(service.transport.rawValue),
-      ]
-    }
     let addressPairs = addresses.sorted { $0.key < $1.key }.map { ($0.key, JSON.string("\($0.value)")) }
     let member = JSON.object([
       "network": network.json, "addresses": .object(JSONObject(addressPairs)), "serves": .bool(serves),
     ])
     return member.with([
-      "replicaOf": replicaOf.map(JSON.string), "services": announced.isEmpty ? nil : .array(announced),
+      "replicaOf": replicaOf.map(JSON.string), "services": services.isEmpty ? nil : .array(services.map(\.json)),
     ])
   }
 
+  /// Returns `nil` if a required field is missing. An address or a service that cannot be read is left out.
   public init?(_ json: JSON) {
-    guard let network = CellNetwork(json: json["network"]) else { return nil }
+    guard let network = CellNetwork(json: json["network"]), let addresses = json["addresses"]?.objectValue,
+      let serves = json["serves"]?.boolValue
+    else { return nil }
     self.network = network
+    self.serves = serves
     replicaOf = json["replicaOf"]?.stringValue
-    addresses = json["addresses"].texts.compactMapValues { IPNetwork(address: $0) }
-    serves = json["serves"] == true
-    services = json["services"].items.compactMap { service in
-      guard let name = service["name"]?.stringValue,
-        let port = service["port"]?.integerValue.flatMap(UInt16.init(exactly:))
-      else { return nil }
-      return AnnouncedService(name: name, port: port, transport: service["protocol"] == "udp" ? .udp : .tcp)
+    services = json["services"]?.arrayValue?.compactMap(AnnouncedService.init(json:)) ?? []
+    for member in addresses.members {
+      self.addresses[member.name] = member.value.stringValue.flatMap { IPNetwork(address: $0) }
     }
+  }
+}
+
+extension AnnouncedService {
+  fileprivate var json: JSON {
+    ["name": .string(name), "port": .integer(Int64(port)), "protocol": .string(transport.rawValue)]
+  }
+
+  /// Returns `nil` if a field is missing, or if this version does not know the protocol.
+  fileprivate init?(json: JSON) {
+    guard let name = json["name"]?.stringValue, let port = json["port"]?.integerValue.flatMap(UInt16.init(exactly:)),
+      let transport = json["protocol"]?.stringValue.flatMap(HostPort.Transport.init(rawValue:))
+    else { return nil }
+    self.init(name: name, port: port, transport: transport)
   }
 }
 
