@@ -46,19 +46,22 @@ final class Agent: Sendable {
     for folder in [directory, directory + "/db"] { try Files.sync(directory: folder) }
 
     // The summary only saves reading the record from its start.
-    let summary = (try? Record.entry(Files.read(summaryPath, limit: 1 << 30))) ?? [:]
-    let saved = Record.Head(
-      seq: summary["seq"].whole, hash: summary["hash"].text, offset: Int(max(0, summary["offset"].whole)))
-    var (conversation, start) =
-      record.has(saved) ? (Conversation(summary: summary), saved) : (Conversation(), Record.Head())
+    var conversation = Conversation()
+    var start = Record.Head()
+    if let json = try? Record.entry(Files.read(summaryPath, limit: 1 << 30)), let summary = RecordSummary(json: json),
+      record.has(summary.head)
+    {
+      conversation = Conversation(summary.conversation)
+      start = summary.head
+    }
     if let aside = try record.recover(from: start, { conversation.apply($0) }) {
       log("the record was torn or changed after seq \(record.head.seq); the rest is in \(aside)", level: "warn")
     }
     state.withLock { ($0.conversation, $0.summarizedOffset) = (conversation, start.offset) }
   }
 
-  func configure(_ json: JSON) throws {
-    if let authority = json["authority"]?.stringValue {
+  func configure(_ configuration: Configuration) throws {
+    if let authority = configuration.additionalCAs {
       let usual = Self.bundles.lazy.compactMap { try? Files.read($0, limit: 4 << 20) }.first ?? []
       let (path, bundle) = (directory + "/config/authorities.pem", authority.utf8 + [10] + usual)
       // wget and apt have variables only for their configuration.
@@ -70,10 +73,10 @@ final class Agent: Sendable {
     }
     try state.withLock { state in
       // Clients have seen numbers that a rollback has taken out of the record.
-      if record.head.seq < json["seqFloor"].whole {
-        _ = try record.append(["type": "rolled_back"], seqAtLeast: json["seqFloor"].whole)
+      if record.head.seq < configuration.seqFloor {
+        _ = try record.append(["type": "rolled_back"], seqAtLeast: configuration.seqFloor)
       }
-      state.configuration = Configuration(json: json)
+      state.configuration = configuration
     }
     work.raise()
   }
@@ -99,7 +102,7 @@ final class Agent: Sendable {
   /// Clients that bring their conversation repeat a request that has failed, which does no harm if it had no effects.
   private static func mayRunAgain(_ id: Int64, _ state: State) -> Bool {
     guard let turn = state.conversation.apart.last(where: { $0.id == id }) else { return false }
-    let effect: JSON = state.configuration?.json["speaks"] == nil ? "tool_start" : "step_start"
+    let effect: JSON = state.configuration?.dialect == nil ? "tool_start" : "step_start"
     return turn.all("turn_complete").isEmpty && turn.all(effect).isEmpty
   }
 
@@ -132,18 +135,16 @@ final class Agent: Sendable {
   /// Between turns. It writes no more than the record has grown by.
   func summarize() throws {
     let configuration = configuration
-    let summary = state.withLock { state -> JSON? in
+    let summary = state.withLock { state -> RecordSummary? in
       let head = record.head
       state.conversation.forget(beyond: configuration.contextBytes, onlyCompacted: configuration.usesProvider)
       let byteCount = state.conversation.pastBytes + state.conversation.apartBytes
       guard head.offset - state.summarizedOffset > max(byteCount, 256 << 10) else { return nil }
       state.summarizedOffset = head.offset
-      return state.conversation.summary.with([
-        "seq": .integer(head.seq), "hash": .string(head.hash), "offset": .integer(Int64(head.offset)),
-      ])
+      return RecordSummary(head: head, conversation: state.conversation.snapshot)
     }
     try record.sync()
-    if let summary { try Files.replace(summaryPath, with: summary.bytes(), mode: 0o600, durable: false) }
+    if let summary { try Files.replace(summaryPath, with: summary.json.bytes(), mode: 0o600, durable: false) }
   }
 
   // MARK: What the node is told
@@ -180,7 +181,7 @@ final class Agent: Sendable {
         "active_sessions": .integer(state.sessionCount), "record_head_seq": .integer(head.seq),
         "record_head_hash": .string(head.hash),
         "last_error": state.lastError.map(JSON.string) ?? .null, "busy": .array(busy.map(JSON.string)),
-        "usage": .object(state.conversation.usage), "logs": .array(takesLogs ? exchange(&state.logs, with: []) : []),
+        "usage": state.conversation.usage.json, "logs": .array(takesLogs ? exchange(&state.logs, with: []) : []),
       ]
     }
   }
@@ -198,7 +199,7 @@ final class Agent: Sendable {
 
 extension Agent {
   /// Whether the sandbox is a machine, which loses what it has not written when its hypervisor is killed.
-  var ownsDisk: Bool { configuration.json["ownsDisk"] == true }
+  var ownsDisk: Bool { configuration.ownsDisk }
 
   /// Called before an answer, which must not outlast the files that it tells of. Does nothing on a shared disk, where it
   /// would write everybody's files.

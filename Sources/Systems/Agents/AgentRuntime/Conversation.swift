@@ -81,6 +81,30 @@ struct Conversation {
     var kept: Int64
   }
 
+  /// The totals of all turns.
+  struct Usage: Equatable {
+    var turns: Int64 = 0
+    var toolCalls: Int64 = 0
+    var inputTokens: Int64 = 0
+    var outputTokens: Int64 = 0
+  }
+
+  /// The key with which a client can repeat a prompt, and the turn that the prompt began.
+  struct IdempotencyKey {
+    let key: JSON
+    let turn: Int64
+  }
+
+  /// The full state between two turns.
+  struct Snapshot {
+    let usage: Usage
+    let keys: [IdempotencyKey]
+    let entries: [JSON]
+    let compaction: Compaction
+    let profile: ModelProfile
+    let places: [Place]
+  }
+
   static let endings: [JSON] = ["turn_complete", "error", "cancelled"]
   private static let billed: [JSON] = ["step_end", "spent"]
   private static let keysMax = 1024
@@ -96,9 +120,9 @@ struct Conversation {
   private var places: [Place] = []
   /// The first one is in progress.
   private(set) var open: [Turn] = []
-  private(set) var usage: JSONObject = ["turns": 0, "tool_calls": 0, "input_tokens": 0, "output_tokens": 0]
+  private(set) var usage = Usage()
   /// The last idempotency keys, with their turns.
-  private var keys: [JSON] = []
+  private var keys: [IdempotencyKey] = []
   private(set) var compaction = Compaction()
   private(set) var profile = ModelProfile()
   /// Of the last request whose tokens the model has counted.
@@ -109,19 +133,23 @@ struct Conversation {
   mutating func apply(_ entry: JSON) {
     let type = entry["type"] ?? ""
     if type == "prompt" {
-      if let key = entry["key"] { keys = keys.suffix(Self.keysMax - 1) + [["key": key, "turn": entry["seq"] ?? 0]] }
-      return open.append(Turn(entry))
+      let turn = Turn(entry)
+      if let key = entry["key"] { keys = keys.suffix(Self.keysMax - 1) + [IdempotencyKey(key: key, turn: turn.id)] }
+      return open.append(turn)
     }
     guard let index = open.firstIndex(where: { $0.id == entry["turn"].whole }) else { return }
     switch type {
-    case "turn_start": count("turns", 1)
-    case "tool_start": count("tool_calls", 1)
+    case "turn_start": usage.turns &+= 1
+    case "tool_start": usage.toolCalls &+= 1
     case "step_end": tokenCount = Window.Count(entry) ?? tokenCount
-    case "compacted": compaction = Compaction(entry)
-    case "profile": profile = ModelProfile(entry)
+    case "compacted": compaction = Compaction(json: entry) ?? compaction
+    case "profile": profile = ModelProfile(json: entry) ?? profile
     default: break
     }
-    if Self.billed.contains(type) { for name in ["input_tokens", "output_tokens"] { count(name, entry[name].whole) } }
+    if Self.billed.contains(type) {
+      usage.inputTokens &+= entry["input_tokens"].whole
+      usage.outputTokens &+= entry["output_tokens"].whole
+    }
     open[index].take(entry)
     guard Self.endings.contains(type) else { return }
     var turn = open.remove(at: index)
@@ -139,6 +167,7 @@ struct Conversation {
     apart.append(turn)
     apartBytes += turn.byteCount
     while apartBytes > Self.apartBytesMax, apart.count > 1 { apartBytes -= apart.removeFirst().byteCount }
+    assert(apartBytes >= turn.byteCount, "the latest turn is kept and counted")
 
     var digests = turn.prompt["messages"].items.map { $0["digest"].text }
     if turn.entries.last?["type"] == "turn_complete", let last = digests.last, !last.isEmpty {
@@ -157,8 +186,6 @@ struct Conversation {
     return places.reversed().compactMap { place in counts[place.digest].map { ($0, place) } }.max { $0.0 < $1.0 }
   }
 
-  private mutating func count(_ name: String, _ amount: Int64) { usage[name] = .integer(usage[name].whole &+ amount) }
-
   /// Drops the oldest turns, but never the last one.
   ///
   /// - Parameter onlyCompacted: it keeps those that the summary does not cover.
@@ -166,27 +193,23 @@ struct Conversation {
     while pastBytes > bytes, past.count > 1, !onlyCompacted || past[0].id < compaction.firstTurn {
       pastBytes -= past.removeFirst().byteCount
     }
+    assert(past.isEmpty == (pastBytes == 0), "the byte count is that of the turns that are kept")
   }
 
-  func turn(withKey key: JSON) -> Int64? { keys.last { $0["key"] == key }?["turn"].whole }
+  func turn(withKey key: JSON) -> Int64? { keys.last { $0.key == key }?.turn }
 
-  /// All of it, between two turns.
-  var summary: JSON {
-    [
-      "usage": .object(usage), "keys": .array(keys), "entries": .array((past + apart + open).flatMap(\.entries)),
-      "compaction": compaction.json, "profile": profile.json,
-      "places": .array(
-        places.map { ["digest": .string($0.digest), "turn": .integer($0.turn), "kept": .integer($0.kept)] }),
-    ]
+  var snapshot: Snapshot {
+    Snapshot(
+      usage: usage, keys: keys, entries: (past + apart + open).flatMap(\.entries), compaction: compaction,
+      profile: profile, places: places)
   }
 
-  init(summary: JSON) {
-    for entry in summary["entries"].items { apply(entry) }
-    (usage, keys) = (summary["usage"]?.objectValue ?? usage, summary["keys"].items)
-    compaction = Compaction(summary["compaction"] ?? [:])
-    profile = ModelProfile(summary["profile"] ?? [:])
-    places = summary["places"].items.map {
-      Place(digest: $0["digest"].text, turn: $0["turn"].whole, kept: $0["kept"].whole)
-    }
+  init(_ snapshot: Snapshot) {
+    for entry in snapshot.entries { apply(entry) }
+    usage = snapshot.usage
+    keys = snapshot.keys
+    compaction = snapshot.compaction
+    profile = snapshot.profile
+    places = snapshot.places
   }
 }

@@ -21,7 +21,7 @@ final class Worker {
       do {
         _ = try ready([(agent.work.descriptor.raw, POLLIN)], within: nil)
         agent.work.clear()
-        if agent.configuration.json["speaks"] == "websocket" { program.serve() }
+        if agent.configuration.dialect == .websocket { program.serve() }
         while turn != nil {
           let failure: (any Error)?
           do { failure = try advance() } catch { failure = error }
@@ -43,7 +43,7 @@ final class Worker {
       try agent.cancel.pause(.zero)
       switch turn.next {
       case .begin: try agent.add(["type": "turn_start"])
-      case .ask where configuration.json["speaks"] != nil: try program.answer(turn)
+      case .ask where configuration.dialect != nil: try program.answer(turn)
       case .ask(let step):
         if let command = ChatCommand(turn) {
           try command.run(turn, in: agent)

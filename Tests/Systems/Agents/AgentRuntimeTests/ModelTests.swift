@@ -105,7 +105,7 @@ private func refusal(_ status: Int, _ message: String, headers: HTTPHeaders = [:
         _ = add(["type": "turn_complete"], to: turn)
       }
       conversation.forget(beyond: 0, onlyCompacted: true)
-      conversation = Conversation(summary: conversation.summary)
+      conversation = Conversation(conversation.snapshot)
     }
     #expect(covered.count > 100 && conversation.past.count < 20)
   }
@@ -138,7 +138,7 @@ private func refusal(_ status: Int, _ message: String, headers: HTTPHeaders = [:
   }
 
   @Test func budgets() throws {
-    let budget = Budget(Configuration(json: ["model": ["budget": ["tokens": 100, "time": 5000]]]))
+    let budget = Budget(Configuration(model: ["budget": ["tokens": 100, "time": 5000]]))
     var turn = Conversation.Turn(["type": "prompt"])
     turn.take(["type": "turn_start", "time": 1000])
     turn.take(["type": "step_end", "input_tokens": 60, "output_tokens": 39])

@@ -55,7 +55,7 @@ import Testing
         openAI.take(event), anthropic.take(event), anthropic.reply, try? ChatProtocol.prompt(event),
         try events.add("data:".utf8 + bytes)
       )
-      _ = (responses.take(event), responses.reply, Refusal(event: event)?.overflow, ModelProfile(event))
+      _ = (responses.take(event), responses.reply, Refusal(event: event)?.overflow, ModelProfile(json: event))
       var (frames, decoder) = (Frames(), TextDecoder())
       frames.add(bytes)
       while (try? frames.next()) != nil {}

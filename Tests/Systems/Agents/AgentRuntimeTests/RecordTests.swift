@@ -16,7 +16,7 @@ import Testing
   /// Starts an agent, and lets it finish its turns.
   @discardableResult private func run(_ prompts: String...) throws -> Conversation {
     let agent = try Agent(directory: folder)
-    try agent.configure([:])
+    try agent.configure(Configuration())
     for text in prompts {
       _ = try agent.submit(["type": "prompt", "request_id": "r", "prompt": .string(text), "key": .string(text)])
     }

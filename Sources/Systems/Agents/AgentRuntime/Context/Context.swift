@@ -17,8 +17,12 @@ struct Compaction: Equatable {
 }
 
 extension Compaction {
-  init(_ json: JSON) {
-    self.init(summary: json["summary"].text, firstTurn: json["first_turn"].whole, firstEntry: json["first_seq"].whole)
+  /// Returns `nil` if a field is missing.
+  init?(json: JSON) {
+    guard let summary = json["summary"]?.stringValue, let firstTurn = json["first_turn"]?.integerValue,
+      let firstEntry = json["first_seq"]?.integerValue
+    else { return nil }
+    self.init(summary: summary, firstTurn: firstTurn, firstEntry: firstEntry)
   }
 }
 

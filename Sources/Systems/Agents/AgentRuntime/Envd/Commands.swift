@@ -19,7 +19,7 @@ final class Commands: Sendable {
     }
     let configuration = agent.configuration
     let command = try Command(
-      request, as: account, in: configuration.e2bProcess["directory"].text, environment: configuration.environment,
+      request, as: account, in: configuration.e2bProcess.directory ?? "", environment: configuration.environment,
       deadline: deadline, onEnd: forgetOld)
     all.withLock { $0.append(command) }
     try command.follow(call, isStart: true, of: agent)

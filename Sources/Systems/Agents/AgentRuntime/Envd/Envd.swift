@@ -15,7 +15,7 @@ final class Envd: Sendable {
   private let isPrepared = Mutex(false)
   private let startup = Mutex<Startup?>(nil)
   /// The step of a build that was started last.
-  private let step = Mutex<(id: JSON, script: Script)?>(nil)
+  private let step = Mutex<(id: String, script: Script)?>(nil)
 
   init(_ agent: Agent) {
     self.agent = agent
@@ -86,21 +86,21 @@ final class Envd: Sendable {
 
   private func account(named name: String?) throws -> Account {
     try prepare()
-    return try Accounts().named(name ?? agent.configuration.e2bProcess["user"]?.stringValue ?? Account.usual)
+    return try Accounts().named(name ?? agent.configuration.e2bProcess.user ?? Account.usual)
   }
 
   // MARK: Templates
 
   /// Runs the start command, unless the same one has been started since the boot.
   func followConfiguration() throws {
-    let commands = agent.configuration.e2bProcess.with(["user": .none, "directory": .none])
+    let commands = agent.configuration.e2bProcess.commands
     try startup.withLock { startup in
-      guard commands != startup?.commands ?? [:] else { return }
+      guard commands != startup?.commands ?? Startup.Commands() else { return }
       startup?.stop()
       startup = try Startup(commands) { [self] text, isLogged in
         let configuration = agent.configuration
         return try Script(
-          text, as: account(named: nil), in: configuration.e2bProcess["directory"]?.stringValue,
+          text, as: account(named: nil), in: configuration.e2bProcess.directory,
           environment: configuration.environment
         ) { [agent] bytes in
           for line in isLogged ? bytes.split(separator: 10) : [] { agent.log("start command: " + line.text) }
@@ -114,16 +114,15 @@ final class Envd: Sendable {
   }
 
   /// Starts the step of a build if its `id` is new, and waits a moment for its `status`.
-  func run(step request: JSON) throws -> JSON {
-    let id = request["id"] ?? .null
+  func run(step request: StepRequest) throws -> JSON {
     let script = try step.withLock { step in
-      if let step, step.id == id { return step.script }
+      if let step, step.id == request.id { return step.script }
       step?.script.stop()
-      let environment = agent.configuration.environment.merging(try request.variables("environment")) { $1 }
+      let environment = agent.configuration.environment.merging(request.environment) { $1 }
       let script = try Script(
-        request["command"].text, isLogin: request["isLogin"] == true, as: account(named: request.string("user")),
-        in: request.string("directory"), environment: environment)
-      step = (id, script)
+        request.command, isLogin: request.isLogin, as: account(named: request.user), in: request.directory,
+        environment: environment)
+      step = (request.id, script)
       return script
     }
     let status = try script.status(within: .seconds(1))

@@ -5,6 +5,12 @@ import System
 
 /// Runs the start command of an E2B template, and repeats its ready command until that succeeds.
 final class Startup: Sendable {
+  /// The command lines of a template.
+  struct Commands: Equatable {
+    var start: String?
+    var ready: String?
+  }
+
   private struct State {
     var start: Script?
     var isStopped = false
@@ -18,8 +24,7 @@ final class Startup: Sendable {
   /// The exit status of a shell that has not found the program.
   private static let notFoundStatus: Int32 = 127
 
-  /// An object with the command lines `start` and `ready`, each of which may be missing.
-  let commands: JSON
+  let commands: Commands
   private let state = Mutex(State())
   /// This signal is raised when the ready command has succeeded or the startup has failed.
   private let finished: Signal
@@ -27,7 +32,7 @@ final class Startup: Sendable {
   /// Begins the startup on a thread of its own.
   ///
   /// - Parameter run: Starts a command, and logs its output if asked to.
-  init(_ commands: JSON, run: @escaping @Sendable (String, _ isLogged: Bool) throws -> Script) throws {
+  init(_ commands: Commands, run: @escaping @Sendable (String, _ isLogged: Bool) throws -> Script) throws {
     self.commands = commands
     finished = try Signal()
     try Thread.start(name: "startup") {
@@ -51,12 +56,12 @@ final class Startup: Sendable {
   }
 
   private func startAndWaitUntilReady(_ run: (String, Bool) throws -> Script) throws {
-    let start = try commands["start"]?.stringValue.map { try run($0, true) }
+    let start = try commands.start.map { try run($0, true) }
     state.withLock { state in
       state.start = start
       if state.isStopped { start?.stop() }
     }
-    guard let ready = commands["ready"]?.stringValue else { return }
+    guard let ready = commands.ready else { return }
     let deadline = SuspendingClock.now + Self.readyTimeout
     var pause = Duration.milliseconds(50)
     var output = ""

@@ -39,10 +39,12 @@ struct ModelProfile: Equatable {
 }
 
 extension ModelProfile {
-  init(_ json: JSON) {
-    model = json["model"] ?? []
+  /// Returns `nil` if a required field is missing. Quirks that this version does not know are left out.
+  init?(json: JSON) {
+    guard let model = json["model"], let quirks = json["quirks"]?.decodedItems(\.stringValue) else { return nil }
+    self.model = model
+    self.quirks = Set(quirks.compactMap(Quirk.init))
     window = json["window"]?.integerValue.map(Int.init).flatMap(Window.plausible)
-    quirks = Set(json["quirks"].words.compactMap(Quirk.init))
-    refusedImages = json["refused_images"].words
+    refusedImages = json["refused_images"]?.decodedItems(\.stringValue) ?? []
   }
 }

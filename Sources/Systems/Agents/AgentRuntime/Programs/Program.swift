@@ -6,6 +6,13 @@ import System
 final class Program {
   typealias Tokens = (input: Int64, output: Int64)
 
+  /// The settings whose change restarts the program.
+  private struct Origin: Equatable {
+    let dialect: Configuration.Dialect?
+    let command: [String]
+    let variables: [String: String]
+  }
+
   private static let answerBytesMax = 16 << 20
 
   let agent: Agent
@@ -13,7 +20,7 @@ final class Program {
   var lineResident: (child: Child, lines: Lines)?
   private var acpResident: ACPClient?
   /// What the resident was started from.
-  private var origin: [JSON?] = []
+  private var origin: Origin?
   /// Of the turn in progress.
   private var errors: [UInt8] = []
   private var byteCount = 0
@@ -63,13 +70,17 @@ final class Program {
   }
 
   private func converse(_ turn: Conversation.Turn) throws -> Tokens? {
-    let json = agent.configuration.json
+    let configuration = agent.configuration
     // A fork has another id, and goes on with the same process.
-    let wanted = [json["speaks"], json["command"], json["environment"]?.with(["AGENT_ID": nil])]
-    if exchange(&origin, with: wanted) != wanted { (lineResident, acpResident) = (nil, nil) }
-    switch json["speaks"].text {
-    case "json": return try converseInJSON(History.retold(turn.prompt, isWhole: false, in: agent))
-    case "acp":
+    let variables = configuration.variables.filter { $0.key != "AGENT_ID" }
+    let wanted = Origin(dialect: configuration.dialect, command: configuration.command, variables: variables)
+    if exchange(&origin, with: wanted) != wanted {
+      lineResident = nil
+      acpResident = nil
+    }
+    switch configuration.dialect {
+    case .json: return try converseInJSON(History.retold(turn.prompt, isWhole: false, in: agent))
+    case .acp:
       let client =
         try acpResident.take().flatMap { $0.isUsable ? $0 : nil } ?? ACPClient(start(turn.prompt), for: agent)
       defer { if client.isUsable { acpResident = client } }
@@ -84,11 +95,11 @@ final class Program {
     let configuration = agent.configuration
     let workspace = try Workspace(prompt["workspace"]?.stringValue, of: agent).root
     // In a pod, the runtime has been started in the image's directory, or in / if that has none.
-    let directory = configuration.json["directory"]?.stringValue.flatMap {
+    let directory = configuration.directory.flatMap {
       $0 == "." && Files.resolved($0) == "/" ? nil : $0
     }
     return try Child(
-      configuration.json["command"].words, in: directory ?? workspace,
+      configuration.command, in: directory ?? workspace,
       environment: configuration.environment.merging(["WORKSPACE": workspace]) { $1 })
   }
 

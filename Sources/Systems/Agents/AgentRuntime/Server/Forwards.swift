@@ -1,6 +1,5 @@
 import CAgent
 import Glibc
-import JSON
 import Synchronization
 import System
 
@@ -28,28 +27,22 @@ final class Forwards: Sendable {
   var destinations: [String] { state.withLock { $0.listeners.keys.sorted() } }
 
   /// Opens and closes listeners so that they match the request, and lists their names in the hosts file.
-  ///
-  /// - Parameter request: An object with the address of the `proxy` and a list of `forwards`. Each of those has a
-  ///   `destination`, a `port` and, unless it listens at 127.0.0.1, a `name`.
-  func apply(_ request: JSON) {
-    let wanted = request["forwards"].items
-    let proxy = request["proxy"].text
+  func apply(_ request: ForwardRequest) {
     state.withLock { state in
       let hadNames = !state.names.isEmpty
       for (destination, listener) in state.listeners
-      where !wanted.contains(where: { $0["destination"].text == destination }) {
+      where !request.forwards.contains(where: { $0.destination == destination }) {
         shutdown(listener.descriptor.raw, Int32(SHUT_RDWR))
         state.listeners[destination] = nil
       }
       var hosts: Set<String> = []
-      for forward in wanted {
-        let destination = forward["destination"].text
-        let name = forward["name"]?.stringValue
-        let address = name.map { Self.address(of: $0, among: &state.names) } ?? "127.0.0.1"
-        if let name { hosts.insert("\(address) \(name)\(Self.hostsLineSuffix)") }
+      for forward in request.forwards {
+        let destination = forward.destination
+        let address = forward.name.map { Self.address(of: $0, among: &state.names) } ?? "127.0.0.1"
+        if let name = forward.name { hosts.insert("\(address) \(name)\(Self.hostsLineSuffix)") }
         guard state.listeners[destination] == nil else { continue }
         do {
-          state.listeners[destination] = try listen(at: "\(address):\(forward["port"].whole)", for: destination, proxy)
+          state.listeners[destination] = try listen(at: "\(address):\(forward.port)", for: destination, request.proxy)
         } catch { agent.log("cannot forward connections to \(destination): \(error)", level: "warn") }
       }
       guard hadNames || !hosts.isEmpty else { return }

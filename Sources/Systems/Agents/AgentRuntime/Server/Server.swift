@@ -26,7 +26,7 @@ public struct Server {
     let envd = Envd(agent)
     let forwards = Forwards(agent)
     _ = try Worker.start(agent)
-    if let configuration { try agent.configure(configuration) }
+    if let configuration { try agent.configure(Configuration(json: configuration)) }
     let acceptor = try Acceptor(listener) { stream in
       guard let request = try? Incoming(.requests, from: stream), let head = request.message.request else { return }
       if head.path.hasPrefix(Envd.prefix + "/") { return envd.serve(request, head) }
@@ -68,16 +68,16 @@ public struct Server {
     case (.get, "/health") where head.query == "features": try respond(["forwards": true])
     case (.get, "/health"): try respond(agent.health(takesLogs: head.query == "logs"))
     case (.put, "/configuration"):
-      let configuration = try JSON.parse(request.collect(upTo: 4 << 20))
-      forwards.apply(configuration)
+      let configuration = try Configuration(json: JSON.parse(request.collect(upTo: 4 << 20)))
+      forwards.apply(ForwardRequest(proxy: configuration.proxy, forwards: configuration.forwards))
       try agent.configure(configuration)
       try envd.followConfiguration()
       try respond(agent.health(takesLogs: true))
     case (.put, "/forwards"):
-      forwards.apply(try JSON.parse(request.collect(upTo: 1 << 20)))
+      forwards.apply(try ForwardRequest(json: JSON.parse(request.collect(upTo: 1 << 20))))
       try respond(["destinations": .array(forwards.destinations.map(JSON.string))])
     case (.get, "/startup"): try respond(envd.startupProgress())
-    case (.post, "/step"): try respond(envd.run(step: JSON.parse(request.collect(upTo: 4 << 20))))
+    case (.post, "/step"): try respond(envd.run(step: StepRequest(json: JSON.parse(request.collect(upTo: 4 << 20)))))
     case (.get, "/rehearsal"): try rehearse()
     case (.get, "/tools"): try respond(["items": .array(Tool.enabled(by: agent.configuration).map(\.json))])
     case (.get, "/record"):
@@ -136,7 +136,7 @@ public struct Server {
     let double = try Agent(directory: agent.directory + "/rehearsal-\(SystemClock.wall)")
     let connection = try ChatConnection(request, head, .stream, double)
     let worker = try Worker.start(double)
-    try double.configure(agent.configuration.json)
+    try double.configure(agent.configuration)
     connection.run()
     double.state.withLock { $0.isClosed = true }
     double.work.raise()

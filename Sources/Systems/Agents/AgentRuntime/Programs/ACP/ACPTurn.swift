@@ -121,7 +121,7 @@ final class ACPTurn {
       return connection.send(.failure(id: request, RPCError(.invalidParameters, "accepted: " + accepted)))
     }
     let configuration = agent.configuration
-    if configuration.json["permissions"] == "ask", !isCancelled {
+    if configuration.asksForPermissions, !isCancelled {
       try add([entry])
       return questions.append((request, entry, .now + configuration.permissionTime))
     }
