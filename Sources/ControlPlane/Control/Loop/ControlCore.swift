@@ -395,10 +395,15 @@ public struct ControlCore: Sendable {
   }
 
   private mutating func plan(_ uid: WorkloadID, _ now: Timestamp, _ effects: inout [Effect]) {
+    assert(areResourcesKnown && isNodeKnown, "nothing is planned before both the store and the node are listed")
     guard var entry = entries[uid] else { return }
+    assert(entry.core == nil || entry.resource != nil, "an orphan has no core")
+    assert(entry.touchedBy <= listing.number, "a workload refers only to listings that have been requested")
     guard let resource = entry.resource, var core = entry.core else {
       return planOrphan(uid, entry, now, &effects)
     }
+    assert(resource.metadata.uid == uid && uids[resource.key] == uid, "a resource is indexed by its key and its uid")
+    assert(children[resource.key]?.isEmpty != true, "an empty set of children would block the parent's release")
     guard unlisted[uid] == nil else { return }
     let before = entry.summary
     let view = WorkloadView(
@@ -434,6 +439,8 @@ public struct ControlCore: Sendable {
     } else if !entry.isFinalizing, !entry.isFinalized {
       wakes.append(entry.publish(plan, resource, uid, now, &effects))
     }
+    assert(!entry.isFinalizing || entry.writing == nil, "no status is written while the finalizer is being removed")
+    assert(!entry.isFinalizing || !entry.isFinalized, "the finalizer is removed only once")
     entry.setTimer(uid, wakes.compactMap { $0 }.min(), &effects)
     entries[uid] = entry
     if before != entry.summary {
@@ -480,6 +487,7 @@ private struct DirtyQueue: Sendable {
   }
 
   mutating func pop() -> WorkloadID? {
+    assert(members.count == order.count - next, "each waiting resource is queued exactly once")
     guard next < order.count else {
       order.removeAll(keepingCapacity: true)
       next = 0

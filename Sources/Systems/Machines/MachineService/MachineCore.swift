@@ -79,6 +79,7 @@ struct MachineCore: WorkloadCore {
     if machine?.record.isUp != true { isRestartWanted = false }
     var plan = Plan()
     let progress = decide(machine, view, &plan)
+    assert(!plan.isReleased || declared.isDeleting, "only a deleted machine is released")
     var status = machine.map(MachineCore.status) ?? .empty
     status[.ports] = ports.status?.json
     plan.status = declared.status(progress, isReady: progress.phase == "Running", view, members: status.object)
@@ -117,6 +118,7 @@ struct MachineCore: WorkloadCore {
       let (phase, message) = step.progress
       return Progress(phase: phase, reason: phase, message: message, isUpdated: false)
     }
+    assert(plan.command == nil, "a machine removes itself only when no step is left")
     plan.wantsDeletion = spec.removesItself && record?.processes[MachineSpec.processID]?.state.exitReason != nil
     if let notice = machine?.notice { return Progress(phase: "Degraded", reason: "Incomplete", message: notice) }
     let phase = [.running: "Running", .paused: "Paused", .hibernated: "Hibernated"][spec.state] ?? "Stopped"

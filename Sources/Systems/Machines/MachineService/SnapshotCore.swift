@@ -81,6 +81,7 @@ struct SnapshotCore: WorkloadCore {
         view.failure.map { Progress(phase: "Failed", $0) }
         ?? Progress(phase: "Creating", reason: "Creating", message: "copying memory and disk", isUpdated: false)
     }
+    assert(!wasTaken || declared.isDeleting || plan.command == nil, "a snapshot is never taken twice")
     plan.status = declared.status(progress, isReady: progress.phase == "Ready", view, members: members)
     return plan
   }

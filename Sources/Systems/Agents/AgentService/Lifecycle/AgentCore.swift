@@ -65,6 +65,7 @@ struct AgentCore: WorkloadCore {
         message: lifecycle.message(observed),
         isUpdated: lifecycle.isSettled)
     }
+    assert(!plan.isReleased || declared.isDeleting, "only a deleted agent is released")
     plan.status = declared.status(
       progress, isReady: ["Running", "Idle"].contains(progress.phase), view, members: seen?.members ?? [:])
     return plan

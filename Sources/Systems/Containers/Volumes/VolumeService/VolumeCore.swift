@@ -76,6 +76,7 @@ struct VolumeCore: WorkloadCore {
     let volume = view.observation as? VolumeObservation
     var plan = Plan()
     let progress = decide(volume, view, &plan)
+    assert(!plan.isReleased || (declared.isDeleting && volume?.use == nil), "only a deleted, unused volume is released")
     let members = V1.Volume.Status(size: volume?.sizeBytes, sharedByDefault: isSharedByDefault ? true : nil).object
     let isReady = volume?.isReady == true && !declared.isDeleting
     plan.status = declared.status(progress, isReady: isReady, view, members: members)
