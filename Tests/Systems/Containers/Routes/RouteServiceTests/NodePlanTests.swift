@@ -14,6 +14,7 @@ import Testing
     let plan = try #require(NodePlan(json: NodePlan.message(document, challenges: challenges)))
     #expect(plan.json.bytes() == document.bytes())
     #expect(plan.challenges == challenges)
+    #expect(NodePlan(json: NodePlan.message(document, challenges: nil))?.challenges.isEmpty == true)
   }
 
   @Test func savedPlansAreAccepted() {

@@ -67,7 +67,7 @@ struct NodePlan {
   ///
   /// - Parameter challenges: The pending ACME challenges, or `nil` for a node that serves no routes.
   static func message(_ document: JSON, challenges: [String: ChallengeAnswer]?) -> JSON {
-    guard let challenges else { return document }
+    guard let challenges else { return document.with(["challenges": JSON.null]) }
     return document.with(["challenges": .object(JSONObject(challenges.map { ($0.key, $0.value.json) }))])
   }
 
