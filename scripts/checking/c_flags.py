@@ -12,17 +12,19 @@ WASM = ["--target=wasm32", "-std=c17", "-ffreestanding", "-mbulk-memory"]
 
 @cache
 def module_headers() -> list[str]:
+    """Returns an -I flag for each folder called include in Sources."""
     return [f"-I{folder}" for folder in sorted(Path("Sources").rglob("include"))]
 
 
 @cache
 def firmware_flags(port: str) -> list[str]:
+    """Runs scripts/checking/firmware-flags, and returns the compiler flags that it prints for a port."""
     command = ["scripts/checking/firmware-flags", port]
     return subprocess.run(command, capture_output=True, text=True, check=True).stdout.splitlines()
 
 
 def musl_flags() -> list[str]:
-    """Only the kernel's headers come from /usr/include."""
+    """Returns the flags for compiling against musl. Only the kernel's headers come from /usr/include."""
     processor = platform.machine()
     return [
         "-nostdlibinc",

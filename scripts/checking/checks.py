@@ -26,6 +26,8 @@ RUFF_FORMAT = [".build/venv/bin/ruff", "format", "--no-cache"]
 
 @dataclass(frozen=True)
 class Check:
+    """A named check: the files that it covers, and the commands that check them."""
+
     name: str
     applies_to: Filter
     commands: Commands
@@ -40,6 +42,7 @@ def written_in(*languages: Language) -> Filter:
 
 
 def named(*patterns: str) -> Filter:
+    """Returns a filter for the files whose path matches one of the glob patterns."""
     return lambda file: file.matches(*patterns)
 
 
@@ -48,12 +51,12 @@ def paths(files: Files) -> list[str]:
 
 
 def on_files(*command: str) -> Commands:
-    """Runs one command, with all files as its arguments."""
+    """Returns the `Commands` of a check that runs one command, with all files as its arguments."""
     return lambda files: [[*command, *paths(files)]]
 
 
 def once(*command: str) -> Commands:
-    """Runs one command, which finds its files by itself."""
+    """Returns the `Commands` of a check that runs one command, which finds its files by itself."""
     return lambda _: [list(command)]
 
 
@@ -70,6 +73,7 @@ def grouped(files: Files, command_for: Callable[[ProjectFile], Command]) -> list
 
 @cache
 def toolchain() -> Path:
+    """Runs scripts/dependencies/find-swift, and returns the path of the `swift` program."""
     found = subprocess.run(["scripts/dependencies/find-swift"], capture_output=True, text=True, check=True)
     return Path(found.stdout.strip())
 
@@ -86,6 +90,7 @@ def swift_format(*arguments: str) -> Commands:
 
 
 def clang(file: ProjectFile, *arguments: str) -> Command:
+    """Returns a command that runs the toolchain's clang with the file's flags, and discards what it compiles."""
     return [str(toolchain().resolve().parent / "clang"), *flags_for(file), "-x", "c", *arguments, "-o", "/dev/null"]
 
 
@@ -99,7 +104,7 @@ def compile_c(files: Files) -> list[Command]:
 
 
 def analyze_c(files: Files) -> list[Command]:
-    """Runs clang's static analyzer. Compiler warnings are left to `compile_c`."""
+    """Returns a command of clang's static analyzer for each file. Compiler warnings are left to `compile_c`."""
     options = ["--analyze", "--analyzer-output", "text", "-Xanalyzer", "-analyzer-werror", "-Wno-everything"]
     # Firmware reaches the registers of its chip at fixed addresses.
     for_firmware = [*options, "-Xanalyzer", "-analyzer-disable-checker=core.FixedAddressDereference"]
@@ -110,6 +115,7 @@ def analyze_c(files: Files) -> list[Command]:
 
 
 def shellcheck_for(file: ProjectFile) -> Command:
+    """Returns the shellcheck command for a file, without the file's path."""
     command = ["shellcheck", "--severity=warning"]
     if not file.matches("Sources/*"):
         # These two rules report variables that are shared through `source`. Embedded scripts source nothing.
@@ -148,6 +154,7 @@ def is_read_by_ruff(file: ProjectFile) -> bool:
 
 
 def check_python_types(files: Files) -> list[Command]:
+    """Returns a mypy command for each row of MYPY_RUNS, and each other folder, that has some of the files."""
     runs: dict[str, Command] = {}
     for file in files:
         matching = [(patterns[0], options) for patterns, options in MYPY_RUNS if file.matches(*patterns)]
@@ -163,12 +170,15 @@ is_formatted_by_deno = written_in(Language.JAVASCRIPT, Language.TYPESCRIPT, Lang
 
 
 def is_script_source(file: ProjectFile) -> bool:
-    """The SDK's examples are left out like tests: they import the built package, and the tests run them against it."""
+    """Whether a file is JavaScript or TypeScript whose types are checked.
+
+    The SDK's examples are left out like tests: they import the built package, and the tests run them against it.
+    """
     return is_script(file) and not file.matches("Tests/*", "SDK/typescript/examples/*")
 
 
 def project_of(file: ProjectFile) -> Path | None:
-    """The folder whose tsconfig.json includes the file."""
+    """Returns the folder whose tsconfig.json includes the file, or None."""
     for folder in Path(file.path).parents:
         configuration = folder / "tsconfig.json"
         if configuration.exists():
@@ -179,7 +189,7 @@ def project_of(file: ProjectFile) -> Path | None:
 
 
 def type_checker_for(file: ProjectFile) -> Command:
-    """The command for a file that belongs to no project."""
+    """Returns the command that type-checks a file that belongs to no project."""
     if file.language is Language.TYPESCRIPT:
         return [DENO, "check", "--quiet", "--no-config", "--no-lock", "--no-remote", "--no-npm"]
     target = ["--target", "es2022", "--module", "es2022", "--moduleResolution", "node", "--lib", "es2022,dom"]
@@ -187,6 +197,7 @@ def type_checker_for(file: ProjectFile) -> Command:
 
 
 def check_script_types(files: Files) -> list[Command]:
+    """Returns the commands that type-check the files' TypeScript projects, and the files outside of projects."""
     projects = set()
     single_files = []
     for file in files:

@@ -72,7 +72,7 @@ def git_repository() -> Iterator[None]:
 
 
 def list_paths() -> list[str]:
-    """The files that are tracked, or untracked and not ignored."""
+    """Returns the paths of the files that are tracked, or untracked and not ignored."""
     listing = subprocess.check_output(
         ["git", "ls-files", "-z", "--cached", "--others", "--exclude-standard"], text=True
     )
@@ -82,6 +82,7 @@ def list_paths() -> list[str]:
 
 
 def language_of(path: Path) -> Language | None:
+    """Returns the language that a file's extension or its first line indicates, or None."""
     for language, extensions in EXTENSIONS.items():
         if path.suffix in extensions:
             return language
@@ -94,7 +95,7 @@ def language_of(path: Path) -> Language | None:
 
 
 def mark_sourced_files(files: list[ProjectFile]) -> None:
-    """A file without an extension or a shebang is a shell file if another one sources a file of its name."""
+    """Marks each file without an extension or a shebang as shell if a shell file sources a file of its name."""
     unknown = [file for file in files if file.language is None and not Path(file.path).suffix]
     unread = [file for file in files if file.language is Language.SHELL]
     while unread:

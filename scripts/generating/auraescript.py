@@ -53,6 +53,7 @@ class Module:
         return f'"{scalar}"'
 
     def field(self, field: FieldDescriptorProto, message: DescriptorProto) -> str:
+        """Returns the line that describes a field to messages.ts: its number, its type and any modifier."""
         entries = [entry for entry in message.nested_type if entry.options.map_entry]
         entry = next((entry for entry in entries if field.type_name.endswith(f".{entry.name}")), None)
         if entry and self.kind(entry.field[0]) != '"string"':
@@ -79,6 +80,7 @@ class Module:
                 yield from self.message(inner, name + "_")
 
     def enum(self, values: EnumDescriptorProto, scope: str = "") -> str:
+        """Returns the declaration of an enum, with its conversions from and to JSON."""
         name = scope + values.name
         members = "".join(f"  {value.name} = {value.number},\n" for value in values.value)
         return (
@@ -88,6 +90,7 @@ class Module:
         )
 
     def client(self, service: ServiceDescriptorProto) -> str:
+        """Returns the client class of a service, with a method for each RPC."""
         text = f"export class {service.name}Client extends ServiceClient {{\n"
         text += f'  protected readonly service = "{self.file.package}.{service.name}";\n'
         for method in service.method:
@@ -101,6 +104,7 @@ class Module:
         return text + "}\n"
 
     def text(self) -> str:
+        """Returns the source of the whole module."""
         parts = [f'export const protobufPackage = "{self.file.package}";\n']
         parts += map(self.enum, self.file.enum_type)
         parts += [part for message in self.file.message_type for part in self.message(message)]
@@ -115,6 +119,7 @@ class Module:
 
 
 def files() -> dict[str, str]:
+    """Runs protoc, and returns the source of each module by its path."""
     with tempfile.TemporaryDirectory() as folder:
         output = Path(folder) / "descriptors"
         subprocess.run(

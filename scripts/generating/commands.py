@@ -28,16 +28,18 @@ class Section:
         return re.findall(r"\S+", re.split(r" [A-Z\[]", self.heading)[0])
 
     def body(self) -> str:
+        """Returns the discussion and the table of options as Markdown."""
         discussion = "\n".join(self.discussion)
         text = f"\n```\n{discussion}\n```\n" if discussion else ""
         return text + ("\n" + table(["argument or option", "description"], self.options) if self.options else "")
 
     def text(self) -> str:
+        """Returns the whole section as Markdown, with its heading, summary and usage."""
         return f"## {' '.join(self.words)}\n\n{cell(self.summary)}\n\n`{self.heading}`\n{self.body()}"
 
 
 def sections(program: Path) -> list[Section]:
-    """Parses the man page that a program prints."""
+    """Runs a program to get its man page, and returns the sections of that page."""
     source = subprocess.check_output([program, "__manual"], encoding="utf-8")
     found: list[Section] = []
     lines = iter(source.splitlines()[1:])
@@ -85,4 +87,5 @@ def files(programs: Path) -> dict[str, str]:
 
 
 def common_options(manual: list[Section]) -> str:
+    """Returns the section OPTIONS of a man page as Markdown, without its heading."""
     return next(each for each in manual if each.heading == "OPTIONS").body()

@@ -151,4 +151,5 @@ class Contract:
 
 
 def camel(name: str) -> str:
+    """Returns a name in UpperCamelCase."""
     return "".join(word[:1].upper() + word[1:] for word in re.split(r"[^A-Za-z0-9]+", name))

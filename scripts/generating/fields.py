@@ -62,6 +62,7 @@ def bounds(schema: Schema, minimum_key: str, maximum_key: str, unit: str = "") -
 
 
 def literal(value: object) -> str:
+    """Formats a value as Markdown code: a non-empty string as it is, and anything else as JSON."""
     return code(value if isinstance(value, str) and value else json.dumps(value, ensure_ascii=False))
 
 
@@ -106,6 +107,7 @@ class Fields:
         self.contract = contract
 
     def files(self) -> dict[str, str]:
+        """Returns the Markdown of each page by its path."""
         kinds = sorted(self.contract.specs)
         pages = {f"{FOLDER}/{self.page_name(kind)}": self.kind_page(kind) for kind in kinds}
         rows = [[self.link(kind), cell(self.contract.specs[kind]["description"])] for kind in kinds]
@@ -140,6 +142,7 @@ class Fields:
         return text + (f", and:\n\n{table(STATUS_HEAD, own)}" if own else ".\n")
 
     def status_rows(self, component: str) -> list[Row]:
+        """Returns the name, type and description of each field of a status schema."""
         status = self.resolved({"$ref": "#/components/schemas/" + component}, [])
         return [[name, kind, description] for name, kind, _, description in self.rows(status, "")]
 
@@ -175,11 +178,13 @@ class Fields:
         return result
 
     def describe_reference(self, reference: str) -> str:
+        """Returns Markdown that names the field a `$ref` points to, and links to its kind's page."""
         kind, pointer = reference.split("#")
         path = re.sub(r"/properties/", ".", pointer).replace("/items", "[]").lstrip(".")
         return f"{code(path)} of {self.link(kind)}" if path else self.link(kind)
 
     def describe_inheritance(self, schema: Schema) -> str:
+        """Returns the sentence that says which fields a schema inherits by `x-extends`."""
         without = ", ".join(map(code, schema.get("x-without", [])))
         exceptions = f", except {without}" if without else ""
         return f"It has the fields of {self.describe_reference(schema['x-extends'])}{exceptions}."
@@ -202,6 +207,7 @@ class Fields:
             yield from self.rows(field, inner)
 
     def row(self, field: Schema, path: str, is_required: bool) -> Row:
+        """Returns the name, type, default and description of one field."""
         expanded = self.contract.expanded(field)
         notes = [cell(expanded.get("description", ""))]
         if "$ref" in field:

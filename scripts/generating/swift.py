@@ -74,6 +74,7 @@ class Property:
         return not is_collection and self.default is None and (self.is_nullable or not self.is_required)
 
     def declaration(self) -> list[str]:
+        """Returns the lines that declare the property. A quantity gets no setter."""
         fallback = "" if self.is_optional else f", or: {literal(self.default)}"
         lines = comment(f"{self.summary} {UNITS.get(self.unit or '', '')}")
         swift_type = f"{self.type}?" if self.is_optional else self.type
@@ -86,6 +87,7 @@ class Property:
         return [*lines, f'{head} {{ get {{ {getter} }} set {{ object.set("{self.key}", newValue) }} }}']
 
     def parameter(self) -> str:
+        """Returns the property's parameter in the struct's initializer."""
         label = self.name.strip("`")
         swift_type = "JSON" if self.unit else self.type
         if not self.is_required:
@@ -99,6 +101,7 @@ class Property:
         return f"{self.name} = {literal(self.key)}"
 
     def assignment(self) -> str:
+        """Returns the initializer's statement that adds the parameter to the JSON object."""
         value = f"{self.name}?.json ?? .null" if self.is_required and self.is_nullable else self.name
         return f'object.add("{self.key}", {value})'
 
@@ -120,12 +123,14 @@ def singular(name: str) -> str:
 
 
 def literal(value: Any) -> str:
+    """Returns a JSON value as a Swift literal."""
     if isinstance(value, dict):
         return "[" + (", ".join(f'"{key}": {literal(item)}' for key, item in value.items()) or ":") + "]"
     return "nil" if value is None else json.dumps(value)
 
 
 def comment(text: str) -> list[str]:
+    """Returns the text as a Swift doc comment of one line, or no lines if it is blank."""
     return ["/// " + " ".join(text.split())] if text.strip() else []
 
 
@@ -298,6 +303,7 @@ class Swift:
         return block("extension V1", lines) if lines else []
 
     def files(self) -> dict[str, str]:
+        """Returns the source of each Swift file by its path. Exits if a schema belongs to no module."""
         stems = {*self.contract.spec_files.values(), *self.contract.component_files.values()}
         for stem in stems.difference(*MODULES.values()):
             sys.exit(f"schemas/{stem} belongs to no module; add it to MODULES in scripts/generating/swift.py")

@@ -94,6 +94,7 @@ class ConcurrencyLimit:
 
 
 def start(job: Job, logs: Path) -> RunningJob:
+    """Starts a job in its own session, with its output in NAME.log in the folder `logs`."""
     log = logs / f"{job.name}.log"
     with open(log, "wb") as output:
         process = subprocess.Popen(

@@ -92,6 +92,7 @@ def select(name: str) -> list[str]:
 
 
 def is_swift(entry: str) -> bool:
+    """Whether an entry of the plan is a module or a suite of Swift tests."""
     return entry.partition(".")[0] in MODULES
 
 
@@ -138,6 +139,7 @@ def modules(entries: list[str]) -> str:
 
 
 def test_modules(entries: list[str]) -> list[str]:
+    """Returns the names of the modules whose Swift tests the entries run."""
     return sorted({entry.partition(".")[0] for entry in entries if is_swift(entry)})
 
 

@@ -112,6 +112,7 @@ class Report:
         return not outcome.failed
 
     def summary(self, not_run: list[Job], seconds: float) -> str:
+        """Returns the closing report: the slowest steps, the skips, the failures and the totals."""
         slowest = sorted(self.ended, key=lambda ended: -ended.seconds)[:12]
         lines = ["", f"Slowest steps, of {seconds / 60:.1f} minutes in all:"]
         lines += [f"  {ended.seconds:5.0f} s, {ended.cpu_seconds:4.0f} s of CPU  {ended.job.name}" for ended in slowest]

@@ -30,6 +30,7 @@ class LeftOut:
     missing_packages: set[str] = field(default_factory=set)
 
     def describe(self) -> list[str]:
+        """Returns lines that say what was not run and why, and how to install the missing packages."""
         lines = []
         if self.for_root:
             lines += ["Not run, because they need root:", *wrapped(self.for_root)]
@@ -40,6 +41,7 @@ class LeftOut:
 
 
 def wrapped(names: list[str]) -> list[str]:
+    """Returns the names, sorted, as indented lines of up to 100 characters."""
     return textwrap.wrap(" ".join(sorted(names)), 100, initial_indent="  ", subsequent_indent="  ")
 
 

@@ -32,6 +32,7 @@ let isLoadScheduled = false;
 /** The earliest time for the next request, on the clock of `performance.now()`. */
 let nextRequestTime = 0;
 
+/** Requests the list and publishes it or the error, then schedules the next request if one is needed. */
 async function load(): Promise<void> {
   isStale = false;
   try {
@@ -56,6 +57,7 @@ function schedule(): void {
   setTimeout(load, delay);
 }
 
+/** Marks the list as stale, and schedules a request for it. */
 function refresh(): void {
   isStale = true;
   schedule();

@@ -1,6 +1,7 @@
 import { client } from "@/data/client";
 import { bytes } from "@/ui";
 
+/** The progress of an image pull. */
 export interface Progress {
   text: string;
   /** The completed fraction, from 0 to 1. It is undefined if the total size is not known. */

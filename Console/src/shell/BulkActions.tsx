@@ -8,6 +8,7 @@ import { BulkDialog, Button, counted, label, type Selection, SelectionBar } from
 import { deletionEffect, trashNote, usesTrash } from "./deletion";
 import { controls } from "./verbs";
 
+/** The kind and name of a resource that a bulk action applies to. */
 interface Target {
   kind: string;
   name: string;
@@ -22,12 +23,14 @@ const mayControl = (kind: string) => can("control", kind === "Cell" ? "Process" 
 /** Whether the caller may do anything with a selection of this kind. */
 export const hasBulkActions = (kind: string) => can("delete", kind) || (hasVerb(kind, "stop") && mayControl(kind));
 
+/** Requests an action such as `stop` for a resource. Throws if its kind does not have that action. */
 async function control({ kind, name }: Target, action: string): Promise<void> {
   const plural = kindOf(kind)?.plural ?? "";
   if (!hasVerb(kind, action)) throw new Error(`${action} is not possible for ${plural}`);
   await client.request("POST", path`/v1/${plural}/${name}/control`, { json: { action } });
 }
 
+/** Deletes a resource. One that no longer exists counts as deleted. */
 async function remove({ kind, name }: Target): Promise<void> {
   try {
     await client.delete(kindOf(kind)?.plural ?? "", name);

@@ -6,6 +6,7 @@ import { awaitsApproval, Command, currentCommand, toast } from "./command";
 import { Dialog } from "./Dialog";
 import { errorText, number } from "./format";
 
+/** The selected rows of a table, with functions to test and change the selection. */
 export interface Selection<Row> {
   /** The selected rows. Rows that a filter hides are left out, so that no action affects a row that is not listed. */
   rows: readonly Row[];

@@ -4,6 +4,7 @@ import type { Column } from "./Table";
 
 export type SortValue = string | number | undefined;
 
+/** The column and the direction by which a table is sorted. */
 export interface Order {
   /** The title of the column. */
   title: string;

@@ -38,6 +38,7 @@ final class PortPeripherals: Peripherals {
     return port_spi_transfer(&bytes, count)
   }
 
+  /// Sleeps for at least that long, and sets `hasSlept`.
   override func wait(milliseconds: Int) {
     let end = port_milliseconds() + UInt64(milliseconds) + 1
     while port_milliseconds() < end { port_sleep(end) }

@@ -88,6 +88,7 @@ struct SelfTest {
     return true
   }
 
+  /// Writes a temporary file with random content, checks that it reads back the same, and deletes it.
   private func checkFileRoundTrip() throws(StorageError) -> Bool {
     let name = [UInt8].text("sys.test")
     let content = device.board.cryptography.random(1001)
@@ -96,6 +97,7 @@ struct SelfTest {
     return try device.files.read(name) == content
   }
 
+  /// Returns 16 bytes from the port's source of randomness.
   private func noise() -> [UInt8] {
     var bytes = [UInt8](repeating: 0, count: 16)
     port_noise(&bytes)

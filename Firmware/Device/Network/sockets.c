@@ -78,7 +78,7 @@ static err_t on_stream_data(void *argument, struct tcp_pcb *tcp, struct pbuf *pa
   return ERR_OK;
 }
 
-// When lwIP calls this, it has already freed the connection.
+// Ends a socket whose TCP connection has failed. When lwIP calls this, it has already freed the connection.
 static void on_error(void *argument, err_t error) {
   socket *s = argument;
   s->tcp = NULL;
@@ -93,6 +93,7 @@ static err_t on_connected(void *argument, struct tcp_pcb *tcp, err_t error) {
   return ERR_OK;
 }
 
+// Appends a datagram to the socket's buffer if it fits, and makes its sender the socket's peer.
 static void on_datagram(void *argument, struct udp_pcb *udp, struct pbuf *packet, const ip_addr_t *from, u16_t port) {
   (void)udp;
   socket *s = argument;
@@ -117,6 +118,7 @@ static socket *allocate_socket(void) {
   return NULL;
 }
 
+// Gives a TCP connection to a socket, and sets its options and callbacks.
 static void attach(socket *s, struct tcp_pcb *tcp) {
   s->tcp = tcp;
   tcp_arg(tcp, s);
@@ -128,6 +130,7 @@ static void attach(socket *s, struct tcp_pcb *tcp) {
   tcp_err(tcp, on_error);
 }
 
+// Gives an incoming connection a socket, which waits for `socket_accept`. Refuses it if too many are waiting.
 static err_t on_accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
   int waiting = 0;
   FOR_EACH_SOCKET(s) waiting += s->listener == listener;
@@ -141,6 +144,7 @@ static err_t on_accepted(void *listener, struct tcp_pcb *tcp, err_t error) {
 
 // Connecting
 
+// Connects a socket to a resolved address. Ends the socket with an error if the address is NULL or not allowed.
 static void connect_to(socket *s, const ip_addr_t *address) {
   if (!address) return mark_ended(s, NOT_FOUND);
   uint8_t first_octet = ip4_addr1(address);
@@ -155,13 +159,15 @@ static void connect_to(socket *s, const ip_addr_t *address) {
   if (result != ERR_OK) mark_ended(s, result == ERR_MEM ? NO_MEMORY : UNREACHABLE);
 }
 
-// A DNS query cannot be cancelled, so the socket that started it may have been closed.
+// Connects the socket that waits for this DNS query, if there is one. A query cannot be cancelled, so the socket that
+// started it may have been closed.
 static void on_resolved(const char *name, const ip_addr_t *address, void *query) {
   (void)name;
   pending_queries--;
   FOR_EACH_SOCKET(s) if (s->phase == RESOLVING && s->mark == (uintptr_t)query) connect_to(s, address);
 }
 
+// Looks up the host name in the socket's buffer, and connects the socket once the address is known.
 static void resolve(socket *s) {
   ip_addr_t address;
   s->phase = RESOLVING;

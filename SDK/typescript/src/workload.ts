@@ -116,6 +116,10 @@ export class WorkloadHandle {
     return await this.client.request("POST", route, { json: { replicas }, signal });
   }
 
+  /**
+   * Sends the action to each part of the workload. For parts that restart only after the response, it waits until the
+   * previous run is over.
+   */
   private async control(action: "start" | "stop" | "restart", options: WaitOptions): Promise<void> {
     const { signal } = options;
     for (const part of (await this.find(action, signal)).parts) {

@@ -18,6 +18,7 @@ public enum LinkTransform: Sendable, Equatable {
   /// Returns the type of the transformed value, or `nil` if the transform does not accept the type.
   public func result(of type: ValueType) -> ValueType? { apply(.zero(of: type))?.type }
 
+  /// Returns a numeric value as a double, or `nil` for any other type.
   private static func number(_ value: AutomatonValue) -> Double? {
     switch value {
     case .int32, .int64, .float32, .float64: value.asDouble

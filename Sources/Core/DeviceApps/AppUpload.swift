@@ -37,8 +37,9 @@ public final class AppUpload {
     part.uploadBytes += size
   }
 
-  deinit { release() }
+  deinit { freeModule() }
 
+  /// Copies the next bytes of the module into RAM, and adds them to its digest.
   public func append(_ bytes: [UInt8]) {
     UnsafeMutableRawBufferPointer(rebasing: module[receivedBytes...]).fill(with: bytes)
     digest.update(bytes)
@@ -49,9 +50,9 @@ public final class AppUpload {
   ///
   /// - Returns: The outcome of the installation, or `nil` if it is not finished yet.
   public func install() -> Outcome? {
-    guard let sink else { return begin() }
+    guard let sink else { return beginInstallation() }
     guard storedBytes < module.count else {
-      release()
+      freeModule()
       return sink.finish()
     }
     let slice = Array(module[storedBytes...].prefix(Self.sliceBytes))
@@ -62,11 +63,11 @@ public final class AppUpload {
   }
 
   /// Checks the module and its manifest, and starts the installation. Returns `nil` if the installation can go on.
-  private func begin() -> Outcome? {
+  private func beginInstallation() -> Outcome? {
     guard module.starts(with: [0, 0x61, 0x73, 0x6D]) else {
       return .refused(.parseError, "the body must be a WebAssembly module; install packages through the daemon")
     }
-    guard let manifest, let capabilities = Self.capabilities(manifest["capabilities"]) else {
+    guard let manifest, let capabilities = Self.capabilityMask(manifest["capabilities"]) else {
       return .refused(.parseError, "the manifest must be JSON of up to 4096 bytes, with a list of capabilities")
     }
     let name = name ?? manifest["name"].text ?? []
@@ -86,7 +87,8 @@ public final class AppUpload {
     return nil
   }
 
-  private func release() {
+  /// Frees the RAM that holds the module. Calling it again does nothing.
+  private func freeModule() {
     part.uploadBytes -= module.count
     module.baseAddress?.deallocate()
     module = UnsafeMutableRawBufferPointer(start: nil, count: 0)
@@ -117,7 +119,7 @@ public final class AppUpload {
 
   /// Returns the bit mask for a list of capability names, or `nil` if `names` is not a list. Unknown names grant
   /// nothing.
-  private static func capabilities(_ names: DataItem) -> Int64? {
+  private static func capabilityMask(_ names: DataItem) -> Int64? {
     guard let names = names == .null ? [] : names.list else { return nil }
     // Each name in the table is followed by its bit numbers, each written as one character counted from "0".
     let table = [UInt8](NativeTable.capabilities).pieces { $0 <= 0x20 }

@@ -87,6 +87,7 @@ final class Panel {
     readyAt = time
   }
 
+  /// Writes these rows of the canvas to the display, and returns whether that succeeded.
   private func send(rows: Range<Int>, of canvas: Canvas) -> Bool {
     func addressRange(_ first: Int, _ last: Int) -> [UInt8] {
       [first >> 8, first, last >> 8, last].map { UInt8(truncatingIfNeeded: $0) }
@@ -102,6 +103,7 @@ final class Panel {
       && send(.writePixels, pixels)
   }
 
+  /// Selects the display and sends a command with its parameters. Returns whether that succeeded.
   private func send(_ command: Command, _ parameters: [UInt8] = []) -> Bool {
     var parameters = parameters
     var code = [command.rawValue]

@@ -13,6 +13,7 @@ struct Request {
   private let query: [UInt8]
   private let lines: [[UInt8]]
 
+  /// Parses the request line and the headers. Throws the error response if they are not acceptable.
   init(_ head: [UInt8]) throws(Response) {
     // The number of separators is limited, because each piece between them needs an allocation.
     guard head.count(where: { $0 <= 0x20 || $0 == UInt8(ascii: "&") }) <= 256 else {
@@ -109,6 +110,7 @@ struct Response: Error {
     }
   }
 
+  /// The response as it is sent: the status line, the headers and the body.
   var bytes: [UInt8] {
     let json = JSONText.encode(body) + [10]
     return .text(

@@ -27,7 +27,8 @@ struct Routes {
     else { throw Response(401, "send the setting secret.http as Authorization: Bearer TOKEN") }
   }
 
-  /// Returns the phase in which the connection receives the body of this request.
+  /// Starts the upload of firmware or of an app if the request is one, and returns the phase in which the connection
+  /// receives the body.
   ///
   /// - Parameters:
   ///   - size: The size of the body, or of the file if the body is a form.
@@ -104,6 +105,7 @@ struct Routes {
 
   private func answer(_ outcome: Outcome) -> Response { Response(failure: outcome) ?? Response(Self.done) }
 
+  /// Starts, stops or removes the app that the request names, and returns the response.
   private func control(_ action: DataItem, _ request: Request) -> Response {
     guard let name = request.name else { return Response(400, "missing ?name") }
     var outcome = Outcome.done([:])
@@ -111,6 +113,7 @@ struct Routes {
     return answer(outcome)
   }
 
+  /// The installed apps, in the form of AkiraOS's list of apps.
   private var appList: DataItem {
     let all = DataItem.map(apps.description)["apps"].list ?? []
     return .list(
@@ -120,6 +123,7 @@ struct Routes {
       })
   }
 
+  /// Returns the state and the progress of a firmware update, in the form of AkiraOS's OTA status.
   private func status(of firmware: DataItem) -> DataItem {
     let progress = updates?.progress
     let isPending = firmware["state"] == "onTrial" || firmware["state"] == "ready"

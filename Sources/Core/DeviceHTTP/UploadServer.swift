@@ -25,10 +25,13 @@ public final class UploadServer: DevicePart {
     return [.text(sockets.exists ? "the HTTP server cannot listen on port 8080" : "secret.http needs a network")]
   }
 
+  /// Returns `false`, because this part handles no operation of the device protocol.
   public func handle(_ operation: DeviceOperation, _ arguments: DataItem, reply: @escaping (Outcome) -> Void) -> Bool {
     false
   }
 
+  /// Listens and serves connections while `secret.http` is set, and closes all sockets while it is not. Returns the
+  /// time at which a connection next needs a call, if any.
   public func advance(now: UInt64) -> UInt64? {
     guard isEnabled else {
       for socket in connections.map({ $0.socket }) + (listener.map { [$0] } ?? []) { sockets.close(socket) }

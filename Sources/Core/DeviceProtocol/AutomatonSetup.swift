@@ -31,8 +31,9 @@ public struct SensorChip: Sendable, Equatable {
 
   /// Whether the chip measures the quantity of this sensor channel.
   public func measures(_ channel: Int) -> Bool {
-    channel == Self.temperature || channel == Self.humidity && model != .tmp102
-      || channel == Self.pressure && model == .bme280
+    if channel == Self.humidity { return model != .tmp102 }
+    if channel == Self.pressure { return model == .bme280 }
+    return channel == Self.temperature
   }
 }
 
@@ -69,6 +70,7 @@ public struct PortBinding: Sendable, Equatable {
 
   public var isPin: Bool { kind == .pin || kind == .pinPulledUp || kind == .pinPulledDown }
 
+  /// Whether both bindings use the same pin, or the same channel of one kind.
   public func sharesHardware(with other: PortBinding) -> Bool {
     number == other.number && (kind == other.kind || isPin && other.isPin)
   }

@@ -27,6 +27,7 @@ public struct FactorySettings {
     }
   }
 
+  /// Writes the seed and the settings into the sector of the keys, without erasing it first.
   public func write(to flash: any Flash, _ layout: FlashLayout) throws(FlashError) {
     var writer = ByteWriter()
     writer.put16(seed)

@@ -31,6 +31,7 @@ public final class FirmwareUpload {
     return progress.received == received && progress.size == size
   }
 
+  /// Starts a transfer of this size in the updater, and clears the last failure.
   public func begin() -> Outcome {
     updates.outcome { () throws(FirmwareError) in
       _ = try updates.updater.begin(size: size, source: [])
@@ -40,6 +41,7 @@ public final class FirmwareUpload {
     }
   }
 
+  /// Passes the next bytes of the image to the updater. Fails if another transfer has replaced this one.
   public func write(_ bytes: [UInt8]) -> Outcome {
     do throws(FirmwareError) {
       guard isCurrent else { throw updates.failure ?? .busy }

@@ -71,6 +71,7 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
   }, [imageName, localImage]);
   useEffect(() => formElement.current?.querySelector<HTMLElement>("[aria-invalid=true]")?.focus(), [problem]);
 
+  /** Updates fields of the form, marks them as edited by the user, and clears an error that is about them. */
   function change(fields: Partial<Form>) {
     for (const key of Object.keys(fields)) editedFields.current.add(key);
     if (problem && problem.input.split(".")[0] in fields) setProblem(undefined);
@@ -100,7 +101,8 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
     }
     go("pods", form.name.trim());
   }
-  function preview() {
+  /** Returns the YAML of the form, or a YAML comment with the error if the form is not valid. */
+  function yamlPreview() {
     try {
       return yamlOf(manifestsOf(form, volumes));
     } catch (error) {
@@ -110,7 +112,7 @@ export function RunContainer({ image = "", onClose }: { image?: string; onClose:
 
   const listProps = { form, problem, onChange: change };
   const fileName = `${form.name.trim() || "container"}.yaml`;
-  const yaml = preview();
+  const yaml = yamlPreview();
   return (
     <FormDialog
       title="Run a container"

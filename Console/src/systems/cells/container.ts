@@ -179,6 +179,7 @@ function variableInputOf({ variables }: Form, field: string): string {
   return `variables.${Math.max(0, secretIndex)}`;
 }
 
+/** Returns the input of the form that a field of the route comes from. */
 function routeInputOf(field: string): string {
   if (field.includes(".tls")) return "issuer";
   return field.endsWith(".port") ? "routePort" : "host";

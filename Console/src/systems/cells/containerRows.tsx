@@ -83,6 +83,7 @@ function Rows<Row extends { id: number }>(props: RowsProps<Row>) {
 
 export const portRange = { type: "number", min: 1, max: 65535 };
 
+/** The editable list of published ports. */
 export function Ports({ form, problem, onChange }: ListProps) {
   return (
     <Rows
@@ -120,6 +121,7 @@ export function Ports({ form, problem, onChange }: ListProps) {
   );
 }
 
+/** The editable list of environment variables, whose values are plain text or come from secrets. */
 export function Variables({ form, problem, onChange }: ListProps) {
   const existingSecretKeys = useResources("Secret").flatMap((secret) =>
     Object.keys(specOf<{ data: object }>(secret).data ?? {}).map((key) => [secret.metadata.name, key])
@@ -165,6 +167,7 @@ export function Variables({ form, problem, onChange }: ListProps) {
   );
 }
 
+/** The editable list of volume mounts. */
 export function Volumes({ form, problem, onChange }: ListProps) {
   const existing = useResources("Volume").map(({ metadata }) => metadata.name);
   return (

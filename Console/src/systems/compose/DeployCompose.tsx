@@ -85,7 +85,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
   const [error, setError] = useState<unknown>();
   const [hasStartedDeploying, setStartedDeploying] = useState(false);
   const isOpen = useRef(true);
-  const outcome = useRef<HTMLDivElement>(null);
+  const outcomeElement = useRef<HTMLDivElement>(null);
   const change = (fields: Partial<Form>) => setForm((last) => ({ ...last, ...fields }));
   const command = commandOf(form);
 
@@ -99,7 +99,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     return () => void (isOpen.current = false);
   }, []);
   useEffect(() => {
-    if (error || plan && !isReviewing) outcome.current?.scrollIntoView({ block: "nearest" });
+    if (error || plan && !isReviewing) outcomeElement.current?.scrollIntoView({ block: "nearest" });
   }, [plan, error]);
 
   /** Asks the daemon for a plan, and goes on to the review unless there are errors or new variables to fill in. */
@@ -120,6 +120,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
     setActivity(undefined);
   }
 
+  /** Runs `compose up` and opens the project. If the new plan has errors, it returns to the editor instead. */
   async function deploy({ name }: Plan) {
     // If the dialog is closed meanwhile, the deployment continues and reports its progress in the corner.
     const onProgress = (text: string) => isOpen.current ? setActivity({ text, isDeploying: true }) : showProgress(text);
@@ -162,6 +163,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
   function showFinding({ file, line }: Finding) {
     setPosition({ index: Math.max(0, form.files.findIndex(({ path }) => path === file)), line });
   }
+  /** Sets whether services that are no longer in the file are deleted, and requests a new plan. */
   function chooseOrphans(removeOrphans: boolean) {
     change({ removeOrphans });
     review({ ...form, removeOrphans });
@@ -208,7 +210,7 @@ export function DeployCompose({ project, text, dropped, onClose }: Props) {
                 <Variables values={form.variables} onChange={(variables) => change({ variables })} />
               </>
             )}
-          <div className="stack compose-outcome" ref={outcome}>
+          <div className="stack compose-outcome" ref={outcomeElement}>
             {activity && <Notice tone="busy">{activity.text}…</Notice>}
             {awaitsApproval(error)
               ? <Notice tone="warn">Waiting for approval: {errorText(error)}. Deploy again once it is approved.</Notice>

@@ -28,11 +28,11 @@ export function FilesEditor(
   const file = files[index];
   const change = (fields: Partial<ProjectFile>) =>
     onChange(files.map((each) => each === file ? { ...each, ...fields } : each));
-  function add() {
+  function addEmptyFile() {
     onChange([...files, { path: files.some(({ path }) => path === ".env") ? "" : ".env", text: "" }]);
     onPosition({ index: files.length });
   }
-  function remove() {
+  function removeShownFile() {
     onChange(files.filter((each) => each !== file));
     onPosition({ index: index - 1 });
   }
@@ -54,7 +54,7 @@ export function FilesEditor(
           </Button>
         ))}
         <div className="row actions">
-          <Button icon={plus} onClick={add}>New file</Button>
+          <Button icon={plus} onClick={addEmptyFile}>New file</Button>
           <FileButton multiple onFiles={onFiles}>Open files</FileButton>
         </div>
       </div>
@@ -69,7 +69,7 @@ export function FilesEditor(
               onChange={({ target }) => change({ path: target.value })}
             />
           </Field>
-          <Button icon={trash} title="Remove this file" onClick={remove} />
+          <Button icon={trash} title="Remove this file" onClick={removeShownFile} />
         </div>
       )}
       {/* Escape lets Tab leave the editor, and must not close the dialog with the text in it. */}

@@ -85,7 +85,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   const tab = tabs.find((each) => each === rest[0]) ?? "status";
 
   /** Starts, stops or restarts the named services, or all services if none is named. */
-  async function send(action: Control, ...serviceNames: string[]) {
+  async function controlServices(action: Control, ...serviceNames: string[]) {
     if (isBusy) return;
     setBusy(true);
     const work = () =>
@@ -103,7 +103,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
             key={action}
             icon={icon}
             aria-busy={isBusy}
-            onClick={() => send(action)}
+            onClick={() => controlServices(action)}
           >
             {label(action)}
           </Button>
@@ -124,7 +124,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
             icon={icon}
             title={`${label(action)} ${service.name}`}
             aria-busy={isBusy}
-            onClick={() => send(action, service.name)}
+            onClick={() => controlServices(action, service.name)}
           />
         ))}
       </div>
@@ -154,6 +154,7 @@ export function ProjectPage({ project, rest, onUpdate }: { project: Project; res
   );
 }
 
+/** The Status tab, which lists the project's services and its other resources. */
 function Status({ project: { name, services, others }, columns }: { project: Project; columns: Column<Service>[] }) {
   useCommand(["compose", "-p", name, "ps"]);
   const empty = <Empty title="No services">Its volumes stay until they are deleted.</Empty>;
@@ -178,6 +179,7 @@ function Status({ project: { name, services, others }, columns }: { project: Pro
   );
 }
 
+/** Asks for confirmation, then removes the project as `aether compose down` does, optionally with its volumes. */
 function RemoveDialog({ project: { name, others }, onClose }: { project: Project; onClose: () => void }) {
   const [volumes, setVolumes] = useState(false);
   const volumeNames = others.filter(({ kind }) => kind === "Volume").map(({ metadata }) => metadata.name);

@@ -5,6 +5,7 @@ import { resourcesOf } from "@/data/store";
 import { type CellSpec, hostPortText } from "@/systems/cells/sections";
 import { Badge } from "@/ui";
 
+/** A Compose service, with the pod that runs it and its current state. */
 export interface Service {
   name: string;
   pod: Resource;
@@ -88,6 +89,7 @@ export function stateOf({ services }: Project): { summary: string; tone?: Tone }
   return { summary: `${running} of ${tones.length} running`, tone };
 }
 
+/** A badge with the summary of the project's state. */
 export function State({ project }: { project: Project }) {
   const { summary, tone } = stateOf(project);
   return <Badge tone={tone}>{summary}</Badge>;

@@ -15,6 +15,7 @@ type Step = Schemas["ComposeStep"];
 /** Receives a description of the step that is running. */
 export type ProgressHandler = (text: string) => void;
 
+/** Asks the daemon to plan a Compose command, without running it. */
 export const planOf = (json: Request) => client.call("POST /v1/compose/plans", { json });
 export const hasErrors = ({ findings }: Plan) => findings.some(({ severity }) => severity === "error");
 
@@ -84,9 +85,10 @@ async function runStep(step: Step, plan: Plan, onProgress: ProgressHandler): Pro
   }
 }
 
+/** Tells from the current state of a resource whether an action has taken effect on it. */
 type IsDone = (current: Resource) => boolean;
 
-/** Sends the request, and returns a function that tells whether it has taken effect. */
+/** Requests an action on the resource `before`, and returns a function that tells whether it has taken effect. */
 async function sendAction(action: "delete" | "start" | "stop" | "restart", before: Resource): Promise<IsDone> {
   if (action === "delete") {
     await client.delete(pluralOf(before), before.metadata.name);

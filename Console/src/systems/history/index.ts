@@ -5,6 +5,7 @@ import type { System } from "@/shell/registry";
 /** The kinds that get the Metrics tab. Apps have a tab of their own, with further counters. */
 const kinds = ["Cell", "Process", "Deployment", "Pod", "Job", "Machine", "Agent", "Node"];
 
+/** Registers the page of the host's metrics, and the Metrics tab of resources. */
 export const history: System = {
   pages: [{
     path: "host",

@@ -26,7 +26,7 @@ import {
 } from "@/ui";
 
 const healthRank = ({ health }: Workload) => Object.keys(healthTones).indexOf(health);
-const text = (value = "") => <span title={value}>{value}</span>;
+const textCell = (value = "") => <span title={value}>{value}</span>;
 /** Removes the registry from an image reference, since it would leave no room for the name and tag. */
 const shortImage = (image: string) => image.replace(/^[^/]*[.:][^/]*\/(library\/)?/, "");
 const shortPort = (port: string) => port.replace("->", " → ").replace(/\/tcp$/, "");
@@ -35,6 +35,7 @@ function Name({ kind, name, partOf }: Workload) {
   return <a className={partOf && "inner"} href={hrefOf({ kind, metadata: { name } })} title={name}>{name}</a>;
 }
 
+/** Shows a workload's state as a badge, and how many replicas are ready if it has several. */
 function State({ state, health, ready = 0, desired = 0, message }: Workload) {
   return (
     <span title={message}>
@@ -69,7 +70,7 @@ const columns: Column<Workload>[] = [
     title: "Ports",
     width: 190,
     from: 1000,
-    cell: ({ ports }) => text(ports.map(shortPort).join(", ")),
+    cell: ({ ports }) => textCell(ports.map(shortPort).join(", ")),
     sortBy: ({ ports }) => ports[0],
   },
   {
@@ -107,7 +108,7 @@ const columns: Column<Workload>[] = [
     cell: ({ createdAt }) => <Age of={createdAt} />,
     sortBy: ({ createdAt }) => ageOrder(createdAt),
   },
-  { title: "Message", from: 1100, cell: ({ message }) => text(message) },
+  { title: "Message", from: 1100, cell: ({ message }) => textCell(message) },
 ];
 
 /** Puts failed and degraded workloads first, and each inner row below the workload that it belongs to. */

@@ -67,6 +67,7 @@ export default function BackupSummary({ resource }: ResourceProps) {
   );
 }
 
+/** Lists the snapshots in the backup's repository, newest first, each with a button to restore from it. */
 function Snapshots({ resource }: ResourceProps) {
   const { lastRun } = statusOf<"backups">(resource);
   const version = `${resource.metadata.generation} ${lastRun?.id}`;

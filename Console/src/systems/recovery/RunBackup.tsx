@@ -3,6 +3,7 @@ import type { ResourceProps } from "@/shell/registry";
 import { bytes, FormDialog, toast } from "@/ui";
 import { useProgress } from "./progress";
 
+/** A dialog that asks for confirmation, then runs a backup and shows its progress. */
 export default function RunBackup({ resource, onClose }: ResourceProps & { onClose: () => void }) {
   const { post, progress } = useProgress(resource);
   const run = async () => {

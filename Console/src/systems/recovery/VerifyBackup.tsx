@@ -2,6 +2,7 @@ import type { ResourceProps } from "@/shell/registry";
 import { FormDialog, toast } from "@/ui";
 import { useProgress } from "./progress";
 
+/** A dialog that asks for confirmation, then checks the backup's repository and shows the progress. */
 export default function VerifyBackup({ resource, onClose }: ResourceProps & { onClose: () => void }) {
   const { post, progress } = useProgress(resource);
   const { name } = resource.metadata;

@@ -9,6 +9,7 @@ import type { System } from "@/shell/registry";
 
 const forAdministrators = { needs: "get", when: () => session.isAdministrator } as const;
 
+/** Registers the Trash page, and the views and actions of backups. */
 export const recovery: System = {
   pages: [{ path: "trash", title: "Trash", icon: trash, section: "Storage", component: lazy(() => import("./Trash")) }],
   kinds: {

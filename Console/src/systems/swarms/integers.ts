@@ -1,16 +1,17 @@
 import { parse, parseDocument, visit } from "yaml";
 
 /** Returns the digits of a decimal number before its exponent, without leading zeros. */
-function digits(number: string): string {
+function significantDigits(number: string): string {
   return number.replace(/e.*/i, "").replace(/\D/g, "").replace(/^0+/, "");
 }
 
 /** Whether a number of at least 2⁵³ spells out its integer part, and `JSON.stringify` would write other digits. */
 function losesDigits(number: string): boolean {
   const magnitude = Math.abs(Number(number));
-  const written = digits(number);
-  if (!(magnitude >= 2 ** 53 && magnitude <= Number(`1e${written.length}`))) return false;
-  return digits(String(magnitude)).padEnd(written.length, "0") !== written;
+  const written = significantDigits(number);
+  const isLargeAndSpelledOut = magnitude >= 2 ** 53 && magnitude <= Number(`1e${written.length}`);
+  if (!isLargeAndSpelledOut) return false;
+  return significantDigits(String(magnitude)).padEnd(written.length, "0") !== written;
 }
 
 /** Reads YAML, and refuses a number that would become another integer. */

@@ -21,7 +21,7 @@ bool chip_serial_send(uint32_t line, uint8_t byte) {
   return true;
 }
 
-// This UART raises its interrupts only once for each byte, so they can stay enabled.
+// Does nothing. This UART raises its interrupts only once for each byte, so they can stay enabled.
 void chip_serial_listen(uint32_t line, bool can_receive, bool has_more) { (void)line, (void)can_receive, (void)has_more; }
 
 void serial_interrupt(void) {

@@ -52,6 +52,7 @@ static bool await_event(volatile uint32_t *event) {
   return has_happened;
 }
 
+// Starts an I2C write and sends the bytes, without a stop condition.
 static bool send(const uint8_t *bytes, size_t count) {
   TWI0_SHORTS = 0;
   TWI0_TASKS_STARTTX = 1;
@@ -62,7 +63,7 @@ static bool send(const uint8_t *bytes, size_t count) {
   return true;
 }
 
-// The bus is suspended after each byte, and stopped after the last.
+// Reads `count` bytes from the I2C device. The bus is suspended after each byte, and stopped after the last.
 static bool receive(uint8_t *bytes, size_t count) {
   for (size_t i = 0; i < count; i++) {
     TWI0_SHORTS = i + 1 < count ? TWI0_SHORTS_BB_SUSPEND : TWI0_SHORTS_BB_STOP;

@@ -22,7 +22,8 @@ static void start_time(void) {
   await_set(&CLOCK_EVENTS_HFCLKSTARTED, 1, 10);
 }
 
-// The watchdog keeps running across a software reset, and cannot be configured while it runs.
+// Starts the watchdog unless it is running, and feeds it. The watchdog keeps running across a software reset, and
+// cannot be configured while it runs.
 static void start_watchdog(void) {
   WDT_INTENSET = WDT_INTENSET_TIMEOUT;
   if (!WDT_RUNSTATUS) {
@@ -53,7 +54,8 @@ static void start_serial(void) {
   enable_interrupt(UARTE0_UART0_IRQn);
 }
 
-// This is needed because the watchdog's interrupt cannot preempt a handler that hangs.
+// Returns whether the watchdog caused the last reset, and clears the reset reasons. This is needed because the
+// watchdog's interrupt cannot preempt a handler that hangs.
 bool chip_was_reset_by_watchdog(void) {
   bool was_watchdog = POWER_RESETREAS & POWER_RESETREAS_DOG;
   POWER_RESETREAS = ~0u;

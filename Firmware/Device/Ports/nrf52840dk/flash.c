@@ -22,6 +22,7 @@ static bool command(uint8_t code, uint32_t address, size_t count) {
   return succeeded;
 }
 
+// Polls the external flash until it is no longer busy. Returns false after a timeout or a failed transfer.
 static bool await_idle(void) {
   uint64_t deadline = port_milliseconds() + BUSY_MS_MAX;
   while (command(READ_STATUS, 0, 2) && port_milliseconds() < deadline)

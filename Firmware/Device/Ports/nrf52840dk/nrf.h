@@ -29,4 +29,5 @@ void pin_drive(uint32_t pin, bool is_high);
 void spi_start(uint32_t instance, uint32_t clock_pin, uint32_t out_pin, uint32_t in_pin);
 // Sends the bytes and replaces them with the bytes received. They must be in RAM.
 bool spi_exchange(uint32_t instance, uint8_t *bytes, size_t count);
+// Sets up the pins and the SPI bus of the external flash, and wakes it up.
 void flash_start(void);

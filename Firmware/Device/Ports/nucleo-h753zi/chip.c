@@ -11,7 +11,7 @@ enum { WATCHDOG_START = 0xCCCC, WATCHDOG_UNLOCK = 0x5555, WATCHDOG_RELOAD = 0xAA
 
 static uint64_t now;
 
-// TIM2 counts milliseconds in 32 bits.
+// Starts TIM2, which counts milliseconds in 32 bits.
 static void start_time(void) {
   enable_clock(&RCC_APB1LENR, RCC_APB1LENR_TIM2EN);
   TIM2_PSC = CLOCK_HZ / 1000 - 1;
@@ -44,7 +44,8 @@ static void start_serial(void) {
   enable_interrupt(USART3_IRQn);
 }
 
-// The first write to PWR_CR3 confirms the internal regulator as the supply, and ends the power-on state.
+// Selects the power supply and waits until it is ready. The first write to PWR_CR3 confirms the internal regulator as
+// the supply, and ends the power-on state.
 void chip_power_up(void) {
   PWR_CR3 = PWR_CR3_LDOEN;
   for (int attempt = 0; attempt < 10000 && !(PWR_CSR1 & PWR_CSR1_ACTVOSRDY); attempt++) {

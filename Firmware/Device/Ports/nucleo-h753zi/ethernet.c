@@ -23,7 +23,7 @@ static uint32_t read_phy(uint32_t number) {
   return await_clear(&ETH_MACMDIOAR, ETH_MACMDIOAR_MB, 10) ? ETH_MACMDIODR : 0;
 }
 
-// The PHY negotiates by itself, and the MAC must be told the result.
+// Sets the MAC's speed and duplex mode. The PHY negotiates them by itself, and the MAC must be told the result.
 static void apply_link_mode(void) {
   uint32_t common = read_phy(PHY_ADVERTISED) & read_phy(PHY_PARTNER);
   bool is_fast = common & (FULL_100 | HALF_100);

@@ -44,16 +44,19 @@ static void begin_operation(uint32_t physical, uint32_t operation) {
   synchronize();
 }
 
+// Waits until the bank's operation has finished, and returns whether it has succeeded.
 static bool await_operation(uint32_t physical) {
   synchronize();
   return await_clear(&BANK(FLASH_SR1, physical), FLASH_SR_QW, BUSY_MS_MAX) && !(BANK(FLASH_SR1, physical) & ERRORS);
 }
 
+// Deselects the bank's operation, and locks the bank against writes.
 static void lock(uint32_t physical) {
   BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE;
   BANK(FLASH_CR1, physical) = FLASH_CR_PSIZE | FLASH_CR_LOCK;
 }
 
+// Programs whole flash words, padded with 0xFF, and returns whether they read back correctly.
 static bool program(uint32_t physical, const uint8_t *bytes, size_t count) {
   bool succeeded = physical % JOURNAL_WORD_SIZE == 0;
   begin_operation(physical, FLASH_CR_PG);
@@ -85,6 +88,8 @@ bool journal_read_flash(uint32_t offset, void *bytes, size_t count) { return rea
 bool journal_program_flash(uint32_t offset, const void *bytes, size_t count) { return program(JOURNAL_START + offset, bytes, count); }
 bool journal_erase_flash(uint32_t offset) { return erase(JOURNAL_START + offset); }
 
+// Loads the journal into RAM.
+//
 // Flashing the board does not erase the journal. But each file of `aether device image` has a different seed in the
 // sector of the keys, and that sector is the journal's owner, so a newly flashed board finds the journal empty.
 void flash_start(void) { journal_open(JOURNAL_CONTENT, (const void *)(FLASH_ADDRESS + KEYS_OFFSET), SECTOR_SIZE); }

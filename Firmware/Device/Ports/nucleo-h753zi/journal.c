@@ -33,6 +33,8 @@ static uint32_t add_to_checksum(uint32_t checksum, const void *bytes, size_t cou
   return checksum;
 }
 
+// Returns the checksum of the fields of a header that follow `checksum`, to which the bytes of the record are then
+// added.
 static uint32_t checksum_of(const header *h) { return add_to_checksum(salt, &h->generation, sizeof *h - sizeof h->checksum); }
 
 static bool is_erased(const uint8_t *bytes, size_t count) {
@@ -94,6 +96,7 @@ void journal_open(uint8_t *memory, const void *owner, size_t owner_size) {
   load();
 }
 
+// Writes a record with a range of `content` to the flash at `at`. `number` is the generation of the block.
 static bool program_record(uint32_t at, uint32_t number, uint32_t offset, uint32_t count) {
   struct {
     header h;

@@ -11,7 +11,9 @@ enum { JOURNAL_SIZE = 112 << 10, JOURNAL_SECTOR_SIZE = 4096, JOURNAL_BLOCK_SIZE 
 // Loads the journal into `content`, which has JOURNAL_SIZE bytes and from which callers then read. Records that were
 // written with another `owner` are ignored.
 void journal_open(uint8_t *content, const void *owner, size_t owner_size);
+// Changes a range of the content and stores the change. Returns false if it could not be stored.
 bool journal_write(uint32_t offset, const void *bytes, size_t count);
+// Fills the sector at `offset` with 0xFF and stores the change. Returns false if it could not be stored.
 bool journal_erase(uint32_t offset);
 
 // The port implements the remaining functions. Their offsets count from the first block.

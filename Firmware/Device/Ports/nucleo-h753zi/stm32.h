@@ -19,5 +19,6 @@ static inline void enable_clock(volatile uint32_t *clocks, uint32_t bits) {
 
 // Connects a pin to the peripheral with that alternate function.
 void pin_connect(uint32_t pin, uint32_t function, bool is_open_drain);
+// Loads the journal into RAM.
 void flash_start(void);
 void ethernet_interrupt(void);

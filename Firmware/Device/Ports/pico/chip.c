@@ -33,7 +33,7 @@ void chip_interrupt(uint32_t number) {
 }
 
 bool chip_was_reset_by_watchdog(void) { return watchdog_enable_caused_reboot(); }
-// The watchdog does the reset, because the processor's own reset request would leave the pins as they are.
+// Resets the chip with the watchdog, because the processor's own reset request would leave the pins as they are.
 void chip_reset(void) { watchdog_reboot(0, 0, 0); }
 void port_feed_watchdog(void) { watchdog_update(); }
 uint64_t port_milliseconds(void) { return time_us_64() / 1000; }
@@ -48,8 +48,8 @@ void port_noise(uint8_t bytes[16]) {
 
 void port_flash_read(uint32_t offset, void *bytes, size_t count) { memcpy(bytes, (const void *)(FLASH_ADDRESS + offset), count); }
 
-// The SDK programs whole pages, so the rest of a page is filled with 0xFF, which changes nothing. Interrupts are
-// masked, because their handlers are in the flash.
+// Programs the bytes, and returns whether they read back correctly. The SDK programs whole pages, so the rest of a page
+// is filled with 0xFF, which changes nothing. Interrupts are masked, because their handlers are in the flash.
 bool port_flash_write(uint32_t offset, const void *bytes, size_t count) {
   for (size_t done = 0, part; done < count; done += part) {
     uint8_t page[FLASH_PAGE_SIZE];

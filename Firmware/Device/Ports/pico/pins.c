@@ -82,7 +82,7 @@ bool port_pulses_set(uint32_t channel, uint32_t hertz, uint32_t duty) {
   return true;
 }
 
-// The timeout is twice the time that the bytes take, plus 10 ms.
+// Returns the timeout for an I2C transfer of `count` bytes, which is twice the time that they take, plus 10 ms.
 static uint32_t timeout_us_for(size_t count) { return 10000 + 180 * count; }
 
 bool port_i2c_transfer(uint8_t address, const uint8_t *sent, size_t sent_count, uint8_t *received, size_t received_count) {

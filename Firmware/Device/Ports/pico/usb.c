@@ -14,7 +14,7 @@ enum { STRING_LANGUAGES, STRING_MAKER, STRING_PRODUCT, STRING_SERIAL, STALL_MS =
 
 static char serial_number[2 * FLASH_UNIQUE_ID_SIZE_BYTES + 1];
 
-// TinyUSB does not need to register its interrupt handler, because `chip_interrupt` calls it.
+// Does nothing. TinyUSB does not need to register its interrupt handler, because `chip_interrupt` calls it.
 void __wrap_irq_add_shared_handler(void) {}
 
 const uint8_t *tud_descriptor_device_cb(void) {
@@ -58,7 +58,8 @@ const uint16_t *tud_descriptor_string_cb(uint8_t index, uint16_t language) {
   return string;
 }
 
-static void start(void) {
+// Derives the USB serial number from the flash's unique ID, and starts TinyUSB.
+static void start_usb(void) {
   uint8_t number[FLASH_UNIQUE_ID_SIZE_BYTES];
   mask_interrupts();
   flash_get_unique_id(number);
@@ -69,7 +70,7 @@ static void start(void) {
 
 size_t port_serial_read(uint32_t line, uint8_t *bytes, size_t count) {
   (void)line;
-  if (!tud_inited()) start();
+  if (!tud_inited()) start_usb();
   tud_task();
   size_t done = tud_cdc_read(bytes, count);
   if (tud_cdc_available()) was_interrupted = true;
@@ -97,6 +98,7 @@ void port_serial_write(uint32_t line, const uint8_t *bytes, size_t count) {
   for (size_t done = 0; done < count && await_room(1); tud_cdc_write_flush()) done += tud_cdc_write(bytes + done, count - done);
 }
 
+// Waits until the output is sent, and then disconnects from the USB host.
 void serial_drain(void) {
   // The last packet leaves the buffer before the host has fetched it.
   if (await_room(CFG_TUD_CDC_TX_BUFSIZE)) delay(10);

@@ -130,6 +130,7 @@ def exact_json(field: str, content: object) -> str:
 
 
 def utf8(field: str, text: str) -> bytes:
+    """Encodes text as UTF-8, and raises ApiError for `field` if it contains an unpaired surrogate."""
     try:
         return text.encode()
     except UnicodeEncodeError:

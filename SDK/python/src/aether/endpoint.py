@@ -74,6 +74,7 @@ def local_daemon_url(token: str | None) -> str:
 
 
 def set_tcp_options(opened: socket.socket) -> None:
+    """Turns off Nagle's algorithm, and turns on keepalive probes."""
     opened.setsockopt(socket.IPPROTO_TCP, socket.TCP_NODELAY, 1)
     opened.setsockopt(socket.SOL_SOCKET, socket.SO_KEEPALIVE, 1)
     if idle := getattr(socket, "TCP_KEEPIDLE", None):
@@ -81,6 +82,7 @@ def set_tcp_options(opened: socket.socket) -> None:
 
 
 def tls_context(token: str | None, ca: File | None, cert: File | None, key: File | None) -> ssl.SSLContext:
+    """Returns a context that trusts `ca`, or else the token's CA, or else the system's, and presents `cert` if set."""
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
     field = "ca"
     try:

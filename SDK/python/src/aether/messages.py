@@ -65,11 +65,15 @@ class Exit:
 
 @dataclass(frozen=True)
 class RunResult(Exit):
+    """How a command has ended, and its output as text."""
+
     stdout: str
     stderr: str
 
 
 class Change(TypedDict):
+    """An event of a watch, which says that a resource was created, updated or deleted."""
+
     type: Literal["created", "updated", "deleted"]
     resource: Resource
     revision: int
@@ -92,6 +96,8 @@ WatchEvent: TypeAlias = Change | Reset | Synced
 
 
 class TurnMark(TypedDict):
+    """Says that an agent's turn has started or was cancelled."""
+
     type: Literal["turn_start", "cancelled"]
 
 

@@ -77,6 +77,7 @@ def send_request(
 
 
 def open_socket(endpoint: Endpoint) -> socket.socket:
+    """Connects to the daemon, and returns the plain socket, on which TLS has not been started."""
     if endpoint.tls:
         opened = socket.create_connection((endpoint.host, endpoint.port), CONNECT_SECONDS)
         set_tcp_options(opened)
@@ -112,6 +113,7 @@ def send_message(websocket: WebSocket, message: bytes) -> None:
 
 
 def close_websocket(websocket: WebSocket, last_message: str | None = None) -> None:
+    """Sends `last_message`, if any, and closes the WebSocket."""
     with websocket, contextlib.suppress(WebSocketException):
         if last_message:
             websocket.send(last_message)

@@ -23,6 +23,7 @@ struct Censors {
     if now - since > timeout, !members.contains(primary) { members.append(primary) }
   }
 
+  /// Bars all censors that have been recorded so far.
   mutating func beginEpoch() { barred = members }
 
   /// Forgets all censors once the primaries of the views before `target` form a weak quorum.

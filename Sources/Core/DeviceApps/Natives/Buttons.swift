@@ -46,6 +46,7 @@ extension Guest {
   /// Whether this app receives input. While an app owns the screen, no other app does.
   private var getsInput: Bool { ownsScreen || part.painter?.guest?.ownsScreen != true }
 
+  /// Queues a button event if the app reads buttons and receives input. A full queue drops its oldest event.
   fileprivate func queueEvent(button: Int, isPressed: Bool) {
     guard getsInput, let count = buttonEvents?.count else { return }
     if count == Buttons.eventsMax { buttonEvents?.removeFirst() }

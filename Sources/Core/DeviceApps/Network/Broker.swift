@@ -39,6 +39,7 @@ final class AppBroker {
 struct TopicFilter: Equatable {
   let text: [UInt8]
 
+  /// Returns `nil` if the text is empty, has more than 256 bytes, or has a control character or a misplaced wildcard.
   init?(_ text: [UInt8]) {
     self.text = text
     guard (1...256).contains(text.count), text.allSatisfy({ $0 >= 0x20 && $0 != 0x7F }) else { return nil }

@@ -72,6 +72,7 @@ final class MQTTClient {
     }
   }
 
+  /// Sends a message. With a QoS above 0, it is kept until the broker has acknowledged it.
   func publish(_ payload: [UInt8], to topic: [UInt8], qos: UInt8, isRetained: Bool) throws(Errno) {
     guard topic.count + payload.count <= Self.messageBytesMax else { throw .messageSize }
     guard isConnected else { throw .notConnected }
@@ -88,6 +89,7 @@ final class MQTTClient {
     if isConnected { send(Header.subscribe, nextIdentifier() + lengthPrefixed(filter) + [0]) }
   }
 
+  /// Disconnects and drops buffered bytes. Unacknowledged messages are kept, and `advance` connects again.
   func close() {
     if isConnected { send(Header.disconnect, []) }
     if let socket { sockets.close(socket) }
@@ -210,6 +212,7 @@ final class MQTTClient {
     return nil
   }
 
+  /// Queues a packet with this first byte and body, and sends as much as the socket accepts.
   private func send(_ header: UInt8, _ body: [UInt8]) {
     let low = UInt8(body.count & 0x7F)
     let high = UInt8(body.count >> 7)

@@ -38,7 +38,9 @@ struct NetworkPolicy {
   /// Whether the app may bind to this port. A privileged port must be listed explicitly.
   func allows(listeningOn port: UInt16) -> Bool {
     guard !deniesAll else { return false }
-    return ports.contains(port) || (port == 0 || port >= 1024) && (ports.isEmpty || ports.contains(0))
+    if ports.contains(port) { return true }
+    let isUnprivileged = port == 0 || port >= 1024
+    return isUnprivileged && (ports.isEmpty || ports.contains(0))
   }
 
   /// Whether a host name matches a pattern, in which `*` stands for any text.

@@ -35,6 +35,7 @@ struct Ring {
     range.map { memory[position(2 + $0)] }
   }
 
+  /// Marks the next message as read, so that the app can reuse its space.
   mutating func removeMessage(of length: Int, from memory: UnsafeMutableRawBufferPointer) {
     hostCounter &+= UInt32(2 + length)
     memory.storeBytes(of: hostCounter.littleEndian, toByteOffset: Int(address) + 4, as: UInt32.self)
@@ -45,6 +46,7 @@ struct Ring {
     Int(capacity - (try usedBytes(isWrittenByHost: true, memory))) - 2
   }
 
+  /// Appends a message for the app to read. The caller must have checked that it fits.
   mutating func add(_ message: [UInt8], to memory: UnsafeMutableRawBufferPointer) {
     let length = [UInt8(truncatingIfNeeded: message.count), UInt8(message.count >> 8)]
     for (offset, byte) in (length + message).enumerated() { memory[position(offset)] = byte }

@@ -31,7 +31,11 @@ struct AppNetwork {
     }
 
     /// Whether the stream can send. That includes TCP after the peer has closed its side, and UDP that is only bound.
-    var canSend: Bool { phase == .open || phase == .ended && !isUDP || phase == .idle && isUDP && port != nil }
+    var canSend: Bool {
+      let isEndedTCP = phase == .ended && !isUDP
+      let isBoundUDP = phase == .idle && isUDP && port != nil
+      return phase == .open || isEndedTCP || isBoundUDP
+    }
   }
 
   var streams: [Stream] = []
@@ -164,6 +168,7 @@ extension Guest {
 
   // MARK: Transfer
 
+  /// Transfers data between the sockets and the rings of all streams, and queues the resulting events.
   func pumpStreams() {
     network.isBusy = false
     for stream in network.streams { pump(stream) }
@@ -203,6 +208,8 @@ extension Guest {
     return sent
   }
 
+  /// Accepts waiting connections as new streams, and queues an event for each. A connection is closed if no socket is
+  /// free for it.
   private func accept(_ stream: AppNetwork.Stream, _ listener: Int32) throws(Errno) {
     // An app that listened on the port for uploads would receive the token of the HTTP server.
     if stream.port == AppUpload.port, part.device.setting("secret.http") != nil { throw .inUse }

@@ -3,6 +3,7 @@ import DeviceProtocol
 
 /// The inputs of one automaton that follow pins and sensors, and the outputs that drive pins.
 final class BoundPorts {
+  /// A bound variable, with the state of its hardware.
   private struct Port {
     let binding: PortBinding
     let variable: Name
@@ -48,6 +49,7 @@ final class BoundPorts {
     return lines
   }
 
+  /// Whether the variable with this index is bound to hardware.
   func contains(_ variable: Int) -> Bool { ports.contains { $0.binding.variable == variable } }
 
   /// Returns a variable whose pin or channel the other automaton also uses. Two inputs do not conflict.
@@ -85,6 +87,9 @@ final class BoundPorts {
     return readings
   }
 
+  /// Reads the pin, analog channel or sensor of a binding. Returns `nil` if that fails.
+  ///
+  /// - Parameter configuresPin: Whether to configure a pin as an input first.
   private func measure(_ binding: PortBinding, configuresPin: Bool) -> AutomatonValue? {
     switch binding.kind {
     case .pin, .pinPulledUp, .pinPulledDown:

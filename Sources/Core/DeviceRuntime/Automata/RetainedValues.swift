@@ -21,11 +21,13 @@ struct RetainedValues {
     /// The time at which the pending change may be written, or `.max` if no change is pending.
     private(set) var deadline = UInt64.max
 
+    /// Schedules a write for the earliest time that the delay and the rate limit allow.
     mutating func noteChange(at now: UInt64) {
       let credit = Self.interval * (Self.burst - 1)
       deadline = min(deadline, max(now + Self.delay, fullAt > credit ? fullAt - credit : 0))
     }
 
+    /// Clears the pending change. The write uses up a token only if this bucket's deadline had come.
     mutating func noteWrite(at now: UInt64) {
       if now >= deadline { fullAt = max(fullAt, now) + Self.interval }
       deadline = .max
@@ -79,6 +81,7 @@ struct RetainedValues {
     return nil
   }
 
+  /// Reads a value for each retained variable, and sets it in the engine unless the variable is in `skipped`.
   private func load(_ reader: inout ByteReader, into engine: Engine, at time: Int64, except skipped: [Name]) {
     for variable in variables {
       guard let value = try? reader.longValue() else { break }
@@ -123,6 +126,7 @@ struct RetainedValues {
     zip(variables, stored).contains { !$1.isSame(engine.ownValue($0)) }
   }
 
+  /// Writes the run, the engine's time and the retained values to one of the automaton's files.
   private func write(_ engine: Engine, to companion: AutomataPart.Companion) -> Outcome {
     var writer = ByteWriter()
     writer.put(run)

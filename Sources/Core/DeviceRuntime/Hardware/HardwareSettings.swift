@@ -3,7 +3,9 @@ import DeviceProtocol
 
 /// Parses the settings that describe what is wired to a board. Each of them is a comma-separated list.
 extension [UInt8] {
+  /// The comma-separated items of the text.
   fileprivate var items: [[UInt8]] { isEmpty ? [] : pieces { $0 == UInt8(ascii: ",") } }
+  /// The pin number that the text gives in decimal, or `nil` if it is not a number up to 65535.
   fileprivate var pin: Int? { decimal.flatMap { $0 <= 0xFFFF ? Int($0) : nil } }
 
   /// The I2C address that the text gives in decimal, or in hexadecimal after `0x`. It is `nil` for reserved addresses.
@@ -15,6 +17,7 @@ extension [UInt8] {
 }
 
 extension SensorChip {
+  /// Describes the valid values of the setting `sensors`, for error messages.
   static var accepted: StaticString {
     "a list of bme280, sht3x, sht4x and tmp102, each with an optional @ADDRESS, such as @0x77"
   }
@@ -37,6 +40,7 @@ extension SensorChip {
 
 /// An item of the setting `buttons`. Its position in the list is the number of the button.
 public struct ButtonWiring {
+  /// Describes the valid values of the setting `buttons`, for error messages.
   static var accepted: StaticString {
     "a list of up to 32 pins, each with :high if its button does not connect to ground"
   }
@@ -63,6 +67,7 @@ public struct ButtonWiring {
 public struct DisplayWiring {
   public enum Model: UInt8 { case st7735, st7789, ili9341 }
 
+  /// Describes the valid values of the setting `display`, for error messages.
   static var accepted: StaticString {
     "st7735, st7789 or ili9341 and its pins CS, DC and RESET, such as st7735,17,20,21"
   }
@@ -71,6 +76,7 @@ public struct DisplayWiring {
   /// The pins for chip select, data/command and reset, in this order.
   public var pins: [Int]
 
+  /// Parses the setting `display`. Returns `nil` if it is not valid.
   public init?(_ text: [UInt8]) {
     let names: [StaticString] = ["st7735", "st7789", "ili9341"]
     let items = text.items

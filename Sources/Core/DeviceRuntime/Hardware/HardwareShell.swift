@@ -2,6 +2,7 @@ import DataItems
 
 /// The shell commands `pins`, `i2c` and `spi`. Each appends its text to `output` and returns an exit status.
 extension Device {
+  /// Runs `pins`, which lists, configures, reads or writes pins, sets PWM, or reads an analog channel or a sensor.
   func pins(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
     let hardware = board.peripherals
     if verb.spells("list"), operands.isEmpty {
@@ -34,6 +35,7 @@ extension Device {
     return 0
   }
 
+  /// Runs `i2c scan`, which prints the addresses that answer, or `i2c transfer`, which prints the bytes read.
   func i2c(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
     let bus = board.peripherals
     guard bus.hasI2C else { return fail(.text("the board has no I2C bus"), &output) }
@@ -56,6 +58,7 @@ extension Device {
     return printHex(answer, &output)
   }
 
+  /// Runs `spi transfer`, which exchanges bytes while a chip select pin is low, and prints the bytes received.
   func spi(_ verb: [UInt8], _ operands: [[UInt8]], _ output: inout [UInt8]) -> Int32 {
     guard verb.spells("transfer"), operands.count == 2, let pin = operands[0].decimal.flatMap({ Int(exactly: $0) }),
       var bytes = operands[1].unhexed
@@ -70,6 +73,7 @@ extension Device {
     return succeeded ? printHex(bytes, &output) : fail(.text("the transfer failed"), &output)
   }
 
+  /// Appends the bytes to `output` as a line of hex digits, and returns the exit status 0.
   private func printHex(_ bytes: [UInt8], _ output: inout [UInt8]) -> Int32 {
     output.add(hex: bytes)
     if !bytes.isEmpty { output.append(10) }

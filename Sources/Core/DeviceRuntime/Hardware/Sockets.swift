@@ -18,13 +18,15 @@ open class Sockets {
   /// The board's IPv4 address in dotted decimal form.
   open var address: [UInt8]? { nil }
 
+  /// Opens a TCP or UDP socket, and returns its number.
   open func open(isUDP: Bool) -> Int32 { Self.noDevice }
   open func connect(_ socket: Int32, to host: [UInt8], port: UInt16) -> Int32 { Self.noDevice }
   open func bind(_ socket: Int32, port: UInt16) -> Int32 { Self.noDevice }
   open func listen(_ socket: Int32) -> Int32 { Self.noDevice }
+  /// Returns the socket of a connection that waits at a listening socket, or ``tryAgain`` if there is none.
   open func accept(_ socket: Int32) -> Int32 { Self.noDevice }
   open func state(of socket: Int32) -> State { .ended(error: -Self.noDevice) }
-  /// Returns the number of bytes that the socket has accepted.
+  /// Sends as many of the bytes as the socket accepts, and returns their number.
   open func send(_ socket: Int32, _ bytes: [UInt8]) -> Int32 { Self.noDevice }
   /// Returns the number of bytes that have arrived, or the size of the next datagram.
   open func available(_ socket: Int32) -> Int { 0 }

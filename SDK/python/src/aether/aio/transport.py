@@ -154,7 +154,10 @@ async def abort_sockets(sockets: list[socket.socket]) -> None:
 
 
 async def send_without_retry(request: aiohttp.ClientRequest, send: aiohttp.ClientHandlerType) -> Response:
-    """Hides aiohttp's errors from it, since it would repeat a request that the daemon may have carried out."""
+    """Sends a request, and turns network errors into ApiError before aiohttp sees them.
+
+    Otherwise aiohttp would repeat a request that the daemon may have carried out.
+    """
     with translating_network_errors():
         return await send(request)
 
@@ -176,6 +179,7 @@ def payload(body: AsyncBody | None) -> object:
 
 
 async def chunks_of(body: Any) -> AsyncIterator[bytes]:
+    """Yields the bytes of a body that is an iterable, an asynchronous iterable or a file."""
     if isinstance(body, AsyncIterable):
         async for chunk in body:
             yield chunk
@@ -189,6 +193,7 @@ async def chunks_of(body: Any) -> AsyncIterator[bytes]:
 
 
 async def open_socket(endpoint: Endpoint) -> socket.socket:
+    """Connects to the daemon, and returns the plain socket, on which TLS has not been started."""
     loop = asyncio.get_running_loop()
     if endpoint.tls:
         transport, _ = await loop.create_connection(asyncio.Protocol, endpoint.host, endpoint.port)
@@ -222,6 +227,8 @@ async def send_message(websocket: WebSocket, message: bytes) -> None:
 
 
 async def close_websocket(websocket: WebSocket, last_message: str | None = None) -> None:
+    """Sends `last_message`, if any, and closes the WebSocket. It aborts the connection if that takes too long."""
+
     async def close() -> None:
         if last_message:
             await websocket.send(last_message)
