@@ -35,6 +35,7 @@ public struct Heap<Element: Comparable & Sendable>: Sendable {
     }
   }
 
+  /// Adds an entry at the end, and moves it up to its position.
   @inlinable mutating func append(_ entry: Entry) {
     entries.append(entry)
     sift(entry, from: entries.count - 1)
@@ -63,6 +64,7 @@ public struct Heap<Element: Comparable & Sendable>: Sendable {
     put(entry, at: position)
   }
 
+  /// Stores an entry at a position, and records that position for its slot.
   @inlinable mutating func put(_ entry: Entry, at position: Int) {
     entries[position] = entry
     if entry.slot >= 0 { positions[entry.slot] = Int32(position) }

@@ -61,7 +61,7 @@ public final class Monitor<Value: Sendable>: Sendable {
 
   public func wait(until condition: (Value) -> Bool) async throws { try await when { condition($0) ? true : nil } }
 
-  /// Returns whether the condition was met within that time and before the task was cancelled.
+  /// Waits until the value meets the condition. Returns `false` if the time runs out or the task is cancelled first.
   @discardableResult
   public func wait(atMost time: Duration, until condition: @escaping @Sendable (Value) -> Bool) async -> Bool {
     if condition(value) { return true }

@@ -59,8 +59,10 @@ static void emit(uint16_t code, uint32_t operand, uint8_t if_true, uint8_t if_fa
   program[length++] = (struct sock_filter){code, if_true, if_false, operand};
 }
 
+// Appends an instruction that loads the 32-bit word at `offset` in struct seccomp_data.
 static void load(size_t offset) { emit(BPF_LD | BPF_W | BPF_ABS, (uint32_t)offset, 0, 0); }
 
+// Appends a rule that allows the call if the loaded word equals `value`.
 static void allow_if_equal(uint32_t value) {
   emit(BPF_JMP | BPF_JEQ | BPF_K, value, 0, 1);
   emit(BPF_RET | BPF_K, SECCOMP_RET_ALLOW, 0, 0);

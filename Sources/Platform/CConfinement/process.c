@@ -74,6 +74,7 @@ static int enter_namespaces(void) {
          write_file("/proc/self/gid_map", groups) || write_file("/proc/self/uid_map", users);
 }
 
+// Sets `flags`, nosuid and nodev on a mount. `depth` is AT_RECURSIVE to include the mounts below it, or else 0.
 static long restrict_mount(const char *path, uint64_t flags, unsigned depth) {
   struct mount_attr attributes = {.attr_set = flags | MOUNT_ATTR_NOSUID | MOUNT_ATTR_NODEV};
   return syscall(SYS_mount_setattr, AT_FDCWD, path, depth, &attributes, sizeof attributes);

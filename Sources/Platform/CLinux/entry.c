@@ -13,6 +13,7 @@
 // BEFORE_MAIN and AFTER_MAIN are rule priorities on either side of the rule for the main routing table.
 enum { REPLY_TABLE = 100, LOOPBACK_LINK = 1, BEFORE_MAIN = 100, AFTER_MAIN = 40000 };
 
+// A netlink message that adds a route, a rule or an address.
 struct request {
   struct nlmsghdr header;
   struct rtmsg body;  // struct fib_rule_hdr has the same layout
@@ -141,8 +142,8 @@ int clinux_open_entry_for_datagrams(int netlink, uint16_t port) {
   return add_datagram_rule(netlink, AF_INET, BEFORE_MAIN + 1, port);
 }
 
-// IPv6 accepts only an address of an interface as a source. The address is added as deprecated, so that the kernel does
-// not choose it for anything else.
+// Adds an IPv6 address to the loopback interface, because IPv6 accepts only an address of an interface as a source. The
+// address is added as deprecated, so that the kernel does not choose it for anything else.
 static int add_loopback_address(int netlink, const void *address) {
   struct request request = new_request(RTM_NEWADDR, (struct rtmsg){0});
   struct ifaddrmsg body = {.ifa_family = AF_INET6, .ifa_prefixlen = 128, .ifa_flags = IFA_F_NODAD, .ifa_index = LOOPBACK_LINK};

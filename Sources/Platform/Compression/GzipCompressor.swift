@@ -30,16 +30,18 @@ public final class GzipCompressor {
   public func compress(_ bytes: UnsafeRawBufferPointer, to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
     stream.pointee.next_in = UnsafeMutablePointer(mutating: bytes.baseAddress?.assumingMemoryBound(to: UInt8.self))
     stream.pointee.avail_in = UInt32(bytes.count)
-    return run(Z_NO_FLUSH, output)
+    return compressPendingInput(Z_NO_FLUSH, output)
   }
 
   /// Writes the remaining output and the checksum. Returns `false` if `output` has aborted.
   public func finish(to output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
     stream.pointee.avail_in = 0
-    return run(Z_FINISH, output)
+    return compressPendingInput(Z_FINISH, output)
   }
 
-  private func run(_ flush: Int32, _ output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
+  /// Compresses the pending input with zlib's `flush` mode, and passes the result to `output` in pieces. Returns
+  /// `false` if `output` has aborted.
+  private func compressPendingInput(_ flush: Int32, _ output: (UnsafeRawBufferPointer) -> Bool) -> Bool {
     while true {
       stream.pointee.next_out = buffer.baseAddress
       stream.pointee.avail_out = UInt32(buffer.count)

@@ -180,6 +180,7 @@ public final class Channel: Sendable {
     }
   }
 
+  /// Passes the result to the waiter of a message, unless that has already got one.
   private func complete(_ number: Int64, _ result: Result<MessageDecoder, ChildError>) {
     state.withLock { $0.waiters.removeValue(forKey: number) }?(result)
   }

@@ -66,6 +66,7 @@ public final class Child: Sendable {
     }
   }
 
+  /// Runs `work` on a thread that ``killAndWait()`` waits for. Kills the child if the thread cannot start.
   private func startThread(_ work: @escaping @Sendable () -> Void) throws(SystemError) {
     running.enter()
     do {
@@ -98,7 +99,8 @@ public final class Child: Sendable {
     var code: Int32 = 0
     var signal: Int32 = 0
     guard let process, clinux_pidfd_wait(process.raw, 0, &code, &signal) == 1 else { return nil }
-    return signal != 0 ? "signal \(signal)" : code != 0 ? "exit status \(code)" : nil
+    if signal != 0 { return "signal \(signal)" }
+    return code != 0 ? "exit status \(code)" : nil
   }
 
   /// Handles the child's messages in order on a new thread. The child is killed if it closes the channel or violates

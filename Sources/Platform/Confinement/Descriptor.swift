@@ -33,7 +33,8 @@ public final class Descriptor: Sendable, Codable {
     return (Descriptor(owning: ends[0]), Descriptor(owning: ends[1]))
   }
 
-  /// Returns a Unix socket that is bound to a file, for a child that outlives the daemon.
+  /// Returns a Unix socket that is bound to a file with mode 0600, for a child that outlives the daemon. An existing
+  /// file of that name is replaced.
   ///
   /// The child must call listen(2) itself, so that the next daemon learns its pid from the socket's peer credentials.
   public static func bound(to name: String, in folder: String) throws(SystemError) -> Descriptor {
@@ -43,6 +44,7 @@ public final class Descriptor: Sendable, Codable {
     return socket
   }
 
+  /// Creates a Unix socket, and binds or connects it to the file `name` in `folder`.
   static func unixSocket(_ name: String, in folder: String, _ bindOrConnect: (Int32, UnsafePointer<CChar>?) -> Int32)
     throws(SystemError) -> Descriptor
   {

@@ -10,6 +10,7 @@ public final class DialedSocket: Sendable {
   private let address: SocketAddress
   private let loop: EventLoop
 
+  /// Creates the socket without connecting it. The first stream connects it.
   fileprivate init(to address: SocketAddress, on loop: EventLoop) throws(NetError) {
     let family = if case .ipv6 = address { AF_INET6 } else { AF_INET }
     let raw = socket(family, Int32(SOCK_STREAM.rawValue | SOCK_NONBLOCK.rawValue | SOCK_CLOEXEC.rawValue), 0)

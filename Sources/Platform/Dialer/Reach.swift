@@ -39,6 +39,8 @@ extension IPNetwork {
   /// Whether this is a multicast or broadcast address.
   public var isMulticastOrBroadcast: Bool { Self.multicast.contains { $0.contains(target) } }
 
+  /// The kind of this address. A translated address is classified by its ``target``, unless this host has the address
+  /// itself.
   public var reach: Reach {
     let target = target
     if target.isGuarded { return target.isLoopback ? .node : .forbidden }

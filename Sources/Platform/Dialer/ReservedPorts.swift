@@ -32,10 +32,12 @@ public enum ReservedPorts {
   /// - Parameter isUDP: The protocol to check, or `nil` to check both.
   public static func reason(against port: UInt16, at host: String = "::", isUDP: Bool? = nil) -> String? {
     let conflict = reservations.withLock { $0 }.first { entry in
-      guard entry.address.port == port, entry.isUDP == isUDP ?? entry.isUDP else { return false }
+      let hasSameProtocol = isUDP == nil || entry.isUDP == isUDP
+      guard entry.address.port == port, hasSameProtocol else { return false }
       // Two addresses overlap if they are equal, or if one is the wildcard address or cannot be parsed.
       let addresses = Set([entry.address.host, host].map { IPNetwork($0) })
-      return addresses.count == 1 || addresses.contains { $0?.address.allSatisfy { $0 == 0 } ?? true }
+      if addresses.count == 1 { return true }
+      return addresses.contains { $0?.address.allSatisfy { $0 == 0 } ?? true }
     }
     return conflict.map { "port \(port) is the daemon's own (\($0.purpose)); choose another" }
   }

@@ -4,6 +4,7 @@ import Glibc
 
 /// A libcurl easy handle with the options that all protocols share: the destination, the TLS settings and the timeouts.
 class CurlHandle {
+  /// Whether libcurl is usable. The first access initializes it.
   static let isLoaded = curl_global_init(Int(CURL_GLOBAL_DEFAULT)) == CURLE_OK
   static let notLoaded = HTTPClientError(
     .other(Int(CURLE_FAILED_INIT.rawValue)), "libcurl cannot be loaded (package libcurl4)")
@@ -71,6 +72,7 @@ class CurlHandle {
     try check(aether_curl_set_pointer(easy, option, value), option)
   }
 
+  /// Throws if `code`, the result of setting `option`, is an error.
   func check(_ code: CURLcode, _ option: CURLoption) throws(HTTPClientError) {
     guard code != CURLE_OK else { return }
     let text = String(cString: curl_easy_strerror(code))

@@ -46,6 +46,7 @@ public struct HostProgram: Sendable {
     return status == 0 ? version(inOutput: String(decoding: bytes, as: UTF8.self)) : nil
   }
 
+  /// Parses the program's output. Returns `nil` if it has no version or comes from another implementation.
   func version(inOutput output: String) -> ProgramVersion? {
     if let implementation, !output.contains(implementation) { return nil }
     return ProgramVersion(output: output)

@@ -3,6 +3,7 @@ import System
 
 /// The sockets in this network namespace as /proc shows them, and the processes that have them open. All calls block.
 public enum SocketTable {
+  /// One socket: a line of a table such as /proc/net/tcp.
   struct Row {
     /// The local `ADDRESS:PORT` in hexadecimal. The address consists of 32-bit words in the host's byte order.
     var local: Substring
@@ -30,6 +31,7 @@ public enum SocketTable {
     }
   }
 
+  /// The pids of all processes in /proc, in ascending order.
   static var processes: [Int32] { ((try? Files.names(in: "/proc")) ?? []).compactMap { Int32($0) }.sorted() }
 
   /// Returns the link targets of a process's descriptors, or `nil` if the caller may not read them.

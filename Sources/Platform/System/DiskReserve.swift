@@ -32,6 +32,7 @@ public enum DiskReserve {
     /// The number of writes that are using borrowed space.
     var borrowers = 0
 
+    /// The current size of the file.
     var bytes: Int64 { max(0, Int64(lseek(descriptor, 0, SEEK_END))) }
 
     /// Grows the file by up to `amount` bytes, as far as its target size and the free space allow.

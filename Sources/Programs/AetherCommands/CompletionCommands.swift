@@ -26,13 +26,14 @@ public enum CompletionCommands {
   /// none.
   public static func answer(_ words: [String]) async -> Int32 {
     let candidates = await Program.root.completions(for: words) { source, operands in
-      (try? await Self.words(source, operands, typed: words)) ?? []
+      (try? await Self.candidates(source, operands, typed: words)) ?? []
     }
     do { try Output.write(candidates.map { $0 + "\n" }.joined()) } catch { return 1 }
     return 0
   }
 
-  private static func words(_ source: String, _ operands: [String], typed: [String]) async throws -> [String] {
+  /// Returns the names that a dynamic completion source stands for, such as `contexts`, `images` or `workloads:VERB`.
+  private static func candidates(_ source: String, _ operands: [String], typed: [String]) async throws -> [String] {
     if source == "contexts" { return try ContextFile.load().contexts.map(\.name) }
     let client = try client(for: typed)
     let words = source.split(separator: ":").map(String.init)
@@ -51,7 +52,7 @@ public enum CompletionCommands {
     }
   }
 
-  /// For the daemon and the user that the command would have.
+  /// Returns a client for the daemon and the user that the global options among the typed words select.
   private static func client(for typed: [String]) throws -> APIClient {
     let names = Program.root.options.map { "--" + $0.name }
     let options = zip(typed, typed.dropFirst().dropLast()).filter { names.contains($0.0) }.flatMap { [$0.0, $0.1] }
@@ -61,7 +62,7 @@ public enum CompletionCommands {
     return try APIClient(arguments)
   }
 
-  /// Those that have the verb, with and without their kind.
+  /// Returns the names of the workloads that support the verb, each with and without its kind.
   private static func workloads(_ verb: Verb, _ client: APIClient) async throws -> [String] {
     let kinds = Set(try await client.kinds().filter { $0.verbs.contains(verb) }.map(\.kind))
     return try await client.workloads().filter { kinds.contains($0.kind) }.flatMap { [$0.name, $0.reference] }

@@ -9,7 +9,8 @@ public enum Program {
       ResourceCommands.all(systems.compactMap(\.manifests)) + Command.joined(systems.flatMap(\.commands))
         + CompletionCommands.all))
 
-  /// Enough for a command line that begins with this word. Building all commands takes a sixth of the time of a short one.
+  /// Returns a root command that has at least the subcommand `word`. Frequent commands get a smaller tree, because
+  /// building all commands takes a sixth of the time of a short one.
   public static func root(for word: String?) -> Command {
     switch word {
     case "get": program(with: [GetCommand.command])
@@ -52,7 +53,8 @@ public enum Program {
     "connect": "login config console mcp aurae discover completion version",
   ]
 
-  /// Commands that no group names come last.
+  /// Returns the commands in the order of ``groups``, each with its heading set. Commands that no group names come
+  /// last.
   private static func grouped(_ commands: [Command]) -> [Command] {
     var rest = commands
     var sorted: [Command] = []

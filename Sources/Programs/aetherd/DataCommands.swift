@@ -67,6 +67,7 @@ enum DataCommands {
     }.joined(separator: "\n")
   }
 
+  /// Returns the orphaned data. If a store exists and no daemon has it open, the records are first reconciled with it.
   private static func orphans(_ configuration: Configuration) async throws -> [Orphan] {
     // This throws for a mistyped --root, and for a user who may not read the state.
     _ = try Files.names(in: configuration.paths.state)
@@ -159,6 +160,7 @@ enum DataCommands {
 }
 
 extension DataRecords.Orphan {
+  /// The resource as `KIND/NAME`.
   fileprivate var title: String { resource.map { "\($0.kind.lowercased())/\($0.metadata.name)" } ?? "(unreadable)" }
 }
 

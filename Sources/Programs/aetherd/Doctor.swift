@@ -32,7 +32,7 @@ struct Doctor {
   let configuration: Configuration
 
   private var diagnoses: [Diagnosis] {
-    configuration.services.flatMap(\.diagnoses) + versions + [disk] + folder + [clock] + ports
+    configuration.services.flatMap(\.diagnoses) + versionChecks + [diskCheck] + folderChecks + [clockCheck] + portChecks
   }
 
   private static func text(_ results: [Diagnosis]) -> String {
@@ -46,13 +46,14 @@ struct Doctor {
     return lines.joined(separator: "\n")
   }
 
+  /// Returns the path quoted for a shell, if it needs that.
   private static func quoted(_ path: String) -> String {
     let isPlain = path.allSatisfy { $0.isLetter || $0.isNumber || "/._-".contains($0) }
     return isPlain ? path : "'" + path.replacing("'", with: #"'\''"#) + "'"
   }
 
   /// The checks of the installed programs' versions. A missing program is reported by the systems that need it.
-  private var versions: [Diagnosis] {
+  private var versionChecks: [Diagnosis] {
     var problems: [Diagnosis] = []
     var others: [String] = []
     for program in HostProgram.all {
@@ -81,7 +82,8 @@ struct Doctor {
     return folder
   }
 
-  private var folder: [Diagnosis] {
+  /// The first problem with the location of the runtime folder or the state folder, if there is one.
+  private var folderChecks: [Diagnosis] {
     let state = configuration.paths.state
     let elsewhere = "aetherd run --root /srv/aether"
     if let problem = ControlSocket.problem(in: configuration.paths.runtime) {
@@ -96,7 +98,8 @@ struct Doctor {
     return [Diagnosis("folder", "images cannot run from \(state), which is on overlayfs", .warning(fix: fix))]
   }
 
-  private var disk: Diagnosis {
+  /// The check that the state folder's file system is writable, and has free inodes and space.
+  private var diskCheck: Diagnosis {
     let folder = existingFolder
     var disk = statvfs()
     statvfs(folder, &disk)
@@ -117,7 +120,7 @@ struct Doctor {
     return Diagnosis("disk", message, free < Self.freeBytesAdvised ? .warning(fix: fix) : .ok)
   }
 
-  private var clock: Diagnosis {
+  private var clockCheck: Diagnosis {
     let fix = "timedatectl set-ntp true || { \(Distribution.current.install(["chrony"])); }"
     if SystemClock.wall / 1_000_000_000 < Self.earliestSeconds {
       return Diagnosis("clock", "the date is in the past, so certificates and tokens are refused", .failed(fix: fix))
@@ -126,7 +129,7 @@ struct Doctor {
     return Diagnosis("clock", "not synchronized; schedules, tokens and certificates depend on it", .warning(fix: fix))
   }
 
-  private var ports: [Diagnosis] {
+  private var portChecks: [Diagnosis] {
     let listeners = configuration.listeners
     let daemon = ControlSocket.daemon(in: configuration.paths.runtime)
     let problems = listeners.indices.compactMap { index in

@@ -26,6 +26,8 @@ enum RepositoryRestore {
       || options.contains { arguments.isGiven($0.name) }
   }
 
+  /// Downloads a backup and makes it the state of this node, or with `--list`, only prints the backups. With
+  /// `--replace`, it stops the existing workloads and moves the old state aside.
   static func run(_ arguments: ParsedArguments) async throws {
     let configuration = try Configuration(arguments)
     let paths = configuration.paths

@@ -139,6 +139,7 @@ public struct AuraedOptions: Sendable {
     runtimeFolder(arguments).map { $0 + "/aether" + (AuraedOptions(arguments)?.nestedSuffix ?? "") }
   }
 
+  /// Returns the value of `--runtime-dir` as an absolute path.
   static func runtimeFolder(_ arguments: ParsedArguments) -> String? { arguments.value("runtime-dir").map(absolute) }
 
   /// The suffix for the directories of a nested daemon. Aurae gives a nested daemon the directories of the outer one,

@@ -16,6 +16,8 @@ struct ClientConfiguration: Hashable, Sendable {
   private let keyFile: String
   let address: SocketAddress
 
+  /// Takes the settings from the options themselves, from the file that they name, or from a default file.
+  ///
   /// - Parameter options: The argument that the script passed to `createClient`.
   init(options: JSON) throws {
     func text(_ name: String) throws -> String {
@@ -94,6 +96,7 @@ struct ClientConfiguration: Hashable, Sendable {
     return String(cString: home) + path.dropFirst()
   }
 
+  /// Returns a gRPC client for the address that uses mutual TLS.
   func client(on loop: EventLoop) throws -> GRPCClient {
     var tls = TLSConfiguration()
     tls.identity = TLSConfiguration.Identity(chain: .file(certificateFile), key: .file(keyFile))

@@ -9,10 +9,12 @@ import System
 enum Deno {
   private static let forwardedSignals = [SIGINT, SIGTERM, SIGHUP]
 
+  /// Runs a script, makes its calls and forwards signals to it, until it exits.
+  ///
   /// - Returns: Deno's exit status, or 128 plus the number of the signal that ended it.
   static func run(_ script: String, arguments: [String]) async throws -> Int32 {
     let modules = try ScriptModules(script: script)
-    let folder = try temporaryFolder()
+    let folder = try makeTemporaryFolder()
     defer {
       do { try Files.removeTree(folder) } catch { Output.error("cannot remove the script's modules: \(error)") }
     }
@@ -64,6 +66,7 @@ enum Deno {
     }
   }
 
+  /// Blocks until the process has exited, and returns its status, or 128 plus the number of the signal that ended it.
   private static func exitStatus(of pid: pid_t) throws -> Int32 {
     var status: Int32 = 0
     while waitpid(pid, &status, 0) < 0 {
@@ -73,7 +76,7 @@ enum Deno {
     return signal == 0 ? status >> 8 : 128 + signal
   }
 
-  private static func temporaryFolder() throws -> String {
+  private static func makeTemporaryFolder() throws -> String {
     let parent = getenv("TMPDIR").map { String(cString: $0) }?.nonEmpty ?? "/tmp"
     var template = Array((Files.resolved(parent) + "/aether-XXXXXX").utf8CString)
     guard mkdtemp(&template) != nil else { throw SystemError("create", "a directory in \(parent)", errno: errno) }

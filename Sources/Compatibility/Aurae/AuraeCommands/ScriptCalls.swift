@@ -39,7 +39,7 @@ actor ScriptCalls {
         }
       }
       do {
-        while let line = try await Self.line(from: channel) {
+        while let line = try await Self.readLine(from: channel) {
           let request = try JSON.parse(line)
           if request["operation"] == "ping" { continue }
           group.addTask { outbox.yield(await self.reply(to: request)) }
@@ -56,7 +56,7 @@ actor ScriptCalls {
   }
 
   /// Reads the next line. Returns `nil` when the script has closed the channel.
-  private static func line(from channel: ByteStream) async throws -> [UInt8]? {
+  private static func readLine(from channel: ByteStream) async throws -> [UInt8]? {
     var line: [UInt8] = []
     while let bytes = try await channel.read() {
       if let end = bytes.firstIndex(of: UInt8(ascii: "\n")) {
@@ -71,6 +71,7 @@ actor ScriptCalls {
     return nil
   }
 
+  /// Performs a request, and returns the reply with its value or its error.
   private func reply(to request: JSON) async -> JSON {
     let id = request["id"] ?? .null
     do { return ["id": id, "value": try await perform(request)] } catch let error as GRPCError {
@@ -80,6 +81,7 @@ actor ScriptCalls {
     }
   }
 
+  /// Runs the operation that a request names, and returns the `value` of the reply.
   private func perform(_ request: JSON) async throws -> JSON {
     switch request["operation"].text {
     case "connect": return .integer(Int64(try await connect(request["options"] ?? [:])))
@@ -95,6 +97,7 @@ actor ScriptCalls {
     }
   }
 
+  /// Decodes the protobuf message that a request carries.
   private func message(of request: JSON) throws -> Message {
     try Message(serialized: Base64.decode(request["message"].text))
   }

@@ -29,6 +29,7 @@ struct ScriptModules {
   /// The name of the embedded module for each URL that stands for one.
   private var replacements: [String: String] = [:]
 
+  /// Reads the script and, recursively, the files that it imports, to find the imports of Aurae's modules.
   init(script: String) throws {
     guard Files.exists(script), !Files.isDirectory(script) else {
       throw APIError(.notFound, "FILE: \(script) is not a file")

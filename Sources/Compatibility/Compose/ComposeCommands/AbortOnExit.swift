@@ -93,7 +93,8 @@ struct AbortOnExit: Sendable {
   }
 
   /// Returns the last exit of a process, unless it is one of `earlierExits`.
-  private static func exit(of process: Fetched<V1.Process>, after earlierExits: [String: Timestamp]) -> V1.ProcessExit? {
+  private static func exit(of process: Fetched<V1.Process>, after earlierExits: [String: Timestamp]) -> V1.ProcessExit?
+  {
     process.status.lastExit.flatMap { $0.finishedAt == earlierExits[process.metadata.uid] ? .none : $0 }
   }
 
@@ -131,6 +132,7 @@ struct AbortOnExit: Sendable {
     }
   }
 
+  /// Stops the pods of the steps, after waiting up to 30 seconds for them to settle.
   private func stop(_ steps: [Startup.Step], grace: Int64?, in application: Application) async throws {
     let names = Set(steps.map(\.pod))
     func pods() async throws -> [Pod] { try await application.pods().filter { names.contains($0.name) } }

@@ -10,13 +10,15 @@ import JSON
 import Model
 import NodeClient
 
-/// What the daemon has of a project.
+/// A Compose project as it exists on the daemon, with the operations on its resources.
 struct Application: ProjectAPI {
   let name: String
   let client: APIClient
-  /// When those who wait for the daemon give up; `nil` while it answers. They share it, so that one of them reports it.
+  /// When the tasks that wait for the daemon give up, or `nil` while the daemon answers. The tasks share the deadline,
+  /// so that only one of them reports the outage.
   let outageDeadline = Monitor<ContinuousClock.Instant?>(nil)
 
+  /// Connects to the daemon that the arguments choose, and throws if it does not answer.
   init(_ name: String, _ arguments: ParsedArguments) async throws {
     self.name = name
     client = try APIClient(arguments)
@@ -40,19 +42,19 @@ struct Application: ProjectAPI {
     }
     for resource in resources {
       try await Waiting.poll(.now + resource.controlTime) {
-        let now = try await present(resource)
+        let current = try await present(resource)
         return (
-          now?.metadata.uid != resource.metadata.uid,
-          "\(resource.identity) is still there: \(now?.message ?? "")"
+          current?.metadata.uid != resource.metadata.uid,
+          "\(resource.identity) is still there: \(current?.message ?? "")"
         )
       }
       Progress.print("\(resource.identity) deleted")
     }
   }
 
-  /// Starts, stops or restarts processes where they are, so that their files and logs stay, and waits for it.
+  /// Starts, stops or restarts processes in place, so that their files and logs stay, and waits until that is done.
   ///
-  /// - Parameter grace: the seconds until SIGKILL, instead of the service's own.
+  /// - Parameter grace: The seconds until SIGKILL. It overrides the service's own grace period.
   func control(_ action: String, _ processes: [Fetched<V1.Process>], of pod: Pod, grace: Int64? = nil) async throws {
     if action == "restart", grace != nil {
       try await control("stop", processes.filter { !$0.isAtRest }, of: pod, grace: grace)
@@ -76,7 +78,7 @@ struct Application: ProjectAPI {
 
   /// Stops services in reverse dependency order.
   ///
-  /// - Parameter services: empty: all of these pods.
+  /// - Parameter services: The services to stop. An empty list means all services of the pods.
   func stop(_ pods: [Pod], services: [String] = [], grace: Int64?) async throws {
     for wave in pods.waves {
       try await withThrowingDiscardingTaskGroup { group in
@@ -93,8 +95,11 @@ struct Application: ProjectAPI {
     }
   }
 
-  /// The processes of a service in the order of their replicas, or the one that `--index` names. There is at least one.
-  func replicas(of service: String, _ arguments: ParsedArguments, mustRun: Bool = true) async throws -> [Fetched<V1.Process>] {
+  /// Returns the processes of a service in the order of their replicas, or only the one that `--index` names. Throws if
+  /// there is none.
+  func replicas(of service: String, _ arguments: ParsedArguments, mustRun: Bool = true) async throws
+    -> [Fetched<V1.Process>]
+  {
     let all = try await pods(of: [service]).flatMap { $0.processes(of: [service]) }.filter { $0.isRunning || !mustRun }
       .sorted { Pod.number(of: $0) < Pod.number(of: $1) }
     guard !all.isEmpty else {
@@ -109,8 +114,8 @@ struct Application: ProjectAPI {
 
   /// Runs a short command in the container of a process.
   ///
-  /// - Returns: its standard output.
-  /// - Throws: ``APIError`` `failedPrecondition` if it fails.
+  /// - Returns: The command's standard output.
+  /// - Throws: ``APIError`` `failedPrecondition` if the command fails.
   @discardableResult
   func output(of command: [String], beside process: Fetched<V1.Process>) async throws -> [UInt8] {
     let query = command.map { "command=" + APIClient.segment($0) }.joined(separator: "&")
@@ -131,6 +136,7 @@ struct Application: ProjectAPI {
     return output
   }
 
+  /// Fetches an API path as plain text, of up to 1 MiB.
   func text(at path: String) async throws -> String {
     let response = try await client.open("GET", path, headers: ["accept": "text/plain"])
     return Readable.plain(String(decoding: try await response.body.collect(sizeMax: 1 << 20), as: UTF8.self))

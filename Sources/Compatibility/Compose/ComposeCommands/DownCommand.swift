@@ -8,7 +8,7 @@ import ContainersSchema
 import JSON
 import Model
 
-/// `aether compose down`
+/// The `aether compose down` command.
 enum DownCommand {
   static let command = Command(
     "down", "Delete the services, in reverse dependency order, and their networks",
@@ -26,6 +26,8 @@ enum DownCommand {
     return 0
   }
 
+  /// Deletes the pods in the scope, and then the networks and other resources of the project that nothing else uses.
+  /// Volumes and images are deleted only if the options ask for that.
   static func run(_ scope: Scope, _ arguments: ParsedArguments, removesOrphans: Bool, grace: Int64?) async throws {
     let application = scope.application
     let file = scope.file
@@ -49,7 +51,7 @@ enum DownCommand {
     for pod in pods where !named.isEmpty { usedByPods.formUnion(try await application.resources(usedBy: pod)) }
     for wave in pods.waves { try await application.delete(wave.map(\.resource.untyped)) }
     var declared = try await application.declared(withVolumes: arguments.flag("volumes"))
-    // With names, only what those services had.
+    // If services are named, only the resources that they used are deleted.
     if !named.isEmpty { declared.removeAll { !usedByPods.contains($0.identity) } }
     if let file {
       let foreign = declared.filter { $0.kind == V1.Volume.kind && !file.declares(volume: $0.name) }
@@ -67,7 +69,8 @@ enum DownCommand {
     }
   }
 
-  /// Those that the file names, or without a file, those of the pods.
+  /// Returns the images of the services in the scope, as the file names them, or without a file, as the pods do. With
+  /// `onlyLocal`, it returns only those that were built without an image name.
   private static func images(of scope: Scope, _ pods: [Pod], onlyLocal: Bool) -> [String] {
     if let file = scope.file {
       let services = file.services.filter { scope.includes($0.name) }
@@ -81,7 +84,7 @@ enum DownCommand {
     }
   }
 
-  /// An image that any other workload names is kept, since its next start needs it.
+  /// Deletes images from the node. An image that any other workload names is kept, since its next start needs it.
   private static func delete(images names: [String], _ client: APIClient) async throws {
     var users: [String: String] = [:]
     var seen = Set<String>()
@@ -105,7 +108,8 @@ enum DownCommand {
 }
 
 extension Project {
-  /// By name, or as an anonymous volume of one of the selected services.
+  /// Returns whether the file declares the volume: by name and not as external, or as an anonymous volume of one of the
+  /// selected services.
   fileprivate func declares(volume: String) -> Bool {
     let named = (declarations["volumes"]?.members ?? []).map(\.value)
     if let declaration = named.first(where: { Names.resource($0["name"]?.text ?? "") == volume }) {

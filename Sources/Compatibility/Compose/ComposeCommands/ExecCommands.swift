@@ -45,6 +45,7 @@ enum ExecCommands {
     ).run()
   }
 
+  /// Returns the query parameters of an exec request, each as an encoded `name=value`.
   static func query(_ command: [String], user: String?, directory: String?, _ variables: [(String, String)]) -> [String]
   {
     var parameters: [(name: String, value: String?)] = [("user", user), ("directory", directory)]
@@ -53,7 +54,8 @@ enum ExecCommands {
     return parameters.compactMap { name, value in value.map { "\(name)=\(APIClient.segment($0))" } }
   }
 
-  /// As in `compose run php -v`, programs have these too.
+  /// The options of `run` that count only before the service's name, because programs have them too, as in `compose run
+  /// php -v`.
   private static let leadingOptions: [Option] = [
     Option.flag("detach", "d", "Run in the background and print the name of its cell"),
     .value("name", nil, "NAME", "Name of its cell"),
@@ -118,7 +120,8 @@ enum ExecCommands {
     }
   }
 
-  /// The pod and its first container as a cell with one command.
+  /// Converts the pod and its first container to the specs of a cell and its one process, with the options of `run`
+  /// applied.
   private static func specifications(
     for workload: Translation.Workload, mounts: [V1.Cell.Spec.Mount], _ arguments: ParsedArguments
   ) throws

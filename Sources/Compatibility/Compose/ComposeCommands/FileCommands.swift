@@ -10,13 +10,14 @@ import Model
 import NodeClient
 import YAML
 
-/// `aether compose config`, `convert`, `pull` and `build`: what concerns the file, and starts nothing.
+/// The `aether compose` commands `config`, `convert`, `pull` and `build`, which work on the file and start nothing.
 enum FileCommands {
   private static let format = Option.value(
     "output", "o", "FORMAT", "Output format", default: "yaml", choices: ["yaml", "json"]
   ).aliased("format")
 
-  private static func checked(_ arguments: ParsedArguments) throws -> Project {
+  /// Loads the project, prints its warnings, and throws if it has errors.
+  private static func loadValidProject(_ arguments: ParsedArguments) throws -> Project {
     let project = try Project(arguments, services: arguments.allOperands("SERVICE"))
     try project.findings.check()
     return project
@@ -31,7 +32,7 @@ enum FileCommands {
       .flag("networks", nil, "Print only the network names"), .flag("profiles", nil, "Print only the profile names"),
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    let project = try checked(arguments)
+    let project = try loadValidProject(arguments)
     if let list = ["images", "services", "volumes", "networks", "profiles"].first(where: arguments.flag) {
       let names: [String] =
         switch list {
@@ -82,8 +83,9 @@ enum FileCommands {
     return 0
   }
 
-  /// Without what the named ones depend on, unless an option asks for that.
-  private static func named(_ project: Project, _ arguments: ParsedArguments) -> [Value.Member] {
+  /// Returns the services named on the command line, or all if none is named. Their dependencies are included only with
+  /// `--include-deps`.
+  private static func selectedServices(_ project: Project, _ arguments: ParsedArguments) -> [Value.Member] {
     let names = arguments.allOperands("SERVICE")
     return project.services.filter { names.isEmpty || arguments.flag("include-deps") || names.contains($0.name) }
   }
@@ -102,7 +104,7 @@ enum FileCommands {
       parallel,
     ], operands: [ComposeCommands.services]
   ) { arguments in
-    let project = try checked(arguments)
+    let project = try loadValidProject(arguments)
     let images = try Images(project, arguments)
     let built = Set(project.services.filter { $0.value["build"] != nil }.map(project.image))
     var findings = Findings()
@@ -110,7 +112,8 @@ enum FileCommands {
     if arguments.value("policy") == "missing" {
       done.formUnion(try await Application(project.name, arguments).images(of: project).keys)
     }
-    for service in named(project, arguments) where !["never", "build"].contains(service.value["pull_policy"]?.text) {
+    for service in selectedServices(project, arguments)
+    where !["never", "build"].contains(service.value["pull_policy"]?.text) {
       guard let image = service.value["image"], let name = image.text, done.insert(name).inserted,
         let problem = await images.pull(name)
       else { continue }
@@ -144,10 +147,10 @@ enum FileCommands {
       return Project.override(built.map { ($0.name, ["build": ["args": values.json]]) })
     }
     var findings = project.findings
-    for service in named(project, arguments) { Translation.check(build: service.value, &findings) }
+    for service in selectedServices(project, arguments) { Translation.check(build: service.value, &findings) }
     try findings.check()
     let images = try Images(project, arguments)
-    for service in named(project, arguments) {
+    for service in selectedServices(project, arguments) {
       try await images.build(service, usesCache: !arguments.flag("no-cache"), pulls: arguments.flag("pull"))
     }
     return 0

@@ -22,7 +22,7 @@ struct Images {
     client = try APIClient(arguments)
   }
 
-  /// `nil` if the node does not have it.
+  /// Returns the image with this name or digest, or `nil` if the node does not have it.
   static func find(_ name: String, _ client: APIClient) async throws -> V1.Image? {
     do { return V1.Image(try await client.call("GET", "/v1/images/" + APIClient.segment(name))) } catch let error
       as APIError where error.code == .notFound || error.code == .invalid
@@ -31,13 +31,16 @@ struct Images {
     }
   }
 
+  /// Returns whether `--quiet` or the given flag is set.
   private func isQuiet(_ option: String) -> Bool { arguments.flag("quiet") || arguments.flag(option) }
 
+  /// Pulls or builds the images that the project needs.
+  ///
   /// - Parameters:
-  ///   - present: those that the node has.
-  ///   - builds: also what the node has already.
-  ///   - pull: instead of each service's `pull_policy`.
-  /// - Throws: for all images that are missing in the end.
+  ///   - present: The images that the node has, by name.
+  ///   - builds: Whether to build images even if the node has them.
+  ///   - policy: Overrides the `pull_policy` of each service.
+  /// - Throws: One error that lists all images that are still missing.
   func provide(besides present: [String: V1.Image], builds: Bool, pull policy: String?) async throws {
     var findings = Findings()
     for need in project.neededImages(besides: present, builds: builds, pull: policy) {
@@ -58,7 +61,9 @@ struct Images {
     try findings.check()
   }
 
-  /// - Returns: why it has failed.
+  /// Pulls an image to the node.
+  ///
+  /// - Returns: The error message, or `nil` on success.
   func pull(_ name: String) async -> String? {
     var source = ImageSource(name)
     source.showsProgress = !isQuiet("quiet-pull") && Progress.mayRedraw
@@ -67,6 +72,8 @@ struct Images {
     return nil
   }
 
+  /// Builds the image of a service, after those of the services that it uses as build contexts. Does nothing if the
+  /// service has no `build` section, or if this command has already begun to build it.
   func build(_ service: Value.Member, usesCache: Bool = true, pulls: Bool = false) async throws {
     guard let section = service.value["build"], built.states.withLock({ $0[service.name] == nil }) else { return }
     func texts(_ field: String) -> [String: String] {
@@ -78,7 +85,9 @@ struct Images {
       context: context, file: given("dockerfile").map { Paths.resolved($0, in: context) },
       tags: [project.image(of: service)] + (section["tags"]?.words ?? []), arguments: texts("args"),
       target: given("target"))
-    (build.text, build.labels, build.network) = (given("dockerfile_inline"), texts("labels"), given("network"))
+    build.text = given("dockerfile_inline")
+    build.labels = texts("labels")
+    build.network = given("network")
     build.usesCache = usesCache && section["no_cache"]?.flag != true
     build.pulls = pulls || section["pull"]?.flag == true
     let platforms = section["platforms"]?.words ?? []

@@ -74,7 +74,8 @@ struct PodUpdate: Sendable {
     return PodChange(pod, results: results, recreates: recreates, restarts: false).replacesCells
   }
 
-  /// Declares the pod without starting it. A pod that has not changed stays as it is.
+  /// Declares the pod without starting it. A pod whose cells would be replaced is deleted first, and a pod that has not
+  /// changed stays as it is.
   func create() async throws {
     var before = try await currentPod()
     if let pod = before, try await wouldReplace(pod) {

@@ -10,24 +10,26 @@ import JSON
 import Model
 import System
 
-/// All that comes before the first service starts: checks, images, folders, networks and volumes.
+/// Does the work that precedes the start of the first service: checks, images, folders, networks and volumes.
 struct Preparation {
   let project: Project
   let application: Application
   private(set) var translation: Translation
-  /// Networks and volumes that are the project's own.
+  /// The project's own networks and volumes.
   private var declared: [V1.Manifest] = []
 
+  /// Which images are pulled or built.
   enum Fetching {
-    /// As the options and each `pull_policy` say.
+    /// Pulls and builds as the options and each `pull_policy` say.
     case asked
-    /// Also builds what the node has already.
+    /// Also builds the images that the node already has.
     case building
-    /// The images are on the node.
+    /// Pulls and builds nothing, because the images are on the node.
     case nothing
   }
 
-  /// Changes nothing but the images and missing folders, and those only when no fault has been found.
+  /// Translates and checks the project, creates the missing folders of bind mounts, and pulls or builds the images. It
+  /// changes nothing else, fetches images only if the first checks pass, and removes the new folders if it throws.
   init(_ project: Project, _ arguments: ParsedArguments, fetching: Fetching = .asked) async throws {
     self.project = project
     var surroundings = Surroundings.local
@@ -53,6 +55,7 @@ struct Preparation {
     created = []
   }
 
+  /// Creates the missing host folders of bind mounts if the daemon is local, and appends their paths to `created`.
   private func createFolders(noting created: inout [String]) throws {
     let server = application.client.context.server
     let isLocal = ["unix://", "://127.", "://localhost", "://[::1]"].contains { server.contains($0) }
@@ -77,11 +80,13 @@ struct Preparation {
     }
   }
 
+  /// Creates or updates the project's own networks and volumes.
   func createShared() async throws {
     guard !declared.isEmpty else { return }
     let created = try await application.apply(declared).filter { $0.action == "created" }.map(\.resource)
     for resource in created { Progress.print("\(resource.identity) created") }
-    if created.contains(where: { Fetched<V1.Network>($0).map { $0.spec.internal != true } == true }) {
+    let hasOutboundNetwork = created.contains { Fetched<V1.Network>($0).map { $0.spec.internal != true } == true }
+    if hasOutboundNetwork {
       Progress.print(
         "note: services reach each other and public addresses; this host and private networks are blocked "
           + "(x-aether opens those)"

@@ -9,9 +9,11 @@ import Model
 import System
 
 extension Project {
+  /// Loads the project from the Compose files that the options and the environment choose.
+  ///
   /// - Parameters:
-  ///   - services: only these, with what they depend on.
-  ///   - overrides: YAML documents for what options change in the project, which are merged like one more file.
+  ///   - services: The services to select, with their dependencies. An empty list means all services.
+  ///   - overrides: Returns YAML documents with the changes that options make. They are merged like one more file.
   init(_ arguments: ParsedArguments, services: [String] = [], overrides: (Project) throws -> [String] = { _ in [] })
     throws
   {
@@ -46,19 +48,22 @@ extension Project {
     self = Project(selection, in: workspace)
   }
 
-  /// A document that gives services further fields.
+  /// Returns a Compose document that adds fields to services, or no document if `fields` is empty.
   static func override(_ fields: [(service: String, JSON)]) -> [String] {
     guard !fields.isEmpty else { return [] }
     return [JSON.object(["services": .object(JSONObject(fields.map { ($0.service, $0.1) }))]).text()]
   }
 
-  /// For commands about what runs, which work although the file has a fault.
+  /// Returns the project's name. It tolerates other errors in the file, so that commands on running services still
+  /// work.
   static func name(_ arguments: ParsedArguments) throws -> String {
     if let name = arguments.value("project-name") { return name }
     return try Project(arguments).checkedName(arguments)
   }
 
-  /// - Throws: if the name may be in a file that cannot be read.
+  /// Returns the name from `--project-name`, or else the name of this project.
+  ///
+  /// - Throws: If the name may be in a file that cannot be read.
   func checkedName(_ arguments: ParsedArguments) throws -> String {
     if let name = arguments.value("project-name") { return name }
     if allServices.isEmpty, name.isEmpty || variables["COMPOSE_FILE"] != nil || arguments.isGiven("file") {
@@ -69,7 +74,7 @@ extension Project {
 }
 
 extension ParsedArguments {
-  /// After `run`, `-p` stands for both a port and the project.
+  /// Returns whether a value of `-p` is a port. After `run`, `-p` stands for both a port and the project's name.
   private static func isPort(_ text: String) -> Bool {
     text.contains(":") || text.contains("/") || text.allSatisfy { $0.isNumber || $0 == "-" }
   }
@@ -77,6 +82,7 @@ extension ParsedArguments {
   fileprivate var projectName: String? { value("project-name") ?? all("publish").last { !Self.isPort($0) } }
   var publishedPorts: [String] { all("publish").filter(Self.isPort) }
 
+  /// Parses an option as a number of seconds. Returns `nil` if the option has no value.
   func seconds(_ option: String, atMost limit: Int64 = .init(UInt32.max)) throws(UsageError) -> Int64? {
     guard let text = value(option) else { return nil }
     guard let seconds = Int64(text), (0...limit).contains(seconds) else {
@@ -85,7 +91,7 @@ extension ParsedArguments {
     return seconds
   }
 
-  /// `--timeout`; `nil`: each service has its `stop_grace_period`.
+  /// Returns the value of `--timeout`, or `nil` if each service should use its own `stop_grace_period`.
   func graceSeconds() throws(UsageError) -> Int64? { try seconds("timeout", atMost: 86_400) }
 
   /// Refuses the option together with any of the others.
@@ -96,7 +102,7 @@ extension ParsedArguments {
 }
 
 extension Findings {
-  /// Prints the warnings.
+  /// Prints the warnings, and throws if there are errors.
   ///
   /// - Throws: ``APIError`` `invalid` with all errors.
   func check() throws(APIError) {
@@ -106,6 +112,7 @@ extension Findings {
     throw APIError(.invalid, lines.count == 1 ? lines[0] : "\(lines.count) problems:\n" + lines.joined(separator: "\n"))
   }
 
+  /// Returns the findings as printable text, sorted by file and line.
   private static func lines(_ all: [Finding]) -> [String] {
     all.sorted { ($0.place.file, $0.place.line) < ($1.place.file, $1.place.line) }.map {
       Readable.whole($0.description)
@@ -114,7 +121,7 @@ extension Findings {
 }
 
 extension Surroundings {
-  /// With the files of this machine.
+  /// The surroundings of this host: its files, and whether it has IPv6.
   static var local: Surroundings {
     var surroundings = Surroundings()
     surroundings.hasIPv6 = hostHasIPv6
@@ -123,7 +130,9 @@ extension Surroundings {
       var status = stat()
       // What this user may not look at may well be there for the daemon.
       guard stat(path, &status) == 0 else { return errno == ENOENT ? .missing : .file }
-      return status.st_mode & S_IFMT == S_IFDIR ? .directory : status.st_mode & 0o100 == 0 ? .file : .program
+      if status.st_mode & S_IFMT == S_IFDIR { return .directory }
+      let isExecutable = status.st_mode & 0o100 != 0
+      return isExecutable ? .program : .file
     }
     surroundings.isPrivateFile = { path in
       var status = stat()

@@ -48,6 +48,7 @@ enum RemoveCommand {
     return 0
   }
 
+  /// Returns whether the pod has settled and all of its processes are known to be at rest.
   private static func isIdle(_ pod: Pod) -> Bool {
     pod.isSettled && pod.processes.allSatisfy { $0.isAtRest && $0.isObserved }
   }

@@ -13,6 +13,8 @@ struct Scope {
   /// The services in the file. They may be named even if they have not been created.
   private let declaredServices: [String]
 
+  /// Reads the Compose file and the service names that the arguments give, and connects to the daemon.
+  ///
   /// - Parameter deletes: Whether the command deletes resources. An unreadable file is then an error, instead of
   ///   widening the scope to the whole project.
   init(_ arguments: ParsedArguments, deletes: Bool = false) async throws {
@@ -54,5 +56,6 @@ struct Scope {
 }
 
 extension Project {
+  /// Returns whether the file has any service of the pod.
   func declares(_ pod: Pod) -> Bool { allServices.contains { pod.services.contains($0.name) } }
 }

@@ -48,14 +48,15 @@ enum ServiceCommands {
     return 0
   }
 
-  static let start = starting(
+  static let start = makeStartCommand(
     "start", "Start stopped or exited services",
     [.flag("wait", nil, "Wait until the services are healthy; fail if one is not"), ComposeCommands.waitTimeout])
-  static let restart = starting(
+  static let restart = makeStartCommand(
     "restart", "Restart services; use up to apply changes to the Compose file",
     [ComposeCommands.timeout, .flag("no-deps", nil, "Do not restart the services that depend on the named ones")])
 
-  private static func starting(_ action: String, _ summary: String, _ options: [Option]) -> Command {
+  /// Returns the command for `action`, which is `start` or `restart`. It acts on the services in dependency order.
+  private static func makeStartCommand(_ action: String, _ summary: String, _ options: [Option]) -> Command {
     Command(action, summary, options: options, operands: [ComposeCommands.services]) { arguments in
       let grace = try arguments.graceSeconds()
       let timeout = try arguments.seconds("wait-timeout")

@@ -9,7 +9,7 @@ import JSON
 import Model
 import NodeClient
 
-/// The output of services, each line with the name of its service.
+/// Prints the output of services, with the name of its service before each line.
 struct ServiceLogs: Sendable {
   static let styleOptions: [Option] = [
     .flag("no-log-prefix", nil, "Print the lines without the name of their service"),
@@ -40,19 +40,24 @@ struct ServiceLogs: Sendable {
   }
 
   let application: Application
-  /// Empty: all.
+  /// The services whose output is printed. An empty list means all services.
   private let services: [String]
   private let arguments: ParsedArguments
-  /// `nil`: as the options say.
+  /// The time from which output is printed, or `nil` to let the options decide.
   private let since: Timestamp?
-  /// It only waits for the end of the services.
+  /// Whether ``follow(while:)`` prints nothing, and only waits for the services to end.
   var isSilent = false
 
   init(_ application: Application, _ services: [String], _ arguments: ParsedArguments, since: Timestamp? = nil) {
-    (self.application, self.services, self.arguments, self.since) = (application, services, arguments, since)
+    self.application = application
+    self.services = services
+    self.arguments = arguments
+    self.since = since
   }
 
-  /// - Returns: false if it has no log, or no longer.
+  /// Prints the log of one process until the log ends.
+  ///
+  /// - Returns: `false` if the process has no log, or the log has become unavailable.
   private func follow(_ process: Fetched<V1.Process>, of pod: Pod, since: Timestamp?) async throws -> Bool {
     let route = Application.path(V1.Process.kind, process.name) + "/logs?"
     do {
@@ -65,32 +70,37 @@ struct ServiceLogs: Sendable {
     }
   }
 
-  private struct Stage: Sendable, Equatable {
+  /// The state whose changes make ``follow(while:)`` list the pods again.
+  private struct FollowState: Sendable, Equatable {
+    /// Whether the caller's `work` is still running.
     var isWorking = true
     /// How often the daemon has reported a change, or a log has ended.
     var changeCount = 0
   }
 
+  /// The result of one child task of ``follow(while:)``.
   private enum Event {
-    case worked
-    /// - Parameter stage: as it was before they were read.
-    case listed([Pod], stage: Stage)
+    case workFinished
+    /// The pods have been listed. `state` is from before the listing.
+    case listed([Pod], state: FollowState)
+    /// The log of a process has ended. The time is `nil` if the log was unavailable.
     case ended(uid: String, at: Timestamp?)
   }
 
-  /// Also takes up processes that start later. Ends when `work` is done, and all have ended.
+  /// Runs `work` and prints the logs of the services, including those of processes that start later. Returns when
+  /// `work` is done and all processes have ended.
   ///
-  /// - Throws: also if the daemon refuses the caller, or stays down.
+  /// - Throws: If `work` throws, or if the daemon refuses the caller or stays down.
   func follow(while work: @escaping @Sendable () async throws -> Void) async throws {
-    let monitor = Monitor(Stage())
+    let monitor = Monitor(FollowState())
     let list: @Sendable () async throws -> Event = {
-      let stage = monitor.value
-      return .listed(try await application.podsAfterOutage(), stage: stage)
+      let state = monitor.value
+      return .listed(try await application.podsAfterOutage(), state: state)
     }
     try await withThrowingTaskGroup(of: Event.self) { group in
       group.addTask {
         try await work()
-        return .worked
+        return .workFinished
       }
       group.addTask {
         try await application.watch { monitor.update { $0.changeCount += 1 } }
@@ -103,13 +113,13 @@ struct ServiceLogs: Sendable {
       var printed: [String: (run: Timestamp?, until: Timestamp?)] = [:]
       while let event = try await group.next() {
         switch event {
-        case .worked: monitor.update { $0.isWorking = false }
+        case .workFinished: monitor.update { $0.isWorking = false }
         case .ended(let uid, let time):
           followed.remove(uid)
           if let time { printed[uid]?.until = time } else { printed[uid] = nil }
           monitor.update { $0.changeCount += 1 }
-        case .listed(let pods, let stage):
-          var isBusy = stage.isWorking
+        case .listed(let pods, let state):
+          var isBusy = state.isWorking
           // The log of a stopped process stays open for its next start.
           var stopped = Set<String>()
           for pod in pods where services.isEmpty || pod.services.contains(where: services.contains) {
@@ -134,7 +144,7 @@ struct ServiceLogs: Sendable {
           group.addTask {
             // Changes come in bursts.
             try await Task.sleep(for: .milliseconds(300))
-            try await monitor.wait { $0 != stage }
+            try await monitor.wait { $0 != state }
             return try await list()
           }
         }

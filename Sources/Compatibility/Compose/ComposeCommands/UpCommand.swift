@@ -49,7 +49,7 @@ enum UpCommand {
     if arguments.flag("detach") || arguments.flag("wait") { return try await start(project, named, arguments) }
     let timeout = try arguments.seconds("wait-timeout")
     let foreground = try Foreground(project, named, arguments)
-    let (application, steps) = try await steps(project, named, arguments, fetching: .asked)
+    let (application, steps) = try await prepareSteps(project, named, arguments, fetching: .asked)
     return try await foreground.run(steps, Startup(application, timeout: timeout))
   }
 
@@ -70,6 +70,7 @@ enum UpCommand {
     return try await start(try project(arguments, named, scales: scales), named, arguments)
   }
 
+  /// Loads the project, with the numbers of replicas overridden by `scales`, each of the form `SERVICE=COUNT`.
   private static func project(_ arguments: ParsedArguments, _ named: [String], scales: [String]) throws -> Project {
     try Project(arguments, services: named) { project in
       Project.override(
@@ -92,26 +93,28 @@ enum UpCommand {
     return 0
   }
 
-  /// What `up -d` does.
+  /// Creates or updates the services and starts them in the background, as `up -d` does.
   @discardableResult
   static func start(
     _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching = .asked
   ) async throws -> Int32 {
     let timeout = try arguments.seconds("wait-timeout")
-    let (application, steps) = try await steps(project, named, arguments, fetching: fetching)
+    let (application, steps) = try await prepareSteps(project, named, arguments, fetching: fetching)
     var startup = Startup(application, timeout: timeout)
     try await startup.run(steps, goal: arguments.flag("wait") ? .healthy : .started)
     return 0
   }
 
-  private static func steps(
+  /// Calls `prepare`, and returns its updates as the steps of a startup.
+  private static func prepareSteps(
     _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching
   ) async throws -> (Application, [Startup.Step]) {
     let (application, updates) = try await prepare(project, named, arguments, fetching: fetching)
     return (application, updates.map(\.step).only { _ in true })
   }
 
-  /// Does all that comes before the first pod.
+  /// Fetches the images, handles orphans, renews anonymous volumes if asked, and creates the networks and volumes.
+  /// Returns an update for each pod, which the caller runs.
   private static func prepare(
     _ project: Project, _ named: [String], _ arguments: ParsedArguments, fetching: Preparation.Fetching
   ) async throws -> (application: Application, updates: [PodUpdate]) {

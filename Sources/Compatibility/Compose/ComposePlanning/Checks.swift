@@ -27,7 +27,8 @@ extension Translation {
       if shared.isExternal {
         guard present == nil else { continue }
         findings.error(
-          shared.place, "is external, but there is no \(shared.resource.identity); \(Self.advice(shared.resource))")
+          shared.place,
+          "is external, but there is no \(shared.resource.identity); \(Self.creationHint(shared.resource))")
       } else if let present, present.label(Names.projectLabel) != project.name {
         let owner = present.label(Names.projectLabel)
         // Only a name that the file gives is meant to be shared: a-b_c and a_b-c are not.
@@ -64,7 +65,7 @@ extension Translation {
   }
 
   /// Returns a hint on how to create an external resource that is missing.
-  private static func advice(_ resource: V1.Manifest) -> String {
+  private static func creationHint(_ resource: V1.Manifest) -> String {
     switch resource.kind {
     case V1.Secret.kind: "create it: aether secret create \(resource.metadata.name) value=@FILE"
     case V1.Config.kind: "declare a Config with that name, and the content in data.value"

@@ -6,9 +6,11 @@ import Model
 
 /// A pod of a project with its processes, as they were read.
 package struct Pod: Sendable {
+  /// Whether a service has met a condition. The text completes a sentence about the service, and `process` names the
+  /// process whose log explains it.
   package enum Verdict: Equatable {
     case reached
-    /// - Parameter isChecked: it runs, and only its health is in question.
+    /// - Parameter isChecked: Whether the service has started, and only its health is in question.
     case waiting(String, isChecked: Bool, process: String?)
     case failed(String, process: String?)
   }
@@ -29,22 +31,25 @@ package struct Pod: Sendable {
   package var revision: Int64 { resource.status.revision ?? 0 }
   package var containers: [V1.Pod.Spec.Container] { resource.spec.containers }
 
-  /// It has the replicas that its specification asks for, and no others, whether they run or not.
+  /// Whether the pod has the replicas that its specification asks for, and no others, whether they run or not.
   package var isSettled: Bool {
     let replicas = resource.status.replicas ?? .empty
     return resource.isObserved && replicas.updated == replicas.wanted && replicas.cells.count == replicas.wanted
   }
 
-  /// How long its containers may take to end.
+  /// How long the pod's containers may take to stop, in total.
   var gracePeriod: Duration { containers.map(\.stop.gracePeriod).reduce(.zero, +) }
-  /// How long it may take to stop or start it.
+  /// How long stopping or starting the pod may take.
   package var controlTime: Duration { gracePeriod + Self.controlTimeBeyondGrace }
   fileprivate static let controlTimeBeyondGrace = Duration.seconds(120)
+  /// The deadline for a stop or start that begins now.
   package var deadline: ContinuousClock.Instant { ContinuousClock.now + controlTime }
-  /// How long it may take to get healthy.
+  /// How long the pod may take to become healthy.
   var patience: Duration { resource.spec.rollout.timeout }
 
-  /// - Parameter services: empty: all.
+  /// Returns the processes of the services, without those that are being deleted.
+  ///
+  /// - Parameter services: An empty list means all services.
   package func processes(of services: [String]) -> [Fetched<V1.Process>] {
     let names = services.map(Names.resource)
     return processes.filter {
@@ -52,14 +57,16 @@ package struct Pod: Sendable {
     }
   }
 
-  /// What `stop` acts on.
+  /// Returns the service's processes that are running or about to run, which `stop` acts on.
   package func active(of service: String) -> [Fetched<V1.Process>] { processes(of: [service]).filter { !$0.isAtRest } }
 
-  /// What `start` acts on, or `restart`.
+  /// Returns the processes that `start` acts on, which are those at rest, or for `restart`, all processes of the
+  /// services.
   package func processes(of services: [String], toRestart restarts: Bool) -> [Fetched<V1.Process>] {
     processes(of: services).filter { restarts || $0.isAtRest }
   }
 
+  /// Returns the name that a process's service has in the Compose file.
   package func service(of process: Fetched<V1.Process>) -> String {
     services.first { Names.resource($0) == process.label("aether/container") } ?? process.label("aether/container")
   }
@@ -71,7 +78,7 @@ package struct Pod: Sendable {
     return replica?.split(separator: "-").last.flatMap { Int($0) } ?? 1
   }
 
-  /// `web`, or `web-2` for one of several replicas.
+  /// Returns the name shown for a process: `web`, or `web-2` for one of several replicas.
   package func title(of process: Fetched<V1.Process>) -> String {
     service(of: process) + (resource.spec.replicas > 1 ? "-\(Self.number(of: process))" : "")
   }
@@ -80,7 +87,9 @@ package struct Pod: Sendable {
     containers.first { $0.name == Names.resource(service) }
   }
 
-  /// - Parameter mayEnd: a service that has completed counts as healthy.
+  /// Returns whether all replicas of a service meet the condition, are on their way to it, or have failed.
+  ///
+  /// - Parameter mayEnd: Whether a service that has completed counts as healthy.
   func verdict(_ service: String, _ condition: Dependency.Condition, mayEnd: Bool) -> Verdict {
     let status = resource.status
     let message = resource.message
@@ -100,6 +109,7 @@ package struct Pod: Sendable {
       ? .reached : .waiting("is starting: \(message)", isChecked: false, process: nil)
   }
 
+  /// Returns the verdict for a single process.
   private static func verdict(of process: Fetched<V1.Process>, _ condition: Dependency.Condition, _ mayEnd: Bool)
     -> Verdict
   {
@@ -137,7 +147,7 @@ extension V1.Resource {
 }
 
 extension Fetched<V1.Process> {
-  /// Whether this process tells starting from unhealthy. Kubernetes does not.
+  /// Whether the process's health check distinguishes starting from unhealthy, as in Docker. On Kubernetes it does not.
   fileprivate var hasDockerHealth: Bool {
     spec.probes?.readiness?.startPeriod != nil && status.kubernetes == nil
   }
@@ -147,20 +157,22 @@ extension Fetched<V1.Process> {
 }
 
 extension [Pod] {
-  /// In the order in which they end: none before one that depends on it.
+  /// The pods in batches, in the order in which they are stopped: no pod comes before one that depends on it. If
+  /// dependencies form a cycle, the remaining pods are the last batch.
   package var waves: [[Pod]] {
-    var (open, waves) = (self, [[Pod]]())
-    while !open.isEmpty {
-      let needed = Set(open.flatMap(\.dependencies).map(\.pod))
-      let free = open.filter { !needed.contains($0.name) }
-      waves.append(free.isEmpty ? open : free)
-      open = free.isEmpty ? [] : open.filter { needed.contains($0.name) }
+    var remaining = self
+    var waves: [[Pod]] = []
+    while !remaining.isEmpty {
+      let needed = Set(remaining.flatMap(\.dependencies).map(\.pod))
+      let free = remaining.filter { !needed.contains($0.name) }
+      waves.append(free.isEmpty ? remaining : free)
+      remaining = free.isEmpty ? [] : remaining.filter { needed.contains($0.name) }
     }
     return waves
   }
 
-  /// The names of the pods that `start` or `restart` reaches from those given: their dependencies, or the dependents that
-  /// restart with them. The pods are in the order of their start.
+  /// Returns the names of the given pods, and of those that `start` or `restart` also acts on: their dependencies, or
+  /// the dependents that restart with them. The array must be in start order.
   package func reached(from given: Set<String>, byRestart restarts: Bool) -> Set<String> {
     var chosen = given
     if restarts {

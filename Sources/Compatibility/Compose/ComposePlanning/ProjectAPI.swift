@@ -58,6 +58,7 @@ extension ProjectAPI {
     try await listAll(Kind.kind).map(Fetched.init(answer:))
   }
 
+  /// Fetches all pages of a listing. `query` is empty or begins with `&`.
   private func list(_ kind: String, query: String) async throws -> [V1.Resource] {
     var items: [V1.Resource] = []
     var next: String?
@@ -95,6 +96,7 @@ extension ProjectAPI {
     return ordered.filter { services.isEmpty || $0.services.contains(where: services.contains) }
   }
 
+  /// Creates or updates resources in the project's apply set, and returns the result for each.
   package func apply(_ resources: [V1.Manifest], isDryRun: Bool = false) async throws -> [V1.ApplyResults.Result] {
     let path = "/v1/apply?set=\(set)" + (isDryRun ? "&dryRun=true" : "")
     return V1.ApplyResults(try await call("POST", path, body: resources.json)).results
@@ -109,6 +111,7 @@ extension ProjectAPI {
 
 extension V1.Resource {
   package var name: String { metadata.name }
+  /// The kind and the name, such as `volume shop-data`.
   package var identity: String { V1.Manifest(json).identity }
   package var phase: String { commonStatus.phase ?? "Pending" }
   package var message: String { commonStatus.message ?? "" }

@@ -77,7 +77,7 @@ extension ProjectAPI {
     return Set(uses.map { "\($0.kind.lowercased()) \($0.name)" })
   }
 
-  /// Returns `nil` if the resource is gone.
+  /// Returns what a resource uses and what uses it, or `nil` if the resource is gone.
   private func relations(of resource: V1.Resource) async throws -> V1.Relations? {
     do {
       return V1.Relations(try await call("GET", Self.path(resource.kind, resource.name) + "/relations", body: .none))

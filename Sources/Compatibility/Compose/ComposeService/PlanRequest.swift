@@ -73,6 +73,7 @@ struct PlanRequest: Sendable {
     if count > countMax { throw .invalid(field, "has \(count) items", accepted: "up to \(countMax)") }
   }
 
+  /// Validates an item of `files`, and stores its decoded content under its path.
   private mutating func addFile(_ item: JSON, field: String) throws(APIError) {
     var reader = try FieldReader(item, path: field)
     let path = try reader.string("path")

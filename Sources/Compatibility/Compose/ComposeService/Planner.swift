@@ -29,6 +29,7 @@ struct Planner: Sendable {
       orphans: orphans, pulls: pulls, results: results.map(\.json), steps: steps)
   }
 
+  /// Converts findings to the API's type, sorted by file and line.
   private static func described(_ all: [Findings.Finding], as severity: String) -> [V1.ComposeFinding] {
     all.sorted { ($0.place.file, $0.place.line) < ($1.place.file, $1.place.line) }.map { finding in
       V1.ComposeFinding(
@@ -56,18 +57,19 @@ struct Planner: Sendable {
       let service = workload.services[0].name
       let workloadResults = dryRun.workloads[workload.name] ?? []
       results += workloadResults.filter { listed.insert($0.resource.identity).inserted }
-      wait(for: workload.dependencies, before: service)
+      addWaitSteps(for: workload.dependencies, before: service)
       steps.append(V1.ComposeStep(action: "apply", resources: workload.resources, service: service))
       let restarts = workload.dependencies.contains { $0.restarts && changed.contains($0.pod) }
       let change = PodChange(pods[workload.name], results: workloadResults, restarts: restarts)
       switch change {
       case .created, .updated, .scaled: break
       case .replaced(let pod): addStep("restart", [pod.resource.untyped], of: service)
-      case .kept(let pod, let processes): addStep(restarts ? "restart" : "start", processes.map(\.untyped), of: service, in: pod)
+      case .kept(let pod, let processes):
+        addStep(restarts ? "restart" : "start", processes.map(\.untyped), of: service, in: pod)
       }
       if change.isChange { changed.insert(workload.name) }
     }
-    waitUntilStarted(translation.workloads.flatMap { $0.services.map(\.name) })
+    addWaitSteps(untilStarted: translation.workloads.flatMap { $0.services.map(\.name) })
   }
 
   /// Loads the project and translates it to resources. Returns `nil` if the findings contain an error.
@@ -122,7 +124,7 @@ struct Planner: Sendable {
     var started: [String] = []
     for pod in all where chosen.contains(pod.name) {
       let services = pod.services.filter { named.isEmpty || !given.contains(pod.name) || named.contains($0) }
-      wait(for: pod.dependencies.filter { chosen.contains($0.pod) }, before: services.first)
+      addWaitSteps(for: pod.dependencies.filter { chosen.contains($0.pod) }, before: services.first)
       if pod.resource.spec.stopped == true {
         addStep("start", [pod.resource.untyped], of: services.first)
       } else {
@@ -131,7 +133,7 @@ struct Planner: Sendable {
       }
       started += services
     }
-    waitUntilStarted(started)
+    addWaitSteps(untilStarted: started)
   }
 
   /// Plans `stop` for the named services, or for all services if `named` is empty.
@@ -168,7 +170,8 @@ struct Planner: Sendable {
         seconds: time.components.seconds, service: service))
   }
 
-  private mutating func wait(for dependencies: [Dependency], before dependent: String?) {
+  /// Adds a step for each dependency, which waits until it meets its condition.
+  private mutating func addWaitSteps(for dependencies: [Dependency], before dependent: String?) {
     steps += dependencies.map {
       V1.ComposeStep(
         action: "wait", service: $0.service, condition: $0.condition.rawValue, dependent: dependent,
@@ -176,7 +179,7 @@ struct Planner: Sendable {
     }
   }
 
-  private mutating func waitUntilStarted(_ services: [String]) {
+  private mutating func addWaitSteps(untilStarted services: [String]) {
     steps += services.map {
       V1.ComposeStep(action: "wait", service: $0, condition: Dependency.Condition.started.rawValue)
     }

@@ -7,20 +7,26 @@ import Linux
 import Model
 import OperationsSchema
 
-/// A service as a container: its program, and what that may do.
+/// Translates a service to a container: its program, permissions and limits.
 extension Translation {
-  /// The kernel asks for these in the node's own user namespace.
+  /// The capabilities that the kernel checks in the node's own user namespace.
   private static let capabilitiesOfNode: Set = [
     "ALL", "BPF", "IPC_LOCK", "MKNOD", "PERFMON", "SYSLOG", "SYS_MODULE", "SYS_NICE", "SYS_RAWIO", "SYS_RESOURCE",
     "SYS_TIME",
   ]
 
+  /// Returns the container for a service. It also records findings, and adds the resources that the container needs,
+  /// such as the secret for its environment, to `values`.
   mutating func container(_ name: String, _ service: Value) -> Container {
     let imageName = project.image(of: (name, service))
     let image = surroundings.images[imageName]?.configuration
     checkPlatform(service, image)
-    var (command, arguments) = (service["entrypoint"]?.words, service["command"]?.words ?? [])
-    if command == [] { (command, arguments) = (arguments.isEmpty ? image?.command ?? [] : arguments, []) }
+    var command = service["entrypoint"]?.words
+    var arguments = service["command"]?.words ?? []
+    if command == [] {
+      command = arguments.isEmpty ? image?.command ?? [] : arguments
+      arguments = []
+    }
     let isReadOnly = service["read_only"]?.flag == true
     let hasTerminal = service["tty"]?.flag == true
     let signal = service["stop_signal"]?.filled?.text.map { PosixSignal(name: $0)?.description ?? $0 }
@@ -28,7 +34,7 @@ extension Translation {
     let devices = devices(of: service)
     let isPrivileged = service["privileged"]?.flag == true
     let options = (service["security_opt"]?.words ?? []).map { DockerSyntax.SecurityOption($0) }
-    // A privileged container has all, whatever is added or dropped.
+    // A privileged container has all capabilities, whatever is added or dropped.
     let granted = isPrivileged ? nil : capabilities(service, image)
     return Container(fields: [
       .name: .string(Names.resource(name)), .image: .string(imageName),
@@ -64,10 +70,12 @@ extension Translation {
     }
   }
 
-  /// Values that look confidential go into a secret, so that those who may read the pod do not see them.
+  /// Returns the container's environment. Values that look confidential go into a secret, which is added to `values`,
+  /// so that those who may read the pod do not see them.
   private mutating func environment(_ name: String, _ service: Value) -> JSON {
     let secret = Names.resource(project.pod(of: name) + "-environment")
-    var (all, confidential) = (JSONObject(), JSONObject())
+    var all = JSONObject()
+    var confidential = JSONObject()
     for (key, value) in service["environment"]?.members ?? [] {
       guard let text = value.text else { continue }
       guard Self.looksConfidential(key, text), confidential.count < 256 else {
@@ -92,11 +100,12 @@ extension Translation {
     }
     let upper = name.uppercased()
     let hasLogin = value.firstRange(of: "://").map { value[$0.upperBound...].contains("@") } == true
-    return hasLogin || value.lowercased().contains("password=")
-      || !upper.hasSuffix("_FILE")
-        && ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "CREDENTIAL", "SALT", "PRIVATE"].contains { upper.contains($0) }
+    if hasLogin || value.lowercased().contains("password=") { return true }
+    if upper.hasSuffix("_FILE") { return false }
+    return ["PASS", "PWD", "SECRET", "TOKEN", "KEY", "CREDENTIAL", "SALT", "PRIVATE"].contains { upper.contains($0) }
   }
 
+  /// Returns the group IDs of `group_add`, and records an error for each group that is given by name.
   private mutating func groups(_ service: Value) -> JSON {
     .array(
       (service["group_add"]?.items ?? []).compactMap { group in
@@ -106,11 +115,15 @@ extension Translation {
       })
   }
 
+  /// Returns the capabilities of the service's process and those that setuid programs may gain, or `nil` if the service
+  /// neither adds nor drops any.
   private mutating func capabilities(_ service: Value, _ image: V1.Image.Configuration?)
     -> (own: [String], setuid: [String])?
   {
     func names(_ field: String) -> Set<String> { DockerSyntax.capabilityNames(service[field]?.words ?? []) }
-    let (added, dropped, place) = (names("cap_add"), names("cap_drop"), service["cap_add"]?.place)
+    let added = names("cap_add")
+    let dropped = names("cap_drop")
+    let place = service["cap_add"]?.place
     guard !added.isEmpty || !dropped.isEmpty else { return nil }
     if added.contains("ALL") {
       findings.error(place, "ALL is not supported; name the capabilities that the program needs")
@@ -127,6 +140,8 @@ extension Translation {
     )
   }
 
+  /// Returns `unconfined` if `security_opt` turns seccomp off, or else `nil`. Records an error for each unsupported
+  /// option.
   private mutating func seccomp(_ service: Value) -> JSON? {
     var result = JSON?.none
     for option in service["security_opt"]?.items ?? [] {
@@ -139,6 +154,7 @@ extension Translation {
     return result
   }
 
+  /// Returns the container's limits for memory, swap, CPU and processes, and its ulimits.
   private mutating func limits(_ service: Value) -> JSON {
     func positive(_ fields: String...) -> JSON? {
       fields.compactMap { service.at($0)?.json }.first { $0.doubleValue ?? 0 > 0 }
@@ -164,6 +180,7 @@ extension Translation {
     ]).json
   }
 
+  /// Returns the container's restart policy, from `deploy.restart_policy` or else from `restart`.
   private mutating func restart(_ service: Value) -> JSON {
     if let policy = service.at("deploy.restart_policy") {
       let delay = policy["delay"]?.milliseconds.flatMap { $0 > 0 ? JSON.time(milliseconds: $0) : .none }
@@ -189,6 +206,7 @@ extension Translation {
     }
   }
 
+  /// Returns the container's log rotation settings, from `logging`.
   private mutating func log(_ service: Value) -> JSON {
     if let driver = service.at("logging.driver")?.filled, !["json-file", "local"].contains(driver.text) {
       if ["none", "journald"].contains(driver.text) {
@@ -217,27 +235,30 @@ extension Translation {
 /// The health check of a service, completed by that of its image.
 struct HealthCheck {
   var command: [String]
-  /// All in milliseconds.
+  /// The times of the check, in milliseconds.
   var interval, timeout, startPeriod, startInterval: Int64
   var retries: Int64
 
+  /// Returns `nil` if there is no health check, or if it is disabled.
   init?(_ service: Value, _ image: V1.Image.Configuration?) {
-    let (own, inherited) = (service["healthcheck"], image?.healthCheck)
+    let own = service["healthcheck"]
+    let inherited = image?.healthCheck
     let test = own?["test"].flatMap { $0.words.isEmpty ? nil : $0.words } ?? inherited?.test ?? []
     guard own?["disable"]?.flag != true, test.count > 1, test[0] != "NONE" else { return nil }
     command = test[0] == "CMD" ? Array(test.dropFirst()) : ["/bin/sh", "-c"] + test.dropFirst()
-    func first(_ values: Int64?...) -> Int64 { values.compactMap { $0 }.first { $0 > 0 } ?? 0 }
+    func firstPositive(_ values: Int64?...) -> Int64 { values.compactMap { $0 }.first { $0 > 0 } ?? 0 }
     func time(_ field: String, _ ofImage: Int64?, or usual: Int64 = 30_000) -> Int64 {
-      min(max(first(own?[field]?.milliseconds, ofImage, usual), 100), 3_600_000)
+      min(max(firstPositive(own?[field]?.milliseconds, ofImage, usual), 100), 3_600_000)
     }
     interval = time("interval", inherited?.intervalMilliseconds)
     timeout = time("timeout", inherited?.timeoutMilliseconds)
     startPeriod = min(
-      first(own?["start_period"]?.milliseconds, inherited?.startPeriodMilliseconds), 86_400_000)
+      firstPositive(own?["start_period"]?.milliseconds, inherited?.startPeriodMilliseconds), 86_400_000)
     startInterval = time("start_interval", inherited?.startIntervalMilliseconds, or: 5000)
-    retries = min(first(own?["retries"]?.integer, inherited?.retries, 3), 1000)
+    retries = min(firstPositive(own?["retries"]?.integer, inherited?.retries, 3), 1000)
   }
 
+  /// The check as a readiness probe.
   var probe: JSON {
     Container.Probes.Readiness(fields: [
       .exec: .words(command), .interval: .time(milliseconds: interval), .timeout: .time(milliseconds: timeout),
@@ -246,15 +267,17 @@ struct HealthCheck {
     ]).json
   }
 
-  /// After so long without a success Docker would have called the service unhealthy.
+  /// The milliseconds without a success after which Docker would have called the service unhealthy.
   var patience: Int64 {
     (startPeriod > 0 ? startPeriod + startInterval : 0) + (retries + 1) * interval + min(timeout, retries * interval)
   }
 }
 
 extension Value {
+  /// Whether an update of the service starts the new container before it stops the old one.
   var startsFirst: Bool { at("deploy.update_config.order")?.text == "start-first" }
 
-  /// With a namespace of the node, capabilities count only in the node's user namespace.
+  /// Whether the service runs in the node's user namespace. It does so if it shares any namespace with the node, since
+  /// capabilities there count only in the node's user namespace.
   var sharesUsers: Bool { ["userns_mode", "network_mode", "pid", "ipc"].contains { self[$0]?.text == "host" } }
 }

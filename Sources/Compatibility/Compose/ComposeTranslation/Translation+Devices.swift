@@ -14,6 +14,7 @@ extension Translation {
     return all
   }
 
+  /// Translates an item of `devices`, and records an error unless it allows both reading and writing.
   private mutating func device(_ device: Value) -> JSON {
     if let permissions = device["permissions"]?.text, !permissions.contains("r") || !permissions.contains("w") {
       findings.error(device.place, "a device is given for reading and writing; write rw, or remove it")

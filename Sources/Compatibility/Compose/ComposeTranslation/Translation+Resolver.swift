@@ -47,7 +47,8 @@ extension Translation {
       + "x-aether: {network: {egress: [{to: 0.0.0.0/0}, {to: \"::/0\"}]}}"
   }
 
-  /// Returns a mount for `/etc/resolv.conf`, or `nil` if the file that the node provides is sufficient.
+  /// Adds a config with the service's `/etc/resolv.conf` to `values`, and returns its mount. Returns `nil` if the file
+  /// that the node provides is sufficient.
   mutating func resolver(_ name: String, _ ownService: Value) -> Mount? {
     // A service that shares another service's network also shares its resolver settings.
     let mode = ownService["network_mode"]?.text ?? ""

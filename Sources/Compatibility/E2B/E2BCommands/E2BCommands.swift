@@ -6,7 +6,7 @@ import Glibc
 import JSON
 import Model
 
-/// `aether agent e2b-env` and `e2b-build`
+/// The `aether agent` commands `e2b-env` and `e2b-build`.
 public enum E2BCommands {
   public static let all = AgentCommands.extended(by: environment, build)
 
@@ -32,7 +32,8 @@ public enum E2BCommands {
     "e2b-build", "Build E2B's default templates now instead of at their first use",
     operands: [Operand("TEMPLATE", "base or code-interpreter-v1 [default: both]", .any, completion: .words(builtIns))]
   ) { arguments in
-    let (client, given) = (try APIClient(arguments), arguments.allOperands("TEMPLATE"))
+    let client = try APIClient(arguments)
+    let given = arguments.allOperands("TEMPLATE")
     if let other = given.first(where: { !builtIns.contains($0) }) {
       throw UsageError("TEMPLATE is \"\(other)\"; accepted: \(builtIns.joined(separator: ", "))", path: arguments.path)
     }
@@ -44,6 +45,7 @@ public enum E2BCommands {
     return 0
   }
 
+  /// Polls the status of a build and prints its log, until the template is ready. Throws if the build fails.
   private static func follow(_ path: String, _ client: APIClient) async throws {
     var offset = 0
     while true {

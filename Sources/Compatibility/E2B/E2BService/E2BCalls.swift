@@ -19,6 +19,8 @@ struct E2BCalls: Sendable {
     self.context = context
   }
 
+  /// Sends a request, and returns the response with its body unread.
+  ///
   /// - Throws: The API's error if the response is not successful.
   func send(_ method: HTTPMethod, _ target: String, _ headers: HTTPHeaders, body: HTTPRequestBody = .empty)
     async throws -> HTTPResponse
@@ -95,6 +97,7 @@ struct E2BCalls: Sendable {
     ])
   }
 
+  /// Reads the body of a response as JSON. Returns `null` if it cannot be parsed.
   private static func json(of response: HTTPResponse) async throws -> JSON {
     let content = try await response.collectBody(bytesMax: .max)
     return (try? JSON.parse(content, limits: JSONLimits(sizeMax: 64 << 20))) ?? .null

@@ -28,6 +28,7 @@ const pendingRequests = new Map<number, (reply: Reply) => void>();
 let lastID = 0;
 let pingTimer: ReturnType<typeof setInterval> | undefined;
 
+/** Sends a request to the parent process. If that fails, all pending requests fail. */
 function send(request: object): void {
   channel.send(request, (error) => {
     if (!error) return;
@@ -35,12 +36,14 @@ function send(request: object): void {
   });
 }
 
+/** Starts to receive replies, and to check that the parent process is alive. */
 function listen(): void {
   channel.on("message", receive);
   // Deno does not always report that the parent was killed, but sending to it fails.
   pingTimer = setInterval(() => send({ operation: "ping" }), PING_INTERVAL_MS);
 }
 
+/** Resolves the request that a reply answers, and stops listening if no other is pending. */
 function receive(reply: Reply): void {
   pendingRequests.get(reply.id)?.(reply);
   pendingRequests.delete(reply.id);
@@ -72,7 +75,7 @@ export async function ask<Value>(subject: string, request: object): Promise<Valu
 export abstract class ServiceClient {
   protected abstract readonly service: string;
 
-  /** Without a handle, calls use the default configuration. */
+  /** Takes a handle from `createClient`. Without a handle, calls use the default configuration. */
   constructor(public client?: number) {}
 
   protected async unary(method: string, input: MessageType, output: MessageType, request: Message): Promise<Message> {
@@ -88,6 +91,7 @@ export abstract class ServiceClient {
     return responses(method, await this.begin<number>("open", method, input, request), output);
   }
 
+  /** Sends the request of a call. Returns the response in Base64 for "call", or the stream's ID for "open". */
   private begin<Value>(operation: string, method: string, input: MessageType, request: Message): Promise<Value> {
     const message = toBase64(input.encode(request, "request"));
     return ask<Value>(method, { operation, client: this.client, path: `/${this.service}/${method}`, message });

@@ -7,6 +7,7 @@ export type Message = Record<string, unknown>;
 /** An `enum` of TypeScript, which maps names to numbers and back. */
 export type Enumeration = Record<string, string | number>;
 type Integer = "int32" | "int64" | "uint32" | "uint64";
+/** The protobuf type of a field's values. */
 type Kind = Integer | "bool" | "string" | "bytes" | MessageType | Enumeration;
 /** A field of a message. The keys of a map are always strings. */
 type Field = [number: number, kind: Kind, label?: "optional" | "repeated" | "map"];
@@ -28,7 +29,7 @@ export class MessageType {
   readonly #schema: () => Record<string, Field>;
   #cached?: Map<string, Field>;
 
-  /** The fields come from a function, since messages refer to each other. */
+  /** Takes a function that returns the fields. They are read lazily, since messages refer to each other. */
   constructor(schema: () => Record<string, Field>) {
     this.#schema = schema;
   }
@@ -146,10 +147,12 @@ function isDelimited(kind: Kind): boolean {
 
 // Writing
 
+/** Returns the error for a value that does not fit its field. */
 function invalid(path: string, value: unknown, accepted: string): TypeError {
   return new TypeError(`${path} is ${Deno.inspect(value).slice(0, 80)}; accepted: ${accepted}`);
 }
 
+/** Returns the value if it is an object other than an array, and throws otherwise. */
 function object(value: unknown, path: string): object {
   if (typeof value !== "object" || value === null || Array.isArray(value)) throw invalid(path, value, "an object");
   return value;
@@ -196,6 +199,7 @@ function wireValue(kind: Kind, value: unknown, path: string): bigint | Uint8Arra
   }
 }
 
+/** Converts a number, bigint or decimal string to a bigint, and throws if it is not an integer in range. */
 function integer(kind: Integer, value: unknown, path: string): bigint {
   const [least, most] = RANGES[kind];
   const isInteger = typeof value === "string"
@@ -233,6 +237,7 @@ function joined(parts: Uint8Array[]): Uint8Array {
 
 // Reading
 
+/** Reads values in wire format from a buffer, in order. */
 class Reader {
   private offset = 0;
 

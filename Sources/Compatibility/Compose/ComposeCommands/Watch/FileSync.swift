@@ -24,6 +24,8 @@ struct FileSync: Sendable {
   let user: String?
   let application: Application
 
+  /// Deletes in the container the paths that no longer exist locally, and uploads the others.
+  ///
   /// - Parameter changed: The changed paths that match the rule, or `nil` to copy all existing ones.
   func run(_ changed: Set<String>?) async throws {
     let deleted = (changed ?? []).filter { !Self.exists($0) }

@@ -98,6 +98,7 @@ struct ProjectWatch: Sendable {
     for (rule, _) in triggered where rule.action == "sync+exec" { try await exec(rule, application) }
   }
 
+  /// Builds the service's image again, and updates and starts its pod.
   private func rebuild(_ service: Value.Member) async throws {
     try await Images(project, arguments).build(service)
     let preparation = try await Preparation(project, arguments, fetching: .nothing)

@@ -60,6 +60,7 @@ struct WatchRule: Sendable {
     check(item, &findings)
   }
 
+  /// Adds a finding for each field of the rule that is missing or unsupported, and warns if the path is mounted.
   private func check(_ item: Value, _ findings: inout Findings) {
     for field in ["action", "path"] + (syncs ? ["target"] : []) where item[field]?.text ?? "" == "" {
       findings.error(item.place, "lacks \(field)")
@@ -97,7 +98,10 @@ struct WatchRule: Sendable {
   /// Returns whether a change of the given path triggers the rule.
   func matches(_ changed: String) -> Bool {
     guard let parts = Paths.parts(of: changed, below: path), !isMounted(changed) else { return false }
-    return parts.isEmpty || ignoreMatches(for: changed).isEmpty && include?.place(of: parts).isIgnored != false
+    if parts.isEmpty { return true }
+    guard ignoreMatches(for: changed).isEmpty else { return false }
+    // The patterns of `include` have the syntax of ignore rules, so here "ignored" means included.
+    return include?.place(of: parts).isIgnored != false
   }
 
   /// Returns whether the rule may match something in the folder.
@@ -109,6 +113,7 @@ struct WatchRule: Sendable {
 }
 
 extension IgnoreRules {
+  /// Returns the state of matching after the components of a relative path, which tells whether the path is ignored.
   fileprivate func place(of parts: [Substring]) -> Place { parts.reduce(top) { $0.entering(Array($1.utf8)) } }
 }
 

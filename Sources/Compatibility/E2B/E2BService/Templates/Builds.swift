@@ -28,7 +28,7 @@ final class Build: Sendable {
 
     var hasEnded: Bool { phase != .waiting && phase != .building }
 
-    fileprivate mutating func add(_ message: String, level: JSON = "info") {
+    fileprivate mutating func appendLogEntry(_ message: String, level: JSON = "info") {
       guard logEntries.count <= Build.logEntriesMax else { return }
       let text = logEntries.count < Build.logEntriesMax ? message : "further output is left out"
       logEntries.append([
@@ -41,7 +41,7 @@ final class Build: Sendable {
     fileprivate mutating func endLine() {
       let line = String(decoding: exchange(&partialLine, with: []), as: UTF8.self)
       guard !line.isEmpty else { return }
-      add(line)
+      appendLogEntry(line)
       lastLines = lastLines.suffix(9) + [line]
     }
   }
@@ -74,11 +74,11 @@ final class Build: Sendable {
       state.step = step
       state.title = title
       state.lastLines = []
-      state.add(title)
+      state.appendLogEntry(title)
     }
   }
 
-  func log(_ message: String) { state.update { $0.add(message) } }
+  func log(_ message: String) { state.update { $0.appendLogEntry(message) } }
 
   /// Logs the output of a step line by line. Long lines are truncated.
   func add(output: some Collection<UInt8>) {
@@ -110,7 +110,7 @@ final class Build: Sendable {
       state.phase = .ready
       guard let error else { return }
       let reason = APIError(wrapping: error).message
-      state.add(reason, level: "error")
+      state.appendLogEntry(reason, level: "error")
       state.phase = .failed((["\(state.title): \(reason)"] + state.lastLines).joined(separator: "\n"))
     }
   }

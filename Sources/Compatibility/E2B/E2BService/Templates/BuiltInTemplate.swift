@@ -85,8 +85,10 @@ extension E2BAPI {
     // An older image or the fallback stays in use while the build is tried in the background.
     let prefix = "\(TemplateImage.builtIn.prefix)\(template.rawValue)-"
     let olderImage = image == nil ? nil : try? await imageNames(calls).first { $0.hasPrefix(prefix) }
-    if olderImage != nil || (lastFailure != nil && template == .base) {
-      if lastFailure.map({ .now() - $0.changedAt > Self.retryInterval }) ?? true { _ = try build(template, calls) }
+    let usesFallback = lastFailure != nil && template == .base
+    if olderImage != nil || usesFallback {
+      let isBuildDue = lastFailure.map { .now() - $0.changedAt > Self.retryInterval } ?? true
+      if isBuildDue { _ = try build(template, calls) }
       return olderImage.map { origin(image: $0, process: template.process) } ?? fallbackOrigin
     }
     let build = try build(template, calls)

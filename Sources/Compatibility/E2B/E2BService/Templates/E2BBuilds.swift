@@ -85,8 +85,8 @@ extension E2BAPI {
     APIError(.notFound, "there is no build \(context.parameter("build").prefix(80)); the daemon may have restarted")
   }
 
-  /// Runs `work` as the given build, unless that has already been started. The work continues if the client
-  /// disconnects.
+  /// Runs `work` in the background as the given build, unless that has already been started. The work continues if the
+  /// client disconnects. Afterwards unused template images are removed, except after a failed built-in build.
   func run(_ build: Build, _ calls: E2BCalls, _ work: @escaping @Sendable () async throws -> Void) {
     guard build.start() else { return }
     Task(executorPreference: calls.context.peer.loop) {
@@ -97,6 +97,7 @@ extension E2BAPI {
     }
   }
 
+  /// Reads the recipe from the request, and starts a registered build in the background.
   @Sendable private func startBuild(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try gateway.authorize(.apply, kind: V1.Agent.kind, .some, by: context.caller())
     guard let build = try findBuild(context), !build.isBuiltIn else { throw Self.missingBuild(context) }
@@ -207,6 +208,7 @@ extension E2BAPI {
 
   // MARK: Status
 
+  /// Responds with the status of a build, and with its log entries from `logsOffset` on.
   @Sendable private func buildStatus(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let id = context.parameter("build")
     let caller = try context.caller()

@@ -62,6 +62,7 @@ struct E2BTemplate: Sendable {
 
   var isSnapshot: Bool { !resource.metadata.name.hasPrefix(Self.buildPrefix) }
 
+  /// Whether this is a built template, not a snapshot, and has a list of tags.
   var isTaggedBuild: Bool { !isSnapshot && resource.spec.e2bTemplate?.has(.tags) == true }
 
   /// The ID of the build as a UUID, which the SDKs require.
@@ -70,6 +71,7 @@ struct E2BTemplate: Sendable {
     return UUIDText.encode(UUIDText.decode(String(id)) ?? Array(Digest.sha256(id.utf8).prefix(16)))
   }
 
+  /// Returns whether the template has the wanted name, and the wanted tag as one of its tags or as its build ID.
   func matches(_ wanted: TemplateName) -> Bool { name == wanted.name && (tags + [buildID]).contains(wanted.tag) }
 }
 
@@ -131,6 +133,7 @@ extension E2BAPI {
     return origin(image: name)
   }
 
+  /// Returns the origin for sandboxes that start from an image, with the size from the daemon's settings.
   func origin(image: String, process: JSON = [:]) -> TemplateOrigin {
     let spec = settings.size.with(["image": .string(image), "e2bProcess": process == [:] ? .none : process])
     return TemplateOrigin(spec: spec, image: image, process: process)
@@ -170,6 +173,7 @@ extension E2BAPI {
     )
   }
 
+  /// Responds with the template ID for a name, which is the name itself, or with 404 if there is no such template.
   @Sendable private func findAlias(_: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let text = context.parameter("name")
     let caller = try context.caller()
@@ -208,6 +212,8 @@ extension E2BAPI {
 
   // MARK: Deleting
 
+  /// Deletes the templates that a name matches, and then the unused images. If the name has a tag and the template has
+  /// further tags, only that tag is removed.
   @Sendable private func deleteTemplate(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let wanted = TemplateName(context.parameter("name"))
     let caller = try context.caller()
@@ -267,6 +273,7 @@ extension E2BAPI {
     return found
   }
 
+  /// Adds tags to one build of a template, and removes them from its other builds.
   @Sendable private func assignTags(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
     let wanted = TemplateName(try reader.string("target"))
@@ -309,6 +316,7 @@ extension E2BAPI {
 
   private static func view(ofSnapshot name: String) -> JSON { ["snapshotID": .string(name), "names": [.string(name)]] }
 
+  /// Saves a fork of a sandbox as a snapshot, which supersedes earlier ones with the same name and tag.
   @Sendable private func snapshot(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     var reader = try await Self.fields(of: request)
     let id = "snapshot-" + Hex.encode(SecureRandom.bytes(8))

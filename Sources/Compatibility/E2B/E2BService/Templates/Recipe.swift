@@ -100,6 +100,7 @@ struct Recipe: Sendable {
     return .object([String(image.description.prefix { $0 != "/" }): ["username": user, "password": password]])
   }
 
+  /// Parses and validates an item of `steps`. `path` names the item in errors.
   private static func step(_ json: JSON, path: String) throws(APIError) -> Step {
     var reader = try FieldReader(json, path: path)
     let type = try reader.string("type").uppercased()
@@ -181,6 +182,8 @@ struct StepContext: Sendable {
   /// The working directory. If it is `nil`, each step runs in the home directory of its user.
   var directory: String?
 
+  /// Starts with the user and the working directory of the base template.
+  ///
   /// - Parameter process: The `spec.e2bProcess` of the base template.
   init(_ process: JSON) {
     user = process["user"]?.stringValue ?? "user"

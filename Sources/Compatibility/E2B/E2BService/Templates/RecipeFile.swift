@@ -19,6 +19,8 @@ struct RecipeFile: Sendable {
   /// The user and the working directory after the last step.
   private(set) var context: StepContext
 
+  /// Generates the instructions that prepare the base image, followed by those of each step.
+  ///
   /// - Parameter variables: Environment variables that the steps see, but that are not stored in the image.
   init(_ recipe: Recipe, from image: String, context: StepContext, variables: [String: String]) {
     self.context = context
@@ -39,6 +41,7 @@ struct RecipeFile: Sendable {
   private static var cacheBuster: String { "ARG AETHER_BUILD=" + Hex.encode(SecureRandom.bytes(8)) }
 
   private var text: String { lines.map { $0.text + "\n" }.joined() }
+  /// A short hash of the Containerfile's text.
   var digest: String { Hex.encode(Digest.sha256(text.utf8).prefix(8)) }
 
   /// The options for the image builder.

@@ -51,10 +51,12 @@ extension E2BAPI {
 
   static func path(ofVolume name: String) -> String { "/v1/resources/volumes/" + PercentCoding.encode(name) }
 
+  /// Returns a volume in the format of E2B's API.
   private static func view(_ volume: Resource) -> JSON {
     ["volumeID": .string(volume.metadata.uid), "name": .string(volume.metadata.name)]
   }
 
+  /// Returns a volume in the format of E2B's API, with a ticket for its contents as `token`.
   private func viewWithToken(ofVolume volume: Resource, _ request: HTTPRequest) throws -> JSON {
     let token = try E2BTicket.make(for: Self.contentPathPrefix + volume.metadata.uid, request, gateway)
     return Self.view(volume).with(["token": .string(token)])
@@ -66,6 +68,8 @@ extension E2BAPI {
     }
   }
 
+  /// Returns the volume that the path's `id` names, after authorizing the action. Access to the contents (`.exec`) may
+  /// also need an approval.
   private func findVolume(_ context: HTTPContext, for action: AccessAction) async throws -> Resource {
     let id = context.parameter("id")
     let caller = try context.caller()
@@ -143,6 +147,8 @@ extension E2BAPI {
     return response
   }
 
+  /// Writes the request's body to a file in the volume, within the owner's disk quota. The file appears only when it is
+  /// complete.
   @Sendable private func upload(_ files: VolumeFiles, _ request: HTTPRequest) async throws -> HTTPResponse {
     let attributes = try VolumeFiles.Attributes(request.queryInteger)
     let isForced = try request.queryFlag("force")

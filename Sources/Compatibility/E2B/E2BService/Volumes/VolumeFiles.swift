@@ -64,6 +64,7 @@ final class VolumeFiles: Sendable {
   private let holder = "e2b-" + Hex.encode(SecureRandom.bytes(8))
   private let volumes: any VolumeProvider
 
+  /// Validates the path, and borrows the volume from `volumes` until this object is released.
   init(_ volume: Resource, path text: String, isWritable: Bool, from volumes: any VolumeProvider) async throws {
     let slash = UInt8(ascii: "/")
     let parts = text.utf8.split(separator: slash).filter { !$0.elementsEqual(".".utf8) }
@@ -108,13 +109,13 @@ final class VolumeFiles: Sendable {
 
   private static func text(of path: TreePath) -> String { "/" + String(decoding: path.bytes, as: UTF8.self) }
 
-  private func folder(_ path: TreePath) throws -> OpenFile {
+  private func openFolder(_ path: TreePath) throws -> OpenFile {
     try OpenFile(FileTree(directory).open(path).release(), "open")
   }
 
   /// Opens an entry with `O_PATH`, which has no side effect on a device or a pipe, and returns it with its status.
-  private func entry(_ path: TreePath, in parent: OpenFile? = nil) throws -> (file: OpenFile, status: stat) {
-    let parent = try parent ?? folder(path.isTop ? path : path.parent)
+  private func openEntry(_ path: TreePath, in parent: OpenFile? = nil) throws -> (file: OpenFile, status: stat) {
+    let parent = try parent ?? openFolder(path.isTop ? path : path.parent)
     let raw = path.withName {
       openat(parent.descriptor.raw, path.isTop ? "." : String(cString: $0), Self.pathOnlyFlag | O_NOFOLLOW | O_CLOEXEC)
     }
@@ -127,7 +128,7 @@ final class VolumeFiles: Sendable {
 
   /// Returns the metadata of an entry in the format of E2B's API.
   private func describe(_ path: TreePath, in parent: OpenFile? = nil) throws -> JSON {
-    let (file, status) = try entry(path, in: parent)
+    let (file, status) = try openEntry(path, in: parent)
     func time(_ time: timespec) -> JSON {
       let seconds = min(max(Int64(time.tv_sec), 0), Self.secondsMax)
       return .string(Timestamp(milliseconds: seconds * 1000 + Int64(time.tv_nsec / 1_000_000)).description)
@@ -145,6 +146,7 @@ final class VolumeFiles: Sendable {
     ])
   }
 
+  /// Returns the metadata of the path in the format of E2B's API.
   func status() throws -> JSON { try describe(path) }
 
   /// Lists the entries down to `depth` levels. Names that are not UTF-8 and entries that vanish meanwhile are skipped.
@@ -153,7 +155,7 @@ final class VolumeFiles: Sendable {
     var pendingFolders = [path]
     while let next = pendingFolders.popLast() {
       let parent: OpenFile
-      do { parent = try folder(next) } catch let error as SystemError {
+      do { parent = try openFolder(next) } catch let error as SystemError {
         if error.errno == ENOENT, next != path { continue }
         throw error
       }
@@ -174,7 +176,7 @@ final class VolumeFiles: Sendable {
 
   /// Opens a regular file for reading.
   func open() throws -> (file: OpenFile, size: Int) {
-    let (name, status) = try entry(path)
+    let (name, status) = try openEntry(path)
     guard status.st_mode & S_IFMT == S_IFREG else {
       throw APIError(.invalid, "\(Self.text(of: path)) is not a regular file")
     }
@@ -205,18 +207,20 @@ final class VolumeFiles: Sendable {
     withExtendedLifetime(file) {}
   }
 
+  /// Sets the owner and mode that are given, and returns the new metadata. Symbolic links are refused.
   func change(_ attributes: Attributes) throws -> JSON {
-    let (file, status) = try entry(path)
+    let (file, status) = try openEntry(path)
     if status.st_mode & S_IFMT == S_IFLNK { throw SystemError("change", errno: ELOOP) }
     try apply(attributes, to: file)
     return try self.status()
   }
 
+  /// Deletes the file or folder, with everything in it.
   func remove() throws {
     guard !path.isTop else { throw APIError.invalid("path", "is the volume itself", accepted: "something in it") }
-    _ = try entry(path)
+    _ = try openEntry(path)
     try FileTree(directory).remove(path)
-    try sync(folder(path.parent))
+    try sync(openFolder(path.parent))
   }
 
   /// Creates the folder and returns its metadata.
@@ -228,18 +232,18 @@ final class VolumeFiles: Sendable {
   }
 
   private func makeFolder(_ path: TreePath, _ attributes: Attributes, isForced: Bool) throws {
-    if isForced, (try? folder(path)) != nil { return }
+    if isForced, (try? openFolder(path)) != nil { return }
     guard !path.isTop else { throw SystemError("mkdir", errno: EEXIST) }
     var parentAttributes = attributes
     parentAttributes.mode = nil
     if isForced { try makeFolder(path.parent, parentAttributes, isForced: true) }
     do throws(SystemError) { try FileTree(directory).makeFolder(path, mode: 0o700) } catch {
       // Another request may have made it meanwhile.
-      if isForced, error.errno == EEXIST, (try? folder(path)) != nil { return }
+      if isForced, error.errno == EEXIST, (try? openFolder(path)) != nil { return }
       throw error
     }
-    try apply(attributes, to: folder(path), defaultMode: 0o755)
-    try sync(folder(path.parent))
+    try apply(attributes, to: openFolder(path), defaultMode: 0o755)
+    try sync(openFolder(path.parent))
   }
 
   /// Creates a temporary file for an upload. It has no name until ``finish(_:isForced:)`` is called.
@@ -248,8 +252,8 @@ final class VolumeFiles: Sendable {
     var parentAttributes = attributes
     parentAttributes.mode = nil
     if isForced { try makeFolder(path.parent, parentAttributes, isForced: true) }
-    let parent = try folder(path.parent)
-    if !isForced, (try? entry(path, in: parent)) != nil { throw SystemError("create", errno: EEXIST) }
+    let parent = try openFolder(path.parent)
+    if !isForced, (try? openEntry(path, in: parent)) != nil { throw SystemError("create", errno: EEXIST) }
     let file = try OpenFile(
       openat(parent.descriptor.raw, ".", Self.temporaryFileFlag | O_WRONLY | O_CLOEXEC, 0o600), "create")
     withExtendedLifetime(parent) {}
@@ -261,7 +265,7 @@ final class VolumeFiles: Sendable {
   /// file.
   func finish(_ file: OpenFile, isForced: Bool) throws -> JSON {
     try sync(file)
-    let parent = try folder(path.parent)
+    let parent = try openFolder(path.parent)
     let parentDescriptor = parent.descriptor.raw
     let name = String(decoding: path.name, as: UTF8.self)
     let linkName = isForced ? "." + holder : name

@@ -78,8 +78,8 @@ extension API {
     let hasEnded = ["Completed", "Failed"].contains(response.commonStatus.phase)
     // These kinds restart after the response and keep their generation, so only their status shows the new run.
     let kinds = ["Process", "Deployment", "Pod"] + (verb == .restart ? ["Machine"] : [])
-    let expectsNewRun =
-      kinds.contains(part.kind) && response.isObserved && (verb == .restart || verb == .start && hasEnded)
+    let startsAgain = verb == .restart || (verb == .start && hasEnded)
+    let expectsNewRun = kinds.contains(part.kind) && response.isObserved && startsAgain
     let latest = Mutex("Pending")
     @Sendable func isDone() async throws -> Bool {
       let resource = V1.Resource(try await call(.get, part.path))
