@@ -3,13 +3,14 @@ import Differences
 import JSON
 import Model
 
-/// The answer of a dry run as text.
+/// Formats the result of a dry run of an apply as text.
 enum Difference {
   /// Whether an apply would write or delete anything.
   static func exists(in answer: V1.ApplyResults) -> Bool {
     answer.results.contains { $0.planned != "unchanged" } || answer.pruned.contains { $0.action == "pruned" }
   }
 
+  /// Returns the resources that would be created, changed or pruned, followed by a line with their counts.
   static func text(of answer: V1.ApplyResults) -> String {
     var lines: [String] = []
     for result in answer.results where result.planned != "unchanged" {

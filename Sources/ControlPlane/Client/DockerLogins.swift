@@ -48,7 +48,7 @@ public struct DockerLogins: Sendable {
     return await Thread.run(name: "docker-logins") { () -> JSON? in
       var logins = Members<V1.RegistryLogin>(object: [:])
       for registry in registries.sorted() {
-        logins[registry] = helper(for: registry).flatMap { ask($0, for: registry) } ?? storedLogin(for: registry)
+        logins[registry] = helper(for: registry).flatMap { askHelper($0, for: registry) } ?? storedLogin(for: registry)
       }
       return logins.isEmpty ? .none : logins.json
     }
@@ -104,7 +104,7 @@ public struct DockerLogins: Sendable {
   }
 
   /// Asks a credential helper for a login (https://github.com/docker/docker-credential-helpers#development).
-  private func ask(_ helper: String, for registry: String) -> V1.RegistryLogin? {
+  private func askHelper(_ helper: String, for registry: String) -> V1.RegistryLogin? {
     let program = "docker-credential-" + helper
     guard !helper.contains("/") else {
       warn("the name of the helper \(program) has a slash")

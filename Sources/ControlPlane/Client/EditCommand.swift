@@ -58,9 +58,10 @@ private struct EditSession {
   let file: String
   let client: APIClient
 
-  /// Returns the changed resource, or `nil` if the user changed nothing.
+  /// Lets the user edit the resource, and stores the result. Returns the stored resource, or `nil` if the user changed
+  /// nothing.
   func run() async throws -> JSON? {
-    var text = YAML.text(Self.declared(original))
+    var text = YAML.text(Self.withoutDaemonFields(original))
     var lastError: APIError?
     while true {
       let heading = lastError.map { Self.errorPrefix + Readable.whole($0.message) + "\n" } ?? ""
@@ -70,7 +71,7 @@ private struct EditSession {
       do {
         guard let document = try YAML.parse(text).first(where: { !$0.value.isNull })?.value else { return nil }
         guard try YAML.parse(text).count == 1 else { throw APIError(.invalid, "the file has more than one document") }
-        return document == Self.declared(original) ? nil : try await save(document)
+        return document == Self.withoutDaemonFields(original) ? nil : try await save(document)
       } catch let error as YAMLError {
         lastError = APIError(.invalid, "\(error)")
       } catch let error as APIError where error.code == .invalid {
@@ -102,7 +103,9 @@ private struct EditSession {
     var conflicts = 0
     while true {
       let current = try await client.resource(target.path)
-      guard current.metadata.uid == original.metadata.uid, Self.declared(current) == Self.declared(original) else {
+      guard current.metadata.uid == original.metadata.uid,
+        Self.withoutDaemonFields(current) == Self.withoutDaemonFields(original)
+      else {
         throw APIError(.conflict, "\(target) was changed while you edited it; edit it again")
       }
       do {
@@ -115,7 +118,7 @@ private struct EditSession {
   }
 
   /// Returns the resource without the fields that only the daemon sets.
-  private static func declared(_ resource: V1.Resource) -> JSON {
+  private static func withoutDaemonFields(_ resource: V1.Resource) -> JSON {
     var resource = resource.without(.status)
     resource.metadata = resource.metadata.only(.name, .labels, .annotations, .approval, .placement)
     return resource.json

@@ -18,8 +18,10 @@ enum FailureLog {
   static func print(of resource: V1.Resource, _ kind: KindDescription, _ client: APIClient) async {
     let path = kind.path(resource.metadata.name) + "/logs?tail=\(lineCount)"
     var entries: [V1.LogEntry] = []
-    if Readiness.rollback(of: resource) != nil { entries = await read(path + "&previous=true", of: resource, client) }
-    if entries.isEmpty { entries = await read(path, of: resource, client) }
+    if Readiness.rollback(of: resource) != nil {
+      entries = await fetchEntries(path + "&previous=true", of: resource, client)
+    }
+    if entries.isEmpty { entries = await fetchEntries(path, of: resource, client) }
     let byProcess = Dictionary(grouping: entries, by: \.process).sorted { $0.key ?? "" < $1.key ?? "" }
     for (process, entries) in byProcess.prefix(processesMax) {
       let title = Readable.plain(process ?? "\(kind.singular) \(resource.metadata.name)")
@@ -30,7 +32,10 @@ enum FailureLog {
     }
   }
 
-  private static func read(_ path: String, of resource: V1.Resource, _ client: APIClient) async -> [V1.LogEntry] {
+  /// Returns the entries of the log at an API path, or none if the request fails. For a pod or deployment, it returns
+  /// only those of the latest revision.
+  private static func fetchEntries(_ path: String, of resource: V1.Resource, _ client: APIClient) async -> [V1.LogEntry]
+  {
     let bytes = try? await withTimeout(timeout) {
       try await client.open("GET", path, headers: ["accept": "application/x-ndjson"]).body.collect(sizeMax: bytesMax)
     }

@@ -20,6 +20,7 @@ final class GetWatch {
     self.targets = targets
   }
 
+  /// Prints the resources that have been listed, and then each change of a resource of their kinds.
   func run(_ sections: [GetCommand.Section], _ selector: String?, _ client: APIClient) async throws {
     Output.endWithReader()
     for section in sections where !section.items.isEmpty { try print(section, hasKind: sections.count > 1) }
@@ -40,6 +41,8 @@ final class GetWatch {
     try await stream.run(from: nil)
   }
 
+  /// Prints the resources of a section and remembers their revisions. Later rows of a table get no titles, and are
+  /// aligned with its first rows.
   private func print(_ section: GetCommand.Section, hasKind: Bool) throws {
     for item in section.items.map({ V1.Resource($0) }) { revisions[item.metadata.uid] = item.metadata.revision }
     let kind = section.kind

@@ -5,11 +5,14 @@ public enum KindCommands {
   /// The options of `aether delete` that apply only to manifest files.
   private static let fileOptions = ["file", "var", "env-file", "with-data"]
 
+  /// Returns the commands `list` and `delete` for the kind with this plural.
   public static func all(_ plural: String) -> [Command] { [list(plural), delete(plural)] }
 
   public static func list(_ plural: String) -> Command {
     let general = GetCommand.command
-    return Command("list", "List \(plural)", aliases: ["ls"], options: general.options, operands: [names(plural)]) {
+    return Command(
+      "list", "List \(plural)", aliases: ["ls"], options: general.options, operands: [namesOperand(plural)]
+    ) {
       try await run(general, plural, $0)
     }
   }
@@ -18,7 +21,7 @@ public enum KindCommands {
     let general = ResourceCommands.delete([])
     return Command(
       "delete", "Delete \(plural)", aliases: aliases + ["rm"],
-      options: general.options.filter { !fileOptions.contains($0.name) }, operands: [names(plural)]
+      options: general.options.filter { !fileOptions.contains($0.name) }, operands: [namesOperand(plural)]
     ) { arguments in
       guard arguments.operand("NAME") != nil || arguments.flag("all") || arguments.isGiven("selector") else {
         throw UsageError("nothing to delete: give NAME, --selector or --all", path: arguments.path)
@@ -27,7 +30,7 @@ public enum KindCommands {
     }
   }
 
-  private static func names(_ plural: String) -> Operand {
+  private static func namesOperand(_ plural: String) -> Operand {
     Operand("NAME", "names of \(plural)", .any, completion: .dynamic("kind:" + plural))
   }
 

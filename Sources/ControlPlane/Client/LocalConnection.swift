@@ -92,6 +92,7 @@ final class LocalConnection: Sendable {
     }
   }
 
+  /// Blocks until the whole response has been read. `initialBytes` is the part of it that has arrived already.
   private func receive(after initialBytes: [UInt8], bodyMax: Int) throws(HTTPClientError) -> (
     status: Int, body: [UInt8]
   ) {

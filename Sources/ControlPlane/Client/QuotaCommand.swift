@@ -3,7 +3,7 @@ import CommonSchema
 import JSON
 import Model
 
-/// `aether quota`.
+/// Implements `aether quota`.
 public enum QuotaCommand {
   public static let quota = Command(
     "quota", "Show your quotas and current usage",
@@ -18,6 +18,7 @@ public enum QuotaCommand {
     return 0
   }
 
+  /// Formats a response of `/v1/quota` as a table with the usage and the limit of each quota.
   public static func table(_ answer: JSON) -> String {
     var table = Table(["QUOTA", "USED", "LIMIT"])
     for member in V1.Quotas(answer).quotas {

@@ -7,10 +7,11 @@ public struct ResourceTarget: Sendable, CustomStringConvertible {
   public var kind: KindDescription
   public var name: String
 
+  /// The path of the resource in the API.
   public var path: String { kind.path(name) }
   public var description: String { "\(kind.singular) \(name)" }
 
-  /// For commands that take one resource, or any number.
+  /// Returns the operands `NAME` and `MORE`, for a command that takes one resource or any number of them.
   public static func operands(_ first: Operand.Count, _ more: Operand.Count) -> [Operand] {
     [
       Operand("NAME", "NAME or KIND/NAME; or a KIND, followed by the name", first, completion: .dynamic("targets")),
@@ -19,12 +20,12 @@ public struct ResourceTarget: Sendable, CustomStringConvertible {
     ]
   }
 
-  /// The words of ``operands(_:_:)``.
+  /// Returns the words that the user has given for ``operands(_:_:)``.
   public static func words(_ arguments: ParsedArguments) -> [String] {
     arguments.allOperands("NAME") + arguments.allOperands("MORE")
   }
 
-  /// The resource given by ``operands(_:_:)``.
+  /// Resolves the words given for ``operands(_:_:)``, and throws unless they name exactly one resource.
   public static func one(_ arguments: ParsedArguments, _ client: APIClient) async throws -> ResourceTarget {
     let targets = try await all(words(arguments), client)
     guard targets.count == 1 else {
@@ -33,6 +34,8 @@ public struct ResourceTarget: Sendable, CustomStringConvertible {
     return targets[0]
   }
 
+  /// Resolves the words of a command line to resources. The daemon is asked for the kind of a name that has none.
+  ///
   /// - Parameters:
   ///   - words: a kind followed by names, or NAME or KIND/NAME for each.
   ///   - needsKind: a name without a kind is an error, which says how to write it.
@@ -69,7 +72,7 @@ public struct ResourceTarget: Sendable, CustomStringConvertible {
     return targets
   }
 
-  /// `nil`: nothing has that name.
+  /// Asks the daemon which resource a name without a kind means. Returns `nil` if nothing has that name.
   static func resolve(_ word: String, _ kinds: [KindDescription], _ client: APIClient) async throws
     -> ResourceTarget?
   {

@@ -4,7 +4,7 @@ import Glibc
 import JSON
 import Model
 
-/// `aether top`
+/// Implements `aether top`.
 public enum TopCommand {
   public static let top = Command(
     "top", "Show the CPU and memory usage of workloads, live",
@@ -20,7 +20,10 @@ public enum TopCommand {
     .value("output", "o", "FORMAT", "Output format", default: "table", choices: ["table", "json"]),
   ]
 
-  /// - Parameter words: kinds and names; none: all workloads.
+  /// Prints the usage of workloads. On a terminal it redraws the table until it is interrupted, unless the options ask
+  /// for JSON or `--once`.
+  ///
+  /// - Parameter words: the kinds and names of the workloads to show. An empty list selects all.
   public static func run(_ arguments: ParsedArguments, only words: [String]) async throws -> Int32 {
     let client = try APIClient(arguments)
     let isWanted = try await PSCommand.filter(words, client)

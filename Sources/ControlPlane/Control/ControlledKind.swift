@@ -1,12 +1,14 @@
 import JSON
 import Model
 
-/// A kind of resource of a system. The control loop reconciles those of drivers; a system follows its other kinds itself.
+/// A kind of resource that a system defines. The control loop reconciles the kinds that have a driver; a system watches
+/// its other kinds itself.
 public struct ControlledKind: Sendable {
   public var definition: KindDefinition
   /// Status fields that are counters or change continuously: they may be stored with a short delay.
   public var counters: Set<String>
-  /// Its driver lists the data on the disk (``DataObservation``), so data that it does not list is missing.
+  /// Whether the kind's driver lists the data on the disk (``DataObservation``). Data that it does not list is then
+  /// missing.
   public var listsData: Bool
   /// Creates the core that decides about one resource; `nil` for a kind that no driver handles.
   public var makeCore: (@Sendable (Resource) -> any WorkloadCore)?
@@ -31,10 +33,10 @@ extension KindDefinition {
     if case .node(let needs) = site { needs(resource).keepsData } else { approves }
   }
 
-  /// Whether its deletion leaves something for the trash.
+  /// Whether deleting the resource leaves something for the trash.
   public func hasData(_ resource: Resource) -> Bool { keepsData(resource) || hasOwnFiles?(resource) == true }
 
-  /// A kind whose schema is part of the program.
+  /// Returns the definition of a kind whose schema is part of the program. Its resources get ``nodeFinalizer``.
   public static func embedded(
     _ kind: String, plural: String, singular: String, shortNames: [String], summary: String, schema: SpecSchema,
     columns: [PrinterColumn], parentKind: String? = nil,

@@ -16,7 +16,7 @@ extension Controller {
   func sampleUsage() async {
     usage.rounds.wake()
     await usage.rounds.run(pause: Self.usageInterval) { _ in
-      let round = await read(after: usage.latest.value)
+      let round = await readUsage(after: usage.latest.value)
       usage.latest.update { $0 = round }
       publish(round)
       let isIdle = round.byOwner.values.joined().allSatisfy(\.value.isIdle)
@@ -25,7 +25,7 @@ extension Controller {
   }
 
   /// Reads the usage of every running workload. CPU rates are computed from the previous round.
-  private func read(after previous: UsageSamples.Round) async -> UsageSamples.Round {
+  private func readUsage(after previous: UsageSamples.Round) async -> UsageSamples.Round {
     var round = UsageSamples.Round()
     for (workload, host, key) in core.runningWorkloads {
       guard let current = await byKind[key.kind]?.usage(of: workload, in: host) else { continue }
@@ -53,6 +53,7 @@ extension Controller {
     return stream
   }
 
+  /// Sends a round of samples to every stream that ``usageRounds(atLeastEvery:)`` has returned.
   private func publish(_ samples: UsageSamples.Round) {
     var round = UsageRound(at: .now())
     for (uid, sample) in samples.byOwner.values.joined() {
@@ -91,8 +92,8 @@ extension Controller {
     return await membership.others?.withLiveStatus(local) ?? local
   }
 
-  /// Adds those fields to the resources on this node. It does not wait for the control loop, which may be busy with
-  /// many resources.
+  /// Adds the fields that change too often to be stored to the resources on this node. It does not wait for the control
+  /// loop, which may be busy with many resources.
   public nonisolated func withLocalStatus(_ resources: [Resource]) async -> [Resource] {
     var live: [WorkloadID: JSONObject] = [:]
     for (kind, group) in Dictionary(grouping: resources.filter(isResponsible), by: \.kind) {

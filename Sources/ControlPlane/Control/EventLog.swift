@@ -17,6 +17,8 @@ struct EventLog {
     entries.filter { $0.key.owner.isExactly(owner) }.flatMap(\.value.records)
   }
 
+  /// Appends an event to those of its resource, and drops old events that exceed the limits. An event without a
+  /// resource is ignored.
   mutating func add(_ record: EventRecord) {
     guard let key = record.key else { return }
     if entries.count >= Self.resourcesMax, entries[key] == nil {

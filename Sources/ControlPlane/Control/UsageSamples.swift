@@ -4,6 +4,7 @@ import Synchronization
 
 /// The latest readings of CPU and memory, for readers that must not wait for the control loop.
 final class UsageSamples: Sendable {
+  /// One reading of the usage of one workload.
   struct Sample {
     var key: ResourceKey
     var usage: WorkloadUsage
@@ -13,6 +14,7 @@ final class UsageSamples: Sendable {
     var isIdle: Bool { cpuMillicores.map { $0 <= UsageSamples.idleMillicoresMax } ?? false }
   }
 
+  /// One sample of each running workload.
   struct Round {
     var at = ContinuousClock.now
     /// The samples, grouped by owner so that the time to read one owner's usage does not depend on the workloads of

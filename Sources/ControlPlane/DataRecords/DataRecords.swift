@@ -34,9 +34,9 @@ public actor DataRecords {
   public init(state: String, kinds: [KindDefinition], node: String?) {
     declared = state + "/records/declared"
     orphaned = state + "/records/orphaned"
-    let withData = kinds.filter {
-      $0.site.isNode && $0.hasOwnFiles != nil
-        || $0.keepsData(Resource(kind: $0.kind, metadata: Metadata(name: "", owner: "")))
+    let withData = kinds.filter { kind in
+      let mayHaveOwnFiles = kind.site.isNode && kind.hasOwnFiles != nil
+      return mayHaveOwnFiles || kind.keepsData(Resource(kind: kind.kind, metadata: Metadata(name: "", owner: "")))
     }
     self.kinds = Dictionary(uniqueKeysWithValues: withData.map { ($0.kind, $0) })
     self.node = node
@@ -56,7 +56,8 @@ public actor DataRecords {
     }
   }
 
-  /// Compares all records with the store, and updates them.
+  /// Compares all records with the store, and updates them. It also trashes or erases the data of resources whose
+  /// deletion this node has missed.
   ///
   /// - Parameter trash: The trash that finishes the deletions that this node has missed. Without it, their records
   ///   stay.
@@ -80,12 +81,12 @@ public actor DataRecords {
       guard let last = deleted[uid], last.hasUnfinishedDeletion, !isElsewhere(last) else {
         // A resource that moved and was then deleted, both while this daemon was down, has left its old copy here.
         let isOrphan = deleted[uid].map { $0.isDeleting && isElsewhere($0) } ?? true
-        try forget(uid, asOrphan: isOrphan)
+        try removeRecord(uid, asOrphan: isOrphan)
         continue
       }
       guard let trash else { continue }
       let isFinished = await trash.finishDeletion(of: last)
-      try forget(uid, asOrphan: !isFinished)
+      try removeRecord(uid, asOrphan: !isFinished)
     }
   }
 
@@ -113,7 +114,7 @@ public actor DataRecords {
     let path = "\(declared)/\(uid)"
     if isDeleted || resource.isDeleting || !kind.hasData(resource) || isElsewhere(resource) {
       // Data that is missing cannot be erased, and its disk may come back.
-      try forget(uid, asOrphan: resource.commonStatus.reason ?? "" == DataLocation.missingReason)
+      try removeRecord(uid, asOrphan: resource.commonStatus.reason ?? "" == DataLocation.missingReason)
     } else {
       var record = resource
       record.metadata.revision = 0
@@ -136,7 +137,7 @@ public actor DataRecords {
   }
 
   /// Removes a record from `declared`. With `asOrphan`, it is kept in `orphaned`.
-  private func forget(_ uid: String, asOrphan: Bool) throws {
+  private func removeRecord(_ uid: String, asOrphan: Bool) throws {
     let path = "\(declared)/\(uid)"
     if asOrphan, let bytes = try Files.readIfPresent(path, limit: .max) {
       try Files.replace("\(orphaned)/\(uid)", with: bytes, mode: 0o600, durable: true)

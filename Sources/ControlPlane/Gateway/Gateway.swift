@@ -15,7 +15,7 @@ import Telemetry
 public final class Gateway: Sendable {
   /// Maximum size of a request body in bytes.
   static let bodyBytesMax = 4 << 20
-  /// The same for an apply, which may hold all resources of an owner.
+  /// Maximum size in bytes of the body of an apply, which may hold all resources of an owner.
   static let applyBytesMax = 16 << 20
 
   public struct Configuration: Sendable {
@@ -42,7 +42,7 @@ public final class Gateway: Sendable {
   public let configuration: Configuration
   public let membership: Membership
   public let services: [any Service]
-  /// Who callers are; gRPC services use it directly.
+  /// Authenticates callers and knows the users. gRPC services use it directly.
   public let access: Access
 
   // The parts that decide about resources.
@@ -132,11 +132,12 @@ public final class Gateway: Sendable {
 
   /// Sets the response of `GET /readyz`.
   public func setReady(_ ready: Bool) { readiness.isReady = ready }
+  /// Whether the daemon accepts work, as last set with ``setReady(_:)``.
   public var isServing: Bool { readiness.isReady }
 
   // MARK: Routers
 
-  /// All routes behind the middleware.
+  /// Returns a router with all routes of the API behind the middleware.
   ///
   /// - Parameter local: additional routes, only for the Unix socket.
   public func router(local: [Route] = []) -> Router {
@@ -165,8 +166,10 @@ public final class Gateway: Sendable {
     return RelayedRouter(router: Router(daemonRoutes + systemRoutes(catalog)), tracker: tracker)
   }
 
+  /// Returns the route behind the services' interceptors, and behind the checks of access rules and approvals.
   private func protected(_ route: Route) -> Route { routeGuard.protecting(intercepted(route)) }
 
+  /// Returns the route after each service has had the chance to wrap it.
   private func intercepted(_ route: Route) -> Route { services.reduce(route) { $1.intercept($0, self) } }
 
   // MARK: Groups of routes
@@ -238,12 +241,12 @@ public final class Gateway: Sendable {
   /// The kinds of workloads that the services offer, with their verbs.
   public var workloads: [Workload] { services.flatMap { $0.workloads(self) } }
 
-  /// The first service of that type or protocol.
+  /// Returns the first service of a type or protocol.
   public func service<Wanted>(_ type: Wanted.Type = Wanted.self) -> Wanted? {
     services.lazy.compactMap { $0 as? Wanted }.first
   }
 
-  /// Limits and error responses for the server that uses the router.
+  /// Returns the limits and error responses for the server that uses the router.
   public func serverConfiguration() -> HTTPServerConfiguration {
     var configuration = HTTPServerConfiguration()
     // Each route enforces its own, lower limit.

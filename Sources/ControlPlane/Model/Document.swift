@@ -120,12 +120,14 @@ extension Fields {
 
 /// The accessors that the generated properties call.
 extension JSONObject {
+  /// Returns a member as a `Value`, or `nil` if it is absent or of another type.
   public func value<Value: JSONValue>(_ name: String) -> Value? { self[name].flatMap(Value.init(json:)) }
 
   public func value<Value: JSONValue>(_ name: String, or fallback: @autoclosure () -> JSON) -> Value {
     value(name) ?? Value(json: fallback()) ?? .empty
   }
 
+  /// Parses a member as a quantity, such as `256Mi`. Returns `nil` if it is absent or invalid.
   public func quantity(_ name: String, _ unit: Quantity.Unit) -> Int64? {
     self[name].flatMap { Quantity.parse($0, unit) }
   }

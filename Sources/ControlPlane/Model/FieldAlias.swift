@@ -49,7 +49,7 @@ struct FieldAlias: Sendable {
     try schema.validate(value, path: name)
     let rest = spec.removing(path[...])
     if let flagValue, value == false {
-      guard rest[path: target] != flagValue else { throw conflict }
+      guard rest[path: target] != flagValue else { throw conflictError }
       return rest
     }
     if isWholeCores {
@@ -59,11 +59,11 @@ struct FieldAlias: Sendable {
       value = .integer(millicores / 1000)
     }
     value = flagValue ?? value
-    guard rest[path: target] ?? value == value else { throw conflict }
+    guard rest[path: target] ?? value == value else { throw conflictError }
     return rest.setting(target[...], to: value)
   }
 
-  private var conflict: APIError { .invalid(name, "contradicts \(targetName)", accepted: "only one of them") }
+  private var conflictError: APIError { .invalid(name, "contradicts \(targetName)", accepted: "only one of them") }
 }
 
 extension JSON {

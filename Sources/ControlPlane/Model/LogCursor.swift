@@ -62,7 +62,7 @@ public struct LogCursor: Sendable {
     var lines: [TimedLine] = []
     var start = 0
     while let end = bytes[start...].firstIndex(of: 0x0A) {
-      if let line = process(exchange(&partialLine, with: []) + bytes[start...end]) { lines.append(line) }
+      if let line = consumeLine(exchange(&partialLine, with: []) + bytes[start...end]) { lines.append(line) }
       start = end + 1
     }
     partialLine += bytes[start...]
@@ -75,12 +75,12 @@ public struct LogCursor: Sendable {
   /// Returns the last line of a response if it has no newline. Call it when the response has ended.
   public mutating func rest() -> [TimedLine] {
     let rest = exchange(&partialLine, with: [])
-    guard !rest.isEmpty, !skipsUnfinished, let line = process(rest) else { return [] }
+    guard !rest.isEmpty, !skipsUnfinished, let line = consumeLine(rest) else { return [] }
     return [line]
   }
 
   /// Advances the cursor over one line and formats it. Returns `nil` if the line is skipped.
-  private mutating func process(_ line: [UInt8]) -> TimedLine? {
+  private mutating func consumeLine(_ line: [UInt8]) -> TimedLine? {
     if isJSON, skipsUnfinished, line.suffix(Self.partialMember.count).elementsEqual(Self.partialMember) { return nil }
     let lineTime = isJSON ? Self.time(ofJSON: line) : Array(line.prefix { $0 != UInt8(ascii: " ") })
     if lineTime != time {

@@ -37,6 +37,7 @@ public enum LogMerge {
     }
   }
 
+  /// Reads a log into its slot, one batch at a time, and then records how the log ended.
   private static func fill(_ slot: Monitor<Slot>, from log: Log) async {
     do {
       try await log { lines in
@@ -50,6 +51,7 @@ public enum LogMerge {
     }
   }
 
+  /// Takes the batches from the slots until all logs have ended, and writes their lines ordered by time.
   private static func drain(_ slots: [Monitor<Slot>], _ write: ([UInt8]) async throws -> Void) async throws {
     var batches: [ArraySlice<TimedLine>] = []
     var heads = Heap<Head>()

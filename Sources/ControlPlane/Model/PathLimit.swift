@@ -15,6 +15,7 @@ public struct PathLimit: Sendable, Equatable {
   /// The declared paths that an administrator chose, which need not be allowed. ``UserFolders`` checks their links.
   public var exempt: [String] = []
 
+  /// Whether a declared path must stay within the limit. Exempt paths and `/` need not.
   public func applies(to path: String) -> Bool { path != "/" && !exempt.contains(path) }
 }
 

@@ -41,6 +41,7 @@ extension KindRegistry {
     maker(of: resource.key, annotations: resource.metadata.annotations)
   }
 
+  /// Returns the pod, deployment or job that the annotations of a resource name as its maker.
   public func maker(of key: ResourceKey, annotations: [String: String]) -> ResourceKey? {
     guard let text = annotations[Metadata.madeBy], let maker = self.key(text, owner: key.owner) else { return nil }
     return maker == key ? nil : maker

@@ -13,6 +13,7 @@ public final class UserFolders: Sendable {
     public let message: String
   }
 
+  /// The directories that this node has mounted writable for users, as its file stores them.
   private struct Record: Equatable {
     /// The writable `hostPaths` that each owner's cells have had.
     var byOwner: [String: Set<String>] = [:]
@@ -34,6 +35,7 @@ public final class UserFolders: Sendable {
     record = Mutex(Record())
   }
 
+  /// Collects the directories that the policy makes writable, and those that are recorded in `file`.
   public init(policy: NodePolicy, file: String) throws {
     var stored = Record()
     if let bytes = try Files.readIfPresent(file, limit: 64 << 20) {
@@ -60,7 +62,7 @@ public final class UserFolders: Sendable {
 
   private static func protectedTarget(of path: String, among groups: [[String]]) -> HostPath? {
     guard let found = HostPath(at: path) else { return nil }
-    return found.links.allSatisfy { $0.isProtected && !groups.contains(where: $0.lies) } ? found : nil
+    return found.links.allSatisfy { $0.isProtected && !groups.contains(where: $0.isReplaceable) } ? found : nil
   }
 
   /// Resolves the links of a declared path. The caller must open the result without following any link.
@@ -82,7 +84,7 @@ public final class UserFolders: Sendable {
           + "or a file's mode has changed, or is different on this node")
     }
     for link in found.links {
-      let writers = (groups + [rules?.writablePaths ?? []]).filter(link.lies)
+      let writers = (groups + [rules?.writablePaths ?? []]).filter(link.isReplaceable)
       let isHarmless: Bool
       if writers.isEmpty {
         isHarmless = isAllowed || link.isProtected
@@ -131,7 +133,7 @@ public final class UserFolders: Sendable {
 extension HostPath.Link {
   /// Returns whether someone who can write in these folders can replace the link. No cell can change the links that
   /// udev makes, and someone who may write in `/` gains nothing from a link.
-  fileprivate func lies(in folders: [String]) -> Bool {
+  fileprivate func isReplaceable(byWritersOf folders: [String]) -> Bool {
     if path.lies(in: "/dev"), !path.lies(in: "/dev/shm") { return false }
     return folders.contains { $0 != "/" && !path.isExactly($0) && path.lies(in: $0) }
   }

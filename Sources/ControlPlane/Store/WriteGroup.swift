@@ -27,6 +27,7 @@ final class WriteGroup: @unchecked Sendable {
       && !changes.isEmpty && !isDiskFull
   }
 
+  /// Adds planned writes to the batch, and keeps the changes that they make for publishing.
   func add(_ writes: [PlannedWrite], to engine: Engine) {
     for write in writes {
       changes.append(engine.add(write, to: &batch))

@@ -10,7 +10,8 @@ import System
 /// fields as JSON. The family `sizes` has the bytes of each series under the key without the cursor. Writes are not
 /// synced: they survive the daemon, but the last ones not a loss of power.
 public actor SeriesStore {
-  private struct Opened {
+  /// The open database with its column families.
+  private struct OpenDatabase {
     let database: Database
     let records: ColumnFamily
     let sizes: ColumnFamily
@@ -23,22 +24,26 @@ public actor SeriesStore {
   private let path: String
   private let bytesMax: Int
   private let seriesBytesMax: Int
-  private var opened: Opened?
+  private var opened: OpenDatabase?
   private var isClosed = false
   private var cursorAtOpening: Int64 = 0
   private var sizes: [[UInt8]: Int] = [:]
 
-  /// Sizes are counted before compression.
+  /// Creates a store that keeps up to `bytesMax` in all, and up to `seriesBytesMax` of one series. Sizes are counted
+  /// before compression.
   public init(path: String, bytesMax: Int, seriesBytesMax: Int = .max) {
     self.path = path
     self.bytesMax = bytesMax
     self.seriesBytesMax = seriesBytesMax
   }
 
-  /// Each series has its own share, so that a flood in one costs the others nothing.
+  /// The number of bytes that one series may hold. Each has its own share, so that a flood in one costs the others
+  /// nothing.
   private var share: Int { min(seriesBytesMax, bytesMax / max(1, sizes.count)) }
 
-  /// - Returns: the cursor of the record that was stored last.
+  /// Opens the database if it exists and the disk is not full.
+  ///
+  /// - Returns: the cursor of the record that was stored last before the database was opened, or 0.
   @discardableResult public func load() throws -> Int64 {
     // On a full disk the daemon starts without it, and it is opened when it is first used.
     guard Files.exists(path), DiskSpace(at: path)?.isFull != true else { return 0 }
@@ -49,7 +54,8 @@ public actor SeriesStore {
   /// Creates the database without waiting for the first record.
   public func create() throws { _ = try open() }
 
-  private func readSizes(_ store: Opened) throws -> Int64 {
+  /// Loads the size of each series into `sizes`, and returns the cursor of the record that was stored last.
+  private func loadSizesAndLastCursor(_ store: OpenDatabase) throws -> Int64 {
     var cursor = try Cursor(store.database, store.sizes)
     var last: Int64 = 0
     while cursor.next() {
@@ -73,9 +79,10 @@ public actor SeriesStore {
     try Files.removeTree(path)
   }
 
-  /// Those that have records.
+  /// The keys of the series that have records.
   public var series: [SeriesKey] { sizes.keys.map(SeriesKey.init(bytes:)) }
 
+  /// Stores records. A series that then exceeds its share loses its oldest records.
   public func write(_ entries: [(series: SeriesKey, record: SeriesRecord)]) throws {
     guard let last = entries.last else { return }
     let store = try open()
@@ -86,12 +93,12 @@ public actor SeriesStore {
       value.put(record.at.milliseconds)
       value.put32(Array(record.source.utf8))
       value.put(raw: JSON.object(record.fields).bytes())
-      let key = series.bytes + Self.bytes(record.cursor)
+      let key = series.bytes + Self.bigEndianBytes(record.cursor)
       batch.put(store.records, key, value.bytes)
       changed[series.bytes, default: sizes[series.bytes] ?? 0] += key.count + value.bytes.count
     }
-    for (series, size) in changed { batch.put(store.sizes, series, Self.bytes(Int64(size))) }
-    batch.put(store.sizes, Self.cursorKey, Self.bytes(last.record.cursor))
+    for (series, size) in changed { batch.put(store.sizes, series, Self.bigEndianBytes(Int64(size))) }
+    batch.put(store.sizes, Self.cursorKey, Self.bigEndianBytes(last.record.cursor))
     try store.database.write(batch, synced: false)
     sizes.merge(changed) { $1 }
     let share = share
@@ -99,7 +106,7 @@ public actor SeriesStore {
     for (series, size) in changed where size > share { try trim(series, to: share / 4 * 3, before: nil) }
   }
 
-  /// The newest `limit` records of a period, in the order of their cursors.
+  /// Returns the newest `limit` records of a period, in the order of their cursors.
   ///
   /// - Parameter first: records with a lower cursor are not read.
   public func records(
@@ -110,7 +117,7 @@ public actor SeriesStore {
     let key = series.bytes
     var found: [SeriesRecord] = []
     var cursor = try Cursor(
-      store.database, store.records, from: key + Self.bytes(first), to: key + [0xFF], isBackward: true)
+      store.database, store.records, from: key + Self.bigEndianBytes(first), to: key + [0xFF], isBackward: true)
     while found.count < limit, cursor.next() {
       var value = ByteReader(cursor.value)
       let at = Timestamp(milliseconds: try value.i64())
@@ -124,7 +131,7 @@ public actor SeriesStore {
     return found.reversed()
   }
 
-  /// That of the oldest record.
+  /// Returns the cursor of the oldest record of a series, or `nil` if it has none or the database is not open.
   public func firstCursor(of series: SeriesKey) throws -> Int64? {
     guard let store = opened else { return nil }
     var cursor = try Cursor(store.database, store.records, from: series.bytes, to: series.bytes + [0xFF])
@@ -137,7 +144,7 @@ public actor SeriesStore {
 
   public func remove(_ series: SeriesKey) throws { try trim(series.bytes, to: 0, before: nil) }
 
-  /// Removes what is too old, and what exceeds a share that has shrunk.
+  /// Removes the records that are too old, and those that exceed a share that has shrunk.
   public func sweep(now: Timestamp, ageMax: @Sendable (SeriesKey) -> Duration) async throws {
     for series in series {
       try trim(series.bytes, to: share, before: now + (.zero - ageMax(series)))
@@ -145,13 +152,16 @@ public actor SeriesStore {
     }
   }
 
+  /// Deletes the oldest records of a series until it has at most `limit` bytes and does not begin earlier than
+  /// `before`.
   private func trim(_ series: [UInt8], to limit: Int, before: Timestamp?) throws {
     guard let store = opened, var size = sizes[series] else { return }
     var batch = WriteBatch(store.database)
     var cursor = try Cursor(store.database, store.records, from: series, to: series + [0xFF], fillsCache: false)
     var keepsAny = false
     while cursor.next() {
-      let (key, value) = (cursor.key, cursor.value)
+      let key = cursor.key
+      let value = cursor.value
       var reader = ByteReader(value)
       let at = Timestamp(milliseconds: try reader.i64())
       keepsAny = size <= limit && at >= before ?? at
@@ -163,29 +173,36 @@ public actor SeriesStore {
     guard !batch.isEmpty else { return }
     // A record that has replaced one with the same cursor was counted twice.
     if !keepsAny { size = 0 }
-    if size > 0 { batch.put(store.sizes, series, Self.bytes(Int64(size))) } else { batch.delete(store.sizes, series) }
+    if size > 0 {
+      batch.put(store.sizes, series, Self.bigEndianBytes(Int64(size)))
+    } else {
+      batch.delete(store.sizes, series)
+    }
     try store.database.write(batch, synced: false)
     sizes[series] = size > 0 ? size : nil
   }
 
+  /// Writes a consistent copy of the database to a folder, if there is a database.
   public func checkpoint(to folder: String) throws {
     if Files.exists(path) { try open().database.checkpoint(to: folder) }
   }
 
-  private func open() throws -> Opened {
+  /// Returns the database, and first opens or creates it if necessary.
+  private func open() throws -> OpenDatabase {
     if let opened { return opened }
     guard !isClosed else { throw APIError(.unavailable, "the daemon is stopping") }
     try Files.makeDirectories(path, mode: 0o700)
     guard DiskSpace(at: path)?.isFull != true else { throw APIError(.storageFull, "the disk is full") }
     var options = DatabaseOptions(columnFamilies: ["sizes"])
-    (options.blockCacheBytes, options.writeBufferTotalBytes) = (8 << 20, 16 << 20)
+    options.blockCacheBytes = 8 << 20
+    options.writeBufferTotalBytes = 16 << 20
     let database = try Database(path: path, options: options)
-    let store = Opened(
+    let store = OpenDatabase(
       database: database, records: try database.columnFamily("default"), sizes: try database.columnFamily("sizes"))
-    cursorAtOpening = try readSizes(store)
+    cursorAtOpening = try loadSizesAndLastCursor(store)
     opened = store
     return store
   }
 
-  private static func bytes(_ number: Int64) -> [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }
+  private static func bigEndianBytes(_ number: Int64) -> [UInt8] { withUnsafeBytes(of: number.bigEndian) { Array($0) } }
 }

@@ -8,13 +8,13 @@ public struct PortState: Sendable, Equatable {
 
   public var type: ValueType
   public var value: JSON
-  /// What an output becomes when its automaton cannot go on; `nil` if it declares nothing.
+  /// The value that an output takes when its automaton cannot continue, or `nil` if it declares none.
   public var safe: JSON?
-  /// The input falls silent without readings, so an old one must not pass for a new one.
+  /// Whether the input falls silent without readings, so that an old reading must not pass for a new one.
   public var notesSilence = false
-  /// Its automaton runs on when the daemon ends.
+  /// Whether the port's automaton runs on a device, and so keeps running when the daemon exits.
   public var isOnDevice = false
-  /// Changes when its automaton begins anew, which may put an input back to its default.
+  /// A value that changes when the port's automaton restarts, which may put an input back to its default.
   public var beginning: Int64 = 0
 
   public init(type: ValueType, value: JSON, safe: JSON?) {
@@ -25,7 +25,9 @@ public struct PortState: Sendable, Equatable {
 }
 
 extension PortState {
-  /// - Parameter json: a value as the API shows it.
+  /// Describes a variable of an automaton as a port. It throws `notFound` for a type whose values cannot be sent.
+  ///
+  /// - Parameter json: converts a value to the form in which the API shows it.
   public init(_ variable: Variable, value: AutomatonValue, json: (AutomatonValue) -> JSON) throws(APIError) {
     switch variable.type {
     case .bool: type = .bool
@@ -48,7 +50,7 @@ public struct PortAddress: Sendable, Equatable {
   public var automaton: String
   public var name: String
   public var isInput: Bool
-  /// Of an automaton on devices; `nil` if it has only one.
+  /// The device of an automaton that runs on devices, or `nil` if it has only one.
   public var device: String?
 
   public init(owner: String, automaton: String, name: String, isInput: Bool, device: String? = nil) {
@@ -59,7 +61,7 @@ public struct PortAddress: Sendable, Equatable {
     self.isInput = isInput
   }
 
-  /// Its number in the automaton.
+  /// Returns the index of the port's variable in an automaton. It throws `notFound` if there is no such port.
   public func variable(in model: Automaton) throws(APIError) -> Int {
     let direction = isInput ? Variable.Direction.input : .output
     if let index = model.variable(named: Array(name.utf8)), model.variables[index].direction == direction {
@@ -75,6 +77,8 @@ public struct PortAddress: Sendable, Equatable {
 
 /// The ports of the node's automata, for other systems. Callers check access rules.
 public protocol AutomatonPorts: Sendable {
+  /// Returns the type and the current value of a port.
+  ///
   /// - Throws: `notFound` unless the automaton runs and has such a port.
   func port(_ address: PortAddress) async throws(APIError) -> PortState
   /// Writes an input, also with the value that it has. The automaton sees each write, however soon the next one follows.
@@ -82,12 +86,12 @@ public protocol AutomatonPorts: Sendable {
   /// - Parameter isNews: `false` for a value that may be old, such as a retained message.
   /// - Throws: `invalid` for a value that does not fit.
   func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError)
-  /// The values that a port takes from now on, until the automaton is removed or halted. Of more than `buffered`
-  /// unread values the oldest are dropped.
+  /// Returns a stream of the values that a port takes from now on, until the automaton is removed or halted. Of more
+  /// than `buffered` unread values the oldest are dropped.
   func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON>
   /// Signals from now on whenever ``port(_:)`` may have another answer that ``changes(of:buffered:)`` does not report:
   /// the automaton, which need not exist yet, has been started, edited, reset or removed. Unread signals are merged.
   func edits(of address: PortAddress) async -> AsyncStream<Void>
-  /// Ends the ticks of all automata for good and puts their outputs to safe values, which can still be read.
+  /// Permanently ends the ticks of all automata and sets their outputs to safe values, which can still be read.
   func halt() async
 }

@@ -40,7 +40,7 @@ final class ApprovalGate: Sendable {
     }
     guard hasApprovals(owner) || declared.contains(where: { $0.metadata.approval != nil }) else { return }
     let required = try await approvals(toApply: declared)
-    guard let sole = try Self.sole(Array(required.values)), let first = declared.first else { return }
+    guard let sole = try Self.soleApproval(Array(required.values)), let first = declared.first else { return }
     try await ask(sole, for: .apply(declared), owner: first.metadata.owner, by: caller)
   }
 
@@ -69,7 +69,7 @@ final class ApprovalGate: Sendable {
         required = RequiredApproval(approval, reason: "\(kind.singular) \(key.name) guards secret \(secret.name)")
       }
     } else if kinds.isValue(key.kind) {
-      required = try Self.sole(try await guarded.approvals(around: key))
+      required = try Self.soleApproval(try await guarded.approvals(around: key))
     }
     guard let required else { return }
     try await ask(required, for: erasesData ? .purge(key) : .delete(key), owner: key.owner, by: caller)
@@ -257,7 +257,7 @@ final class ApprovalGate: Sendable {
   }
 
   /// Returns the only approval of a change, and refuses a change with several: an approver carries a change out alone.
-  private static func sole(_ required: [RequiredApproval]) throws -> RequiredApproval? {
+  private static func soleApproval(_ required: [RequiredApproval]) throws -> RequiredApproval? {
     guard required.count > 1 else { return required.first }
     let approvals = required.map(\.approval).sorted()
     let reasons = required.compactMap(\.reason).sorted()

@@ -108,6 +108,7 @@ struct GuardedSecrets {
     try await store.users(of: key).filter { !$0.isDeleting && !isApprover($0) }.map(\.key)
   }
 
+  /// Returns the keys of the resources that a resource refers to. An approver counts as referring to none.
   private func targets(of resource: Resource) -> [ResourceKey] {
     guard !isApprover(resource) else { return [] }
     return kinds.references(of: resource).map(\.target).filter { ResourceName.isValid($0.name) }

@@ -3,8 +3,8 @@ import Identity
 import Model
 import Synchronization
 
-/// The tenure of the user who created the credential of a request, such as a signed URL. The gateway refuses or ends
-/// the request when that tenure is over.
+/// The context key for the tenure of the user who created the credential of a request, such as a signed URL. The
+/// gateway refuses or ends the request when that tenure is over.
 public enum TenureKey: HTTPContextKey { public typealias Value = String }
 /// Marks a request that another daemon of the cluster has passed on.
 public enum RelayMark: HTTPContextKey { public typealias Value = Bool }

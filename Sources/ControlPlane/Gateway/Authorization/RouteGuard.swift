@@ -62,6 +62,7 @@ final class RouteGuard: Sendable {
     return route
   }
 
+  /// Whether access rules restrict what the caller may do with the resources of the owner for whom they act.
   private func isLimited(_ caller: Caller) -> Bool {
     !caller.isAdministrator && authorizer.rights(of: caller).limits(owner: caller.user)
   }
@@ -87,6 +88,7 @@ final class RouteGuard: Sendable {
     return try await next(request, context)
   }
 
+  /// Refuses a watch unless the caller may read every resource of the kinds that it asks for.
   private func authorizeWatch(_ request: HTTPRequest, by caller: Caller) throws(APIError) {
     let plurals = request.query("kinds").first?.split(separator: ",").map(String.init) ?? []
     if plurals.isEmpty { try authorizer.authorize(.get, kind: nil, .every, by: caller) }

@@ -5,8 +5,9 @@ import Store
 
 /// The service that measures what owners have on the disks of this node.
 public protocol DiskMeter: Sendable {
+  /// Returns the number of bytes that an owner has on the disks of this node.
   func bytes(of owner: String) async throws -> Int64
-  /// - Throws: if the owner's quota is used up.
+  /// Throws if the owner's disk quota is used up.
   func requireRoom(for owner: String) async throws
 }
 

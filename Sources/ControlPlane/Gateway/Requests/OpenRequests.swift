@@ -101,18 +101,19 @@ final class OpenRequests: Sendable {
 
   var all: [OpenRequest] { state.withLock { Array($0.all.values) } }
 
+  /// Adds a request, and starts the periodic checks unless they are running.
   func add(_ request: OpenRequest) {
     let isWatching = state.withLock { state in
       state.all[ObjectIdentifier(request)] = request
       return exchange(&state.isWatching, with: true)
     }
-    if !isWatching { Task.detached { await self.watch() } }
+    if !isWatching { Task.detached { await self.checkPeriodically() } }
   }
 
   func remove(_ request: OpenRequest) { _ = state.withLock { $0.all.removeValue(forKey: ObjectIdentifier(request)) } }
 
   /// Checks the requests once per second, until none is left.
-  private func watch() async {
+  private func checkPeriodically() async {
     for second in 1... {
       try? await Task.sleep(for: .seconds(1))
       for request in all where request.hasExpired { request.end() }
@@ -122,7 +123,7 @@ final class OpenRequests: Sendable {
         let isDue = second % request.checkIntervalSeconds == 0 && now - request.openedAt > .seconds(1)
         guard isDue, !request.isBeingChecked.exchange(true, ordering: .relaxed) else { continue }
         // A check that waits for an issuer must not hold up the others.
-        Task { await check(request) }
+        Task { await removeOrEndIfNeeded(request) }
       }
       let hasRequests = state.withLock { state in
         state.isWatching = !state.all.isEmpty
@@ -133,7 +134,7 @@ final class OpenRequests: Sendable {
   }
 
   /// Forgets a request whose connection has closed, and ends one whose caller may not continue it.
-  private func check(_ request: OpenRequest) async {
+  private func removeOrEndIfNeeded(_ request: OpenRequest) async {
     defer { request.isBeingChecked.store(false, ordering: .relaxed) }
     if let connection = request.connection, await !connection.loop.run({ connection.isOpen }) {
       request.connection = nil

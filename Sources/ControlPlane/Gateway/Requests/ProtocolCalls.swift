@@ -75,7 +75,8 @@ struct ProtocolCalls {
 }
 
 extension Router {
-  /// A request of a workload, within this process: limited and audited like one of its owner.
+  /// Answers a workload's request within this process. The request is limited and audited like one of the workload's
+  /// owner. The content of a streamed response is not returned.
   ///
   /// - Parameter origin: who asks, for the audit log.
   public func call(
@@ -89,6 +90,7 @@ extension Router {
   }
 }
 
+/// Carries the value or the error of a call past the middleware, which passes only HTTP responses.
 private final class CallOutcome<Value: Sendable>: Sendable {
   private let result = Mutex<Result<Value, APIError>?>(nil)
 

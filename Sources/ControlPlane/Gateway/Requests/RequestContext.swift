@@ -21,6 +21,8 @@ public enum Admission: HTTPContextKey, Sendable {
 enum RequestIDKey: HTTPContextKey { typealias Value = String }
 
 extension HTTPContext {
+  /// Returns the authenticated caller of the request.
+  ///
   /// - Throws: `unauthenticated` on a path that needs no authentication.
   public func caller() throws(APIError) -> Caller {
     guard let caller = self[CallerKey.self] else { throw .noCredentials }
@@ -35,11 +37,13 @@ extension HTTPContext {
     peer.certificate != nil && request.headers["authorization"] == nil && self[Admission.self] == nil
   }
 
-  /// The process at the other end of the Unix socket, if it identifies the caller.
+  /// Returns the credentials of the process at the other end of the Unix socket, if they identify the caller.
   func localAccount(_ request: HTTPRequest) -> PeerCredentials? {
     !peer.isSecure && request.headers["authorization"] == nil ? peer.credentials : nil
   }
 
+  /// Whether the request has a token or a client certificate, valid or not, or a service has admitted it other than as
+  /// a stranger.
   func hasCredentials(_ request: HTTPRequest) -> Bool {
     if case .stranger = self[Admission.self] { return false }
     return request.headers["authorization"] != nil || peer.certificate != nil || self[Admission.self] != nil
@@ -56,7 +60,7 @@ extension APIError {
   }
 }
 
-/// Request ids: unique, not guessable, short enough to read aloud.
+/// Makes request ids, which are unique, not guessable, and short enough to read aloud.
 enum RequestID {
   static func make() -> String {
     var generator = SystemRandomNumberGenerator()
@@ -70,7 +74,7 @@ final class UserBox: @unchecked Sendable {
   // Sendable: only the task of the request writes and reads it, sequentially.
   /// The account, or the SPIFFE ID of the client certificate.
   var name: String?
-  /// The owner of the requested resources; `nil`: the user.
+  /// The owner of the requested resources, or `nil` if that is the user.
   var owner: String?
   /// Why the request was forbidden.
   var refusal: String?

@@ -76,6 +76,7 @@ final class RequestTracker: Sendable {
     return try await respond(to: request, context, with: next, within: share)
   }
 
+  /// Returns the quotas that a request counts towards.
   private func limits(for request: HTTPRequest, by caller: Caller?) -> QuotaAmounts {
     guard let caller else { return .unlimited }
     // A quota that is too small must not prevent its own correction.

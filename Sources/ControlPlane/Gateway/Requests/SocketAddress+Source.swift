@@ -11,7 +11,7 @@ extension SocketAddress {
     }
   }
 
-  /// 127.0.0.0/8, ::1, IPv4-mapped loopback, or a Unix socket.
+  /// Whether the address is in 127.0.0.0/8, or is ::1, an IPv4-mapped loopback address or a Unix socket.
   public var isLoopback: Bool {
     switch self {
     case .ipv4(let address, _): address >> 24 == 127

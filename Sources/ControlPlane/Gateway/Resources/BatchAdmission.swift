@@ -19,7 +19,7 @@ final class BatchAdmission: Sendable {
     self.services = services
   }
 
-  /// Returns the resources to store, parents first, and for each the index of its document.
+  /// Validates the documents. Returns the resources to store, parents first, and for each the index of its document.
   ///
   /// - Parameter set: the set that the resources join.
   func admit(

@@ -41,6 +41,8 @@ struct PathLimitMigration {
     } while continuation != nil
   }
 
+  /// Stores a limit with a resource that has host paths and no limit yet, and records the directories that its owner
+  /// can write to.
   private func addLimit(to listed: Resource, _ kind: KindDefinition) async throws(StoreError) {
     var stored: Resource? = listed
     while var resource = stored, resource.metadata.pathLimit == nil, !resource.isDeleting {

@@ -36,6 +36,8 @@ final class ResourceDeleter: Sendable {
     }
   }
 
+  /// Deletes a resource and those inside it, in several transactions if they do not fit into one. Returns the outcome
+  /// for the resource itself.
   private func deleteWithContents(_ key: ResourceKey, _ kind: KindDefinition, expected: Int64?, purges: Bool)
     async throws -> WriteOutcome
   {

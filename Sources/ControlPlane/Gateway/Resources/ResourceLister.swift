@@ -73,6 +73,8 @@ final class ResourceLister: Sendable {
     return try .json(text: text)
   }
 
+  /// Returns the JSON of a list of resources with their live statuses, and with the revision and continuation token of
+  /// `page`.
   private func encode(_ resources: [Resource], of page: ResourcePage) async -> [UInt8] {
     let items = await controller.withLiveStatus(resources).map { V1.Resource(kinds.withImpliedStatus($0).json) }
     return V1.ResourceList(items: items, revision: page.revision, continue: page.continue).json.bytes()

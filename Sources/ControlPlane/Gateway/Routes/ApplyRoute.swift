@@ -81,6 +81,8 @@ struct ApplyRoute: Sendable {
     return try .json(text: text)
   }
 
+  /// Writes the resources in one transaction. If that waits for approval and `beforePruning` is set, the error also
+  /// says that nothing is pruned.
   private func commit(_ resources: [Resource], beforePruning: Bool, by caller: Caller) async throws -> [WriteOutcome] {
     do {
       return try await writer.commit(resources.map { .apply($0) }, by: caller)

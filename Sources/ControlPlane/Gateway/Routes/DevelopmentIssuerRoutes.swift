@@ -61,8 +61,10 @@ struct DevelopmentIssuerRoutes: Sendable {
 }
 
 extension HTTPContext {
-  /// The daemon and its confined children connect from loopback for agents, apps, wires and webhooks. What they carry
-  /// may be encrypted from end to end, so only the owner of the client's socket tells it from a local account's request.
+  /// Returns whether the request comes from a workload, directly or through a connection that the daemon has made for
+  /// it. The daemon and its confined children connect from loopback for agents, apps, wires and webhooks. What they
+  /// carry may be encrypted from end to end, so only the owner of the client's socket tells it from a local account's
+  /// request.
   fileprivate func isCarriedForWorkload() async throws -> Bool {
     if isWorkload { return true }
     if peer.address.isUnix { return false }

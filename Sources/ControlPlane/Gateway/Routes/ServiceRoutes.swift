@@ -51,7 +51,8 @@ struct ServiceRoutes: Sendable {
     return .text("ready\n")
   }
 
-  /// Callers who are not administrators get only sums over all owners and workloads.
+  /// Responds with the daemon's metrics. Callers who are not administrators get only sums over all owners and
+  /// workloads.
   @Sendable private func exportMetrics(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     try request.checkQuery([])
     let isAdministrator = context[CallerKey.self]?.roles.contains(Caller.administrator) ?? false

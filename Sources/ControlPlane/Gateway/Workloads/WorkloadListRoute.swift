@@ -99,6 +99,7 @@ private struct WorkloadList {
     return row
   }
 
+  /// Sets the CPU, memory and process count of a row to the sums over a resource and the parts that it has made.
   private func addUsage(of resource: Resource, parts: [Resource], to row: inout V1.WorkloadRow) {
     // The usage of a cell includes what runs inside it.
     let names = Set(parts.map(\.metadata.name))

@@ -115,6 +115,7 @@ struct WorkloadNameRoute: Sendable {
     throw .invalid("name", "is ambiguous", accepted: names.joined(separator: ", "))
   }
 
+  /// Returns the resources that answer a verb for a workload that was found.
   private func parts(of match: Match, _ verb: Verb) async throws -> Workload.Parts? {
     // Every resource has its own events.
     guard verb != .events else { return .one(match.resource) }

@@ -20,7 +20,7 @@ extension V1.Condition {
 extension [V1.Condition] {
   public subscript(type type: String) -> V1.Condition? { first { $0.type == type } }
 
-  /// The time of a condition changes only with its value or its reason.
+  /// Adds or replaces the condition of a type. The time of a condition changes only with its value or its reason.
   public mutating func set(_ type: String, _ isTrue: Bool, reason: String, message: String, at now: Timestamp) {
     var new = V1.Condition(type: type, status: isTrue ? .true : .false, reason: reason, message: message, since: now)
     guard let index = firstIndex(where: { $0.type == type }) else { return append(new) }

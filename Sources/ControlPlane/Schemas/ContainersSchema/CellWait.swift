@@ -1,8 +1,8 @@
 /// The status of a process or cell that waits for the cell around it.
 public struct CellWait {
-  /// The reason while nothing is wrong with that cell.
+  /// The reason in the status while the surrounding cell is only starting.
   public static let starting = "CellStarting"
-  /// The reason while that cell cannot be created.
+  /// The reason in the status while the surrounding cell cannot be created.
   public static let blocked = "CellNotReady"
 
   public let reason: String

@@ -80,7 +80,7 @@ public struct AgentMessage: Sendable {
 
 /// Delivers messages between agents, from version 2 of the protocol.
 extension SwarmState {
-  /// The limit for one sender. Each message causes a turn of a model, which somebody pays for.
+  /// The number of messages that one agent may send in an hour. Each causes a turn of a model, which somebody pays for.
   static let messagesPerHourMax = 60
   static let unreadPerAgentMax = 32
   /// The number of messages in the history. Unread messages are kept beyond it, up to `messagesMax`.

@@ -67,7 +67,7 @@ extension SwarmState {
         agents.append(
           SwarmAgent(name: group.name, group: group.name, member: group.fields.member ?? "", activeAt: time))
       }
-      serve(queue, of: group, reporting: reporting)
+      assignOrFailTasks(queue, of: group, reporting: reporting)
     }
     unservedSince = unservedSince.filter { charter.group($0.key) != nil }
     for index in charter.voters.indices where charter.voters[index].isAgent {
@@ -175,7 +175,7 @@ extension SwarmState {
   /// Gives the group's waiting tasks to its agents. A task fails if the group has had no usable agent for its timeout.
   ///
   /// - Parameter reporting: see ``reportingSeats``. While it is `nil`, the tasks wait and none fails.
-  private mutating func serve(_ queue: TaskQueue, of group: AgentGroup, reporting: [Seat]?) {
+  private mutating func assignOrFailTasks(_ queue: TaskQueue, of group: AgentGroup, reporting: [Seat]?) {
     guard let reporting, !queue.waiting.isEmpty else {
       unservedSince[group.name] = nil
       return

@@ -4,8 +4,9 @@ import Crypto
 import JSON
 import Model
 
-/// Members of two releases must compute the same state. So a swarm refuses what its version does not have, exactly as
-/// the earlier release does, until the operator of every member has agreed to the next one.
+/// Checks and upgrades the version of the swarm's protocol. Members of two releases must compute the same state. So a
+/// swarm refuses what its version does not have, exactly as the earlier release does, until the operator of every
+/// member has agreed to the next one.
 extension SwarmState {
   public static let latestVersion = 2
 

@@ -7,6 +7,7 @@ import Model
 import SwarmSchema
 import System
 
+/// Implements `aether swarm create`.
 package enum Founding {
   static let create = Command(
     "create", "Create a swarm, on this node or on several",
@@ -31,15 +32,16 @@ package enum Founding {
     ], operands: [Operand("SWARM", "name of the swarm; overrides the file", .optional)]
   ) { arguments in
     var manifests = try arguments.value("file").map { try Manifest.load([$0], [TemplateReader()]) } ?? []
-    let places = manifests.indices.filter { manifests[$0].kind == V1.Swarm.kind }
-    guard places.count == 1 || manifests.isEmpty && arguments.operand("SWARM") != nil else {
+    let swarmIndices = manifests.indices.filter { manifests[$0].kind == V1.Swarm.kind }
+    guard swarmIndices.count == 1 || manifests.isEmpty && arguments.operand("SWARM") != nil else {
       throw manifests.isEmpty
         ? UsageError("-f FILE or a name is missing", path: arguments.path)
-        : APIError(.invalid, "\(manifests[0].file): has \(places.count) documents of kind Swarm; accepted: one")
+        : APIError(.invalid, "\(manifests[0].file): has \(swarmIndices.count) documents of kind Swarm; accepted: one")
     }
-    var swarm = try completed(places.first.map { manifests[$0].json } ?? ["kind": .string(V1.Swarm.kind)], arguments)
+    var swarm = try completed(
+      swarmIndices.first.map { manifests[$0].json } ?? ["kind": .string(V1.Swarm.kind)], arguments)
     let invitations = try await Invitations(for: &swarm, arguments)
-    if let place = places.first { manifests[place].json = swarm }
+    if let index = swarmIndices.first { manifests[index].json = swarm }
     do {
       try await found(
         swarm, with: manifests.isEmpty ? [swarm] : manifests.map(\.json), invitations: invitations, arguments)
@@ -47,11 +49,15 @@ package enum Founding {
     return 0
   }
 
-  /// - Parameter documents: the swarm and what comes with it.
+  /// Creates a swarm by applying the documents, waits until its members on this node run, and prints its fingerprint.
+  ///
+  /// - Parameter documents: the manifest of the swarm, and those of the resources that are applied with it.
   package static func found(_ swarm: JSON, with documents: [JSON], _ arguments: ParsedArguments) async throws {
     try await found(swarm, with: documents, invitations: nil, arguments)
   }
 
+  /// Applies the documents, writes the tokens of invited members, waits until the members on this node run, and prints
+  /// the fingerprint. If all members are on this node, it also waits for a quorum.
   private static func found(
     _ swarm: JSON, with documents: [JSON], invitations: Invitations?, _ arguments: ParsedArguments
   ) async throws {
@@ -60,12 +66,12 @@ package enum Founding {
       try Output.write("\(result.resource.kind.lowercased()) \(result.resource.metadata.name) \(result.action)\n")
     }
     try await invitations?.writeTokens(for: client)
-    let isAlone = V1.Swarm.Spec(swarm["spec"]).members.allSatisfy { $0.address == nil || $0.listen != nil }
+    let areAllMembersLocal = V1.Swarm.Spec(swarm["spec"]).members.allSatisfy { $0.address == nil || $0.listen != nil }
     try await Waiting.poll(.now + .seconds(20)) {
       let state = try await client.state()
       let problems = state.members.filter { $0.local && $0.height == nil }.map { "\($0.name): \($0.problem ?? "")" }
       guard problems.isEmpty else { throw APIError(.unavailable, problems.joined(separator: "; ")) }
-      return (!isAlone || state.quorum && state.height > 0, "the members have not connected to each other")
+      return (!areAllMembersLocal || state.quorum && state.height > 0, "the members have not connected to each other")
     }
     let state = try await client.state()
     let people = try Charter(state.json).indispensableVoters
@@ -77,7 +83,8 @@ package enum Founding {
     try Output.write("fingerprint \(state.fingerprint)\n")
   }
 
-  /// Adds name, members and keys.
+  /// Returns the manifest of a swarm with the name, members and voters from the command line. Voters and validators who
+  /// need a key get theirs from the keyring, where it is created if it is missing.
   package static func completed(_ swarm: JSON, _ arguments: ParsedArguments) throws -> JSON {
     guard var spec = (swarm["spec"] ?? [:]).objectValue else { return swarm }
     let count = try arguments.integer("members")?.integerValue
@@ -105,7 +112,7 @@ package enum Founding {
     guard spec["voters"] != nil || spec["agents"] != nil else {
       throw UsageError("voters are missing: spec.voters, or --voter NAME", path: arguments.path)
     }
-    var keyed: [String] = []
+    var namesWithNewKeys: [String] = []
     for list in ["voters", "validators"] {
       guard let people = spec[list]?.arrayValue else { continue }
       spec[list] = .array(
@@ -113,12 +120,13 @@ package enum Founding {
           guard let name = person["name"]?.stringValue, ResourceName.isValid(name), !name.contains("/"),
             ["key", "automaton", "app", "agent"].allSatisfy({ person[$0] == nil })
           else { return person }
-          if !Files.exists("\(Keyring.folder)/\(name).pem") { keyed.append(name) }
+          if !Files.exists("\(Keyring.folder)/\(name).pem") { namesWithNewKeys.append(name) }
           return person.with(["key": .string(try Keyring.key(of: name).key.hex)])
         })
     }
-    if !keyed.isEmpty {
-      Output.error("new keys of \(keyed.joined(separator: ", ")) are in \(Keyring.folder); give each key to its owner")
+    if !namesWithNewKeys.isEmpty {
+      Output.error(
+        "new keys of \(namesWithNewKeys.joined(separator: ", ")) are in \(Keyring.folder); give each key to its owner")
     }
     let name = arguments.operand("SWARM").map { JSON.string($0) } ?? swarm["metadata"]?["name"]
     return swarm.with(["metadata": (swarm["metadata"] ?? [:]).with(["name": name]), "spec": .object(spec)])

@@ -7,18 +7,19 @@ import Model
 import Replication
 import SwarmSchema
 
-/// Adding, removing and recovering members.
+/// The commands that add, remove and recover members.
 enum Membership {
   static let member = Command(
     "member", "Propose membership changes, or recover a member",
     subcommands: [
-      add, change("remove", "Propose removing a member"),
-      change(
+      add, proposalCommand("remove", "Propose removing a member"),
+      proposalCommand(
         "reweight", "Propose a new stake, capacity or address for a member", action: "change", options: settings,
         operands: [Operand("STAKE", "alternative to --stake", .optional)]),
-      change("rotate", "Propose that a member replace its key"),
-      control("rejoin", "Make a halted member discard its log and fetch the state from the others", .one),
-      control("suspect", "Make this node's members, or one of them, request a new primary (view change)", .optional),
+      proposalCommand("rotate", "Propose that a member replace its key"),
+      controlCommand("rejoin", "Make a halted member discard its log and fetch the state from the others", .one),
+      controlCommand(
+        "suspect", "Make this node's members, or one of them, request a new primary (view change)", .optional),
     ])
 
   static let join = Command(
@@ -58,7 +59,8 @@ enum Membership {
     return 0
   }
 
-  /// Only the other members know that a founder has replaced the key of its token.
+  /// Watches the other members for about ten seconds at most, and throws if they keep refusing the key of a founder's
+  /// token. Only they know that the founder has already replaced that key.
   private static func requireKnownKey(of name: String, _ swarm: SwarmClient) async throws {
     var refusals = 0
     for _ in 0..<100 {
@@ -102,7 +104,8 @@ enum Membership {
     guard let address = arguments.value("address") else {
       throw UsageError("--address HOST:PORT is missing", path: arguments.path)
     }
-    let (swarm, key) = (try SwarmClient(arguments), try SigningKey())
+    let swarm = try SwarmClient(arguments)
+    let key = try SigningKey()
     let state = V1.SwarmState(try await swarm.call("GET", "state?genesis=true"))
     let token = JoinToken(
       genesis: try Genesis(state.genesis ?? [:]), seats: state.members.map { Seat($0.json) },
@@ -122,7 +125,8 @@ enum Membership {
     ["127.", "[::1]", "localhost:"].contains(where: address.hasPrefix)
   }
 
-  private static func change(
+  /// Returns a command that proposes a change of one member. The action is the command's name unless `action` is given.
+  private static func proposalCommand(
     _ command: String, _ summary: String, action: String? = nil, options: [Option] = [], operands: [Operand] = []
   ) -> Command {
     Command(
@@ -141,6 +145,7 @@ enum Membership {
     }
   }
 
+  /// Submits an initiative that applies an action to the member on the command line, and returns that initiative.
   private static func propose(
     _ action: String, to swarm: SwarmClient, invitation: JSON? = nil, _ arguments: ParsedArguments
   )
@@ -160,7 +165,8 @@ enum Membership {
       ["title": .string("\(title) member \(member)"), "member": change], to: swarm, arguments)
   }
 
-  private static func control(_ action: String, _ summary: String, _ count: Operand.Count) -> Command {
+  /// Returns a command that sends an action to members on this node, without a vote.
+  private static func controlCommand(_ action: String, _ summary: String, _ count: Operand.Count) -> Command {
     Command(
       action, summary, operands: [SwarmClient.operand, Operand("MEMBER", "a member that runs on this node", count)]
     ) {

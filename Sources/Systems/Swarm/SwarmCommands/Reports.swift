@@ -7,7 +7,7 @@ import Model
 import SwarmSchema
 import YAML
 
-/// Commands that only read.
+/// The commands that only read a swarm, and the text formatting that other commands share with them.
 package enum Reports {
   static let status = Command(
     "status", "Print members, stakes, view, primary, height, lag and evidence; fails without a quorum",
@@ -84,7 +84,8 @@ package enum Reports {
     }
   }
 
-  /// Computed here, so that it names the words that were printed.
+  /// Returns the digest that ballots on an initiative sign. The client computes it, so that it covers the text that was
+  /// printed.
   package static func digest(_ json: JSON) -> String {
     let initiative = V1.Initiative(json)
     return Ballot.subject(
@@ -92,7 +93,7 @@ package enum Reports {
       proposal: initiative.proposal)
   }
 
-  /// Where an initiative stands, and what it waits for.
+  /// Returns one line that gives the phase of an initiative, and what it waits for.
   package static func line(_ json: JSON) -> String {
     let answer = V1.Initiative(json)
     var detail = answer.message
@@ -111,17 +112,21 @@ package enum Reports {
       + (detail.isEmpty ? "" : ": \(Readable.whole(detail))") + "\n"
   }
 
+  /// Formats labels and values as aligned lines, and leaves out empty values.
   package static func fields(_ fields: KeyValuePairs<String, String>) -> String {
     fields.filter { !$1.isEmpty }.map {
       "\($0):" + repeatElement(" ", count: 13 - $0.count) + Readable.whole($1) + "\n"
     }.joined()
   }
 
+  /// Returns a value as text for display: a string without quotes, another value as JSON, and an empty text for `nil`.
   package static func shown(_ json: JSON?) -> String { json.map { $0.stringValue ?? $0.text() } ?? "" }
+  /// Returns fields of an item as the cells of a table row.
   package static func shown<Item: Fields>(_ item: Item, _ fields: Item.Field...) -> [String] {
     fields.map { shown(item[$0]) }
   }
 
+  /// Formats the time since a timestamp. Returns an empty text if the value is not a timestamp.
   package static func age(_ json: JSON?) -> String { Timestamp(json.text).map { Readable.age(.now() - $0) } ?? "" }
 
   package static func table(_ titles: [String], _ rows: [[String]]) -> String {
@@ -130,6 +135,7 @@ package enum Reports {
     return table.text
   }
 
+  /// Fetches a list from a path below the swarm, prints it as a table or as `--output` asks, and returns exit status 0.
   static func list<Item: Fields>(
     _ path: String, _ titles: [String], _ arguments: ParsedArguments, _ row: (Item) -> [String]
   )
@@ -149,6 +155,7 @@ package enum Reports {
     ]
   }
 
+  /// Returns a table after an empty line, or an empty text if there are no rows.
   private static func section(_ titles: [String], _ rows: [[String]]) -> String {
     rows.isEmpty ? "" : "\n" + table(titles, rows)
   }
@@ -156,11 +163,13 @@ package enum Reports {
   private static func text(of state: V1.SwarmState) -> String {
     let isJoining = state.mode == "learner" && state.height == 0
     let quorum =
-      state.quorum
-      ? "yes"
-      : isJoining
-        ? "not joined yet: its member is not approved, or its token was used, or its key was replaced"
-        : "no: members with more than two thirds of the stake must vote (docs/guides/swarm.md, Recover)"
+      if state.quorum {
+        "yes"
+      } else if isJoining {
+        "not joined yet: its member is not approved, or its token was used, or its key was replaced"
+      } else {
+        "no: members with more than two thirds of the stake must vote (docs/guides/swarm.md, Recover)"
+      }
     let head = fields([
       "Swarm": state.name, "Fingerprint": state.fingerprint, "Quorum": quorum,
       "Primary": "\(state.primary), in view \(state.view) of epoch \(state.epoch)",
@@ -206,7 +215,7 @@ package enum Reports {
       "Proposer": "\(initiative.proposer) through \(initiative.member), \(answer[.createdAt].text)",
       "Deadline": answer[.deadline].text, "Digest": digest(answer.json),
     ])
-    // All of it, since a title may say anything.
+    // The whole proposal is printed, since a title may say anything.
     let rest = try JSON.parse(initiative.proposal.text).with(["title": .none])
     let body =
       rest == [:]

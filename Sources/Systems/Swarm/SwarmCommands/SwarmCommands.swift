@@ -20,7 +20,7 @@ public enum SwarmCommands {
   ])
 }
 
-/// The swarm that a command names.
+/// A client for the API routes of the swarm that a command names.
 package struct SwarmClient {
   package static let operand = Operand("SWARM", "name of the swarm", completion: .dynamic("kind:swarms"))
   static let initiative = Operand("ID", "number of the initiative")
@@ -30,9 +30,11 @@ package struct SwarmClient {
   package let client: APIClient
 
   package init(_ arguments: ParsedArguments, name: String? = nil) throws {
-    (self.name, client) = (name ?? arguments.operand("SWARM") ?? "", try APIClient(arguments))
+    self.name = name ?? arguments.operand("SWARM") ?? ""
+    client = try APIClient(arguments)
   }
 
+  /// Sends a request to a path below `/v1/swarms/NAME/`, and returns the body of the response.
   @discardableResult
   package func call(_ method: String, _ path: String, _ body: JSON? = nil) async throws -> JSON {
     try await client.call(method, "/v1/swarms/\(APIClient.segment(name))/\(path)", body: body)
@@ -40,6 +42,7 @@ package struct SwarmClient {
 
   package func state() async throws -> V1.SwarmState { V1.SwarmState(try await call("GET", "state")) }
 
+  /// Returns the path, below the swarm, of the initiative that the operand `ID` names.
   package static func path(_ arguments: ParsedArguments) -> String {
     "initiatives/" + APIClient.segment(arguments.operand("ID") ?? "")
   }
@@ -47,6 +50,7 @@ package struct SwarmClient {
 }
 
 extension ParsedArguments {
+  /// Returns the value of an option as a JSON integer, or `nil` if it has none. Any other text is a usage error.
   package func integer(_ name: String) throws -> JSON? {
     guard let text = value(name) else { return nil }
     guard let number = Int64(text) else {

@@ -3,9 +3,9 @@ import Model
 
 /// An item of a feed that may be a public good.
 public struct Discovery: Sendable, Equatable {
-  /// The replicated state takes 4096 bytes, including what the scout adds.
+  /// The greatest size of a discovery. The replicated state accepts 4096 bytes, including what the scout adds.
   static let bytesMax = 3600
-  /// Verification passes from this many points.
+  /// The number of points that a discovery needs to pass verification.
   public static let pointsNeeded = 60
   private static let knownSites = ["github.com", "arxiv.org", "nature.com", "medium.com"]
 
@@ -13,7 +13,7 @@ public struct Discovery: Sendable, Equatable {
   public var url: String
   public var description: String
   public var category: String
-  /// 0 to 100.
+  /// The rating of the item, from 0 to 100.
   public var score: Int
 
   public var json: JSON {
@@ -23,18 +23,19 @@ public struct Discovery: Sendable, Equatable {
     ]
   }
 
-  /// Whether this is its category, or a word in its text.
+  /// Whether a topic is the discovery's category, or occurs in its title or description. Case is ignored.
   public func concerns(_ topic: String) -> Bool {
     category.lowercased() == topic.lowercased() || "\(title) \(description)".lowercased().contains(topic.lowercased())
   }
 
-  /// Aether Swarm's checks: the points of those that it passes, up to 100, and their names.
+  /// Runs Aether Swarm's checks, and returns the points, up to 100, and the names of those that the discovery passes.
   public func verification(isReachable: Bool) -> (points: Int, passed: [String]) {
-    let passed = [
+    let checks: [(isPassed: Bool, points: Int, name: String)] = [
       (isReachable, 30, "URL reachable"), (description.unicodeScalars.count > 50, 20, "detailed description"),
       ((11...199).contains(title.unicodeScalars.count), 15, "usable title"), (score > 70, 20, "high score"),
       (Self.knownSites.contains { url.contains($0) }, 15, "known site"),
-    ].filter(\.0)
-    return (passed.reduce(0) { $0 + $1.1 }, passed.map(\.2))
+    ]
+    let passed = checks.filter(\.isPassed)
+    return (passed.reduce(0) { $0 + $1.points }, passed.map(\.name))
   }
 }

@@ -37,6 +37,7 @@ struct ChangePreview: Sendable {
     return try await difference(of: initiative.proposal, for: caller)
   }
 
+  /// Returns the lines that show a task's prompt, and what the task would delete and apply on this node.
   private func changes(by task: V1.Initiative.Spec.Task, in gateway: Gateway, for caller: Caller) async throws
     -> [String]
   {

@@ -97,6 +97,7 @@ struct TaskRunner: Sendable {
     }
   }
 
+  /// Does the work of a task, or has its agent do it. An error is returned as an aborted outcome.
   private func perform(_ task: SwarmTask, of initiative: Initiative, in gateway: Gateway) async -> TaskOutcome {
     do {
       if task.isForAgent { return try await agentTurns.delegate(task, of: initiative) }
@@ -114,6 +115,7 @@ extension SwarmTask {
 }
 
 extension Gateway {
+  /// Authorizes and validates the documents that a task applies, and returns them as resources. It writes nothing.
   func declarations(of task: JSON, by caller: Caller) async throws -> [Resource] {
     let documents = V1.Initiative.Spec.Task(task).apply
     for document in documents.map({ V1.Manifest($0) }) {
@@ -122,6 +124,7 @@ extension Gateway {
     return documents.isEmpty ? [] : try await checked(documents, by: caller).resources
   }
 
+  /// Authorizes the deletions of a task, and returns the keys of their resources. It deletes nothing.
   func deletions(of task: JSON, by caller: Caller) throws -> [ResourceKey] {
     try V1.Initiative.Spec.Task(task).delete.enumerated().map { index, item in
       guard let kind = kinds[item.kind]?.kind else {
@@ -133,11 +136,13 @@ extension Gateway {
     }
   }
 
-  /// Can be repeated, since a task says what is to be, not what to do.
+  /// Deletes and applies the resources of a task, and waits for the state that its `until` asks for. It can be
+  /// repeated, since a task declares a desired state.
   ///
   /// - Returns: what became of the resources.
   fileprivate func perform(_ task: SwarmTask, by caller: Caller) async throws -> String {
-    let (until, resources) = (task.fields.until.rawValue, try await declarations(of: task.spec, by: caller))
+    let until = task.fields.until.rawValue
+    let resources = try await declarations(of: task.spec, by: caller)
     try await requireVersions(of: task, declaring: resources, owner: caller.user)
     var lines: [String] = []
     for (key, item) in try zip(deletions(of: task.spec, by: caller), task.fields.delete) {
@@ -146,7 +151,7 @@ extension Gateway {
       if until != "stored" || resources.contains(where: { $0.key == key }) { try await store.wait(for: resource) }
       lines.append("\(key.kind.lowercased()) \(key.name) deleted")
     }
-    // A process that has failed for good runs again only if it is declared anew. It has no data of its own.
+    // A process that has failed permanently runs again only if it is recreated. It has no data of its own.
     for resource in resources where task.holders.count > 1 && kinds[resource.kind]?.parentKind != nil {
       guard let earlier = try await store.find(resource.key), earlier.phase == "Failed" else { continue }
       try await delete(resource.key, by: caller)
@@ -155,51 +160,62 @@ extension Gateway {
     for outcome in try await commit(resources.map { .apply($0) }, by: caller) {
       guard let resource = outcome.resource else { continue }
       let isWatched = until != "stored" && kinds[resource.kind]?.isOnlyStored == false
-      let result = isWatched ? try await watch(resource, untilCompleted: until == "completed") : outcome.action.rawValue
+      let result =
+        isWatched ? try await waitUntilSettled(resource, untilCompleted: until == "completed") : outcome.action.rawValue
       lines.append("\(resource.kind.lowercased()) \(resource.metadata.name) \(result)")
     }
     return lines.isEmpty ? "nothing to do" : lines.joined(separator: ", ")
   }
 
+  /// Throws `conflict` if a resource no longer has the version that the task expects, unless it already is as the task
+  /// would leave it.
   private func requireVersions(of task: SwarmTask, declaring resources: [Resource], owner: String) async throws {
     for expected in task.fields.expect {
       guard let key = ResourceKey(expected: expected.name, owner: owner) else {
         throw APIError.invalid("expect", "has \"\(expected.name.prefix(80))\"", accepted: "KIND/NAME")
       }
-      let (now, wanted) = (try await store.find(key), resources.first { $0.key == key })
-      let isLeaving = now.isDeleting(after: expected.value)
+      let stored = try await store.find(key)
+      let wanted = resources.first { $0.key == key }
+      let isLeaving = stored.isDeleting(after: expected.value)
       // An earlier attempt may have done it. But if it is to be purged, another deletion may have left its data in the trash.
       let isDone =
         if let wanted {
-          now?.spec == wanted.spec && now?.metadata.labels == wanted.metadata.labels
-            && now?.metadata.annotations == wanted.metadata.annotations
+          stored?.spec == wanted.spec && stored?.metadata.labels == wanted.metadata.labels
+            && stored?.metadata.annotations == wanted.metadata.annotations
         } else {
-          (now == nil || isLeaving) && !task.fields.delete.isEmpty
+          (stored == nil || isLeaving) && !task.fields.delete.isEmpty
             && (!task.fields.delete.contains { $0.purge == true && $0.name == key.name } || isLeaving)
         }
-      guard isDone || now.isVersion(expected.value) else {
+      guard isDone || stored.isVersion(expected.value) else {
         throw APIError(.conflict, "\(key.label) has changed since this was proposed; ask for it again")
       }
     }
   }
 
-  private func watch(_ resource: Resource, untilCompleted: Bool) async throws -> String {
-    let (generation, label) = (resource.metadata.generation, "\(resource.kind.lowercased()) \(resource.metadata.name)")
-    let passing =
+  /// Waits until a resource has left its transitional phases, and returns its phase, or a note that it was changed
+  /// again. It throws if the resource has failed or was deleted.
+  private func waitUntilSettled(_ resource: Resource, untilCompleted: Bool) async throws -> String {
+    let generation = resource.metadata.generation
+    let label = "\(resource.kind.lowercased()) \(resource.metadata.name)"
+    let mustComplete = untilCompleted && [V1.Process.kind, V1.App.kind].contains(resource.kind)
+    let transitionalPhases =
       ["", "Pending", "Creating", "Starting", "Updating", "Stopping", "Provisioning"]
-      + (untilCompleted && [V1.Process.kind, V1.App.kind].contains(resource.kind)
-        ? ["Running", "Installed", "BackOff"] : [])
-    let now = try await store.wait(for: resource) { now in
-      let isUpdated = now.commonStatus.conditions[type: "Updated"]?.isTrue != false
-      return now.metadata.generation > generation
-        || now.observedGeneration == generation && !passing.contains(now.phase ?? "")
-          && (isUpdated || now.phase != "Running")
+      + (mustComplete ? ["Running", "Installed", "BackOff"] : [])
+    let settled = try await store.wait(for: resource) { current in
+      let isUpdated = current.commonStatus.conditions[type: "Updated"]?.isTrue != false
+      if current.metadata.generation > generation { return true }
+      guard current.observedGeneration == generation, !transitionalPhases.contains(current.phase ?? "") else {
+        return false
+      }
+      return isUpdated || current.phase != "Running"
     }
-    guard let now, !now.isDeleting else { throw APIError(.failedPrecondition, "\(label) was deleted meanwhile") }
+    guard let settled, !settled.isDeleting else {
+      throw APIError(.failedPrecondition, "\(label) was deleted meanwhile")
+    }
     // Another attempt would undo the later change.
-    guard now.metadata.generation == generation else { return "changed again meanwhile" }
-    guard ["Failed", "BackOff", "Degraded", "Error"].contains(now.phase) else { return now.phase ?? "" }
-    let reason = now.commonStatus.message ?? Typed<V1.Process>(now)?.status.lastExit?.message
-    throw APIError(.failedPrecondition, "\(label) is \(now.phase ?? "")" + (reason.map { ": \($0)" } ?? ""))
+    guard settled.metadata.generation == generation else { return "changed again meanwhile" }
+    guard ["Failed", "BackOff", "Degraded", "Error"].contains(settled.phase) else { return settled.phase ?? "" }
+    let reason = settled.commonStatus.message ?? Typed<V1.Process>(settled)?.status.lastExit?.message
+    throw APIError(.failedPrecondition, "\(label) is \(settled.phase ?? "")" + (reason.map { ": \($0)" } ?? ""))
   }
 }

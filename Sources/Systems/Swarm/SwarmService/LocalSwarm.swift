@@ -177,6 +177,8 @@ package actor LocalSwarm {
     return delays.min()
   }
 
+  /// Returns the time until the next round if nothing asks for one. It is shortest while the members connect, and
+  /// longest while the swarm is idle.
   private func regularInterval(isConnecting: Bool) -> Duration {
     if isConnecting { return Self.connectingRoundInterval }
     let hasSettled = ContinuousClock.now - startedAt > Self.connectingTime + Self.roundInterval
@@ -267,7 +269,7 @@ package actor LocalSwarm {
     try await statusReport.json(withGenesis: withGenesis)
   }
 
-  /// Reads all sources now, as the store has them.
+  /// Reads all sources of the stored Swarm now, records their new items, and proposes those whose score is high enough.
   package func scout() async throws -> [Reading] {
     if let stored = try await node.gateway().store.find(V1.Swarm.self, key) { resource.update(stored) }
     return await feedScout.readAll()

@@ -27,23 +27,25 @@ actor OvertakenChanges {
     self.jobs = jobs
   }
 
-  /// Starts comparing the initiatives with the store, if resources may have changed since the last comparison.
+  /// Starts a job that closes the initiatives whose resources have changed. It does so only if resources may have
+  /// changed since the last comparison.
   func startClosing(among undecided: [Initiative], in state: SwarmState, isOverridden: Bool) {
     let lastEventNumber = state.events.last?.number ?? 0
     let expectingVersions = undecided.filter { $0.proposal.fields["tasks"].items.contains { $0["expect"] != nil } }
     let hasNewEvents = lastEventNumber != comparedEventNumber
     let isDue = hasNewEvents || (isOverridden && .now - comparedAt > Self.intervalDuringOverride)
     jobs.start(.overtakenChanges, if: state.version >= 2 && isDue && !expectingVersions.isEmpty) {
-      try await self.compare(expectingVersions, asOfEvent: lastEventNumber)
+      try await self.closeOvertaken(expectingVersions, asOfEvent: lastEventNumber)
     }
   }
 
-  private func compare(_ initiatives: [Initiative], asOfEvent number: UInt64) async throws {
+  private func closeOvertaken(_ initiatives: [Initiative], asOfEvent number: UInt64) async throws {
     for initiative in initiatives { try await closeIfOvertaken(initiative) }
     comparedEventNumber = number
     comparedAt = .now
   }
 
+  /// Closes an initiative as superseded if a resource on this node no longer has the version that it expects.
   private func closeIfOvertaken(_ initiative: Initiative) async throws {
     for task in V1.Initiative.Spec(initiative.proposal.fields).tasks where task.member == initiative.member {
       for (name, version) in task.expect {

@@ -67,13 +67,13 @@ actor Proposer {
     }
     for list in ["tasks", "onFailure"] {
       for (index, task) in proposal.fields[list].items.enumerated() {
-        try await check(task, path: "initiative.\(list)[\(index)]", by: caller)
+        try await checkTask(task, path: "initiative.\(list)[\(index)]", by: caller)
         try await requireMember(for: task, path: "initiative.\(list)[\(index)]", member)
       }
     }
     let agents = V1.Initiative.Spec(proposal.fields).agents
     for (index, entry) in agents.enumerated() where entry.has(.roles) {
-      try await check(entry, path: "initiative.agents[\(index)]", by: caller)
+      try await checkAgent(entry, path: "initiative.agents[\(index)]", by: caller)
     }
     let initiative = try await submit(text, deposit: .ballot(ballot), by: caller, through: member)
     if !agents.isEmpty { try lendRights(of: caller, to: agents, in: member.state.charter) }
@@ -130,7 +130,7 @@ actor Proposer {
   // MARK: Checks
 
   /// Refuses an entry of `agents` whose Agent this node would fail to create.
-  private func check(_ entry: V1.Swarm.Spec.Agent, path: String, by caller: Caller) async throws {
+  private func checkAgent(_ entry: V1.Swarm.Spec.Agent, path: String, by caller: Caller) async throws {
     let gateway = try node.gateway()
     let manifest = AgentManifest(sampleOf: entry, in: resource.current)
     try manifest.check(gateway.kinds, path: path)
@@ -146,7 +146,8 @@ actor Proposer {
     }
   }
 
-  /// The swarm knows only where its own tasks have put resources. Another node would get a copy, or delete nothing.
+  /// Refuses a task that names no member although its resource is on this node and the swarm has members elsewhere. The
+  /// swarm knows only where its own tasks have put resources, so another node would get a copy, or delete nothing.
   private func requireMember(for task: JSON, path: String, _ member: MemberView) async throws {
     let local = records.memberNames
     guard member.state.charter.seats.contains(where: { !local.contains($0.name) }),
@@ -160,9 +161,10 @@ actor Proposer {
       accepted: "the member whose node is meant, such as \(member.name) for this one")
   }
 
-  /// Finds now what would fail on any node.
-  private func check(_ task: JSON, path: String, by caller: Caller) async throws {
-    let (gateway, documents) = (try node.gateway(), V1.Initiative.Spec.Task(task).apply.map { V1.Manifest($0) })
+  /// Refuses a task that would fail on any node, or that applies a confidential resource.
+  private func checkTask(_ task: JSON, path: String, by caller: Caller) async throws {
+    let gateway = try node.gateway()
+    let documents = V1.Initiative.Spec.Task(task).apply.map { V1.Manifest($0) }
     if let index = documents.firstIndex(where: { gateway.kinds[$0.kind]?.isConfidential == true }) {
       throw APIError.invalid(
         "\(path).apply[\(index)].kind", "is confidential, and every member would keep it in its log")
@@ -171,15 +173,14 @@ actor Proposer {
       _ = try gateway.deletions(of: task, by: caller)
       _ = try await gateway.declarations(of: task, by: caller)
     } catch var error as APIError where error.code == .invalid || error.code == .forbidden {
-      let place =
-        documents.isEmpty || error.field?.hasPrefix("delete") == true
-        ? "." : documents.count == 1 ? ".apply[0]." : ".apply"
-      (error.field, error.message) = (
-        path + place + (error.field ?? ""), "task \(V1.Initiative.Spec.Task(task).name): \(error.message)"
-      )
+      let isAboutDeletion = documents.isEmpty || error.field?.hasPrefix("delete") == true
+      let applyPrefix = documents.count == 1 ? ".apply[0]." : ".apply"
+      let fieldPrefix = isAboutDeletion ? "." : applyPrefix
+      error.field = path + fieldPrefix + (error.field ?? "")
+      error.message = "task \(V1.Initiative.Spec.Task(task).name): \(error.message)"
       throw error
     } catch {
-      // Such as a missing cell: it may be there later, or on another node.
+      // Other errors are ignored: a missing cell, for example, may be there later, or on another node.
     }
   }
 }
@@ -189,7 +190,8 @@ extension Initiative {
 }
 
 extension Proposal {
-  /// Beyond 64 bits, voters would be shown a rounded integer, and sign the exact one. Other errors are left to `init`.
+  /// Refuses a proposal with an integer beyond 64 bits: voters would be shown a rounded integer, and sign the exact
+  /// one. Other errors are left to `init`.
   fileprivate static func requireExactIntegers(_ text: String) throws(APIError) {
     do {
       _ = try JSON.parse(text, limits: JSONLimits(roundsIntegers: false))

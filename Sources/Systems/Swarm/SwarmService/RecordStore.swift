@@ -44,6 +44,7 @@ final class RecordStore: Sendable {
     problems.attempt(.files) { replace(with: try folder.read() ?? found()) }
   }
 
+  /// Creates the record and the files of the member that a token invites.
   func join(_ token: JoinToken, listen: SocketAddress) throws {
     replace(with: try folder.join(token, listen: listen))
   }
@@ -75,6 +76,7 @@ final class RecordStore: Sendable {
     return try folder.found(spec, owner: resource.key.owner)
   }
 
+  /// Replaces the record in memory, and reserves the ports of its members unless the swarm has been stopped.
   private func replace(with new: SwarmRecord?) {
     queue.assertIsolated()
     record.withLock { $0 = new }

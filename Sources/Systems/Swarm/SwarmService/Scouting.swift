@@ -20,11 +20,12 @@ package struct Source: Sendable {
   package var name: String { fields.name }
   var address: AbsoluteURL? { AbsoluteURL(link: fields.url) }
   var interval: Duration { fields.every }
-  /// Its name among the swarm's problems.
+  /// The name of the source among the swarm's problems.
   package var part: String { Activity.source(name).description }
 
   package static func all(of swarm: Typed<V1.Swarm>) -> [Source] { swarm.spec.sources.map(Source.init) }
 
+  /// Refuses a swarm whose sources have a duplicate name, an invalid URL or too short an interval.
   static func check(_ swarm: Typed<V1.Swarm>) throws(APIError) {
     var names: Set<String> = []
     for (index, source) in all(of: swarm).enumerated() {
@@ -41,7 +42,8 @@ package struct Source: Sendable {
     }
   }
 
-  /// Every member keeps an initiative in its log, including a Swarm that it declares.
+  /// Refuses a proposal that declares a Swarm with a source whose URL may hold a key. Every member keeps an initiative
+  /// in its log, including a Swarm that it declares.
   static func requireNoKeys(in proposal: Proposal) throws(APIError) {
     let initiative = V1.Initiative.Spec(proposal.fields)
     let documents = (initiative.tasks + initiative.onFailure).flatMap(\.apply).map { V1.Manifest($0) }
@@ -55,6 +57,7 @@ package struct Source: Sendable {
     }
   }
 
+  /// Downloads the feed and returns its items.
   func read() async throws -> [Discovery] {
     guard let address else { throw APIError.invalid("url", "is not a URL") }
     let url = fields.url
@@ -75,7 +78,7 @@ package struct Source: Sendable {
     return try Feed.read(response.body, from: address, category: fields.category, now: .now())
   }
 
-  /// Sources need the right to the node's network.
+  /// Returns a GET request that may use the node's network. Declaring a source needs the permission for that.
   private static func request(_ url: String, within timeout: Duration) async throws(HTTPClientError)
     -> HTTPClient.Request
   {
@@ -83,6 +86,7 @@ package struct Source: Sendable {
     return try await Dialer.shared.confined(request, .init(totalTimeout: timeout), .init(.node))
   }
 
+  /// Downloads a URL and follows its redirects, within the limits on time, size and the number of redirects.
   private static func fetch(_ start: String) async throws(HTTPClientError) -> HTTPClient.CompleteResponse {
     let client = try HTTPClient()
     defer { client.close() }
@@ -104,13 +108,15 @@ package struct Source: Sendable {
     throw HTTPClientError(.tooManyRedirects, "too many redirects")
   }
 
-  /// Asks only the source's own server, since a feed must not choose where the daemon connects.
+  /// Returns whether the URL of a discovery responds without an error. Only the source's own server is asked, since a
+  /// feed must not choose where the daemon connects.
   package func reaches(_ discovery: Discovery) async -> Bool {
     guard let address, AbsoluteURL(link: discovery.url)?.origin == address.origin,
       let client = try? HTTPClient()
     else { return false }
     defer { client.close() }
-    return (try? await client.send(Self.request(discovery.url, within: .seconds(5))))?.status ?? 500 < 400
+    let response = try? await client.send(Self.request(discovery.url, within: .seconds(5)))
+    return (response?.status ?? 500) < 400
   }
 }
 
@@ -118,6 +124,7 @@ package struct Source: Sendable {
 package struct Reading: Sendable {
   package let source: Source
   package var found: [Discovery] = []
+  /// The number of items that the swarm has recorded as new discoveries.
   var added = 0
   package var problem: String?
 }
@@ -180,16 +187,16 @@ actor FeedScout {
       if due > .now {
         deadlines.append(due)
       } else {
-        jobs.start(.reading(source: source.name)) { _ = await self.read(source) }
+        jobs.start(.reading(source: source.name)) { _ = await self.readAndPropose(source) }
       }
     }
     return deadlines
   }
 
-  /// Reads all sources now, concurrently.
+  /// Reads all sources now, concurrently. It records their new items, and proposes those whose score is high enough.
   func readAll() async -> [Reading] {
     await withTaskGroup(of: Reading.self) { [sources = currentSources()] group in
-      for source in sources { group.addTask { await self.read(source) } }
+      for source in sources { group.addTask { await self.readAndPropose(source) } }
       var readings: [Reading] = []
       for await reading in group { readings.append(reading) }
       return readings.sorted { $0.source.name < $1.source.name }
@@ -217,9 +224,11 @@ actor FeedScout {
     return readings
   }
 
+  /// Proposes a discovery as an initiative, unless there is one for its URL already.
+  ///
   /// - Parameters:
-  ///   - discovery: with its `source`.
-  ///   - task: of a user, who may bring up again what was never decided.
+  ///   - discovery: the discovery, with its field `source`.
+  ///   - task: the task that a user has given. With it, an expired or withdrawn initiative is proposed again.
   /// - Returns: the earlier initiative, if there is one for its URL.
   func propose(discovery: JSON, task: String? = nil, by caller: Caller) async throws -> Initiative {
     let url = discovery["url"].text
@@ -263,7 +272,7 @@ actor FeedScout {
   private func isCurrent(_ source: Source) -> Bool { progress[source.name]?.fields == source.fields }
 
   /// Reads a source, records its new items, and proposes those whose score is high enough.
-  private func read(_ source: Source) async -> Reading {
+  private func readAndPropose(_ source: Source) async -> Reading {
     var reading = Reading(source: source)
     var failure: (any Error)?
     if isCurrent(source) { progress[source.name]?.nextReading = .now + source.interval }
@@ -296,7 +305,8 @@ actor FeedScout {
     return try await client.submit(.discover, ["items": .array(items)], through: member).result["added"].items.count
   }
 
-  /// The mark is in the replicated state, so that a refused or interrupted proposal is made at the next reading.
+  /// Proposes the discoveries of a source that are marked with `propose` and have no initiative yet. The mark is in the
+  /// replicated state, so that a refused or interrupted proposal is made at the next reading.
   private func proposeMarked(of source: Source) async throws {
     guard source.fields.proposeFrom != nil else { return }
     let state = try await client.newest().state

@@ -23,9 +23,9 @@ struct SwarmRecord: Sendable {
 
   var genesis: Genesis
   var members: [Member]
-  /// The members as last seen, by which one that has lost its log finds them.
+  /// All members of the swarm as last seen. A member that has lost its log finds the others by this list.
   var seats: [Seat]
-  /// For warrants.
+  /// The secret of this node that seals warrants, and from which the keys of agents are derived.
   var secret = Secret.random(32)
   /// The permissions with which agents are created, by the digest of their template. Other agents get the owner's.
   var agentRights: [String: ProposerRights] = [:]
@@ -86,13 +86,14 @@ extension SwarmRecord.Member {
   }
 }
 
-/// `swarm.json`, and a folder with the log of each member. Blocks.
+/// The folder of a swarm on this node, which holds `swarm.json` and a folder with the log of each member. Its methods
+/// block on the disk.
 package struct SwarmFolder: Sendable {
   package let path: String
 
   func folder(of member: SwarmRecord.Member) -> String { "\(path)/\(member.id.hex)" }
 
-  /// `nil` if the swarm has not been founded or joined yet.
+  /// Reads the record from the disk. Returns `nil` if the swarm has not been founded or joined yet.
   func read() throws -> SwarmRecord? {
     guard let bytes = try Files.readIfPresent(path + "/swarm.json", limit: 16 << 20) else { return nil }
     let json = try JSON.parse(bytes)
@@ -105,10 +106,11 @@ package struct SwarmFolder: Sendable {
     }
   }
 
-  /// An unreadable record is reported when the members start.
+  /// Reserves the ports that the daemon has chosen for the members in the stored record. An unreadable record is
+  /// ignored here, and reported when the members start.
   func reservePorts(spec: JSON) { reservePorts(of: try? read(), spec: spec) }
 
-  /// Those that the daemon has chosen.
+  /// Reserves the ports that the daemon has chosen for members without `listen`. A `nil` record releases them.
   func reservePorts(of record: SwarmRecord?, spec json: JSON) {
     let spec = V1.Swarm.Spec(json)
     let chosen = Set(spec.members.filter { $0.listen == nil }.map(\.name))
@@ -120,6 +122,7 @@ package struct SwarmFolder: Sendable {
     try Files.replace(path + "/swarm.json", with: record.json().bytes(.pretty), mode: 0o600, durable: true)
   }
 
+  /// Founds a swarm: gives each member on this node an ID, a key and an address, and writes their logs and the record.
   func found(_ spec: JSON, owner: String) throws -> SwarmRecord {
     var charter = try Charter(spec)
     var members: [SwarmRecord.Member] = []
@@ -134,7 +137,8 @@ package struct SwarmFolder: Sendable {
       let listen =
         try wanted.listen.map { try SocketAddress(parsing: $0) } ?? Self.freePort(besides: members.map(\.listen))
       let member = SwarmRecord.Member(name: wanted.name, id: .random(), listen: listen, keys: [try SigningKey()])
-      (charter.seats[index].id, charter.seats[index].key) = (member.id, member.keys[0].key)
+      charter.seats[index].id = member.id
+      charter.seats[index].key = member.keys[0].key
       charter.seats[index].address = wanted.address ?? listen.description
       members.append(member)
     }
@@ -146,6 +150,7 @@ package struct SwarmFolder: Sendable {
     return try create(record)
   }
 
+  /// Writes the log and the record for the member that a token invites.
   func join(_ token: JoinToken, listen: SocketAddress) throws -> SwarmRecord {
     let key = try SigningKey(token.key)
     let founder = token.genesis.charter.seats.first { $0.key == key.key }
@@ -154,7 +159,8 @@ package struct SwarmFolder: Sendable {
     return try create(SwarmRecord(genesis: token.genesis, members: [member], seats: token.seats))
   }
 
-  /// The record comes last: a member that has one and no log has lost it.
+  /// Creates an empty log for each member, and then writes the record. The record comes last, because a member that has
+  /// a record and no log has lost that log.
   private func create(_ record: SwarmRecord) throws -> SwarmRecord {
     for member in record.members {
       try Files.makeDirectories(folder(of: member), mode: 0o700)
@@ -165,7 +171,7 @@ package struct SwarmFolder: Sendable {
     return record
   }
 
-  /// Below the ports that the kernel gives to outgoing connections.
+  /// Returns a loopback address with a random free port, below the ports that the kernel gives to outgoing connections.
   private static func freePort(besides taken: [SocketAddress]) throws -> SocketAddress {
     for _ in 0..<1000 {
       let address = SocketAddress.loopback(port: .random(in: 20_000..<32_768))

@@ -8,6 +8,7 @@ import Net
 import Replication
 import SwarmSchema
 
+/// Defines the kind `Swarm`: how its spec is validated, and which permissions on the node it needs.
 package enum SwarmKind {
 
   static let definition = {
@@ -39,9 +40,11 @@ package enum SwarmKind {
     }
   }
 
-  /// To have the daemon connect to an address is to use the node's network.
+  /// Returns the request for the permission that a field needs if it makes the daemon connect to an address. That
+  /// counts as a use of the node's network.
   static func connecting(_ field: String) -> NodeRight.Request { NodeRight.Request(field, .namespace("network")) }
 
+  /// Refuses a text that is not a `HOST:PORT` to which other members can connect. `nil` is accepted.
   static func requireAddress(_ text: String?, _ field: String) throws(APIError) {
     guard let text else { return }
     let isUsable =
@@ -56,6 +59,7 @@ package enum SwarmKind {
     }
   }
 
+  /// Validates a new swarm. For an existing one, it refuses changes of any field but `sources` and `stopped`.
   private static func validate(_ resource: Typed<V1.Swarm>, _ previous: Typed<V1.Swarm>?) throws(APIError) {
     let spec = resource.spec
     guard !resource.metadata.name.contains("/") else {
@@ -71,13 +75,9 @@ package enum SwarmKind {
       if given.count == 1, given[0] == 0.7 || given[0] == Rules.defaultThreshold {
         new.voting[.threshold] = thresholds[0]
       }
-      guard
-        let field = V1.Swarm.Spec.Field.allCases.first(where: {
-          ![.sources, .stopped].contains($0) && old[$0] != new[$0]
-        })
-      else {
-        return
-      }
+      let mutableFields: [V1.Swarm.Spec.Field] = [.sources, .stopped]
+      let changedField = V1.Swarm.Spec.Field.allCases.first { !mutableFields.contains($0) && old[$0] != new[$0] }
+      guard let field = changedField else { return }
       throw .invalid(
         "spec.\(field)", "differs from how the swarm was founded", accepted: "changes by aether swarm propose")
     }
@@ -108,6 +108,8 @@ package enum SwarmKind {
     if spec.joined == nil { try Charter(spec.json).check(prefix: "spec.") }
   }
 
+  /// Returns the permissions on the node that a swarm needs to connect to others, and to listen on its members'
+  /// addresses.
   private static func rights(_ resource: Typed<V1.Swarm>) -> [NodeRight.Request] {
     let spec = resource.spec
     var requests = spec.only(.sources, .joined).object.members.filter { $0.value != [] }.map {
@@ -125,10 +127,11 @@ package enum SwarmKind {
 }
 
 extension V1.Swarm.Spec {
-  /// Those that run on this node.
+  /// The members that run on this node.
   var localMembers: [Member] { members.filter { $0.invitation == nil } }
 
-  /// Invitations are made once, by the command that creates the swarm, so the same file has none when it is applied again.
+  /// Returns the spec with the invitations of the stored spec added where it has none. Invitations are made once, by
+  /// the command that creates the swarm, so the same file has none when it is applied again.
   func withInvitations(of stored: Self) -> Self {
     var spec = self
     for (index, member) in zip(members.indices, stored.members)

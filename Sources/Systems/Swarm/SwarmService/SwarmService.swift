@@ -11,7 +11,7 @@ import Net
 import Store
 import SwarmSchema
 
-/// Swarms, as the daemon runs them: its members of each, their tasks, and approvals.
+/// The service that runs this node's members of each swarm, carries out their tasks, and asks them for approvals.
 public struct SwarmService: Approver {
   public static let kinds = [ControlledKind.stored(SwarmKind.definition)]
   public static var contract: [UInt8] { PackageResources.swarms_yaml }
@@ -26,6 +26,7 @@ public struct SwarmService: Approver {
     }
   }
 
+  /// Loads the swarms of the store, and registers their metrics. Their members start in ``serve(_:on:)``.
   public init(_ settings: SwarmSettings, _ context: ServiceContext) async throws {
     self.settings = settings
     audit = context.audit
@@ -43,11 +44,13 @@ public struct SwarmService: Approver {
     swarm.answers = [.start: .service, .stop: .service]
     swarm.alternatives[.scale] = "change a swarm's members with aether swarm member"
     swarm.alternatives[.logs] = "read a swarm's events with aether swarm logs"
-    swarm.describe = { row, swarm, _ in if Typed<V1.Swarm>(expecting: swarm).spec.stopped == true { row.setState("Stopped") } }
+    swarm.describe = { row, swarm, _ in
+      if Typed<V1.Swarm>(expecting: swarm).spec.stopped == true { row.setState("Stopped") }
+    }
     return [swarm]
   }
 
-  /// Also for the API of Aether Swarm.
+  /// Returns the handlers of the swarm routes, which the API of Aether Swarm uses too.
   package func api(_ gateway: Gateway) -> SwarmRoutes { SwarmRoutes(gateway: gateway, swarms: swarms, auditLog: audit) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -57,6 +60,7 @@ public struct SwarmService: Approver {
 
   public func stop(endsWork: Bool) async {}
 
+  /// Refuses new swarms that would give their owner more members on this node than `swarms.membersPerUser` allows.
   public func requireRoom(for resources: [Resource]) async throws(APIError) {
     guard let owner = resources.first?.metadata.owner else { return }
     let keys = Set(resources.map(\.key))
@@ -71,6 +75,7 @@ public struct SwarmService: Approver {
     }
   }
 
+  /// Checks the agents of a new swarm. An existing swarm is returned with its stored invitations.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     var swarm = Typed<V1.Swarm>(expecting: resource)
     if let previous {
@@ -87,7 +92,8 @@ public struct SwarmService: Approver {
     return resource
   }
 
-  /// Its first agents are created without their declarer, who must therefore have the rights that they need.
+  /// Returns the permissions on the node that the templates of a swarm's agents need. Whoever declares the swarm must
+  /// have them, because its first agents are created later, without that user.
   public func rights(of resource: Resource) -> [NodeRight.Request] {
     guard let gateway = swarms.gateway, let swarm = Typed<V1.Swarm>(resource) else { return [] }
     return AgentManifest.samples(of: swarm).enumerated().flatMap { index, manifest in
@@ -102,7 +108,8 @@ public struct SwarmService: Approver {
     }
   }
 
-  /// A template may name any secret, volume, automaton or app.
+  /// Returns the access to other resources that declaring a new swarm with agents needs. It is broad, because a
+  /// template may name any secret, volume, automaton or app.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     guard let swarm = Typed<V1.Swarm>(resource), previous == nil, !swarm.spec.agents.isEmpty else { return [] }
     return [(.apply, "*", "*"), (.get, "*", "*"), (.send, "*", "*"), (.exec, V1.Volume.kind, "*")]
@@ -139,7 +146,7 @@ public struct SwarmSettings: ServiceSettings {
   public static let section = "swarms"
 
   var membersPerUser = 64
-  /// Off, it is the way out for a node whose swarm can no longer decide.
+  /// Whether guarded changes need a vote. Turning it off is the way out for a node whose swarm can no longer decide.
   var enforcesApprovals = true
 
   public init() {}
@@ -157,11 +164,15 @@ public struct SwarmSettings: ServiceSettings {
   }
 }
 
-/// What swarms use of the daemon.
+/// The parts of the daemon through which swarms call its API.
 package struct Node: Sendable {
   package let gateway: Gateway
   let router: Router
   let loop: EventLoop
 
-  init(_ gateway: Gateway, loop: EventLoop) { (self.gateway, router, self.loop) = (gateway, gateway.router(), loop) }
+  init(_ gateway: Gateway, loop: EventLoop) {
+    self.gateway = gateway
+    router = gateway.router()
+    self.loop = loop
+  }
 }

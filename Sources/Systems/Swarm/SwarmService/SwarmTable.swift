@@ -8,10 +8,10 @@ import SwarmSchema
 import Synchronization
 import System
 
-/// One ``LocalSwarm`` for each Swarm in the store.
+/// Keeps one ``LocalSwarm`` for each Swarm in the store.
 ///
-/// In a cluster, its members run on the control plane that has founded or joined it, whoever leads: their logs are there,
-/// and a second copy of a member would vote twice.
+/// In a cluster, a swarm's members run on the control plane that has founded or joined it, whoever leads: their logs
+/// are there, and a second copy of a member would vote twice.
 package actor SwarmTable {
   nonisolated let folder: String
   /// Counts what any swarm executes, and the starts and ends of swarms and members.
@@ -20,28 +20,32 @@ package actor SwarmTable {
   private let membership: Membership
   private nonisolated let table = Mutex<[String: LocalSwarm]>([:])
   private var revision: Int64 = -1
-  /// The uids of those whose members are here.
+  /// The uids of the swarms whose members run on this node.
   private var hosted: Set<String> = []
-  /// The uids of those that were declared before this state folder recorded foundings.
+  /// The uids of the swarms that were declared before this state folder recorded foundings.
   private var earlier: Set<String> = []
   private var node: Node? {
-    didSet { served.withLock { [node] in $0 = node?.gateway } }
+    didSet { sharedGateway.withLock { [node] in $0 = node?.gateway } }
   }
-  private nonisolated let served = Mutex<Gateway?>(nil)
+  /// A copy of the gateway of `node`, for callers outside the actor.
+  private nonisolated let sharedGateway = Mutex<Gateway?>(nil)
   private var follower: Task<Void, Never>?
 
   init(folder: String, store: ResourceStore, membership: Membership) {
-    (self.folder, self.store, self.membership) = (folder, store, membership)
+    self.folder = folder
+    self.store = store
+    self.membership = membership
   }
 
-  nonisolated var gateway: Gateway? { served.withLock { $0 } }
+  nonisolated var gateway: Gateway? { sharedGateway.withLock { $0 } }
 
-  /// - Parameter owner: `nil`: of all owners.
+  /// Returns the swarms of an owner, or those of all owners for `nil`.
   package nonisolated func all(of owner: String? = nil) -> [LocalSwarm] {
     table.withLock { $0.values.filter { owner?.isExactly($0.key.owner) ?? true } }
   }
 
-  /// Version 0.1.0 did not record that a swarm was founded, so all of its swarms count as founded.
+  /// Finds the swarms that are older than the recording of foundings, and on the first start writes that time to a
+  /// file. Version 0.1.0 did not record that a swarm was founded, so all of its swarms count as founded.
   func noteEarlierSwarms() async throws {
     let path = folder + ".since"
     let since = (try? Files.text(path)).flatMap(Timestamp.init)
@@ -55,6 +59,8 @@ package actor SwarmTable {
     earlier = Set(swarms.map(\.metadata.uid))
   }
 
+  /// Returns the ``LocalSwarm`` of a resource, after it has started the swarm if necessary and waited for its recovery.
+  /// It claims a swarm that has no control plane yet, and throws `unavailable` for one that runs on another.
   package func running(_ resource: Resource) async throws -> LocalSwarm {
     if !hosted.contains(resource.metadata.uid) {
       let placed = try await claim(resource)
@@ -73,6 +79,7 @@ package actor SwarmTable {
     return swarm
   }
 
+  /// Finishes interrupted deletions, starts the swarms of this node, and follows the store until ``stop()`` is called.
   func start(_ node: Node) async {
     await finishDeletions(node)
     self.node = node
@@ -92,26 +99,28 @@ package actor SwarmTable {
     for (uid, swarm) in table.withLock({ $0 }) where hosted.contains(uid) { if let node { await swarm.start(node) } }
   }
 
-  /// Makes a swarm this control plane's, unless it is another's.
+  /// Places a swarm on this control plane unless it has a node already, and returns the resource with its placement.
   private func claim(_ swarm: Resource) async throws -> Resource {
     guard let name = membership.node else { return swarm }
     while true {
-      let now = try await store.get(swarm.key)
-      guard now.metadata.node == nil else { return now }
+      let current = try await store.get(swarm.key)
+      guard current.metadata.node == nil else { return current }
       let write = Write.place(
-        now.key, uid: swarm.metadata.uid, expected: now.metadata.revision, node: name, status: now.status)
+        current.key, uid: swarm.metadata.uid, expected: current.metadata.revision, node: name, status: current.status)
       do { _ = try await store.transaction([write]) } catch {
         guard case .conflict = error else { throw error }
       }
     }
   }
 
-  /// Those that were declared while nobody led. A request for one claims it as well.
+  /// Waits until this daemon becomes the leader, and claims the swarms that were declared while nobody led. A request
+  /// for such a swarm claims it as well.
   private func claimWhenLeading() async {
     guard !membership.isLeader, await membership.leadership() else { return }
     for swarm in (try? await store.all(kind: V1.Swarm.kind)) ?? [] { _ = try? await claim(swarm) }
   }
 
+  /// Stops following the store, stops all swarms, and cleans up after those that have been deleted.
   func stop() async {
     let last = node.take()
     follower?.cancel()
@@ -120,47 +129,53 @@ package actor SwarmTable {
     if let last { await finishDeletions(last) }
   }
 
-  /// Folders of swarms that the store does not know are left alone: it may have been restored from an older backup.
+  /// Brings the table in line with the store: it claims and starts new swarms, and stops deleted ones and removes their
+  /// agents and files. Folders of swarms that the store does not know are left alone: it may have been restored from an
+  /// older backup.
   func reconcile() async throws {
     var page = try await store.list(kind: V1.Swarm.kind)
-    // One that this daemon had before it became a control plane is its own, too.
-    let free = page.items.filter {
-      membership.node != nil && $0.metadata.node == nil
-        && (membership.isLeader && Typed<V1.Swarm>(expecting: $0).spec.joined == nil || Files.exists("\(folder)/\($0.metadata.uid)"))
+    // A swarm that this daemon had before it became a control plane is its own, too.
+    let claimable = page.items.filter { swarm in
+      guard membership.node != nil, swarm.metadata.node == nil else { return false }
+      let isFoundedByLeader = membership.isLeader && Typed<V1.Swarm>(expecting: swarm).spec.joined == nil
+      return isFoundedByLeader || Files.exists("\(folder)/\(swarm.metadata.uid)")
     }
-    for swarm in free { _ = try await claim(swarm) }
-    if !free.isEmpty { page = try await store.list(kind: V1.Swarm.kind) }
+    for swarm in claimable { _ = try await claim(swarm) }
+    if !claimable.isEmpty { page = try await store.list(kind: V1.Swarm.kind) }
     guard page.revision > revision else { return }
     let since = exchange(&revision, with: page.revision)
     let before = table.withLock { $0 }
-    var now: [String: LocalSwarm] = [:]
+    var current: [String: LocalSwarm] = [:]
     for resource in page.items.compactMap(Typed<V1.Swarm>.init) {
       let uid = resource.metadata.uid
-      now[uid] =
+      current[uid] =
         before[uid]
         ?? LocalSwarm(
           resource, folder: SwarmFolder(path: "\(folder)/\(uid)"), mayFound: !earlier.contains(uid), changes: changes)
-      now[uid]?.update(resource)
+      current[uid]?.update(resource)
     }
-    table.withLock { [now] in $0 = now }
+    table.withLock { [current] in $0 = current }
     changes.update { $0 += 1 }
     hosted = Set(page.items.filter(membership.hosts).map(\.metadata.uid))
-    let gone = before.filter { now[$0.key] == nil }
+    let gone = before.filter { current[$0.key] == nil }
     for swarm in gone.values { await swarm.stop() }
-    if let node { await removeFiles(of: Set(gone.keys), deletedAfter: since, node) }
+    if let node { await removeAgentsAndFiles(of: Set(gone.keys), deletedAfter: since, node) }
     await startHosted()
   }
 
-  /// A swarm has no finalizer, so the daemon may end between its deletion and the removal of its files.
+  /// Removes the agents and files that deleted swarms have left behind. A swarm has no finalizer, so the daemon may end
+  /// between its deletion and the removal of its files.
   private func finishDeletions(_ node: Node) async {
     guard let names = try? Files.names(in: folder), let stored = try? await store.all(kind: V1.Swarm.kind) else {
       return
     }
-    await removeFiles(of: Set(names).subtracting(stored.map(\.metadata.uid) + ["trash"]), deletedAfter: 0, node)
+    await removeAgentsAndFiles(
+      of: Set(names).subtracting(stored.map(\.metadata.uid) + ["trash"]), deletedAfter: 0, node)
   }
 
-  /// Only of those whose deletion the store has recorded.
-  private func removeFiles(of uids: Set<String>, deletedAfter revision: Int64, _ node: Node) async {
+  /// Deletes the Agents of swarms, and moves their folders to the trash or else erases them. It does so only for swarms
+  /// whose deletion the store has recorded.
+  private func removeAgentsAndFiles(of uids: Set<String>, deletedAfter revision: Int64, _ node: Node) async {
     guard !uids.isEmpty else { return }
     do {
       for (uid, deleted) in try await store.lastRemovals(of: uids, since: revision) {

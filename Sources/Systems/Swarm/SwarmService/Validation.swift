@@ -8,7 +8,7 @@ import Wiring
 
 /// Asks the automata, apps and agents that validate on this node. Each gets one initiative at a time.
 struct WorkloadValidators: Sendable {
-  private static let automatonTime = Duration.seconds(15)
+  private static let automatonTimeout = Duration.seconds(15)
 
   let key: ResourceKey
   let client: ConsensusClient
@@ -32,7 +32,7 @@ struct WorkloadValidators: Sendable {
       }
       jobs.start(.validator(validator.name)) {
         var failure: (any Error)?
-        // One that it cannot judge must not hold up the others.
+        // An initiative that the validator cannot judge must not hold up the others.
         for initiative in waiting {
           do {
             let verdict = try await Gateway.$approvedBy.withValue(key) {
@@ -48,6 +48,7 @@ struct WorkloadValidators: Sendable {
     }
   }
 
+  /// Submits a validator's verdict as its ballot. It is not an error if other validators have decided already.
   private func attest(_ verdict: Verdict, on initiative: Initiative, as name: String, through member: MemberView)
     async throws
   {
@@ -62,10 +63,12 @@ struct WorkloadValidators: Sendable {
     }
   }
 
+  /// Sends an initiative to the app, agent or automaton with this name, and waits for its verdict.
   private func ask(_ kind: Validator.Kind, _ name: String, _ instructions: String?, about initiative: Initiative)
     async throws -> Verdict
   {
-    let (fields, segment) = (initiative.proposal.fields, PercentCoding.encode(name))
+    let fields = initiative.proposal.fields
+    let segment = PercentCoding.encode(name)
     // Nothing of an earlier initiative may stay in an automaton's inputs, so all have a value.
     let facts: JSON = [
       "request": .count(initiative.id), "title": .string(initiative.proposal.title),
@@ -75,9 +78,10 @@ struct WorkloadValidators: Sendable {
     ]
     switch kind {
     case .app:
-      let whole = facts.with(["description": fields["description"], "data": fields["data"]])
+      let detailedFacts = facts.with(["description": fields["description"], "data": fields["data"]])
       let command: JSON = [
-        "command": "validate", "arguments": whole.bytes().count < 4000 ? whole : facts, "timeoutSeconds": 30,
+        "command": "validate", "arguments": detailedFacts.bytes().count < 4000 ? detailedFacts : facts,
+        "timeoutSeconds": 30,
       ]
       return try Verdict(answer: await node.call(.post, "/v1/apps/\(segment)/commands", command)["answer"])
     case .agent:
@@ -102,8 +106,8 @@ struct WorkloadValidators: Sendable {
       let address = PortAddress(owner: key.owner, automaton: name, name: "answered", isInput: false)
       let answers = try? await node.gateway().service((any AutomatonPorts).self)?.changes(of: address, buffered: 1)
       _ = try await node.call(.post, path + "/inputs", .object(JSONObject(uniqueMembers: inputs)))
-      let outputs = try await withTimeout(Self.automatonTime) {
-        try await self.outputs(of: path, answering: initiative.id, answers)
+      let outputs = try await withTimeout(Self.automatonTimeout) {
+        try await self.waitForOutputs(of: path, answering: initiative.id, answers)
       }
       guard let outputs else {
         throw APIError(.requestTimeout, "automaton \(name) has not set its output answered to \(initiative.id)")
@@ -112,9 +116,12 @@ struct WorkloadValidators: Sendable {
     }
   }
 
+  /// Waits until the output `answered` of the automaton at an API path is the initiative's ID, and returns all outputs.
+  ///
   /// - Parameter answers: the values of its output `answered`. An automaton on a device or on another node has none
   ///   here, and is asked repeatedly.
-  private func outputs(of path: String, answering id: UInt64, _ answers: AsyncStream<JSON>?) async throws -> JSON {
+  private func waitForOutputs(of path: String, answering id: UInt64, _ answers: AsyncStream<JSON>?) async throws -> JSON
+  {
     var backoff = Backoff(first: .milliseconds(20), last: .milliseconds(500))
     while true {
       if let outputs = try await node.call(.get, path + "/state")["outputs"], outputs["answered"].whole == id {

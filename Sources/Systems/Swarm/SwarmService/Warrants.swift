@@ -53,6 +53,7 @@ struct Warrants: Sendable {
       tenure: try node.gateway().tenure(of: caller))
   }
 
+  /// Returns the warrant that lets the tasks of a proposal run with these permissions on this node.
   func warrant(granting rights: ProposerRights, to proposal: Proposal) -> String {
     let text = rights.json.text()
     return seal(text, for: proposal) + text
@@ -87,6 +88,8 @@ struct Warrants: Sendable {
     return caller
   }
 
+  /// Returns the HMAC of the permissions and the proposal, in hex. Without a record the key is random, so no warrant
+  /// matches.
   private func seal(_ rights: String, for proposal: Proposal) -> String {
     let secret = records.current?.secret ?? .random(32)
     return Hex.encode(hmacSHA256(Array("\(rights)\n\(proposal.text)".utf8), key: secret))

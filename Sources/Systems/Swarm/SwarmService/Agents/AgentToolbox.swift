@@ -82,6 +82,7 @@ actor AgentToolbox {
     ])
   }
 
+  /// Signs and submits an agent's message, and returns a text that names its recipients.
   private func send(_ arguments: JSON, from sender: SwarmAgent, during request: AgentRequest?) async throws -> String {
     let member = try await client.member(sender.member)
     let cause: AgentMessage? = if case .message(let message) = request { message } else { nil }
@@ -92,6 +93,7 @@ actor AgentToolbox {
     return "sent to " + recipients.joined(separator: ", ")
   }
 
+  /// Returns the new items of each feed, and records those with at least this score as discoveries.
   private func readFeeds(recordingFrom score: Int64?) async throws -> JSON {
     let readings = try await feedScout.readNewItems(recordingFrom: score)
     let results = readings.map { reading -> JSON in
@@ -103,6 +105,7 @@ actor AgentToolbox {
     return .array(results)
   }
 
+  /// Checks a discovery that an agent has made, and submits it to the swarm.
   private func discover(_ arguments: JSON, by agent: SwarmAgent) async throws -> String {
     guard AbsoluteURL(link: arguments["url"].text) != nil else {
       throw APIError.invalid("arguments.url", "is not a URL", accepted: "http://… or https://…")
@@ -153,6 +156,7 @@ actor AgentToolbox {
       number: lastNumber + 1, key: identities.signingKey(of: agent.name).privateKey)
   }
 
+  /// Submits an agent's vote or validation, and returns a confirmation for its model.
   private func cast(_ arguments: JSON, as role: Ballot.Role, _ agent: SwarmAgent, on initiative: UInt64?) async throws
     -> String
   {
@@ -163,6 +167,7 @@ actor AgentToolbox {
     return "recorded: \(choice) initiative \(initiative)"
   }
 
+  /// Keeps the outcome that an agent gives for its task. The swarm gets it when the turn ends.
   private func report(_ arguments: JSON, by agent: SwarmAgent, during request: AgentRequest?) throws -> String {
     guard case .task = request else { throw APIError(.failedPrecondition, "you have no task at present") }
     let outcome = TaskOutcome.finished(

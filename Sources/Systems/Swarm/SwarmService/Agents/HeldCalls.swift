@@ -104,6 +104,7 @@ actor HeldCalls {
     }
   }
 
+  /// Submits an initiative that asks to allow a tool call, and returns its ID.
   private func propose(_ tool: String, _ arguments: JSON, of agent: Resource, nonce: String) async throws -> UInt64 {
     let member = try await client.member()
     try member.state.requireExactCount(in: resource.key.name)

@@ -104,6 +104,7 @@ struct ConsensusClient: Sendable {
     }
   }
 
+  /// Submits an encoded operation to a replica and waits for the answer. A failure is thrown as an ``APIError``.
   private func send(_ payload: [UInt8], to host: MemberHost, wantsReceipt: Bool) async throws -> (Answer, Receipt?) {
     do {
       return try await host.submit(payload, wantsReceipt: wantsReceipt, timeout: Self.timeout)

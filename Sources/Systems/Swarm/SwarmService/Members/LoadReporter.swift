@@ -26,6 +26,7 @@ actor LoadReporter {
     }
   }
 
+  /// Measures the free memory and CPU of this node, and submits them to the swarm as the member's load.
   func report(through member: MemberView) async throws {
     guard let usage = HostUsage.current() else { throw APIError(.unavailable, "/proc cannot be read") }
     let idleCores = Double(sysconf(Int32(_SC_NPROCESSORS_ONLN))) - usage.load[0]

@@ -167,6 +167,7 @@ actor LocalMembers {
     return .now - lastAttempt > Self.restartDelay
   }
 
+  /// Creates the member's folder if it is missing, and starts its replica.
   private func startHost(of member: SwarmRecord.Member, in record: SwarmRecord) throws -> MemberHost {
     let genesis = record.genesis
     var setup = ReplicaSetup(
