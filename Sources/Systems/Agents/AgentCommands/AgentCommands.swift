@@ -31,9 +31,9 @@ public enum AgentCommands {
   package static func path(_ arguments: ParsedArguments) -> String { path(arguments.operand("AGENT") ?? "") }
   package static func resource(_ name: String) -> String { resources + "/" + APIClient.segment(name) }
 
-  /// Waits until the specification is in effect, and says on a terminal what takes long.
+  /// Waits until an agent's specification is in effect, and prints its progress if standard error is a terminal.
   ///
-  /// - Throws: why it is not.
+  /// - Throws: If the agent has failed, cannot start or is being deleted.
   @discardableResult
   package static func settle(_ name: String, _ client: APIClient) async throws -> V1.AgentProgress {
     var shown = ""
@@ -45,7 +45,8 @@ public enum AgentCommands {
         throw APIError(.failedPrecondition, "agent \(name): \(message)")
       }
       if state.settled { return state }
-      if exchange(&shown, with: message) != message, isatty(STDERR_FILENO) == 1 { Output.error("\(name): \(message)") }
+      let isNewMessage = exchange(&shown, with: message) != message
+      if isNewMessage, isatty(STDERR_FILENO) == 1 { Output.error("\(name): \(message)") }
     }
   }
 
@@ -55,6 +56,7 @@ public enum AgentCommands {
     ("start", "Start a stopped or failed agent"), ("restart", "Restart an agent"),
   ]
 
+  /// Returns the subcommand that sends an action to the named agents and waits until it is in effect.
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(action, summary, operands: [operands]) { arguments in
       let (client, names) = (try APIClient(arguments), arguments.allOperands("AGENT"))

@@ -87,17 +87,18 @@ enum Creation {
     try await model.withKey(client) {
       try await checkSecrets(of: fields, client)
       try await NamedVolume.prepare(fields.mounts.compactMap(\.volume), client)
-      try await make([name], .object(spec), client)
+      try await createAgents([name], .object(spec), client)
     }
     return 0
   }
 
+  /// Throws if a secret that the model or an egress rule names does not exist.
   static func checkSecrets(of fields: V1.Agent.Spec, _ client: APIClient) async throws {
     for secret in ([fields.model?.secret] + fields.egress.map(\.secret)).compactMap(\.self) {
       do { _ = try await client.call("GET", "/v1/secrets/" + APIClient.segment(secret)) } catch let error as APIError
         where [.notFound, .invalid].contains(error.code)
       {
-        // It may be the key itself.
+        // A long name is shortened, because the user may have passed the key itself.
         throw APIError(
           .notFound,
           "there is no secret \(secret.count > 16 ? secret.prefix(6) + "…" : secret[...]); aether secret create NAME key=- makes one"
@@ -140,25 +141,29 @@ enum Creation {
       }
       _ = try await client.call("PUT", AgentCommands.path(source) + "/checkpoints/fork")
     }
-    try await make(
+    try await createAgents(
       names, ["from": ["agent": .string(source), "checkpoint": .string(arguments.value("checkpoint") ?? "fork")]],
       client, printsJSON: arguments.wantsJSON)
     return 0
   }
 
+  /// Returns the document of an agent with this name and specification.
   static func resource(_ name: String, _ spec: JSON) -> JSON {
     ["kind": .string(V1.Agent.kind), "metadata": ["name": .string(name)], "spec": spec]
   }
 
-  /// All of them, or none.
-  private static func make(_ names: [String], _ spec: JSON, _ client: APIClient, printsJSON: Bool = false) async throws
+  /// Creates agents with one specification, waits until they are ready, and prints where each runs. If one fails, all
+  /// that were created are deleted again.
+  private static func createAgents(_ names: [String], _ spec: JSON, _ client: APIClient, printsJSON: Bool = false)
+    async throws
   {
-    var (made, report) = ([String](), "")
+    var created: [String] = []
+    var report = ""
     var items: [JSON] = []
     do {
       for name in names {
         _ = try await client.call("POST", AgentCommands.resources, body: resource(name, spec))
-        made.append(name)
+        created.append(name)
       }
       for name in names {
         let status = V1.Agent.Status(try await AgentCommands.settle(name, client).json)
@@ -168,24 +173,26 @@ enum Creation {
           + (status.isolationReason.map { ", since " + $0 } ?? "") + "\n"
       }
     } catch {
-      // The first error is the one to tell.
-      for name in made { _ = try? await client.call("DELETE", AgentCommands.path(name) + "?force=true") }
+      // A failed deletion must not hide the original error.
+      for name in created { _ = try? await client.call("DELETE", AgentCommands.path(name) + "?force=true") }
       throw error
     }
     try Output.write(printsJSON ? JSON.object(["items": .array(items)]).text(.pretty) + "\n" : report)
   }
 
+  /// Returns the value of the `private` field for the host of a URL: `true`, or `.none` to leave the field out.
   static func isPrivate(url: String, _ arguments: ParsedArguments) -> JSON? {
     isPrivate(Substring(AbsoluteURL(url)?.authority ?? ""), arguments)
   }
 
+  /// Returns `true` if `--private` is given or the host is localhost or an IP address, and otherwise `.none`.
   static func isPrivate(_ authority: Substring, _ arguments: ParsedArguments) -> JSON? {
     let host = authority.prefix { $0 != ":" && $0 != "/" }
     return arguments.flag("private") || host == "localhost" || host.hasPrefix("[") || inet_addr(String(host)) != .max
       ? true : .none
   }
 
-  /// The variables, the mounts and the network.
+  /// Returns a specification with only the environment variables, the mounts and the network that the options ask for.
   private static func dependencies(_ arguments: ParsedArguments) throws -> V1.Agent.Spec {
     var spec = V1.Agent.Spec()
     for (name, value) in try RunOptions.variables(arguments) { spec.environment[name] = .text(value) }
@@ -206,6 +213,7 @@ enum Creation {
     return spec
   }
 
+  /// Returns the specification that the options describe, without its model and its tool servers.
   private static func spec(_ arguments: ParsedArguments) throws -> JSONObject {
     func text(_ option: String) -> JSON? { arguments.value(option).map(JSON.string) }
     var spec: JSONObject = [:]

@@ -11,9 +11,9 @@ import NodeAPI
 import OperationsSchema
 import SwarmSchema
 
-/// A long-lived program to talk to, in a sandbox of its own.
+/// The definition and validation of the kind `Agent`: a long-lived program to talk to, in a sandbox of its own.
 package enum AgentKind {
-  /// What a fork takes from its source unless it says otherwise.
+  /// The fields that a fork takes from its source unless it sets them itself.
   static let inherited: [V1.Agent.Spec.Field] = [
     .image, .isolation, .disk, .memory, .cpu, .model, .tools, .egress, .speaks, .command, .environment, .sleepAfter,
     .permissions, .permissionTimeout, .mounts, .e2bProcess,
@@ -30,11 +30,12 @@ package enum AgentKind {
         PrinterColumn("BUSY", "status.busy", .list), PrinterColumn("MEMORY", "status.usage.memory", .bytes),
         PrinterColumn("AGE", "metadata.createdAt", .age), PrinterColumn("MODEL", "spec.model.name", isWide: true),
         PrinterColumn("MESSAGE", "status.message", isWide: true),
-      ], 
+      ],
       validate: { (agent, previous) throws(APIError) in
         try validate(Typed(expecting: agent), previous.map(Typed.init(expecting:)))
       }, rights: { rights(Typed(expecting: $0)) }, consequence: consequence)
-    (definition.lendsPath, definition.allowsUnderscores) = (true, true)
+    definition.lendsPath = true
+    definition.allowsUnderscores = true
     definition.site = .node { resource in
       var needs = NodeNeeds(cellOrMachine: resource)
       let spec = Typed<V1.Agent>(expecting: resource).spec
@@ -60,7 +61,8 @@ package enum AgentKind {
     return definition
   }()
 
-  /// A fork is checked once it has what it inherits.
+  /// Checks an agent's name and specification. The specification of a fork is checked later, once it has the fields
+  /// that it inherits.
   private static func validate(_ resource: Typed<V1.Agent>, _ previous: Typed<V1.Agent>?) throws(APIError) {
     if resource.metadata.name.contains("/") {
       throw .invalid("metadata.name", "has a /", accepted: "1 to 63 of a-z, A-Z, 0-9, - and _")
@@ -68,7 +70,9 @@ package enum AgentKind {
     if resource.spec.from == nil { try check(resource.spec.json, against: previous?.spec.json) }
   }
 
-  /// - Parameter earlier: the specification for which its sandbox was made.
+  /// Throws if a specification is invalid, or changes what is fixed once the sandbox exists.
+  ///
+  /// - Parameter earlier: The specification that the sandbox was created for, if there is one.
   static func check(_ declared: JSON, against earlier: JSON?) throws(APIError) {
     let spec = try AgentSpec(declared)
     let fields = spec.fields
@@ -122,7 +126,8 @@ package enum AgentKind {
     }
   }
 
-  /// Destinations without a name of their own are all reached at localhost.
+  /// Throws if a TCP rule would be forwarded from the same local port as a rule for another destination. Destinations
+  /// without a name of their own are all reached at localhost.
   private static func checkLocalPorts(of rules: [EgressRule]) throws(APIError) {
     func ports(_ rule: EgressRule) -> Set<UInt16> {
       Set(rule.forwardedPorts.filter { $0.name == nil }.map(\.port))
@@ -139,12 +144,14 @@ package enum AgentKind {
     }
   }
 
+  /// Throws if a mount is invalid, overlaps a path that the runtime needs, or has the same target as another.
   private static func checkMounts(_ spec: V1.Agent.Spec) throws(APIError) {
     try Dependencies.check(mounts: spec[.mounts])
     let needed = [Sandbox.runtime, RuntimeLink.state + "/db", RuntimeLink.state + "/config"]
     var seen: Set<[Substring]> = []
     for (index, mount) in spec.mounts.enumerated() {
-      let (field, parts) = ("spec.mounts[\(index)].target", mount.target.split(separator: "/").filter { $0 != "." })
+      let field = "spec.mounts[\(index)].target"
+      let parts = mount.target.split(separator: "/").filter { $0 != "." }
       for path in needed where zip(parts, path.split(separator: "/")).allSatisfy({ $0 == $1 }) {
         throw .invalid(
           field, "is \(mount.target), but the runtime needs \(path)",
@@ -154,7 +161,8 @@ package enum AgentKind {
     }
   }
 
-  /// A copy of a sandbox does not have the volume, whose files would be of another moment than the rest.
+  /// Throws if the agent mounts a volume. A copy of a sandbox does not include the volume, whose files would be from
+  /// another moment than the rest.
   static func refuseCopies(of agent: Typed<V1.Agent>, _ action: String) throws(APIError) {
     guard let volume = agent.spec.dependencies.volumes.first else { return }
     throw APIError(
@@ -163,12 +171,14 @@ package enum AgentKind {
         + "its sandbox; remove it from spec.mounts first")
   }
 
+  /// Throws if `image` is neither a digest nor a valid image reference. The error names the field at `path`.
   static func check(image: String?, _ path: String) throws(APIError) {
     if let image, !image.trimmingPrefix("sha256:").allSatisfy(\.isHexDigit) {
       do { _ = try ImageReference(image) } catch { throw .invalid(path, "cannot be used: \(error.message)") }
     }
   }
 
+  /// Throws if the name of an environment variable is empty or contains `=`, or if a name or value contains NUL.
   static func check(variables: JSONObject, _ path: String) throws(APIError) {
     for member in variables.members
     where member.name.isEmpty || member.name.contains("=")
@@ -179,7 +189,7 @@ package enum AgentKind {
     }
   }
 
-  /// All that may name a secret or a private host, with its place in the specification.
+  /// Returns every part of the specification that may name a secret or a private host, with the path of its field.
   private static func endpoints(_ spec: V1.Agent.Spec) -> [(field: String, endpoint: Endpoint)] {
     func items(_ list: [Endpoint], _ path: String) -> [(field: String, endpoint: Endpoint)] {
       list.enumerated().map { ("\(path)[\($0)]", $1) }
@@ -193,6 +203,8 @@ package enum AgentKind {
     return all
   }
 
+  /// Returns the permissions on the node that an agent needs: for private hosts, and for a writable overlay of the
+  /// node's root.
   private static func rights(_ resource: Typed<V1.Agent>) -> [NodeRight.Request] {
     endpoints(resource.spec).filter { $1.private == true }.map {
       .init($0.field + ".private", .namespace("network"))
@@ -201,12 +213,14 @@ package enum AgentKind {
         ? [.init(resource.spec.e2b == nil ? "spec.e2bTemplate" : "spec.e2b", .overlay)] : [])
   }
 
-  /// Scripts for E2B install packages, and write anywhere.
+  /// Returns whether the sandbox is a cell that needs a writable overlay of the node's root. Scripts for E2B install
+  /// packages, and write anywhere.
   static func writesOverNode(_ spec: V1.Agent.Spec) -> Bool {
     spec.isForE2B && spec.isolation == .cell && spec.image == nil && spec.from == nil
   }
 
-  /// Those that the proxy adds to requests. A tool server may tell the agent its own.
+  /// Returns the names of the secrets that the proxy adds to requests and that the agent cannot read. A tool server's
+  /// own secrets count as readable, since it may reveal them to the agent.
   static func concealedSecrets(of spec: V1.Agent.Spec) -> [String] {
     let readable =
       spec.dependencies.accesses.filter { $0.kind == V1.Secret.kind }.map(\.name)
@@ -214,6 +228,8 @@ package enum AgentKind {
     return endpoints(spec).compactMap(\.endpoint.secret).filter { !readable.contains($0) }
   }
 
+  /// Returns the accesses to other resources that the specification involves, such as reading secrets and calling apps.
+  /// Only a new fork needs access to its source.
   static func accesses(of json: JSON, isNew: Bool) -> [ResourceAccess] {
     let spec = V1.Agent.Spec(json)
     var accesses: [ResourceAccess] = endpoints(spec).compactMap(\.endpoint.secret).map { (.get, V1.Secret.kind, $0) }
@@ -226,6 +242,7 @@ package enum AgentKind {
     return accesses
   }
 
+  /// Returns a warning for the user if the change from `previous` restarts the agent.
   @Sendable private static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     let boots = [resource, previous].map {
       (try? AgentSpec($0.spec).desired).map { "\($0.boot) \($0.diskBytes) \($0.restartedAt)" }

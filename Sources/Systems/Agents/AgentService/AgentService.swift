@@ -11,7 +11,7 @@ import NodeAPI
 import Store
 import Synchronization
 
-/// Agents, as the daemon runs them.
+/// The service that runs the agents of a node and serves their API.
 public struct AgentService: Service {
   public static let kinds = AgentFleet.kinds
   public static var contract: [UInt8] { PackageResources.agents_yaml }
@@ -24,7 +24,7 @@ public struct AgentService: Service {
 
   public var driver: (any Driver)? { fleet }
   public var adapter: HTTPMiddleware? { PlatformAdapter.adapt }
-  /// Files are bounded by the agent's disk.
+  /// The largest request body. It is generous, because uploaded files are bounded by the agent's disk.
   public var bodyBytesMax: Int { 100 << 30 }
 
   public func routes(_ gateway: Gateway) -> [Route] {
@@ -34,7 +34,7 @@ public struct AgentService: Service {
 
   public func workloads(_ gateway: Gateway) -> [Workload] { [api(gateway).workload] }
 
-  /// Also for the APIs of other systems in front of agents.
+  /// Returns the handlers of the agents' API. Services that offer other systems' APIs for agents use them too.
   package func api(_ gateway: Gateway) -> AgentAPI { AgentAPI(gateway: gateway, fleet: fleet) }
 
   public func serve(_ gateway: Gateway, on group: EventLoopGroup) async throws -> @Sendable () async -> Void {
@@ -51,7 +51,8 @@ public struct AgentService: Service {
     }
   }
 
-  /// A fork's specification gets what it inherits, so that it outlasts its source.
+  /// Checks what the schema cannot, and completes the specification. A fork gets the fields that it inherits, so that
+  /// it outlasts its source.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     guard geteuid() == 0 || fleet.remote != nil else {
       throw APIError(.failedPrecondition, "agents need a daemon that runs as root, for their limits")
@@ -62,7 +63,7 @@ public struct AgentService: Service {
     // A file without the field does not ask for another restart.
     var spec = resource.spec
     if spec.restartedAt == nil { spec.restartedAt = previous?.spec.restartedAt }
-    // Agents that have had them keep working.
+    // Only new values are refused, so that agents that already have these fields keep working.
     for field in [V1.Agent.Spec.Model.Field.window, .retryFor] where spec.speaks != nil {
       guard let value = spec.model?[field], value != previous?.spec.model?[field] else { continue }
       throw .invalid(

@@ -15,12 +15,12 @@ package struct AgentSpec: WorkloadSpec {
   package let size: Sandbox.Size
   let diskBytes: Int64
   let dependencies: Dependencies
-  /// It has no egress: the proxy stays the only way out.
+  /// The private network that the agent joins. It has no egress: the proxy stays the only way out.
   let network: CellNetworkSpec?
-  /// Without its generation.
+  /// The desired state, without its generation, which comes from the resource's metadata.
   package let desired: DesiredState
 
-  /// The image has a server of its own for the chat protocols.
+  /// Whether the image has a server of its own for the chat protocols.
   package var servesItself: Bool { fields.speaks == .websocket }
 
   package init(_ declared: JSON) throws(APIError) {
@@ -51,14 +51,16 @@ package struct AgentSpec: WorkloadSpec {
       sleepAfter: fields.sleepAfter == .zero ? nil : fields.sleepAfter, isFork: fields.from != nil)
   }
 
-  /// - Parameter owner: of the secrets.
+  /// Returns the rules of `spec.egress`, and throws if one is invalid.
+  ///
+  /// - Parameter owner: The owner of the secrets that the rules name.
   func egressRules(owner: String) throws(APIError) -> [EgressRule] {
     try EgressRule.all(fields.egress, "spec.egress", owner: owner)
   }
 }
 
 extension V1.Agent.Spec {
-  /// It is a sandbox or a template of E2B's API.
+  /// Whether the agent is a sandbox or a template of E2B's API.
   var isForE2B: Bool { e2b != nil || e2bTemplate != nil }
   var dependencies: Dependencies { Dependencies(mounts: self[.mounts], environment: self[.environment]) }
 }
@@ -66,19 +68,23 @@ extension V1.Agent.Spec {
 /// An item of `egress`. A model and a remote tool server have the same fields, but for `host`.
 package typealias Endpoint = V1.Agent.Spec.EgressItem
 
-/// `spec.model`, or `agents.model` of the daemon's configuration.
+/// A validated `spec.model`, or `agents.model` of the daemon's configuration.
 package struct ModelSpec {
   private static let urls = ["openai": "https://api.openai.com/v1", "anthropic": "https://api.anthropic.com"]
 
-  /// What the runtime is told.
+  /// The settings that are sent to the runtime, or `nil` for the scripted model.
   package private(set) var fields: V1.Agent.Spec.Model?
+  /// The egress rule that lets the sandbox reach the model, and that adds its API key.
   private(set) var rule: EgressRule?
 
+  /// Creates the scripted model, which needs no provider.
   init() {}
 
-  /// - Parameter isShared: among users, who must not get at the rest of the provider's API.
+  /// Validates the model at `path`, and derives its egress rule and the runtime's settings.
+  ///
+  /// - Parameter isShared: Whether users share the key, and so must not reach the rest of the provider's API.
   init(_ model: V1.Agent.Spec.Model, path: String, owner: String, isShared: Bool = false) throws(APIError) {
-    guard let standard = Self.urls[model.provider.rawValue] else {
+    guard let defaultURL = Self.urls[model.provider.rawValue] else {
       if let other = model.without(.provider).object.names.first {
         throw .invalid(
           "\(path).\(other)", "has no effect with the provider scripted", accepted: "the provider openai or anthropic")
@@ -101,8 +107,8 @@ package struct ModelSpec {
     if let time = model.budget?.time, !(.seconds(1) ... .seconds(30 * 86_400)).contains(time) {
       throw .invalid(path + ".budget.time", "is out of range", accepted: "1s to 30d")
     }
-    var url = model.url ?? standard
-    // Without what the provider's SDKs add themselves.
+    var url = model.url ?? defaultURL
+    // Remove the endings that the provider's SDKs add themselves.
     for ending in ["/"] + (model.provider == .anthropic ? ["/messages", "/v1"] : ["/chat/completions"])
     where url.hasSuffix(ending) {
       url.removeLast(ending.count)
@@ -115,27 +121,28 @@ package struct ModelSpec {
     let paths = ["/chat/completions", "/v1/messages"] + (model.api == .responses ? ["/responses"] : [])
     if isShared { rule.paths = paths.map { base + $0 } }
     self.rule = rule
-    var told = model.only(.provider, .name, .api, .instructions, .maxTokens, .window, .options)
-    if isShared, model.provider == .openai { told.api = model.api ?? .chat }
-    told.url = url
-    told[.retryFor] = model.retryFor?.inMilliseconds.json
-    told[.budget] = model.budget.map { $0.json.with(["time": $0.time?.inMilliseconds.json]) }
-    told[.context] = context.json
-    fields = told
+    var settings = model.only(.provider, .name, .api, .instructions, .maxTokens, .window, .options)
+    if isShared, model.provider == .openai { settings.api = model.api ?? .chat }
+    settings.url = url
+    settings[.retryFor] = model.retryFor?.inMilliseconds.json
+    settings[.budget] = model.budget.map { $0.json.with(["time": $0.time?.inMilliseconds.json]) }
+    settings[.context] = context.json
+    fields = settings
   }
 }
 
 extension EgressRule {
-  /// Those of a list such as `spec.egress`.
+  /// Returns the rules for a list such as `spec.egress`, and throws if an item is invalid.
   package static func all(_ list: [Endpoint], _ path: String, owner: String) throws(APIError) -> [EgressRule] {
     try list.enumerated().map { index, item throws(APIError) in
-      let (field, host) = ("\(path)[\(index)]", item.host)
+      let field = "\(path)[\(index)]"
+      let host = item.host
       guard var rule = EgressRule(host) else {
         throw .invalid(
           field + ".host", "is \"\(host.prefix(80))\"",
           accepted: "NAME, *.NAME, * or NAME:PORT, in ASCII and without a scheme")
       }
-      try rule.read(item, field, header: "authorization", owner: owner)
+      try rule.configure(from: item, field, header: "authorization", owner: owner)
       rule.isRaw = item.tcp == true
       if rule.isRaw, rule.isWildcard || rule.destination.port == nil {
         throw .invalid(field + ".host", "is \"\(host.prefix(80))\", but tcp is set", accepted: "HOST:PORT, without *")
@@ -147,6 +154,8 @@ extension EgressRule {
     }
   }
 
+  /// Returns the rule that allows the host of a model's or a tool server's URL. The endpoint's secret is sent in
+  /// `header`, unless the endpoint names another.
   static func of(url: String, _ endpoint: Endpoint, _ path: String, header: String, owner: String) throws(APIError)
     -> EgressRule
   {
@@ -158,7 +167,7 @@ extension EgressRule {
       throw .invalid(
         path + ".url", "is not such a URL", accepted: "http:// or https://, a host and a path, without a password")
     }
-    try rule.read(endpoint, path, header: header, owner: owner)
+    try rule.configure(from: endpoint, path, header: header, owner: owner)
     guard isTLS || rule.isPrivate || rule.credential == nil else {
       throw .invalid(path + ".url", "would send the secret without TLS", accepted: "https://, or private: true")
     }
@@ -166,7 +175,8 @@ extension EgressRule {
     return rule
   }
 
-  private mutating func read(_ endpoint: Endpoint, _ path: String, header standard: String, owner: String)
+  /// Sets `isPrivate` and the credential from an endpoint's fields, and throws if they do not suit the destination.
+  private mutating func configure(from endpoint: Endpoint, _ path: String, header defaultHeader: String, owner: String)
     throws(APIError)
   {
     isPrivate = endpoint.private == true
@@ -183,7 +193,7 @@ extension EgressRule {
       }
       return
     }
-    let header = endpoint.header?.lowercased() ?? standard
+    let header = endpoint.header?.lowercased() ?? defaultHeader
     let prefix = endpoint.prefix ?? (endpoint.user != nil ? "Basic " : header == "authorization" ? "Bearer " : "")
     var headers = HTTPHeaders()
     guard headers.add(header, prefix + "x"), !headers.endToEnd.isEmpty else {

@@ -14,11 +14,13 @@ public final class Authority: Sendable {
 
   public init(certificate: Certificate, key: PrivateKey) { root = ServerCA(certificate: certificate, key: key) }
 
+  /// Generates a new CA that is valid for 20 years.
   public init() throws {
     root = try ServerCA(
       named: "Aether egress proxy", from: .now().adding(Self.day * -1), until: .now().adding(Self.day * 7300))
   }
 
+  /// Returns a certificate and key for the destination's host. They are valid for a week, and cached for a day.
   func leaf(for destination: Destination) throws -> Leaf {
     let host = destination.host
     if let known = leaves.withLock({ $0[host] }), known.until > .now() { return known.leaf }

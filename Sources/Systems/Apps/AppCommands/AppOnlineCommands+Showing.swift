@@ -16,27 +16,28 @@ extension AppOnlineCommands {
     return 0
   }
 
+  /// Returns the text that `aether app info` prints for an app's state.
   private static func text(of json: JSON) -> String {
     let state = V1.AppState(json)
-    func word(_ value: JSON?) -> String {
+    func display(_ value: JSON?) -> String {
       guard let value, !value.isNull else { return "-" }
       return Readable.line(value.stringValue ?? value.text())
     }
-    var restart = word(state.restart?[.policy])
+    var restart = display(state.restart?[.policy])
     // `maxRetries` counts failures, and no restart follows the last one.
     if restart == "onFailure", let failures = state.restart?.maxRetries { restart += ", up to \(failures - 1) times" }
     var lines: [(String, String)] = [
-      ("Name", word(state[.name])), ("Version", word(state[.version])), ("State", word(state[.state])),
-      ("Signed", state.signed == true ? "yes" : "no"), ("SHA-256", word(state[.sha256])),
-      ("Size", state.size.map(Readable.bytes) ?? "-"), ("Starts", word(state[.starts])),
-      ("Crashes", word(state[.crashes])), ("Granted", list(state.capabilities.granted)),
+      ("Name", display(state[.name])), ("Version", display(state[.version])), ("State", display(state[.state])),
+      ("Signed", state.signed == true ? "yes" : "no"), ("SHA-256", display(state[.sha256])),
+      ("Size", state.size.map(Readable.bytes) ?? "-"), ("Starts", display(state[.starts])),
+      ("Crashes", display(state[.crashes])), ("Granted", list(state.capabilities.granted)),
       ("Denied", list(state.capabilities.denied)), ("Restart", restart),
       ("Autostart", state.autostart == true ? "yes" : "no"),
     ]
-    if let device = state[.device] { lines.append(("Device", word(device))) }
-    if let message = state[.message] { lines.append(("Message", word(message))) }
-    if let previous = state[.previousVersion] { lines.append(("Previous", word(previous))) }
-    for command in state.commands { lines.append(("Command", word(command))) }
+    if let device = state[.device] { lines.append(("Device", display(device))) }
+    if let message = state[.message] { lines.append(("Message", display(message))) }
+    if let previous = state[.previousVersion] { lines.append(("Previous", display(previous))) }
+    for command in state.commands { lines.append(("Command", display(command))) }
     return lines.map { "\($0.0):" + String(repeating: " ", count: 11 - $0.0.count) + "\($0.1)\n" }.joined()
   }
 

@@ -19,7 +19,7 @@ final class AppRuntimes: Sendable {
   private let sink: Sink
   private let runtimes = Mutex<[ExactString: ConfinedApps]>([:])
 
-  /// Set when the daemon has one, which is after the first apps have started.
+  /// The daemon's gateway. It is `nil` until the daemon has one, which is after the first apps have started.
   let gateway = Monitor<Gateway?>(nil)
 
   private let broker: MQTTOptions?
@@ -28,8 +28,8 @@ final class AppRuntimes: Sendable {
 
   /// - Parameters:
   ///   - broker: the broker for the apps' MQTT functions; each owner has a separate connection.
-  ///   - folder: of all apps; stores which owner has which name at the broker.
-  ///   - updater: for apps that may update the host.
+  ///   - folder: the folder of all apps, which stores which owner has which name at the broker.
+  ///   - updater: the updater for apps that may update the host.
   init(broker: MQTTOptions?, folder: String, updater: (any HostUpdater)?, sink: @escaping Sink) throws {
     self.broker = broker
     names = try BrokerNames(file: folder + "/broker-names.json")
@@ -44,24 +44,27 @@ final class AppRuntimes: Sendable {
     runtimes.withLock { $0.values }.reduce(into: CodeFigures()) { $0.add($1.codeFigures) }
   }
 
-  /// Gets the latest statistics of all. Blocks briefly.
+  /// Fetches the latest statistics from the runtimes of all owners. It blocks briefly.
   func refresh() {
     for answer in runtimes.withLock({ $0.values }).compactMap({ $0.beginRefresh() }) { _ = try? answer.wait() }
   }
 
-  /// - Parameter folder: of the owner.
+  /// Creates and registers the runtime of an owner.
+  ///
+  /// - Parameter folder: The owner's folder.
   func make(owner: String, folder: String) throws -> ConfinedApps {
     var broker = broker
     broker?.names = names
-    let powers = ConfinedApps.Permissions(
+    let permissions = ConfinedApps.Permissions(
       broker: broker, updater: updater, ownerMay: { [weak self] in await self?.allows($0, to: owner) ?? false },
       mayControl: { [weak self] in await self?.mayControl($0, of: owner) ?? false })
-    let runtime = try ConfinedApps(owner: owner, folder: folder, powers) { [sink] in sink(owner, $0) }
+    let runtime = try ConfinedApps(owner: owner, folder: folder, permissions) { [sink] in sink(owner, $0) }
     runtimes.withLock { $0[ExactString(owner)] = runtime }
     return runtime
   }
 
-  /// An app may start a moment before the gateway does.
+  /// Returns whether the owner has permission for a use of the node, such as listening on a port. It waits for the
+  /// gateway, since an app may start a moment before that does.
   private func allows(_ use: AppServices.NodeUse, to owner: String) async -> Bool {
     if case .listen(let port, let isUDP) = use, ReservedPorts.reason(against: port, isUDP: isUDP) != nil {
       return false
@@ -74,7 +77,8 @@ final class AppRuntimes: Sendable {
     return [.port(port), .address("0.0.0.0")].allSatisfy { (try? gateway.authorize(.init("", $0), by: caller)) != nil }
   }
 
-  /// For an app that needs approval, the owner's apps ask as a user would.
+  /// Returns whether the owner's apps may start and stop the app with this name. If that app needs approval, they ask
+  /// for it as a user would.
   private func mayControl(_ name: String, of owner: String) async -> Bool {
     await gateway.wait(atMost: .seconds(5)) { $0 != nil }
     var apps = Caller(user: owner, expiresAt: .now())

@@ -8,7 +8,9 @@ extension ConfinedApps {
     var isFirst = true
     while true {
       let next = await frame(of: name, since: version)
-      if next.version == nil ? isFirst || version != nil : !next.message.isEmpty { try await send(next.message) }
+      let isOnScreen = next.version != nil
+      let hasChanged = isOnScreen ? !next.message.isEmpty : isFirst || version != nil
+      if hasChanged { try await send(next.message) }
       version = next.version
       isFirst = false
       try await Task.sleep(for: .milliseconds(33))

@@ -42,8 +42,8 @@ struct NetworkRules: Sendable {
 }
 
 extension SocketAddress {
-  /// Loopback, link-local and cloud metadata addresses.
+  /// Whether this is a loopback, link-local or cloud metadata address, or no IP address at all.
   var isLocal: Bool { IPNetwork(host).map { $0.target.isGuarded && !$0.isMulticastOrBroadcast } ?? true }
-  /// Multicast and broadcast addresses.
+  /// Whether this is a multicast or broadcast address.
   var isForMany: Bool { IPNetwork(String(host.prefix { $0 != "%" }))?.isMulticastOrBroadcast ?? false }
 }

@@ -58,8 +58,11 @@ final class Ticker: Sendable {
     }
   }
 
+  /// Wakes the ticker thread if it is asleep.
   private static func wake(_ state: inout State) { if exchange(&state.isAsleep, with: false) { state.waker?.signal() } }
 
+  /// Advances the epochs at every tick, and sleeps while all apps wait. It returns once `waker` is no longer the
+  /// current one.
   private func run(_ waker: Waker) {
     while true {
       // This also runs after a sleep, so that an app that computes only briefly still sees ticks.

@@ -257,6 +257,8 @@ final class HostedAutomaton {
 
   // MARK: Commands
 
+  /// Advances the run's clock to `now`, executes a command and publishes its effects. Any command but an input or an
+  /// event first aborts a `step` command.
   func perform(_ command: LiveCommand, at now: Int64) throws(HostError) {
     switch command {
     case .set(let inputs), .receive(let inputs, _): try run.checkStillFit(inputs)

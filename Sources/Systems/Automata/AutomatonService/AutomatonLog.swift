@@ -18,6 +18,7 @@ extension AutomatonRoutes {
     return log.response(lines) { try await gateway.store.wait(for: automaton) }
   }
 
+  /// Opens the traces of all retained runs, or only that of the run before the current one, as one log.
   private func openLog(of automaton: Resource, isPrevious: Bool, follows: Bool) async throws -> AutomatonLog {
     let id = automaton.metadata.uid
     var earlierRuns = await host.traceRuns(of: id).filter { !$0.isCurrent }.map(\.number)

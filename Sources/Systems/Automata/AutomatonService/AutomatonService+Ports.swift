@@ -9,18 +9,20 @@ import Wiring
 
 extension AutomatonService: AutomatonPorts {
   public func port(_ address: PortAddress) async throws(APIError) -> PortState {
-    if let ports = try await placed(address) { return try await ports.port(address) }
+    if let ports = try await devicePorts(for: address) { return try await ports.port(address) }
     let (spec, index) = try await find(address)
     guard let status = try? await host.status(spec.id),
       let present = status.variables.first(where: { $0.name == address.name })
-    else { throw Self.absent(address) }
+    else { throw Self.notFoundError(address) }
     var port = try PortState(spec.automaton.model.variables[index], value: present.value, json: \.json)
     port.beginning = status.beganAt
     return port
   }
 
   public func write(_ value: JSON, to address: PortAddress, isNews: Bool) async throws(APIError) {
-    if let ports = try await placed(address) { return try await ports.write(value, to: address, isNews: isNews) }
+    if let ports = try await devicePorts(for: address) {
+      return try await ports.write(value, to: address, isNews: isNews)
+    }
     let (spec, _) = try await find(address)
     let inputs = try HostedSpec.Input.read([address.name: value], of: spec.automaton.model, areInputs: true)
     do { _ = try await host.perform(.receive(inputs, isNews: isNews), on: spec.id) } catch {
@@ -30,17 +32,19 @@ extension AutomatonService: AutomatonPorts {
   }
 
   public func changes(of address: PortAddress, buffered: Int) async throws(APIError) -> AsyncStream<JSON> {
-    if let ports = try await placed(address) { return try await ports.changes(of: address, buffered: buffered) }
+    if let ports = try await devicePorts(for: address) {
+      return try await ports.changes(of: address, buffered: buffered)
+    }
     let (spec, _) = try await find(address)
     let name = Array(address.name.utf8)
     do {
       return try await host.values(ofPort: name, isInput: address.isInput, on: spec.id, buffered: buffered) { $0.json }
     } catch {
-      throw Self.absent(address)
+      throw Self.notFoundError(address)
     }
   }
 
-  /// From both the node and the devices, since the automaton may come to be on either.
+  /// Returns the merged edit signals of the node and the devices, since the automaton may come to run on either.
   public func edits(of address: PortAddress) async -> AsyncStream<Void> {
     let own = host.edits.signals(of: address.automaton, owner: address.owner)
     guard let others = await placements?.ports(of: address.owner).edits(of: address) else { return own }
@@ -52,12 +56,14 @@ extension AutomatonService: AutomatonPorts {
 
   public func halt() async { await host.halt() }
 
+  /// Returns the automaton that the address names, or `nil` if it cannot be read.
   private func resource(_ address: PortAddress) async -> Resource? {
     try? await store.get(ResourceKey(owner: address.owner, kind: V1.Automaton.kind, name: address.automaton))
   }
 
-  /// - Returns: `nil` unless the automaton is for devices.
-  private func placed(_ address: PortAddress) async throws(APIError) -> (any AutomatonPorts)? {
+  /// Returns the ports of the owner's devices if the automaton runs on devices, and otherwise `nil`. Throws if the
+  /// address names a device although the automaton runs on the node.
+  private func devicePorts(for address: PortAddress) async throws(APIError) -> (any AutomatonPorts)? {
     guard let resource = await resource(address) else { return nil }
     guard resource.isPlaced || address.device == nil else {
       throw APIError(.notFound, "automaton \(address.automaton) runs on the node; remove spec.device from the wire")
@@ -65,14 +71,15 @@ extension AutomatonService: AutomatonPorts {
     return resource.isPlaced ? placements?.ports(of: address.owner) : nil
   }
 
+  /// Returns the specification of an automaton on the node, and the index of the port's variable.
   private func find(_ address: PortAddress) async throws(APIError) -> (spec: HostedSpec, variable: Int) {
     guard let resource = await resource(address), let spec = await host.spec(of: resource.metadata.uid) else {
-      throw Self.absent(address)
+      throw Self.notFoundError(address)
     }
     return (spec, try address.variable(in: spec.automaton.model))
   }
 
-  private static func absent(_ address: PortAddress) -> APIError {
+  private static func notFoundError(_ address: PortAddress) -> APIError {
     APIError(.notFound, "there is no automaton \(address.automaton) on the node")
   }
 }

@@ -5,6 +5,7 @@ import JSON
 import Model
 import NodeClient
 
+/// The commands that print the logs and metrics of a device.
 enum TelemetryCommands {
   static let all = [logs, metrics]
 
@@ -40,6 +41,7 @@ enum TelemetryCommands {
     return 0
   }
 
+  /// Returns the table row of a series: its name, its last, lowest and highest value, and the age of its last point.
   private static func row(_ series: V1.DeviceSeriesList.Item) -> [String] {
     let points = series.points
     let values = points.compactMap(\.last)
@@ -62,5 +64,6 @@ enum TelemetryCommands {
     return "?since=" + APIClient.segment(time.description)
   }
 
+  /// Formats a value as an integer if it is one, and otherwise with single precision.
   private static func text(_ value: Double) -> String { Int64(exactly: value).map(String.init) ?? "\(Float(value))" }
 }

@@ -28,9 +28,10 @@ public enum MachineCommands {
     Fetched(answer: try await client.resource(path))
   }
 
-  /// Waits until the specification of a machine or a snapshot is in effect, and says on a terminal what takes long.
+  /// Waits until the specification of a machine or a snapshot is in effect, and prints its progress if standard error
+  /// is a terminal.
   ///
-  /// - Throws: why it is not.
+  /// - Throws: If the resource has failed, lacks a dependency or is being deleted.
   static func settle(_ path: String, _ client: APIClient) async throws {
     var shown = ""
     while true {
@@ -63,14 +64,14 @@ public enum MachineCommands {
       try await showBuild(of: path, client)
       return try await start(path)
     } catch {
-      // The first error is the one to tell.
+      // A failed deletion must not hide the original error.
       _ = try? await client.call("DELETE", path + "?purge=true")
       try? await Waiting.poll(.now + .seconds(10)) { (try await client.call("GET", path).isNull, "") }
       throw error
     }
   }
 
-  /// Shows the steps while `make run` builds what machines boot.
+  /// Waits while `make run` builds the guest image that machines boot, and prints the steps of that build.
   private static func showBuild(of path: String, _ client: APIClient) async throws {
     var shown = ""
     try await Waiting.poll(.now + .seconds(3600)) {
@@ -88,6 +89,7 @@ public enum MachineCommands {
     ("hibernate", "Save a machine to disk and free its memory"), ("wake", "Wake a hibernated machine"),
   ]
 
+  /// Returns the subcommand that sends an action to the named machines and waits until it is in effect.
   private static func control(_ action: String, _ summary: String) -> Command {
     Command(
       action, summary,
@@ -145,7 +147,8 @@ public enum MachineCommands {
     ],
     operands: [operand]
   ) { arguments in
-    let (client, size) = (try APIClient(arguments), try MachineRun.size(arguments))
+    let client = try APIClient(arguments)
+    let size = try MachineRun.size(arguments)
     guard size != .empty else { throw UsageError("--memory or --cpu is needed", path: arguments.path) }
     var machine = try await Self.machine(at: path(arguments), client)
     let booted = machine.status.booted

@@ -4,8 +4,7 @@ import Hypervisors
 import System
 
 /// Enlarges a machine's disk. The guest grows its file system at the next boot, and a crash during that would damage
-/// it.
-/// So the growth happens on a new overlay, which is emptied before each attempt until one succeeds.
+/// it. So the growth happens on a new overlay, which is emptied before each attempt until one succeeds.
 extension Machine {
   private static let growthAttemptsMax = 3
 

@@ -11,6 +11,7 @@ import NodeAPI
 
 /// The specification of a machine, validated and with every default filled in (schemas/machine.json).
 struct MachineSpec: WorkloadSpec {
+  /// What the machine boots: the daemon's guest image, a container image, a snapshot or a kernel of its own.
   enum Origin: Equatable {
     case guest
     case image(String, PullPolicy)
@@ -22,15 +23,15 @@ struct MachineSpec: WorkloadSpec {
   enum Label {
     static let devices = "devices"
     static let network = "network"
-    /// The labels of the resource, by which the policy of its network selects it.
+    /// The fingerprint of the resource's labels, by which the policy of its network selects it.
     static let member = "member"
-    /// The values of the secrets and configs that are mounted.
+    /// The version of the secrets and configs that are mounted.
     static let files = "files"
-    /// On the process: the values of its variables.
+    /// A label of the process, with the version of its variables' values.
     static let variables = "variables"
     /// `spec.mounts` as text, for clones.
     static let mounts = "mounts"
-    /// On the process: `spec.process` as text.
+    /// A label of the process, with `spec.process` as text.
     static let process = "spec"
   }
 
@@ -40,10 +41,10 @@ struct MachineSpec: WorkloadSpec {
   var origin: Origin
   var driver: String?
   var diskBytes: Int64
-  /// 0 for a clone, which has the disk of its snapshot.
+  /// The size of the disk, or 0 for a clone, which has the disk of its snapshot.
   var ownDiskBytes: Int64 { if case .snapshot = origin { 0 } else { diskBytes } }
   var boot: Wire.Boot
-  /// Without those of ``dependencies``.
+  /// The bind and tmpfs mounts. The other mounts are in ``dependencies``.
   var mounts: [Mount]
   var dependencies: Dependencies
   var ports: [PublishedPort]
@@ -51,7 +52,7 @@ struct MachineSpec: WorkloadSpec {
   var state: Wire.Record.State
   var process: ProcessConfiguration?
   var removesItself: Bool
-  /// Fingerprints of what needs a boot, and of what does not.
+  /// The fingerprints of the parts that need a boot and of those that do not, by the names in ``Label``.
   var labels: [String: String]
   var pathLimit: PathLimit?
 
@@ -93,7 +94,8 @@ struct MachineSpec: WorkloadSpec {
     labels[Label.mounts] = spec[.mounts]?.text()
   }
 
-  /// With what depends on more than the specification.
+  /// Returns the specification with what depends on other state: the resource's path limit and labels, and the versions
+  /// of its secrets and configs.
   func resolved(in view: WorkloadView) -> MachineSpec {
     var spec = self
     spec.pathLimit = view.resource.metadata.pathLimit
@@ -105,6 +107,7 @@ struct MachineSpec: WorkloadSpec {
     return spec
   }
 
+  /// Converts `spec.process` into the configuration of the machine's main process.
   private static func process(_ spec: V1.Machine.Spec.Process) -> ProcessConfiguration {
     var process = ProcessConfiguration(id: processID, arguments: spec.command + spec.args)
     process.labels = [Label.process: spec.json.text(.canonical)]
@@ -128,7 +131,8 @@ extension V1.Machine.Spec {
 }
 
 extension ProcessConfiguration {
-  /// In a machine root is root, and daemons that a command starts stay.
+  /// This configuration without seccomp and `noNewPrivileges`, and with descendants that outlive the process. In a
+  /// machine, root has all privileges, and daemons that a command starts keep running.
   var unconfined: ProcessConfiguration {
     var process = self
     (process.seccomp, process.noNewPrivileges, process.keepsDescendants) = (.unconfined, false, true)

@@ -33,7 +33,7 @@ struct Summariser {
     try agent.add(["type": "notice", "text": "summarising the earlier conversation; the record keeps all of it"])
     let size = min(max(room / 3, Self.summaryBytes.lowerBound), Self.summaryBytes.upperBound)
     var summary = earlier
-    var rest = entries.flatMap(Self.lines)[...]
+    var rest = entries.flatMap(Self.transcriptLines)[...]
     while !rest.isEmpty {
       if let turn = agent.state.withLock({ $0.conversation.open.first }) { try Budget(agent.configuration).check(turn) }
       let emptyRequest = request(summary, transcript: "", size: size)
@@ -73,7 +73,7 @@ struct Summariser {
   }
 
   /// Returns an entry as lines of a transcript. A request in plain text needs no tool definitions.
-  private static func lines(of entry: JSON) -> [String] {
+  private static func transcriptLines(of entry: JSON) -> [String] {
     switch entry["type"].text {
     case "prompt": return ["User: " + entry["prompt"].text]
     case "tool_complete": return [(entry["is_error"] == true ? "Error: " : "Result: ") + entry["result"].text]

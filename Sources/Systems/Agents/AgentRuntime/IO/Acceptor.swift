@@ -35,6 +35,7 @@ final class Acceptor: Sendable {
     }
   }
 
+  /// Starts threads until `spareThreads` of them are waiting.
   private func startThreads() throws {
     while reserveWaitingSlot() {
       do { try Thread.start(name: "connection", stackBytes: 1 << 20) { self.serveWhileNeeded() } } catch {
@@ -53,10 +54,12 @@ final class Acceptor: Sendable {
     }
   }
 
+  /// Serves one connection after another, and returns when enough other threads are waiting.
   private func serveWhileNeeded() {
     repeat { serveOne() } while reserveWaitingSlot()
   }
 
+  /// Accepts and serves one connection. The last waiting thread first asks `run` for more threads.
   private func serveOne() {
     let stream = Stream.next(from: listener)
     let wasLast = waitingCount.withLock { count in

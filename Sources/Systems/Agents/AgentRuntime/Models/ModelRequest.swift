@@ -69,6 +69,7 @@ struct ModelRequest {
 
 /// A model's answer, apart from its text: tool calls, token counts and the reason why it ended.
 struct ModelReply {
+  /// A call of a tool that the model asks for.
   struct Call {
     var id = ""
     var name = ""

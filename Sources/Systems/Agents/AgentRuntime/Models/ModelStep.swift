@@ -9,10 +9,12 @@ final class ModelStep {
   private let number: Int64
   private let turn: Conversation.Turn
   private let client: ModelClient
-  /// Its summary enters the record only after the request, so that one that never fits costs no history.
+  /// The conversation that the model reads. A new summary enters the record only after the request, so that a request
+  /// that never fits costs no history.
   private var context: Context
-  /// What clients have got of this step, and how much of that the present attempt has repeated.
+  /// The text of this step that clients have received.
   private var sent: [UInt8]
+  /// The number of bytes at the start of `sent` that the current attempt has produced too.
   private var repeated = 0
 
   init(_ agent: Agent, _ turn: Conversation.Turn, number: Int64) {
@@ -24,6 +26,7 @@ final class ModelStep {
     sent = Array(turn.partial.utf8)
   }
 
+  /// Asks the model and records its answer. A request that exceeds the window is made smaller and sent again.
   func run() throws {
     if !turn.isInsideStep { try agent.add(["type": "step_start", "step": .integer(number)]) }
     let earlier = context.compaction
@@ -52,14 +55,17 @@ final class ModelStep {
       }
       if !reply.isCut { try client.recordProfile(includingWindow: !turn.isApart) }
       try recordCompaction(after: earlier)
-      return try end(reply, request)
+      return try recordEnd(reply, request)
     }
   }
 
+  /// Writes the context's compaction into the record if it differs from `earlier`.
   private func recordCompaction(after earlier: Compaction) throws {
     if context.compaction != earlier { try agent.add(context.compaction.json.with(["type": "compacted"])) }
   }
 
+  /// Corrects the window from an overflow, and returns a request with less input or a lower limit on the answer.
+  /// Returns `nil` if there is no such request to try.
   private func smallerRequest(than refused: ModelRequest, after overflow: Overflow) throws -> ModelRequest? {
     guard client.window.learn(from: overflow, of: refused) else { return nil }
     let request = try fittingRequest()
@@ -69,7 +75,8 @@ final class ModelStep {
     return request.maxTokens ?? 0 < refused.maxTokens ?? 0 ? request : nil
   }
 
-  /// Summarises old steps if need be. The messages of a client are never changed.
+  /// Returns the request for this step, with old steps summarised or shortened as far as the window requires. A summary
+  /// costs a call of the model. The messages of a client are never changed.
   private func fittingRequest() throws -> ModelRequest {
     let configuration = agent.configuration
     var request = ModelRequest(
@@ -86,16 +93,18 @@ final class ModelStep {
     }
     guard client.window.tokens != nil else { return request }
     let room = client.window.bytesMax(for: request)
-    let whole = request
-    request.entries = Context.shortened(whole.entries, by: whole.byteCount - room)
+    let unshortened = request
+    request.entries = Context.shortened(unshortened.entries, by: unshortened.byteCount - room)
     if case let excess = request.byteCount - room, excess > 0, !context.compaction.summary.isEmpty {
       let entries = context.entries(summaryBytes: max(context.compaction.summary.utf8.count - excess, 0))
-      request.entries = Context.shortened(entries, by: whole.byteCount - room)
+      request.entries = Context.shortened(entries, by: unshortened.byteCount - room)
     }
     request.tokensLeft = client.window.tokensLeft(after: request)
     return request
   }
 
+  /// Replaces old steps of the context with a summary if they exceed the room that the request leaves for them.
+  ///
   /// - Parameter bare: a request without entries.
   private func compactIfFull(beside bare: ModelRequest) throws {
     let bareBytes = bare.byteCount
@@ -106,10 +115,12 @@ final class ModelStep {
     context = try Summariser(agent, client).compact(context, room: room, promptBytes: promptBytes)
   }
 
-  private func end(_ reply: ModelReply, _ request: ModelRequest) throws {
+  /// Records the answer and its tool calls as the end of the step. Then throws if the provider has refused to answer,
+  /// or if the answer was cut off and the turn cannot continue.
+  private func recordEnd(_ reply: ModelReply, _ request: ModelRequest) throws {
     if repeated < sent.count { try restart() }
     // A model that is told why its call was not run can do the work in smaller parts.
-    let goesOn = !reply.isRefused && (!reply.isCut || (!turn.isApart && !reply.calls.isEmpty))
+    let canContinue = !reply.isRefused && (!reply.isCut || (!turn.isApart && !reply.calls.isEmpty))
     let calls = reply.calls.enumerated().map { index, call -> JSON in
       let isUnique = !call.id.isEmpty && !reply.calls[..<index].contains { $0.id == call.id }
       let isForClient = request.clientTools.contains { $0["name"].text == call.name }
@@ -132,11 +143,12 @@ final class ModelStep {
     }
     try agent.add(
       reply.usage.with([
-        "type": "step_end", "text": .string(sent.text), "calls": .array(goesOn ? calls : []), "opaque": reply.opaque,
+        "type": "step_end", "text": .string(sent.text), "calls": .array(canContinue ? calls : []),
+        "opaque": reply.opaque,
         "input_bytes": count.map { .integer(Int64($0.bytes)) },
       ]))
     if reply.isRefused { throw Failure("the provider has refused to answer", code: "refused") }
-    guard goesOn else {
+    guard canContinue else {
       let isOwnLimit = request.maxTokens != nil && request.maxTokens == request.wantedTokens
       let limit = isOwnLimit ? "the token limit" : "the end of the model's window, or the provider's token limit"
       throw Failure(
@@ -144,7 +156,7 @@ final class ModelStep {
     }
   }
 
-  /// Leaves out what a new attempt only repeats.
+  /// Records a piece of the answer for clients. Text that an earlier attempt has already sent is left out.
   private func emit(_ delta: Delta) throws {
     switch delta {
     case .thinking(let text): if !text.isEmpty { try agent.add(["type": "thinking_delta", "thinking": .string(text)]) }
@@ -159,7 +171,7 @@ final class ModelStep {
     }
   }
 
-  /// A step that starts a second time replaces its earlier text.
+  /// Records a new start of the step, which replaces its earlier text with the part that this attempt has repeated.
   private func restart() throws {
     sent.removeSubrange(repeated...)
     try agent.add(["type": "step_start", "step": .integer(number)])

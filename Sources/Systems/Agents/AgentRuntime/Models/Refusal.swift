@@ -50,6 +50,7 @@ struct Refusal: Error {
     message = Self.message(of: found, or: found.text())
   }
 
+  /// Returns the error's message, or `fallback` if it has none, cut to `messageLengthMax`.
   private static func message(of error: JSON, or fallback: String) -> String {
     var text = error["message"]?.stringValue ?? error.stringValue ?? fallback
     // OpenRouter has the provider's own error there.

@@ -99,6 +99,7 @@ package actor Agent {
   /// Returns the environment of the programs in the sandbox, without ``secretVariables``.
   func environment() throws -> [String: String] { try configurator.environment(of: spec) }
 
+  /// Returns the model that the specification names, or else the daemon's default.
   package func model(_ spec: AgentSpec) throws -> ModelSpec { try context.model(of: spec) }
 
   /// Writes a warning into the daemon's log.
@@ -106,7 +107,8 @@ package actor Agent {
 
   // MARK: The desired state
 
-  /// Takes note of a version of the agent's resource. Access that it takes away ends at once, even during a step.
+  /// Updates the agent from a version of its resource, unless a newer one is known. Access that the new version revokes
+  /// ends at once, even during a step.
   package func take(_ new: Resource) {
     switch declaration.update(to: Typed(expecting: new)) {
     case .sameGeneration: return
@@ -276,6 +278,7 @@ package actor Agent {
     try? await perform(step, for: desired) { try await $0.carryOut(step, for: desired) }
   }
 
+  /// Refreshes the observed state after the sandbox has changed by itself, for example by exiting.
   func sandboxChanged() async { await steps.sandboxChanged() }
 
   /// Kills the sandbox because a monitor outside has reported a fault.
@@ -293,6 +296,7 @@ package actor Agent {
     try await steps.run(step, for: desired) { try await body(self) }
   }
 
+  /// Does the work of a step that ``Lifecycle`` has chosen.
   private func carryOut(_ step: Step, for desired: DesiredState) async throws {
     switch step {
     case .create: try await controller.create()
@@ -380,6 +384,8 @@ package actor Agent {
   func createSession() throws -> Session { try sessions.create() }
   func currentSessions() -> [String: Session] { sessions.current() }
 
+  /// Closes a session and ends its streams.
+  ///
   /// - Parameter unlessConnected: Keeps the session open if another client still uses it.
   func closeSession(_ id: String, unlessConnected: Bool = false) {
     guard !unlessConnected || sessions.isDisconnected(id) else { return }
@@ -387,6 +393,7 @@ package actor Agent {
     sessions.close(id)
   }
 
+  /// Closes all sessions, and ends all streams with the reason `end`.
   private func closeSessions(_ end: StreamEnd) {
     leases.endStreams(end)
     sessions.closeAll()
@@ -412,6 +419,7 @@ package actor Agent {
 
   func listTools() async throws -> (tools: [JSON], servers: [JSON]) { try await tools.list() }
 
+  /// Answers a request that the sandbox has sent to the node. See ``RuntimeRequests``.
   func answerRuntime(_ head: HTTPRequestHead, content: [UInt8]) async throws -> RuntimeRequests.Response {
     try await runtimeRequests.answer(head, content: content)
   }
@@ -439,6 +447,7 @@ package actor Agent {
     try await perform(.copy) { try await $0.copies.deleteCheckpoint(name) }
   }
 
+  /// Replaces the sandbox with a copy of a checkpoint, closes all sessions, and deletes the old sandbox.
   func rollBack(to name: String) async throws {
     try await perform(.rollBack) { agent in
       try await agent.copies.restoreCheckpoint(name)
@@ -466,8 +475,10 @@ package actor Agent {
     if delay > .zero { try await Task.sleep(for: delay) }
   }
 
+  /// Waits until the ready command of the sandbox's template has succeeded.
   package func untilStartCommandIsReady(_ lease: Lease) async throws { try await e2bStartCommand.waitUntilReady(lease) }
 
+  /// Waits a limited time for the ready command of the sandbox's template, and only logs a failure.
   package func awaitStartCommandBriefly(_ lease: Lease) async {
     await e2bStartCommand.waitBriefly { try await self.untilStartCommandIsReady(lease) }
   }
@@ -508,6 +519,7 @@ package actor Agent {
     return record
   }
 
+  /// Allows steps again after ``halt()``.
   func resume() { steps.isHalted = false }
 
   /// Closes what the daemon has open for the agent. Its sandbox keeps running.

@@ -10,6 +10,8 @@ struct AgentEraser {
   let recordFile: RecordFile
   let location: SandboxLocation
 
+  /// Permanently deletes the agent's data, and closes its record and its log. Throws if anything remains.
+  ///
   /// - Returns: The ids of the sandboxes that were deleted.
   func erase(isolation: isolated (any Actor)? = #isolation) async throws -> [String] {
     let host = location.host

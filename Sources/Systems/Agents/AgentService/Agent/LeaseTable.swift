@@ -41,6 +41,7 @@ final class LeaseTable {
     tracker.publish()
   }
 
+  /// Registers a new lease, which counts as a stream and keeps its session from expiring.
   func grant(for purpose: Lease.Purpose) -> Grant {
     lastNumber += 1
     let (ends, end) = AsyncStream.makeStream(of: StreamEnd.self)

@@ -53,6 +53,8 @@ struct PodSandbox {
     context.journal.add("created in a pod \(isMachine ? "with" : "without") a kernel of its own")
   }
 
+  /// Starts the pod, and creates it if needed. If the agent runs its image's command, the first start pulls the image
+  /// to read that command.
   func start(on host: any RemoteSandboxHost, isolation: isolated (any Actor)? = #isolation) async throws {
     try checkSpec()
     let spec = declaration.spec

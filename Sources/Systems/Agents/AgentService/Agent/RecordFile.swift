@@ -73,6 +73,7 @@ final class RecordFile {
     record = new
   }
 
+  /// Refuses all further writes.
   func close() { isClosed = true }
 
   /// Completes a record from a release in which disks could not grow, so that they have the size in the specification.

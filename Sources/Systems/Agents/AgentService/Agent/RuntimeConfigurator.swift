@@ -94,6 +94,8 @@ final class RuntimeConfigurator {
     return all.isEmpty ? nil : all.joined(separator: "\n")
   }
 
+  /// Reads the current values into ``secretVariables``. For a runtime that was running, a variable that cannot be read
+  /// keeps its value.
   private func readSecretVariables(
     of spec: AgentSpec, wasRunning: Bool, isolation: isolated (any Actor)? = #isolation
   ) async throws {

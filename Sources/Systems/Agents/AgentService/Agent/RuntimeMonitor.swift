@@ -86,6 +86,7 @@ final class RuntimeMonitor {
     record(report)
   }
 
+  /// Writes a report's log lines into the agent's log, and updates the observed activity and the counters from it.
   func record(_ report: RuntimeReport) {
     lastReportAt = .now()
     for line in report.logs { context.journal.add(line.message, from: .runtime, level: line.level) }

@@ -29,6 +29,8 @@ struct RuntimeRequests {
     self.swarmCalls = swarmCalls
   }
 
+  /// Handles a heartbeat or a request for tools, or forwards a call of a listed automaton or app to the API in the
+  /// owner's name. Any other request is refused.
   func answer(_ head: HTTPRequestHead, content: [UInt8], isolation: isolated (any Actor)? = #isolation) async throws
     -> Response
   {

@@ -66,6 +66,7 @@ struct SandboxController {
     }
   }
 
+  /// Creates the sandbox, or only the record for a pod, without starting it.
   func create(isolation: isolated (any Actor)? = #isolation) async throws {
     try recordFile.requireReadable()
     if let host = location.remoteHost { return try await pod.create(on: host) }
@@ -212,6 +213,8 @@ struct SandboxController {
     journal.add("hibernated")
   }
 
+  /// Closes the connection to the runtime, stops the sandbox, and writes `message` into the agent's log.
+  ///
   /// - Parameter end: The reason that connected clients are given.
   func stop(_ end: StreamEnd, logging message: String, isolation: isolated (any Actor)? = #isolation) async throws {
     await connection.close(end)

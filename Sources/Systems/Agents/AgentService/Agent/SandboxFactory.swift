@@ -45,6 +45,7 @@ struct SandboxFactory: Sendable {
     return lineage
   }
 
+  /// Returns the id of a new machine, which is a copy of a template unless the agent has mounts.
   private func makeMachine(from origin: Templates.Origin) async throws -> String {
     let id = Templates.newID()
     // The machine's disk is a copy, so the image is needed only until that is made.

@@ -19,12 +19,12 @@ struct Session {
   var id: String
   var createdAt: Timestamp
   var closedAt: Timestamp?
-  /// `nil` while it has a connection.
+  /// When the session is closed unless a client connects, or `nil` while it has a connection.
   var expiresAt: Timestamp?
 
   var isActive: Bool { closedAt == nil }
 
-  /// Aura Swarm's record.
+  /// Returns the session in the form of Aura Swarm's session record.
   func record(agent: String, user: String) -> JSON {
     [
       "session_id": .string(id), "agent_id": .string(agent), "user_id": .string(user),

@@ -86,6 +86,7 @@ final class StepRunner {
     }
   }
 
+  /// Runs `body` in a new task. A timeout or a cancellation of that task kills the sandbox.
   private static func launch(
     _ body: @escaping @Sendable () async throws -> Void, timeout: Duration, sandbox: String, on host: any SandboxRunner
   ) -> Task<Void, any Error> {

@@ -6,14 +6,16 @@ import Store
 
 /// The operations of E2B's API that only read the agent's state or change its specification.
 extension Agent {
+  /// The kinds of access token: for the sandbox's envd, and for traffic to its ports.
   package enum Token: String { case envd, traffic }
 
-  /// Resumes it if it is paused.
+  /// Sets the sandbox's timeout to end `seconds` from now.
   ///
   /// - Parameters:
-  ///   - shortens: whether a running sandbox may end earlier than before.
-  ///   - reboots: a paused one loses its memory.
-  /// - Returns: whether it was paused.
+  ///   - shortens: Whether a running sandbox may end earlier than before.
+  ///   - resumes: Whether a paused sandbox is resumed. Otherwise it is an error if the sandbox is paused.
+  ///   - reboots: Whether a paused sandbox boots again, and so loses its memory.
+  /// - Returns: Whether the sandbox was paused.
   @discardableResult
   package func run(for seconds: Int64, shortens: Bool, resumes: Bool = false, reboots: Bool = false) async throws
     -> Bool
@@ -30,9 +32,9 @@ extension Agent {
     return wasPaused
   }
 
-  /// Waits until its specification is in effect.
+  /// Waits until the sandbox's specification is in effect.
   ///
-  /// - Throws: why it is not.
+  /// - Throws: If the sandbox has failed or is being deleted.
   package func untilReady() async throws {
     try await wait {
       if isLeaving { throw E2BSandbox.missing(key.name) }
@@ -41,31 +43,33 @@ extension Agent {
     }
   }
 
-  /// Like the URLs of its ports, they end with `aether agent ports --revoke`. Each begins with the sandbox's id.
+  /// Returns a signed access token that begins with the sandbox's id, or `nil` if the agent has no port key. Like the
+  /// URLs of its ports, tokens are revoked by `aether agent ports --revoke`.
   package func token(_ token: Token, tenure: String?) -> String? {
     record.portKey.isEmpty ? nil : PortTicket.sign("\(key.name)-\(token)", tenure: tenure, key: record.portKey)
   }
 
   /// Deletes or pauses the sandbox, unless its timeout has been changed from `endsAt`.
   func expire(at endsAt: Timestamp) async throws {
-    var isGuarded = false
+    var needsApproval = false
     while let stored = try await context.fleet.store.find(key), stored.metadata.uid == uid,
       let sandbox = E2BSandbox(stored), sandbox.isRunning, sandbox.endsAt == endsAt
     {
-      let (gateway, state) = (try context.fleet.gateway().gateway, sandbox.fields.onTimeout ?? .deleted)
+      let gateway = try context.fleet.gateway().gateway
+      let state = sandbox.fields.onTimeout ?? .deleted
       do {
-        if state == .deleted, !isGuarded {
+        if state == .deleted, !needsApproval {
           try await gateway.commit([.delete(key, uid: uid, expected: stored.metadata.revision)], by: nil)
         } else {
           var paused = sandbox.resource
-          paused.spec.state = isGuarded || state == .hibernated ? .hibernated : .stopped
+          paused.spec.state = needsApproval || state == .hibernated ? .hibernated : .stopped
           take(try await gateway.declare(paused.untyped, expected: stored.metadata.revision, isControl: true))
           journal.add("paused at its timeout")
         }
       } catch StoreError.conflict {
-      } catch let error as APIError where error.code == .approvalPending && !isGuarded {
-        // It sleeps until its deletion is approved.
-        isGuarded = true
+      } catch let error as APIError where error.code == .approvalPending && !needsApproval {
+        // The sandbox hibernates until its deletion is approved.
+        needsApproval = true
       }
     }
   }

@@ -6,22 +6,26 @@ import Model
 
 /// An agent with `spec.e2b`, as E2B's API shows it.
 package struct E2BSandbox: Sendable {
-  /// SDKs look for the last three words.
+  /// Returns the error for a sandbox that does not exist. SDKs look for the last three words of its message.
   package static func missing(_ id: String) -> APIError {
     APIError(.notFound, "sandbox \(id.prefix(80)) was not found")
   }
 
-  /// SDKs choose their features by it.
+  /// The version of envd that sandboxes report. SDKs choose their features by it.
   package static let envdVersion = "0.6.4"
   package static let envdPort: UInt16 = 49983
+  /// The accepted timeouts, in seconds.
   package static let timeouts: ClosedRange<Int64> = 0...30 * 86_400
   package static let defaultTimeout: Int64 = 300
 
   package let resource: Typed<V1.Agent>
   package let fields: V1.Agent.Spec.E2b
 
+  /// Returns `nil` unless the resource is an agent with `spec.e2b` that is not being deleted.
   package init?(_ resource: Resource) {
-    guard let resource = Typed<V1.Agent>(resource), !resource.isDeleting, let fields = resource.spec.e2b else { return nil }
+    guard let resource = Typed<V1.Agent>(resource), !resource.isDeleting, let fields = resource.spec.e2b else {
+      return nil
+    }
     self.resource = resource
     self.fields = fields
   }
@@ -34,22 +38,23 @@ package struct E2BSandbox: Sendable {
 
   // MARK: Ids
 
-  /// An id is the agent's name. Host names carry it without an owner, so its end ties it to one: nobody else can take
-  /// it, now or later.
+  /// Returns a sandbox id, which is also the agent's name: `start`, followed by a hash of that and the owner. Host
+  /// names carry the id without an owner, so the hash keeps anybody else from taking it, now or later.
   package static func id(owner: String, start: String = Hex.encode(SecureRandom.bytes(8))) -> String {
     start + Hex.encode(Digest.sha256((start + owner).utf8).prefix(8))
   }
 
   // MARK: The timeout
 
-  /// The specification with a timeout that begins now.
+  /// Returns the specification with a timeout that begins now.
   package static func spec(_ json: JSON, endingIn seconds: Int64) -> JSON {
     var spec = V1.Agent.Spec(json)
     spec.e2b?.endsAt = (Timestamp.now() + .seconds(seconds)).description
     return spec.json
   }
 
-  /// Checks what the schema cannot. Whatever wakes a sandbox, its timeout begins anew, unless that sets one.
+  /// Checks what the schema cannot, and returns the specification to store. A change that wakes the sandbox restarts
+  /// its timeout, unless the change sets one itself.
   static func admit(_ resource: Typed<V1.Agent>, previous: Typed<V1.Agent>?) throws(APIError) -> JSON {
     guard let fields = resource.spec.e2b else { return resource.spec.json }
     let name = resource.metadata.name
@@ -71,7 +76,7 @@ package struct E2BSandbox: Sendable {
 
   // MARK: Views
 
-  /// What all of E2B's descriptions of a sandbox have.
+  /// The fields that all of E2B's descriptions of a sandbox have.
   package var identity: JSON {
     [
       "sandboxID": .string(id), "templateID": .string(fields.template), "alias": .string(fields.template),
@@ -79,6 +84,7 @@ package struct E2BSandbox: Sendable {
     ]
   }
 
+  /// The sandbox as an item of E2B's list of sandboxes.
   package var listed: JSON {
     identity.withSize(of: resource.spec.json).with([
       "startedAt": .string(startedAt.description), "endAt": .string((endsAt ?? startedAt).description),
@@ -88,7 +94,7 @@ package struct E2BSandbox: Sendable {
     ])
   }
 
-  /// Without tokens, since viewers may read it.
+  /// The full description of the sandbox. It has no tokens, since viewers may read it.
   package var detail: JSON {
     listed.with([
       "allowInternetAccess": fields[.internet], "network": fields[.network] ?? [:],
@@ -101,7 +107,7 @@ package struct E2BSandbox: Sendable {
 }
 
 extension JSON {
-  /// With E2B's fields for the size of that agent.
+  /// Returns this object with E2B's fields for the CPUs, memory and disk in an agent's specification.
   package func withSize(of spec: JSON) -> JSON {
     let spec = V1.Agent.Spec(spec)
     return with([

@@ -4,23 +4,24 @@ import Identity
 import JSON
 import Model
 
-/// `agents.e2b` of the daemon's configuration: what a sandbox is like where E2B's API cannot say.
+/// The section `agents.e2b` of the daemon's configuration, with the settings of sandboxes that E2B's API cannot
+/// express.
 package struct E2BSettings: Sendable {
   /// `isolation`, `memory`, `cpu` and `disk`, as in an agent's specification.
   package private(set) var size: JSON = [:]
   /// The hosts that stand for E2B's access to the Internet.
   package private(set) var egress: [String] = []
-  /// Whole rules, which the node applies for every owner: their secrets are the daemon's own.
+  /// The egress rules that have more than a host. The node applies them for every owner, with the daemon's own secrets.
   private var shared: [Endpoint] = []
-  /// Of all sandboxes, and of the steps of builds.
+  /// The environment variables of all sandboxes, and of the steps of builds.
   package private(set) var environment: [String: String] = [:]
-  /// What the built-in templates are built from; `nil`: they are not built.
+  /// The image that the built-in templates are built from, or `nil` if they are not built.
   package private(set) var baseImage: String? = "debian:13-slim"
-  /// As for the image builder.
+  /// The network of builds, as for the image builder: `default`, `host` or `none`.
   package private(set) var buildNetwork = "default"
   /// Images by the names of templates.
   package private(set) var templates: [String: String] = [:]
-  /// Ports of sandboxes have the names below it.
+  /// The domain under which the ports of sandboxes have their host names.
   package private(set) var domain = "e2b.localhost"
 
   init() {}
@@ -55,22 +56,25 @@ package struct E2BSettings: Sendable {
     }
   }
 
-  /// As `spec.egress`.
+  /// Returns a value for `spec.egress` that allows these hosts.
   package static func rules(_ hosts: [String]) -> JSON { .array(hosts.map { ["host": .string($0)] }) }
 
-  /// As `spec.environment`.
+  /// The variables of ``environment`` as a value for `spec.environment`.
   package var variables: JSON { .object(JSONObject(environment.sorted(by: <).map { ($0, .string($1)) })) }
 
-  /// As in `spec.e2bEgress`.
+  /// The hosts of the rules that the node applies for every owner, as `spec.e2bEgress` names them.
   package var sharedHosts: [String] { shared.map(\.host) }
 
+  /// Returns the rules that the node applies for every owner, for those of `hosts` that have one.
   func sharedRules(for hosts: [String]) throws(APIError) -> [EgressRule] {
     try EgressRule.all(shared.filter { hosts.contains($0.host) }, "agents.e2b.egress", owner: Access.ownAccount)
   }
 
-  /// Only this machine finds such names.
+  /// Whether the names in ``domain`` resolve only on this host.
   package var isDomainLocal: Bool { domain.hasSuffix(".localhost") }
 
+  /// Validates part of an agent's specification, and reports an error in `field` under the name of the daemon's
+  /// `setting`.
   private static func check(_ spec: JSON, from field: String, as setting: String) throws(APIError) {
     do { try AgentKind.check(spec, against: .none) } catch {
       throw error.movingFields { $0.hasPrefix(field) ? setting + $0.dropFirst(field.count) : $0 }

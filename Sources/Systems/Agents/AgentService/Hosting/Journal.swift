@@ -7,7 +7,7 @@ import System
 
 /// The log of an agent. It is on the node, so that the agent cannot change it and need not wake for it.
 package final class Journal: Sendable {
-  /// Each has files of its own, so that none crowds out another.
+  /// Where an entry comes from. Each source has files of its own, so that none crowds out another.
   package enum Source: String, CaseIterable { case node, runtime, egress, tools }
 
   /// One line of a log file, which is also its form in the API.
@@ -26,11 +26,11 @@ package final class Journal: Sendable {
     }
   }
 
-  /// Of each of a source's two files.
+  /// The size limit of each of a source's two files.
   private static let fileBytesMax = 4 << 20
 
-  /// Bounds the memory of all readers.
-  private static let reading = Mutex(())
+  /// A lock that lets only one reader of any journal run at a time, which bounds their memory.
+  private static let readLock = Mutex(())
 
   private let folder: String
   /// The number of the last entry, which is about its time in microseconds; `nil` once the agent is erased.
@@ -38,8 +38,10 @@ package final class Journal: Sendable {
 
   init(folder: String) { self.folder = folder }
 
+  /// Drops all further entries, and ends the readers that follow the log.
   func close() { last.update { $0 = nil } }
 
+  /// Appends an entry with the first 1,000 characters of a message. A failure goes only into the daemon's log.
   package func add(_ message: String, from source: Source = .node, level: String = "info") {
     last.update { last in
       guard let seq = last.map({ max($0 + 1, SystemClock.wall / 1000) }) else { return }
@@ -55,21 +57,22 @@ package final class Journal: Sendable {
     }
   }
 
-  /// The last entries with higher numbers than `seq`, as the API returns them. Blocks.
+  /// Returns the API's JSON response with the last `tail` entries after the number `seq`. It blocks while it reads.
   package func read(_ sources: [Source], after seq: Int64, tail: Int) -> [UInt8] {
-    Self.reading.withLock { _ in (["logs": .array(entries(sources, seq, tail).map(\.json))] as JSON).bytes() }
+    Self.readLock.withLock { _ in (["logs": .array(entries(sources, seq, tail).map(\.json))] as JSON).bytes() }
   }
 
-  /// The same in another form, which `encode` gives them.
+  /// Returns the last `tail` entries of all sources as the JSON that `encode` makes of them. It blocks while it reads.
   package func read(tail: Int, _ encode: ([JSON]) -> JSON) -> [UInt8] {
-    Self.reading.withLock { _ in encode(entries(Source.allCases, 0, tail).map(\.json)).bytes() }
+    Self.readLock.withLock { _ in encode(entries(Source.allCases, 0, tail).map(\.json)).bytes() }
   }
 
-  /// Of all sources. Blocks.
+  /// Returns the last `tail` entries of all sources after the number `seq`. It blocks while it reads.
   func entries(after seq: Int64, tail: Int) -> [Entry] {
-    Self.reading.withLock { _ in entries(Source.allCases, seq, tail) }
+    Self.readLock.withLock { _ in entries(Source.allCases, seq, tail) }
   }
 
+  /// Reads the last `tail` entries after the number `seq` from the files, oldest first. The caller holds `readLock`.
   private func entries(_ sources: [Source], _ seq: Int64, _ tail: Int) -> [Entry] {
     var all: [Entry] = []
     for source in sources {

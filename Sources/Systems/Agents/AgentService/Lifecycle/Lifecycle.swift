@@ -65,6 +65,8 @@ package struct Lifecycle: Equatable {
     assert(reviewAt.map { $0 > now } ?? true, "a review lies in the future")
   }
 
+  /// Returns the step that leads towards the desired state, or `nil` if none is needed. It ignores faults, obstacles
+  /// and the step in progress.
   private static func neededStep(_ desired: DesiredState, _ observed: ObservedState) -> Step? {
     switch (desired.state, observed.presence) {
     case (_, .absent): desired.state == .running || desired.isFork ? .create : nil

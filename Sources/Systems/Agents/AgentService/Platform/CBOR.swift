@@ -2,7 +2,7 @@ import DataItems
 import JSON
 import Model
 
-/// Aura Swarm's records are maps of text, numbers and null, in the order of their fields.
+/// Encodes and decodes Aura Swarm's records, which are maps of text, numbers and null, in the order of their fields.
 extension CBOR {
   static func encode(record: JSON) -> [UInt8] { encode(item(record)) }
 
@@ -15,7 +15,7 @@ extension CBOR {
     }
   }
 
-  /// The texts of a map, such as a session.
+  /// Decodes a map, such as a session, and returns its members that are text. Returns `nil` if the bytes are not a map.
   static func texts(_ bytes: [UInt8]) -> [String: String]? {
     (try? decode(bytes))?.members?.reduce(into: [:]) { texts, member in
       texts[String(decoding: member.name, as: UTF8.self)] = member.value.text.flatMap {
@@ -26,6 +26,6 @@ extension CBOR {
 }
 
 extension Timestamp {
-  /// Aura Swarm leaves out a fraction that is zero.
+  /// The time as Aura Swarm writes it, which leaves out a fraction that is zero.
   var platformText: JSON { .string(description.replacing(".000Z", with: "Z")) }
 }

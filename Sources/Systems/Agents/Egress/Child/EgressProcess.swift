@@ -87,6 +87,7 @@ struct DaemonClient: Sendable {
     process.daemon.post(EgressRequest(connection: connection, kind: kind))
   }
 
+  /// Writes an outbound call into the agent's log.
   func note(_ call: String, isRefused: Bool) { post(.note(call, isRefused: isRefused)) }
 
   /// Has the daemon connect to a destination. The TLS handshake, if there is one, happens in this process.

@@ -128,6 +128,7 @@ private final class AppProcess: Sendable {
     call.answer(true)
   }
 
+  /// Starts an app on a thread of its own, and relays its log and its exit to the daemon. Returns `nil` on success.
   private func start(_ run: Int, _ launch: AppLaunch) async -> AppStartError? {
     let name = launch.name.text
     runtime.log(of: launch.name).relay.withLock { $0 = { self.send(.log(app: name, $0, $1)) } }

@@ -34,6 +34,7 @@ extension ConfinedApps {
     }
   }
 
+  /// Starts, stops or switches apps for another app. It returns `true` or throws.
   private func control(_ request: AppRequest.Control) async throws -> Bool {
     guard let control = state.withLock({ $0.control }) else { throw AppControlError.notSupported }
     switch request {
@@ -44,6 +45,8 @@ extension ConfinedApps {
     return true
   }
 
+  /// Carries out a request to update the host, if the owner has permission. Returns the result of a check, and
+  /// otherwise `true`.
   private func update(_ request: AppRequest.Update) async throws -> Bool {
     guard let updater = permissions.updater, await permissions.ownerMay(.update) else {
       throw HostUpdateError.notTrusted

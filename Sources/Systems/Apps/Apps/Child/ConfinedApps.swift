@@ -147,12 +147,15 @@ public final class ConfinedApps: AppRunner {
     return run
   }
 
+  /// Writes a security event into the audit log.
   public func note(_ event: AppSecurityEvent) { audit.note(event) }
 
+  /// Lets apps list, start and stop the apps of this manager.
   public func attach(_ manager: AppManager) {
     state.withLock { $0.control = ManagedApps(manager, mayControl: permissions.mayControl) }
   }
 
+  /// Publishes a lifecycle event on the apps' message bus. An uninstall also deletes the app's log and settings.
   public func tell(_ event: AppLifecycleEvent) {
     channel?.post(AppMessage.publish(topic: AppLifecycleEvent.topic, event.payload, app: nil))
     if event.change == .uninstalled { forget(event.name) }
@@ -205,6 +208,7 @@ public final class ConfinedApps: AppRunner {
   /// Returns a PNG of the screen, or no bytes if the screen does not show that app.
   public func picture(of app: String) async -> [UInt8] { await ask(.picture(app: app)) ?? [] }
 
+  /// Returns what an app has drawn since `version`, or the whole screen if that is `nil`.
   public func frame(of app: String, since version: UInt64?) async -> AppFrame {
     await ask(.frame(app: app, since: version)) ?? AppFrame()
   }

@@ -29,6 +29,7 @@ final class ConfinedRun: RunningApp {
     if case .ended(let exit) = before { body(exit) }
   }
 
+  /// Marks the run as ended, and calls the closures that wait for that.
   func end(_ exit: AppExit) {
     guard case .running(let waiting) = phase.withLock({ exchange(&$0, with: .ended(exit)) }) else { return }
     for body in waiting { body(exit) }

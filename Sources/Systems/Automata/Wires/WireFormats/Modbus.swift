@@ -6,6 +6,7 @@ import Model
 /// Specification V1.1b3, section 6).
 public struct ModbusPoint: Sendable, Equatable {
   public enum Table: String, Sendable { case coil, discreteInput, holdingRegister, inputRegister }
+  /// The type of the number in the registers.
   enum Number: String, Sendable { case uint16, int16, uint32, int32, float32 }
 
   /// A serial port with 8 data bits.
@@ -18,6 +19,7 @@ public struct ModbusPoint: Sendable, Equatable {
     public let stopBits: Int
   }
 
+  /// How the device is reached: over TCP, or over a serial line.
   public enum Place: Sendable, Equatable {
     case tcp(host: String, port: UInt16)
     case rtu(Serial)
@@ -26,7 +28,7 @@ public struct ModbusPoint: Sendable, Equatable {
   public let place: Place
   public let unit: UInt8
   public let table: Table
-  /// As in the frame, from 0.
+  /// The address of the coil or the first register as it is in the frame, counted from 0.
   public let address: UInt16
   private let number: Number
   private let isLowWordFirst: Bool
@@ -45,6 +47,7 @@ public struct ModbusPoint: Sendable, Equatable {
     if count == 2, address == .max { throw fields.invalid(.address, accepted: "0 to 65534 for two registers") }
   }
 
+  /// Returns the TCP address or the serial port that the fields name, and throws if they are invalid or mix the two.
   private static func place(_ fields: End<V1.Wire.Spec.From.Modbus>) throws(APIError) -> Place {
     guard let path = fields.spec.serial else {
       guard let host = fields.spec.host, Origin.isHost(host), host.count(where: { $0 == ":" }) != 1 else {
@@ -87,6 +90,7 @@ public struct ModbusPoint: Sendable, Equatable {
   }
 
   private var isBit: Bool { table == .coil || table == .discreteInput }
+  /// The number of coils or registers that hold the value.
   private var count: UInt16 { number == .uint16 || number == .int16 ? 1 : 2 }
 
   public var readRequest: [UInt8] {
@@ -100,7 +104,7 @@ public struct ModbusPoint: Sendable, Equatable {
     return [function] + address.bytes + count.bytes
   }
 
-  /// The value in the answer to ``readRequest``; text for a float that is not finite.
+  /// Returns the value in the answer to ``readRequest``. A float that is not finite is returned as text.
   public func value(in answer: [UInt8]) throws(ModbusError) -> JSON {
     let size = isBit ? 1 : Int(count) * 2
     guard answer.count == 2 + size, answer[0] == readRequest[0], answer[1] == size else { throw ModbusError(answer) }
@@ -117,7 +121,8 @@ public struct ModbusPoint: Sendable, Equatable {
     }
   }
 
-  /// Numbers are rounded for registers of whole numbers.
+  /// Returns the request that writes a value, and throws if the value does not fit. Numbers are rounded for integer
+  /// registers.
   public func writeRequest(_ value: JSON) throws(Misfit) -> [UInt8] {
     guard let amount = value.boolValue.map({ $0 ? 1 : 0 }) ?? value.doubleValue else {
       throw Misfit(value, "is not a number")
@@ -127,39 +132,43 @@ public struct ModbusPoint: Sendable, Equatable {
       if writesMultiple { return [15] + address.bytes + [0, 1, 1, UInt8(amount)] }
       return [5] + address.bytes + [amount == 1 ? 0xFF : 0, 0]
     }
-    let whole = amount.rounded()
+    let rounded = amount.rounded()
     let bits: UInt32? =
       switch number {
-      case .uint16: UInt16(exactly: whole).map { UInt32($0) }
-      case .int16: Int16(exactly: whole).map { UInt32(UInt16(bitPattern: $0)) }
-      case .uint32: UInt32(exactly: whole)
-      case .int32: Int32(exactly: whole).map { UInt32(bitPattern: $0) }
+      case .uint16: UInt16(exactly: rounded).map { UInt32($0) }
+      case .int16: Int16(exactly: rounded).map { UInt32(UInt16(bitPattern: $0)) }
+      case .uint32: UInt32(exactly: rounded)
+      case .int32: Int32(exactly: rounded).map { UInt32(bitPattern: $0) }
       case .float32: Float(amount).isFinite ? Float(amount).bitPattern : nil
       }
     guard let bits else { throw Misfit(value, "does not fit \(number.rawValue)") }
-    let (high, low) = (UInt16(bits >> 16).bytes, UInt16(truncatingIfNeeded: bits).bytes)
+    let high = UInt16(bits >> 16).bytes
+    let low = UInt16(truncatingIfNeeded: bits).bytes
     if count == 1, !writesMultiple { return [6] + address.bytes + low }
     let head: [UInt8] = [16] + address.bytes + count.bytes
     let data = count == 1 ? low : ordered(high + low)
     return head + [UInt8(data.count)] + data
   }
 
-  /// A device confirms a write by repeating function, address, and value or count.
+  /// Throws unless the answer confirms a write, which a device does by repeating function, address, and value or count.
   public static func confirm(_ answer: [UInt8], ofWrite request: [UInt8]) throws(ModbusError) {
     guard answer.elementsEqual(request.prefix(5)) else { throw ModbusError(answer) }
   }
 
+  /// Swaps the two words of a 32-bit value if the device has the low word first.
   private func ordered(_ bytes: [UInt8]) -> [UInt8] { isLowWordFirst ? Array(bytes[2...] + bytes[..<2]) : bytes }
 }
 
 /// The header around requests and answers on TCP (MODBUS Messaging on TCP/IP Implementation Guide V1.0b, section 3.1.3).
 public enum ModbusFrame {
+  /// Returns the request with the header before it.
   public static func wrap(_ request: [UInt8], transaction: UInt16, unit: UInt8) -> [UInt8] {
     let head: [UInt8] = transaction.bytes + [0, 0] + UInt16(request.count + 1).bytes
     return head + [unit] + request
   }
 
-  /// - Returns: the answer; `nil` while bytes are missing.
+  /// Returns the answer without its header, or `nil` while bytes are missing. Throws if the frame is malformed or
+  /// belongs to another transaction.
   public static func unwrap(_ bytes: [UInt8], transaction: UInt16) throws(ModbusError) -> [UInt8]? {
     guard bytes.count >= 7 else { return nil }
     let length = Int(bytes[4]) << 8 | Int(bytes[5])
@@ -170,15 +179,17 @@ public enum ModbusFrame {
   }
 }
 
-/// The unit before requests and answers on a serial line, and the CRC behind them (MODBUS over Serial Line V1.02, section 2.5.1).
+/// The framing on a serial line: the unit before requests and answers, and the CRC behind them (MODBUS over Serial Line
+/// V1.02, section 2.5.1).
 public enum ModbusSerialFrame {
   public static func wrap(_ request: [UInt8], unit: UInt8) -> [UInt8] {
     [unit] + request + checksum(([unit] + request)[...]).bytes.reversed()
   }
 
-  /// Serial ports do not show the gaps between frames, so it searches: there may be noise, or an echo of the request, before.
+  /// Searches the received bytes for the answer to a request. Serial ports do not show the gaps between frames, and
+  /// noise or an echo of the request may come first.
   ///
-  /// - Returns: the answer; `nil` if the bytes have none yet.
+  /// - Returns: The answer without unit and CRC, or `nil` if the bytes have none yet.
   public static func answer(to request: [UInt8], unit: UInt8, in bytes: [UInt8]) -> [UInt8]? {
     let echo = wrap(request, unit: unit)
     let isRead = request[0] <= 4
@@ -186,12 +197,15 @@ public enum ModbusSerialFrame {
     let first = isRead && bytes.starts(with: echo) ? echo.count : 0
     for start in bytes.indices.dropFirst(first).dropLast(4)
     where bytes[start] == unit && bytes[start + 1] & 0x7F == request[0] {
-      let end = start + (bytes[start + 1] >= 0x80 ? 5 : isRead ? 5 + Int(bytes[start + 2]) : 8)
+      let isException = bytes[start + 1] >= 0x80
+      let frameLength = isException ? 5 : isRead ? 5 + Int(bytes[start + 2]) : 8
+      let end = start + frameLength
       if end <= bytes.count, checksum(bytes[start..<end]) == 0 { return Array(bytes[start + 1..<end - 2]) }
     }
     return nil
   }
 
+  /// Returns the CRC-16 of Modbus, which is 0 for a frame that ends in its correct CRC.
   private static func checksum(_ bytes: ArraySlice<UInt8>) -> UInt16 {
     bytes.reduce(0xFFFF) { checksum, byte in
       (0..<8).reduce(checksum ^ UInt16(byte)) { bits, _ in bits >> 1 ^ (bits & 1) * 0xA001 }
@@ -203,6 +217,7 @@ public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
   case exception(UInt8)
   case malformed
 
+  /// Creates the error for an unexpected answer: the exception that it reports, or else `malformed`.
   init(_ answer: [UInt8]) { self = answer.count == 2 && answer[0] & 0x80 != 0 ? .exception(answer[1]) : .malformed }
 
   /// Whether an answer is a gateway's, which says that the unit does not respond.
@@ -219,5 +234,6 @@ public enum ModbusError: Error, Sendable, Equatable, CustomStringConvertible {
 }
 
 extension UInt16 {
+  /// The two bytes in big-endian order.
   fileprivate var bytes: [UInt8] { [UInt8(self >> 8), UInt8(truncatingIfNeeded: self)] }
 }

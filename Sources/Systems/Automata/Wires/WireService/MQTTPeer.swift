@@ -13,12 +13,16 @@ struct MQTTPeer: Peer {
   private let topic: MQTTTopic
   private let wire: Wire
   private let lease: MQTTConnectionPool.Lease
+  /// Whether retained messages are written to the input.
   private let takesRetained: Bool
-  /// On a connection of its own, since a connection has only one will.
+  /// The entity in Home Assistant, if there is one. It has a connection of its own, since a connection has only one
+  /// will.
   private var entity: (discovery: Discovery, connection: MQTTConnection)?
 
   private var connection: MQTTConnection { lease.connection }
 
+  /// Connects to the broker with the port's safe value as the will, and announces the wire's entity to Home Assistant
+  /// if it has one.
   init(_ topic: MQTTTopic, _ attempt: Attempt) async throws {
     self.topic = topic
     wire = attempt.wire
@@ -38,19 +42,21 @@ struct MQTTPeer: Peer {
       guard let discovery = Discovery(wire.spec, key: wire.key, type: attempt.port.type) else { return }
       options.clientID = id + "a"
       options.will = .init(topic: discovery.availability, payload: Array("offline".utf8), isRetained: true)
-      let second = try MQTTConnection(options, name: topic.broker.authority)
-      entity = (discovery, second)
-      try await second.waitUntilConnected()
+      let entityConnection = try MQTTConnection(options, name: topic.broker.authority)
+      entity = (discovery, entityConnection)
+      try await entityConnection.waitUntilConnected()
       let announcement = Announcement(discovery: discovery, options: options, broker: topic.broker.authority)
       wire.state.withLock { $0.announcement = announcement }
-      try await second.publish(discovery.configuration.text(), to: discovery.topic)
-      try await second.publish("online", to: discovery.availability)
+      try await entityConnection.publish(discovery.configuration.text(), to: discovery.topic)
+      try await entityConnection.publish("online", to: discovery.availability)
     } catch {
       await close()
       throw error
     }
   }
 
+  /// Resolves the broker's address and returns the client's options. A CA certificate in the wire's secret is written
+  /// to a file, which the options name.
   private static func options(_ broker: Origin, _ attempt: Attempt) async throws -> MosquittoClient.Options {
     let address = try await attempt.address(of: broker.host, port: broker.port)
     // The wire makes the next attempt, after it has checked the address again.
@@ -71,13 +77,19 @@ struct MQTTPeer: Peer {
   }
 
   func receive(into wire: Wire) async throws {
-    guard let (discovery, second) = entity, let state = discovery.state else { return try await takeMessages() }
-    try await race(takeMessages) {
-      try await wire.followInput { try await second.publish(wire.spec.conversion.message(giving: $0), to: state) }
+    guard let (discovery, entityConnection) = entity, let state = discovery.state else {
+      return try await receiveMessages()
+    }
+    try await race(receiveMessages) {
+      try await wire.followInput {
+        try await entityConnection.publish(wire.spec.conversion.message(giving: $0), to: state)
+      }
     }
   }
 
-  @Sendable private func takeMessages() async throws {
+  /// Subscribes to the topic and passes its messages to the wire. Whenever the automaton restarts, it subscribes again,
+  /// so that the broker repeats its retained messages.
+  @Sendable private func receiveMessages() async throws {
     let beginnings = wire.beginnings.value
     let subscription = try connection.subscribe(topic.topic, quality: topic.quality) { [wire] in
       wire.refuse(Misfit("a message was dropped: they arrive faster than the automaton takes them"))
@@ -86,7 +98,7 @@ struct MQTTPeer: Peer {
     try await subscription.waitUntilGranted()
     wire.noteConnected()
     try await race {
-      try await take(from: subscription)
+      try await forwardMessages(from: subscription)
     } against: {
       var known = beginnings
       while true {
@@ -96,7 +108,9 @@ struct MQTTPeer: Peer {
     }
   }
 
-  private func take(from subscription: MQTTConnection.Subscription) async throws {
+  /// Passes a subscription's messages to the wire. After each start of the automaton, a retained message is passed on
+  /// at most once for each topic, and only until the first live message.
+  private func forwardMessages(from subscription: MQTTConnection.Subscription) async throws {
     // The broker repeats its retained messages whenever another wire subscribes to the same filter.
     var retainedTopics: Set<String> = []
     var isLive = false
@@ -126,9 +140,11 @@ struct MQTTPeer: Peer {
   func close() async {
     // In a task of its own, since the wire's may have been cancelled.
     await Task {
-      if let (discovery, second) = entity {
-        try? await within(.seconds(2), "the broker") { try await second.publish("offline", to: discovery.availability) }
-        await second.close()
+      if let (discovery, entityConnection) = entity {
+        try? await within(.seconds(2), "the broker") {
+          try await entityConnection.publish("offline", to: discovery.availability)
+        }
+        await entityConnection.close()
       }
       await wire.surroundings.mqtt.release(lease)
     }.value
@@ -141,6 +157,7 @@ struct Announcement: Sendable {
   let options: MosquittoClient.Options
   let broker: String
 
+  /// Removes the entity from Home Assistant by clearing its retained messages, over a new connection.
   func withdraw() async throws {
     let connection = try MQTTConnection(options, name: broker)
     do {

@@ -32,6 +32,7 @@ struct ModbusPeer: Peer {
   }
 }
 
+/// The resolved TCP address or the serial port at which a device is reached.
 private enum ModbusDestination: Sendable, CustomStringConvertible {
   case tcp(SocketAddress)
   case rtu(ModbusPoint.Serial)
@@ -46,8 +47,8 @@ private enum ModbusDestination: Sendable, CustomStringConvertible {
   }
 }
 
-/// The wires of an owner share one connection to a device, since many devices accept only a few. All wires share a serial
-/// port, since its bus has one master.
+/// The pool of Modbus connections. The wires of an owner share one connection to a device, since many devices accept
+/// only a few. All wires share a serial port, since its bus has one master.
 final class ModbusConnections: Sendable {
   private enum Key: Hashable {
     case tcp(owner: ExactString, SocketAddress)
@@ -60,6 +61,8 @@ final class ModbusConnections: Sendable {
 
   private let entries = Mutex<[Key: Entry]>([:])
 
+  /// Returns the shared connection to a destination, and creates it if there is none. Throws if another wire uses the
+  /// serial port with other settings.
   fileprivate func connection(to destination: ModbusDestination, owner: String, on loop: EventLoop) throws
     -> ModbusConnection
   {
@@ -87,7 +90,8 @@ final class ModbusConnections: Sendable {
 
 /// Sends one request at a time, and connects when needed.
 private actor ModbusConnection {
-  private struct Waiting {
+  /// A request that waits for the line.
+  private struct Waiter {
     let turn = Latch()
     let isWrite: Bool
   }
@@ -97,7 +101,7 @@ private actor ModbusConnection {
   private var line: (any ModbusLine)?
   private var units: [UInt8: ModbusUnit] = [:]
   private var isBusy = false
-  private var waiting: [Waiting] = []
+  private var waiting: [Waiter] = []
 
   init(_ destination: ModbusDestination, _ loop: EventLoop) {
     self.destination = destination
@@ -106,25 +110,28 @@ private actor ModbusConnection {
 
   deinit { line?.close() }
 
+  /// Waits for the line, sends a request to a unit and returns the answer. It throws without sending while
+  /// ``ModbusUnit`` holds back requests to a unit that has not answered.
   func ask(_ request: [UInt8], unit number: UInt8, isWrite: Bool = false) async throws -> [UInt8] {
-    try await enter(isWrite: isWrite)
-    // A unit may ignore one address and serve the others. If those were refused, their retries would keep step with its.
+    try await acquireLine(isWrite: isWrite)
+    // A unit may ignore one address and serve the others. Requests for those wait instead of being refused, or their
+    // retries would keep step with those for the ignored address.
     if let unit = units[number], .now < unit.mayAnswerUntil, unit.abandonedRequest != request {
-      leave(afterWrite: isWrite)
+      releaseLine(afterWrite: isWrite)
       try await Task.sleep(until: unit.mayAnswerUntil)
-      try await enter(isWrite: isWrite)
+      try await acquireLine(isWrite: isWrite)
     }
-    defer { leave(afterWrite: isWrite) }
+    defer { releaseLine(afterWrite: isWrite) }
     var unit = units[number] ?? ModbusUnit(at: .now)
     let hasNeighbours = units.contains { $0.key != number && $0.value.latency != nil }
     let asked = ModbusUnit.Request(request, isWrite: isWrite)
     guard let timeout = unit.timeout(for: asked, hasNeighbours: hasNeighbours, at: .now) else {
-      throw silence(of: number, to: request)
+      throw noAnswerError(from: number, to: request)
     }
     let answer: [UInt8]?
     var start = ContinuousClock.now
     do {
-      let line = try await connected()
+      let line = try await openLine()
       start = .now
       if destination.serial != nil {
         unit.mayAnswerUntil = start + ModbusUnit.fullTimeout + .seconds(1)
@@ -154,10 +161,11 @@ private actor ModbusConnection {
     if let answer { return answer }
     // A late answer must not be taken for that of the next request.
     if destination.serial == nil { line.take()?.close() } else { linger() }
-    throw silence(of: number, to: request)
+    throw noAnswerError(from: number, to: request)
   }
 
-  private func silence(of unit: UInt8, to request: [UInt8]) -> APIError {
+  /// Returns the error for a unit that has not answered a request.
+  private func noAnswerError(from unit: UInt8, to request: [UInt8]) -> APIError {
     var message = "\(destination): unit \(unit) does not answer"
     if let serial = line as? ModbusSerialLine, serial.needsRead(before: request) {
       message += " the read before the first write; if it answers no reads, set writeMultiple"
@@ -165,7 +173,8 @@ private actor ModbusConnection {
     return APIError(.unavailable, message)
   }
 
-  /// Keeps this connection, and what it knows of late answers, although all of its wires have failed.
+  /// Keeps this connection alive while a late answer may still arrive, even if all of its wires have failed, so that it
+  /// still knows to expect one.
   private func linger() {
     Task { [self] in
       try? await Task.sleep(for: ModbusUnit.fullTimeout + .seconds(1))
@@ -173,23 +182,28 @@ private actor ModbusConnection {
     }
   }
 
-  private func enter(isWrite: Bool) async throws {
+  /// Waits until the caller has exclusive use of the line.
+  private func acquireLine(isWrite: Bool) async throws {
     guard exchange(&isBusy, with: true) else { return }
-    let own = Waiting(isWrite: isWrite)
+    let own = Waiter(isWrite: isWrite)
     waiting.append(own)
     do { try await own.turn.wait() } catch {
-      if own.turn.isOpen { leave(afterWrite: false) } else { waiting.removeAll { $0.turn === own.turn } }
+      if own.turn.isOpen { releaseLine(afterWrite: false) } else { waiting.removeAll { $0.turn === own.turn } }
       throw error
     }
   }
 
-  /// Writes and polls take turns, so that neither waits for all of the others.
-  private func leave(afterWrite: Bool) {
+  /// Passes the line to the next waiting request. Writes and polls take turns, so that neither waits for all of the
+  /// others.
+  private func releaseLine(afterWrite: Bool) {
     isBusy = !waiting.isEmpty
-    if isBusy { waiting.remove(at: waiting.firstIndex { $0.isWrite != afterWrite } ?? 0).turn.open() }
+    guard isBusy else { return }
+    let next = waiting.firstIndex { $0.isWrite != afterWrite } ?? 0
+    waiting.remove(at: next).turn.open()
   }
 
-  private func connected() async throws -> any ModbusLine {
+  /// Returns the open line, or opens a new one if there is none or it has ended.
+  private func openLine() async throws -> any ModbusLine {
     if let line, await !line.hasEnded { return line }
     line.take()?.close()
     let opened: any ModbusLine =

@@ -56,6 +56,7 @@ struct ModbusUnit {
     return min(probeTimeout, Self.fullTimeout)
   }
 
+  /// Records that the unit has answered a request, and how long that took.
   mutating func noteAnswer(to request: Request, sentAt: ContinuousClock.Instant, at now: ContinuousClock.Instant) {
     assert(sentAt <= now)
     latency = now - sentAt

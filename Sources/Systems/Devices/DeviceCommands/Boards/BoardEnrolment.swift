@@ -6,11 +6,13 @@ import HTTP
 import JSON
 import Model
 
-/// A token of the daemon for one board, and where the board finds the daemon.
+/// An enrolment token that the daemon has issued for one board, and the address at which the board finds the daemon.
 struct BoardEnrolment {
   static let options = options(link: "udp")
 
-  /// - Parameter link: the default; `nil` if that depends on the board.
+  /// Returns the options `--link` and `--label`.
+  ///
+  /// - Parameter link: The default of `--link`, or `nil` if that depends on the board.
   static func options(link: String?) -> [Option] {
     let remark = link == nil ? " [default: udp if it has a network, else serial]" : ""
     return [
@@ -21,7 +23,7 @@ struct BoardEnrolment {
     ]
   }
 
-  /// Refuses options that contradict each other or the board, and an `--address` that is none.
+  /// Throws if options contradict each other or the board, or if `--address` is not a valid address.
   static func check(_ arguments: ParsedArguments, hasNetwork: Bool = true) throws(UsageError) {
     for option in ["link", "address"] where !hasNetwork && arguments.value(option) ?? "serial" != "serial" {
       throw UsageError(
@@ -43,9 +45,11 @@ struct BoardEnrolment {
   private let answer: JSON
   private let link: String
 
+  /// Asks the daemon to issue a token.
+  ///
   /// - Parameters:
-  ///   - name: `nil` lets the daemon choose.
-  ///   - labels: those without `--label`.
+  ///   - name: The name of the device, or `nil` to let the daemon choose.
+  ///   - labels: The labels of the device if `--label` is not given.
   init(
     name: String?, labels: JSONObject = [:], hasNetwork: Bool = true, _ arguments: ParsedArguments, _ client: APIClient
   ) async throws {
@@ -68,11 +72,12 @@ struct BoardEnrolment {
   }
 
   var token: String { V1.IssuedDeviceToken(answer).token }
+  /// Returns the daemon's URL for a kind of link, such as `udp`, or `nil` if it has no such link.
   func url(_ kind: String) -> String? { V1.IssuedDeviceToken(answer).servers[kind] }
 
-  /// The setting `server`.
+  /// Returns the value for the board's `server` setting, and throws if the board cannot reach the daemon over its link.
   ///
-  /// - Parameter loopback: how the board reaches this machine's loopback interface; `nil` if it cannot.
+  /// - Parameter loopback: The address at which the board reaches this host's loopback, or `nil` if it cannot.
   func server(loopback: String?) throws(APIError) -> String {
     if link == "serial" { return link }
     guard let url = url(link), var parts = AbsoluteURL(url) else {
@@ -92,7 +97,7 @@ struct BoardEnrolment {
     return parts.description
   }
 
-  /// For a token that is not needed after all; otherwise it expires.
+  /// Deletes a token that is not needed after all. A failure is ignored, since the token also expires.
   func revoke() async {
     _ = try? await client.call("DELETE", "/v1/device-tokens/\(APIClient.segment(V1.DeviceToken(answer).id))")
   }

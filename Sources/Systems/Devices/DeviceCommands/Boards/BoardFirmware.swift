@@ -18,12 +18,13 @@ final class FlashContent: Flash {
   var size: Int { bytes.count }
   var sectorSize: Int { layout.sectorSize }
 
-  /// - Parameter start: the rest is erased.
+  /// Creates a flash that begins with the bytes of `start`, and is erased after them.
   init(_ board: BoardDescription, start: ArraySlice<UInt8> = []) {
     self.board = board
     bytes = start + [UInt8](repeating: 0xFF, count: board.flashSize - start.count)
   }
 
+  /// Reads a flash from a file, with the layout of the board that the file describes.
   convenience init(path: String) throws {
     let bytes = try File.read(path) ?? []
     let board = try BoardDescription(in: bytes) ?? BoardDescription()
@@ -33,7 +34,7 @@ final class FlashContent: Flash {
 
   func copy() -> FlashContent { FlashContent(board, start: bytes[...]) }
 
-  /// The image in the primary slot.
+  /// Returns the image in the primary slot.
   func image() throws -> FirmwareFile { try FirmwareFile(Array(bytes[layout.primary.offset..<layout.primary.end])) }
 
   func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(FlashError) {
@@ -54,21 +55,24 @@ final class FlashContent: Flash {
   }
 }
 
-/// A folder that `make firmware` has written, or that was installed.
+/// A folder with the firmware of a board, which `make firmware` has written or which was installed.
 struct BoardFirmware {
   let folder: String
 
-  /// Where the client keeps boards and their key.
+  /// The folder in which the client keeps boards and their key.
   static var home: String {
     let path = ContextFile.path
     return path.lastIndex(of: "/").map { String(path[..<$0]) } ?? "."
   }
 
-  /// The board whose firmware lies in the folder itself; the others have a folder each.
+  /// The emulated board. Its firmware is at the top of the firmware folder; the others have a subfolder each.
   static let emulated = "mps2-an386"
   static let boards = [emulated, "nrf52840dk", "nucleo-h753zi", "pico", "pico2"]
 
-  /// - Parameter board: `nil` takes whatever the folder has.
+  /// Finds a board's firmware in the given folder, or else in the standard places. If no folder is given and this
+  /// program runs from its working copy, missing firmware is first built with `make`, which takes minutes.
+  ///
+  /// - Parameter board: The name of the board, or `nil` for whichever the folder has.
   init(folder given: String?, board: String? = nil) throws {
     if let board,
       board.isEmpty || !board.allSatisfy({ $0.isASCII && ($0.isLetter || $0.isNumber || "-_".contains($0)) })
@@ -98,7 +102,8 @@ struct BoardFirmware {
     folder = Files.resolved(found)
   }
 
-  /// For a program that runs from the working copy in which it was built.
+  /// Runs `make` to build a board's firmware, unless it is built already or the board has no port. This is for a
+  /// program that runs from the working copy in which it was built.
   private static func buildOnFirstUse(_ board: String, in project: String) throws(APIError) {
     guard Files.exists("\(project)/Firmware/Device/Ports/\(board)"),
       !Files.exists("\(project)/.build/board/\(board == emulated ? "." : board)/application.bin")
@@ -110,8 +115,8 @@ struct BoardFirmware {
     }
   }
 
-  /// The flash of a new board. Installed firmware is not signed, since its key would be known to all; it is signed here
-  /// with a key of the user.
+  /// Returns the flash of a new board. Installed firmware is not signed, since its key would be known to all. It is
+  /// signed here with the user's development key, which is generated on first use.
   func flash() throws -> FlashContent {
     if Files.exists("\(folder)/flash.bin") { return try FlashContent(path: "\(folder)/flash.bin") }
     try Files.makeDirectories(Self.home, mode: 0o700)
@@ -119,7 +124,7 @@ struct BoardFirmware {
     return try flash(version: FirmwareVersion(Version.current) ?? FirmwareVersion(0, 0, 0, build: 0), key: key)
   }
 
-  /// Bootloader, key and signed application.
+  /// Returns a flash with the bootloader, the public key, and the application signed with `key`.
   func flash(version: FirmwareVersion, key: PrivateKey) throws -> FlashContent {
     let code = try File.read("\(folder)/application.bin") ?? []
     let flash = FlashContent(try BoardDescription(in: code) ?? BoardDescription())
@@ -136,7 +141,7 @@ struct BoardFirmware {
     return flash
   }
 
-  /// Generates it if there is none.
+  /// Loads the key at `path`, or generates and stores one and tells the user so.
   static func developmentKey(at path: String) throws -> PrivateKey {
     if let key = try PrivateKey.load(path) { return key }
     let key = try PrivateKey.generate(.ed25519)
