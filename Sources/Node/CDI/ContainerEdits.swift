@@ -85,6 +85,7 @@ public struct ContainerEdits: Sendable, Equatable {
     return "/" + parts.joined(separator: "/")
   }
 
+  /// Parses a user ID, group ID or file mode. Returns `nil` if the field is absent or null.
   private static func number(_ json: JSON?, _ field: String) throws(CDIError) -> UInt32? {
     guard let json, !json.isNull else { return nil }
     guard let number = json.integerValue.flatMap({ UInt32(exactly: $0) }), number != .max else {

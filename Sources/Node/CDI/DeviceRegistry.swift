@@ -35,6 +35,7 @@ public struct DeviceRegistry {
     }
   }
 
+  /// Adds the devices of one CDI file, or records the file as unreadable.
   private mutating func read(_ file: String) {
     guard let bytes = try? Files.read(file, limit: 16 << 20),
       let spec = (try? JSON.parse(bytes)) ?? (try? YAML.parseOne(String(decoding: bytes, as: UTF8.self)).value),
@@ -72,6 +73,7 @@ public struct DeviceRegistry {
     return edits
   }
 
+  /// Returns the device with a full name, or with a name that leaves out the vendor.
   private func entry(_ name: String) throws(CDIError) -> Entry {
     let matches = name.contains("/") ? [name] : entries.keys.filter { $0.hasSuffix("/" + name) }.sorted()
     // As in Docker, NVIDIA's device is preferred on hosts whose processor also has a GPU.

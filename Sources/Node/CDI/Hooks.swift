@@ -10,6 +10,7 @@ extension DriverFiles {
   private static let ignoredHooks: Set = ["chmod", "disable-device-node-modification", "update-application-profile"]
   private static let directoriesMax = 60
 
+  /// Adds the links and linker settings that a hook would create. It throws for an unsupported hook.
   mutating func add(hook: JSON) throws(CDIError) {
     let program = hook["path"].text
     var arguments = hook["args"].words.dropFirst()

@@ -12,11 +12,11 @@ public struct NodeRecord: Sendable, Equatable {
 
   public typealias Taint = V1.Node.Spec.Taint
 
-  /// What a node offers, or what is taken of that.
+  /// An amount of CPU, memory and workloads: the capacity of a node, or the allocated part of it.
   public struct Amounts: Sendable, Equatable {
     public var millicores: Int64
     public var memoryBytes: Int64
-    /// Resources of every kind.
+    /// The number of resources of all kinds.
     public var workloads: Int64
 
     public init(millicores: Int64 = 0, memoryBytes: Int64 = 0, workloads: Int64 = 0) {
@@ -40,48 +40,50 @@ public struct NodeRecord: Sendable, Equatable {
   private var status: V1.Node.Status { resource.status }
   public var role: V1.Node.Status.Role? { status.role }
   public var isCordoned: Bool { spec.cordoned || isDraining || awaitsRecovery }
-  /// A worker that knows more than a restored store, and takes no orders from it.
+  /// Whether this is a connected worker that knows more than a restored store, and so takes no orders from it.
   public var awaitsRecovery: Bool { isConnected && status.awaitsRecovery }
   public var diskPressure: String? { status.diskPressure }
-  /// What it is too short of for new workloads.
+  /// The disk or memory pressure that keeps new workloads off the node, if there is any.
   public var shortage: (what: String, detail: String)? {
     status.diskPressure.map { ("low on disk space", $0) } ?? status.memoryPressure.map { ("low on memory", $0) }
   }
-  /// The nodes to which its tunnel works.
+  /// The nodes that this node can reach through its tunnel.
   public var peers: [String] { status.overlay?.peers ?? [] }
   public var isDraining: Bool { spec.drain }
   public var taints: [Taint] { spec.taints + status.taints.map { Taint($0.json) } }
 
-  /// Those that the node reports, its name as ``Metadata/nodeLabel``, and the declared ones, which take precedence.
+  /// The labels that the node reports, its name as ``Metadata/nodeLabel``, and the declared labels, which take
+  /// precedence.
   public var labels: [String: String] {
     var labels = [Metadata.nodeLabel: name]
     for (name, value) in status.labels { labels[name] = value }
     return labels.merging(resource.metadata.labels) { $1 }
   }
 
-  /// The kinds that it can run.
+  /// The kinds of resources that the node can run.
   public var kinds: [String] { status.kinds }
-  /// It runs pods as a whole and nothing else of their kinds: no cell or process of its own.
+  /// Whether the node runs only whole pods, and no standalone cells or processes.
   public var runsOnlyReplicas: Bool { status.onlyReplicas }
   public var isConnected: Bool { status.connected }
   /// When ``isConnected`` last changed.
   public var since: Timestamp { status.since ?? resource.metadata.createdAt }
 
-  /// Whether what runs on every node has a replica here.
+  /// Returns whether a workload that runs on every node, with this placement, should have a replica here.
   public func suits(_ placement: Placement) -> Bool {
-    (role == .leader || role == .follower || role == .worker) && !resource.isDeleting && !isDraining
-      && placement.node ?? name == name && placement.selector.matches(labels)
-      && taints.allSatisfy { $0.effect != .noExecute || placement.tolerates($0.key, value: $0.value) }
+    let runsWorkloads = role == .leader || role == .follower || role == .worker
+    guard runsWorkloads, !resource.isDeleting, !isDraining else { return false }
+    let isSelected = placement.node ?? name == name && placement.selector.matches(labels)
+    return isSelected && taints.allSatisfy { $0.effect != .noExecute || placement.tolerates($0.key, value: $0.value) }
   }
 
-  /// Why a node that ``suits(_:)`` takes no new replica now.
+  /// Returns why a node that ``suits(_:)`` a placement takes no new replica now, or `nil` if it takes one.
   public func obstacle(to placement: Placement) -> String? {
     guard isConnected else { return "unreachable" }
     let taint = taints.first { $0.effect == .noSchedule && !placement.tolerates($0.key, value: $0.value) }
     return shortage?.what ?? taint.map { "taint \($0.key)" }
   }
 
-  /// What the node reports, unless `spec.capacity` says otherwise.
+  /// The capacity that the node reports, with the overrides of `spec.capacity`.
   public var capacity: Amounts {
     let reported = status.capacity ?? .empty
     return Amounts(
@@ -119,7 +121,7 @@ extension V1.Node.Status {
 }
 
 extension DiskSpace {
-  /// How full a disk is; `nil` while it has enough space.
+  /// Returns a summary of how full the disk at `path` is, or `nil` while it has enough space.
   public static func pressure(at path: String) -> String? {
     DiskSpace(at: path).flatMap { $0.isUnderPressure ? $0.summary : nil }
   }

@@ -122,6 +122,7 @@ public struct RemoteSource: Sendable, Equatable {
     repository?.ref = ref
   }
 
+  /// Removes percent-encoding. Text that is not validly encoded is returned unchanged.
   private static func decoded(_ text: String) -> [UInt8] { PercentCoding.bytes(of: text.utf8) ?? Array(text.utf8) }
 
   private static func isHex(_ text: some StringProtocol) -> Bool {

@@ -22,6 +22,8 @@ public struct ImageHistory: Sendable {
   /// The original configuration of the image.
   public let document: JSON
 
+  /// Matches the steps in an image's configuration with the layers in the store.
+  ///
   /// - Parameter layers: The names of the image's layers in the store, topmost first.
   public init(_ configuration: JSON, layers: [String]) {
     document = configuration

@@ -5,6 +5,7 @@ import System
 /// Measures the resource usage of a cell and its processes. Memory is what the kernel charges to their control groups,
 /// so a cell's memory includes that of its processes.
 extension Cell {
+  /// Returns the resource usage of a running process, or of the whole cell if `process` is `nil`.
   func stats(process: String?) throws(NodeError) -> NodeStats {
     guard let process else {
       var stats = try stats(of: group)

@@ -60,6 +60,7 @@ public struct CellDevice: Sendable, Equatable {
     return found
   }
 
+  /// Returns the entry `name` of this directory as an optional device.
   private func entry(_ name: String) -> CellDevice {
     var entry = self
     entry.isOptional = true

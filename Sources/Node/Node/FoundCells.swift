@@ -22,6 +22,7 @@ struct FoundCells {
     for id in try Self.names(in: directories.cells).sorted() { try read(id, in: directories) }
   }
 
+  /// Reads the records of one cell, and adds it to ``recorded``, ``incomplete`` or ``unreadable``.
   private mutating func read(_ id: String, in directories: NodeDirectories) throws(NodeError) {
     let path = directories.configuration(id)
     let bytes: [UInt8]
@@ -54,7 +55,7 @@ struct FoundCells {
     }
   }
 
-  /// Returns false only if the supervisor of the cell is known to be gone.
+  /// Returns whether a cell may still be running. It is `false` only if its supervisor is known to be gone.
   private static func mayRun(_ id: String, in directories: NodeDirectories) -> Bool {
     do throws(SystemError) {
       let directory = try FileDescriptor.directory(directories.runCell(id))

@@ -65,6 +65,7 @@ struct HostSources {
     return moved
   }
 
+  /// Returns the paths on the node that a cell can write: its root and its writable bind mounts.
   private static func writablePaths(of cell: CellConfiguration) -> [String] {
     var paths = cell.root.mode == .readWrite ? cell.root.layers : []
     for case .bind(let original, let target, false, _, _) in cell.mounts {
@@ -81,6 +82,7 @@ struct HostSources {
     } catch { throw NodeError(error, step: "record writable directories") }
   }
 
+  /// Resolves the source of a device, and returns that device or, for a directory, the devices in it.
   private func files(of device: CellDevice, in cell: CellConfiguration) throws(NodeError) -> [CellDevice] {
     var device = device
     // The links of udev are followed at each start, since a device that is plugged in again may get another name.
@@ -92,6 +94,8 @@ struct HostSources {
     return try device.files()
   }
 
+  /// Returns the real path of a source, or throws if the cell may not use it.
+  ///
   /// - Parameter isModest: Whether the path is mounted read-only, with the access of an unprivileged account.
   private func resolve(_ path: String, isModest: Bool, in cell: CellConfiguration, field: String) throws(NodeError)
     -> String

@@ -60,7 +60,8 @@ struct LogChain {
     return fstat(descriptor, &status) == 0 ? UInt64(status.st_ino) : 0
   }
 
-  /// Leaves out a dangling link, which exists while another program rotates the file that it points to.
+  /// Lists the files once. It leaves out a dangling link, which exists while another program rotates the file that it
+  /// points to.
   private func listFiles() -> [File] {
     LogFiles.chain(process, in: directory).compactMap { number in
       var status = stat()

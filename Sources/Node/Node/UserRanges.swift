@@ -13,16 +13,18 @@ import Linux
 /// - Higher ids map to a ``Share`` of the ids from 2^31 up. Those suffice to give one owner nearly all, and others the
 ///   common ones.
 struct UserRanges: Sendable {
-  /// Ids of the node for the ids from 65536 up in the cells of one owner.
+  /// A block of the node's ids, to which the ids from 65536 up in the cells of one owner are mapped.
   struct Share: Equatable {
     var first: UInt32
     var size: UInt32
-    /// The ids inside that it always maps, in order from `first`. What is left is for those that an image names.
+    /// The ids in the cell that are always mapped, in order from `first`. The rest of the share is for ids that an
+    /// image names.
     var windows: [Range<UInt32>]
 
     static let large = Share(first: 0x8000_0000, size: UserRanges.first, windows: [UserRanges.size..<UserRanges.first])
 
-    /// Its windows hold the ids of Cygwin and Git for Windows, and those of OpenShift's first hundred projects.
+    /// Returns a small share. Its windows hold the ids of Cygwin and Git for Windows, and those of OpenShift's first
+    /// hundred projects.
     static func small(at first: UInt32) -> Share {
       Share(first: first, size: smallSize, windows: [UserRanges.size..<0x11_0000, 1_000_000_000..<1_001_000_000])
     }
@@ -31,9 +33,10 @@ struct UserRanges: Sendable {
     static let smallFirst = large.first + large.size
     /// The last 65536 ids are left out, since NFS and others use some of them for "nobody".
     static let smallCount = (0xffff_0000 - smallFirst) / smallSize
-    /// The kernel reads a map from a single page.
+    /// The maximum number of single ids that are mapped besides the windows. The kernel reads a map from a single page.
     static let namedMax = 100
 
+    /// Returns the mappings for the windows, and for up to ``namedMax`` of the high `ids` outside them.
     func mappings(naming ids: Set<UInt32>) -> [IDMapping] {
       let named = ids.filter { id in id >= UserRanges.size && id != .max && !windows.contains { $0.contains(id) } }
       var next = first
@@ -52,7 +55,7 @@ struct UserRanges: Sendable {
   /// Ids that are assigned in /etc/subuid and /etc/subgid nevertheless, or that the daemon does not have itself.
   var reserved: [Range<UInt64>] = []
 
-  /// The configuration of this machine.
+  /// Reads the reserved ids of this host.
   static func ofMachine() -> UserRanges {
     let texts = ["/etc/subuid", "/etc/subgid"].compactMap { try? Files.text($0) }
     var ranges = UserRanges(reserved: texts.flatMap { reserved(subordinate: $0) })
@@ -63,7 +66,7 @@ struct UserRanges: Sendable {
     return ranges
   }
 
-  /// Ranges of subuid(5): `NAME:FIRST:COUNT`.
+  /// Parses the ranges in a subuid(5) file, whose lines are `NAME:FIRST:COUNT`.
   static func reserved(subordinate text: String) -> [Range<UInt64>] {
     text.split(separator: "\n").compactMap { line in
       let fields = line.split(separator: ":")
@@ -72,13 +75,13 @@ struct UserRanges: Sendable {
     }
   }
 
-  /// The map for a cell of an owner: its range, then its share if one is free.
+  /// Returns the ID map for a cell of an owner: the owner's range, followed by a share if one is free.
   ///
   /// - Parameters:
-  ///   - isPreferred: whether it is the owner that the large share is for.
-  ///   - ids: those that the cell is known to need.
-  ///   - taken: owners of the ranges and shares in use by existing cells, by their first ids.
-  /// - Returns: nil when all ranges are in use.
+  ///   - isPreferred: Whether this is the owner that the large share is for.
+  ///   - ids: The ids that the cell is known to need.
+  ///   - taken: The owners of the ranges and shares that existing cells use, by their first ids.
+  /// - Returns: `nil` if all ranges are in use.
   func map(of owner: String, isPreferred: Bool, naming ids: Set<UInt32>, taken: [UInt32: String]) -> [IDMapping]? {
     guard let range = slot(of: owner, first: Self.first, size: Self.size, count: Self.count, taken) else { return nil }
     var share: Share?
@@ -91,8 +94,8 @@ struct UserRanges: Sendable {
     return [IDMapping(inside: 0, outside: range, count: Self.size)] + (share?.mappings(naming: ids) ?? [])
   }
 
-  /// The first id of the slot that the owner already has, otherwise of the first free one starting from a position
-  /// derived from the owner's name, so that it usually stays the same across reboots.
+  /// Returns the first id of the slot that the owner already has, or else of a free slot. The search starts at a
+  /// position derived from the owner's name, so that the slot usually stays the same across reboots.
   private func slot(of owner: String, first: UInt32, size: UInt32, count: UInt32, _ taken: [UInt32: String]) -> UInt32?
   {
     let all = first..<first + size * count
@@ -102,8 +105,8 @@ struct UserRanges: Sendable {
     let start = UInt32(truncatingIfNeeded: hash >> 32) % count
     for step in 0..<count {
       let slot = first + (start + step) % count * size
-      let whole = UInt64(slot)..<UInt64(slot) + UInt64(size)
-      if taken[slot] == nil, !reserved.contains(where: { $0.overlaps(whole) }) { return slot }
+      let slotIDs = UInt64(slot)..<UInt64(slot) + UInt64(size)
+      if taken[slot] == nil, !reserved.contains(where: { $0.overlaps(slotIDs) }) { return slot }
     }
     return nil
   }

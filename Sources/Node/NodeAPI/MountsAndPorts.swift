@@ -5,7 +5,7 @@ import Net
 import Node
 
 extension NodeRight {
-  /// What `spec.mounts` and `spec.ports` of a cell or a machine need.
+  /// Returns the rights on the node that `spec.mounts` and `spec.ports` of a cell or a machine need.
   public static func requests(ofMountsAndPorts json: JSON) -> [Request] {
     let spec = V1.Cell.Spec(json)
     var requests: [Request] = []

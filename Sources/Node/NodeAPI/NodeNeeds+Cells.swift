@@ -4,7 +4,7 @@ import MachinesSchema
 import Model
 
 extension NodeNeeds {
-  /// Of the fields that cells, machines and agents have in common: volumes, networks and ports.
+  /// Collects the needs from the fields that cells, machines and agents have in common: volumes, networks and ports.
   public init(cellOrMachine resource: Resource) {
     self.init()
     let spec = V1.Cell.Spec(resource.spec).only(.mounts, .network, .ports, .isolation)
@@ -18,6 +18,6 @@ extension NodeNeeds {
 }
 
 extension V1.Cell.Spec.Network {
-  /// The declared networks that it joins.
+  /// The names of the declared networks that the cell joins.
   public var names: [String] { [name].compactMap(\.self) + others.map(\.name) }
 }

@@ -16,13 +16,13 @@ public struct ValueReference: Sendable, Equatable {
 
   public var kind: Kind
   public var name: String
-  /// `nil`: all its values.
+  /// The key of one value, or `nil` for all values.
   public var key: String?
 
-  /// `nil` for other mounts.
+  /// Returns `nil` unless the mount names a secret or a config.
   public init?(_ mount: V1.Cell.Spec.Mount) { self.init(secret: mount.secret, config: mount.config, key: mount.key) }
 
-  /// `nil` for a variable with a text.
+  /// Returns `nil` for a variable whose value is plain text.
   public init?(_ variable: TextOr<V1.Process.Spec.EnvironmentValue>) {
     self.init(secret: variable.value?.secret, config: variable.value?.config, key: variable.value?.key)
   }
@@ -41,10 +41,10 @@ public struct ValueReference: Sendable, Equatable {
 public struct ValueMount: Sendable, Equatable {
   public let reference: ValueReference
   let target: String
-  /// Of one value that is mounted as a file.
+  /// The mode and owner of the file, if a single value is mounted.
   private(set) var access: SecretFiles.Access?
 
-  /// `nil` for other mounts.
+  /// Returns `nil` unless the mount names a secret or a config.
   public init?(_ mount: V1.Cell.Spec.Mount) {
     guard let reference = ValueReference(mount) else { return nil }
     self.reference = reference
@@ -55,7 +55,7 @@ public struct ValueMount: Sendable, Equatable {
       group: UInt32(clamping: mount.group ?? 0))
   }
 
-  /// Refuses what the schema cannot, in `spec.mounts`.
+  /// Validates the mounts of secrets and configs in `spec.mounts`, beyond what the schema can check.
   public static func check(_ mounts: [V1.Cell.Spec.Mount]) throws(APIError) {
     for (index, mount) in mounts.enumerated() where ValueReference(mount) != nil {
       if mount.key == nil, let field = mount.only(.permissions, .user, .group).object.names.first {
@@ -69,15 +69,16 @@ public struct ValueMount: Sendable, Equatable {
 }
 
 extension [ValueReference] {
-  /// What the values are at present.
+  /// The current version of the referenced values.
   public enum Version: Equatable {
-    /// Changes with the values; empty for none.
+    /// A fingerprint that changes with the values. It is empty if there are no references.
     case known(String)
     case missing(ValueReference)
 
     public var text: String? { if case .known(let text) = self { text } else { nil } }
   }
 
+  /// Returns a fingerprint of the referenced values, or the first secret or config that is missing.
   public func version(in view: WorkloadView) -> Version {
     var digests: [String] = []
     for reference in self {

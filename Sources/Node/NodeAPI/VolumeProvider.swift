@@ -4,21 +4,22 @@ import JSON
 import Model
 import Node
 
-/// Volumes for the systems that mount them, which find it among the daemon's services.
+/// The service that provides volumes. The systems that mount volumes find it among the daemon's services.
 public protocol VolumeProvider: Sendable {
   /// Prepares a mount for a cell that is about to be created. The volume is kept until ``release(_:)``.
   ///
   /// - Returns: the volume's directory, for `CellConfiguration.lentDirectories`.
   func lend(_ mount: VolumeMount, to cell: CellConfiguration) async throws(NodeFailure) -> String
-  /// Tells of cells that an earlier daemon has created.
+  /// Records the volumes that are in use by cells that an earlier daemon has created.
   func adopt(_ cells: [CellConfiguration]) async throws
+  /// Records that a cell no longer uses the volumes that were lent to it.
   func release(_ cell: WorkloadID)
 }
 
 extension VolumeProvider {
   /// Lends volumes to a cell, and adds their mounts to it.
   ///
-  /// - Parameter cell: has its image already.
+  /// - Parameter cell: A cell that already has its image.
   public func mount(_ mounts: [VolumeMount], in cell: inout CellConfiguration) async throws(NodeFailure) {
     // Those that the image fills come first: a `subPath` that is created would make the volume not empty.
     for mount in mounts.filter(\.copies) + mounts.filter({ !$0.copies }) {
@@ -37,12 +38,12 @@ public struct VolumeMount: Sendable, Equatable {
   public var name: String
   public var target: String
   public var isWritable: Bool
-  /// The parts of `subPath`; empty: the whole volume.
+  /// The components of `subPath`. It is empty if the whole volume is mounted.
   public var subPath: [String]
   /// Whether an empty volume gets what the image has at the target.
   public var copies: Bool
 
-  /// `nil` for other mounts.
+  /// Returns `nil` unless the mount names a volume.
   public init?(_ mount: V1.Cell.Spec.Mount) {
     guard let name = mount.volume else { return nil }
     self.name = name
@@ -53,7 +54,7 @@ public struct VolumeMount: Sendable, Equatable {
     copies = mount.copy ?? subPath.isEmpty
   }
 
-  /// Refuses what the schema cannot, in a list of mounts at `path`.
+  /// Validates the volume mounts in the list at `path`, beyond what the schema can check.
   public static func check(_ mounts: [V1.Cell.Spec.Mount], path: String) throws(APIError) {
     for (index, declared) in mounts.enumerated() {
       guard let mount = VolumeMount(declared), let text = declared.subPath else { continue }
@@ -68,7 +69,7 @@ public struct VolumeMount: Sendable, Equatable {
 
   public func resource(of owner: String) -> ResourceKey { ResourceKey(owner: owner, kind: Self.kind, name: name) }
 
-  /// - Parameter directory: the volume's.
+  /// Returns the bind mount for this volume, whose data is in `directory`.
   public func mount(from directory: String) -> Mount {
     .bind(
       source: ([directory] + subPath).joined(separator: "/"), target: target, readOnly: !isWritable, recursive: false,
@@ -77,7 +78,7 @@ public struct VolumeMount: Sendable, Equatable {
 }
 
 extension [VolumeMount] {
-  /// What the workload of the view must wait for; `nil`: all can be mounted.
+  /// Returns what the view's workload must wait for, or `nil` if all volumes can be mounted.
   public func obstacle(in view: WorkloadView) -> Progress? {
     let writer = VolumeUser(view.resource.key).writerName(in: view.workload ?? view.resource.key)
     for mount in self {
@@ -96,13 +97,13 @@ extension [VolumeMount] {
   }
 }
 
-/// What a volume asks of the cells that mount it. The control loop has it as the values of the volume; one that is not
-/// ready has none.
+/// The restriction that a volume puts on the cells that mount it. The control loop passes it on as the volume's values;
+/// a volume that is not ready has none.
 public enum VolumeAccess: String, Sendable {
   case open
-  /// They are paused while it is read.
+  /// The cells are paused while the volume is read.
   case backup
-  /// None is created while its contents are replaced.
+  /// No cell is created while the volume's contents are replaced.
   case restore
 
   public init?(_ values: ValueDigests?) {
@@ -112,23 +113,25 @@ public enum VolumeAccess: String, Sendable {
 
   public static let conflictReason = "VolumeInUse"
 
+  /// Encodes this state as the values of a volume.
+  ///
   /// - Parameters:
-  ///   - transfer: identifies the backup or restore.
-  ///   - writer: the only workload that may write to it at present.
+  ///   - transfer: The identifier of the backup or restore.
+  ///   - writer: The only workload that may write to the volume at present.
   public func values(transfer: String, writer: String? = nil) -> ValueDigests {
     var values = ["access": rawValue, "transfer": transfer]
     values["writer"] = writer
     return values
   }
 
-  /// Why a user must wait for another writer; `nil`: it need not.
+  /// Returns a message if a writable mount must wait for another writer, and `nil` otherwise.
   public static func conflict(of mount: VolumeMount, for writerName: String, _ values: ValueDigests?) -> String? {
     guard mount.isWritable, let writer = values?["writer"], writer != writerName else { return nil }
     return "volume \(mount.name) is mounted for writing by \(writer); stop or delete that, mount the volume read-only, "
       + "or set its spec.shared"
   }
 
-  /// The backup that asks for a pause. A cell that is paused lists it in `status.backups`.
+  /// Returns the identifier of the backup that asks for a pause, if any. A paused cell lists it in `status.backups`.
   public static func backup(in values: ValueDigests?) -> String? {
     VolumeAccess(values) == .backup ? values?["transfer"] : nil
   }

@@ -82,6 +82,7 @@ struct DockerOptions {
     return metadata
   }
 
+  /// Applies the options for devices, sysctls, namespaces and the container's mode to a cell.
   func add(to cell: inout V1.Cell.Spec) throws(UsageError) {
     for text in arguments.all("gpus") {
       guard let names = ParsedArguments.csvFields(text).flatMap(DockerSyntax.GPURequest.init(fields:))?.deviceNames

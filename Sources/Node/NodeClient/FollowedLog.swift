@@ -10,13 +10,13 @@ struct FollowedLog {
   private static let output = Mutex(())
 
   let client: APIClient
-  /// Up to where a parameter can follow.
+  /// The path of the log, ending where a query parameter can be appended.
   let path: String
   var options: LogOptions
   var cursor: LogCursor
 
-  /// Runs until the process has ended for good or has been deleted. If the options do not follow, it ends with what the
-  /// log has now.
+  /// Prints the log until the process has ended permanently or has been deleted. If the options do not follow, it
+  /// prints only what the log has now.
   mutating func run() async throws {
     Output.endWithReader()
     var backoff = Backoff(first: .milliseconds(100), last: .seconds(5))

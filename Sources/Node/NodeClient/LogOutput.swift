@@ -16,19 +16,21 @@ public enum LogOutput {
   ]
   public static let previousOption = Option.flag(
     "previous", "p", "Print the log of the last run that ended; not for apps, agents and devices")
-  /// Those of `aether logs` and of the command `logs` of each kind.
+  /// The options of `aether logs` and of each kind's `logs` command.
   public static let workloadOptions = options + [previousOption]
 
   public static func check(_ arguments: ParsedArguments) throws { _ = try LogOptions(arguments) }
 
+  /// Prints a log as the options ask, and returns the command's exit status.
+  ///
   /// - Parameters:
-  ///   - source: what each line names, where it is one log among several.
-  ///   - follows: `nil`: as the options say.
-  ///   - since: from then on, whatever the options say.
-  ///   - start: further parameters that say where it begins.
-  ///   - isPlain: no escape sequence is printed, not even to a file.
-  ///   - drains: when its task is cancelled, it still prints what the log has by then.
-  ///   - route: its path, up to where a parameter can follow.
+  ///   - source: The name to put on each line, if this is one log among several.
+  ///   - follows: Overrides `--follow`, unless it is `nil`.
+  ///   - since: The time to begin at, which overrides the options.
+  ///   - start: Further query parameters that say where the log begins.
+  ///   - isPlain: Whether all escape sequences are removed, even when printing to a file.
+  ///   - drains: Whether what the log already has is still printed after the task is cancelled.
+  ///   - route: Returns the path of the log, ending where a query parameter can be appended.
   public static func run(
     _ arguments: ParsedArguments, of source: String? = nil, follows: Bool? = nil, since: Timestamp? = nil,
     start: [String] = [], isPlain: Bool = false, drains: Bool = false, route: (APIClient) async throws -> String
@@ -56,7 +58,7 @@ public enum LogOutput {
   }
 }
 
-/// What the options ask of a log.
+/// The parsed options of a command that prints logs.
 struct LogOptions: Sendable {
   let isJSON: Bool
   let hasTimes: Bool
@@ -65,7 +67,7 @@ struct LogOptions: Sendable {
   var follows: Bool
   /// The parameters that say where the log begins.
   var start: [String] = []
-  /// `nil`: lines are printed unchanged.
+  /// The filter that removes escape sequences, or `nil` if lines are printed unchanged.
   var filter: PlainStream?
   /// The parameters of every request.
   private var selection: [String] = []
@@ -94,7 +96,9 @@ struct LogOptions: Sendable {
     return LogCursor(isJSON: isJSON, hasTimes: hasTimes, source: hasPrefix ? source : nil, isTail: isTail)
   }
 
-  /// - Parameter path: up to where a parameter can follow.
+  /// Requests a log from the daemon.
+  ///
+  /// - Parameter path: The path of the log, ending where a query parameter can be appended.
   func open(_ path: String, _ query: [String], _ client: APIClient) async throws -> HTTPClient.Response {
     try await client.open(
       "GET", path + (selection + query).joined(separator: "&"),

@@ -57,7 +57,7 @@ public struct RunOptions {
   private let isAdministrator: Bool
   private let image: String
   public let name: String
-  /// Of the cell.
+  /// The metadata of the cell.
   public private(set) var metadata = V1.Manifest.Metadata.empty
   public private(set) var cell = V1.Cell.Spec()
   public private(set) var process = V1.Process.Spec()
@@ -66,7 +66,10 @@ public struct RunOptions {
 
   public var hasInput: Bool { arguments.flag("stdin") || arguments.flag("interactive") }
 
-  /// - Parameter isAdministrator: known to be one, who may mount private files for reading, too.
+  /// Parses and validates the options.
+  ///
+  /// - Parameter isAdministrator: Whether the caller is known to be an administrator, who may also mount private files
+  ///   for reading.
   public init(_ arguments: ParsedArguments, image: String? = nil, isAdministrator: Bool) throws {
     self.isAdministrator = isAdministrator
     self.arguments = arguments
@@ -87,7 +90,7 @@ public struct RunOptions {
     if image.isEmpty { try docker.complete(&process, in: nil) }
   }
 
-  /// The name of an image without its registry and tag, and a random number.
+  /// Returns a name for a new cell: the image's name without its registry and tag, and a random number.
   private static func name(for image: String) -> String {
     let leaf = (image.split(separator: "/").last ?? "").prefix { !":@.".contains($0) }.prefix(40)
     let words = leaf.split { !($0.isASCII && ($0.isLetter || $0.isNumber)) }
@@ -95,14 +98,15 @@ public struct RunOptions {
       + String(UInt32.random(in: 0x1000_0000 ... .max), radix: 16)
   }
 
-  /// Loads or fetches the image where that must happen before anything is declared.
+  /// Loads or pulls the image if that must happen before anything is declared, and completes the specs from it.
   ///
-  /// - Parameter isWaitedFor: the daemon would not show the progress of a download.
+  /// - Parameter isWaitedFor: Whether to pull a missing image here, because the daemon would not show the progress.
   public mutating func fetchImage(_ client: APIClient, isWaitedFor: Bool) async throws {
-    if !image.isEmpty, let found = try await find(client, isWaitedFor) { try use(V1.Image(found)) }
+    if !image.isEmpty, let found = try await obtainImage(client, isWaitedFor) { try use(V1.Image(found)) }
   }
 
-  private func find(_ client: APIClient, _ isWaitedFor: Bool) async throws -> JSON? {
+  /// Returns the image, after loading or pulling it if needed. Returns `nil` if that can be left to the daemon.
+  private func obtainImage(_ client: APIClient, _ isWaitedFor: Bool) async throws -> JSON? {
     let source = ImageSource(image)
     if source.isPath { return try await source.load(nil, client) }
     if arguments.value("pull") == "always" { return try await source.pull(client) }
@@ -117,6 +121,7 @@ public struct RunOptions {
     }
   }
 
+  /// Checks the image's platform, and adds the settings that depend on the image.
   mutating func use(_ image: V1.Image) throws {
     // Another archive, or a registry, could have something else under its name.
     if ImageSource(self.image).isPath { setRoot(image.digest, pulls: false) }
@@ -147,7 +152,7 @@ public struct RunOptions {
     if !ports.isEmpty { cell.ports = ports }
     var mounts = try arguments.all("volume").map { try arguments.mount(volume: $0, isAdministrator: isAdministrator) }
     mounts += try arguments.all("mount").map { try arguments.mount(fields: $0, isAdministrator: isAdministrator) }
-    mounts += try arguments.all("tmpfs").map(memory)
+    mounts += try arguments.all("tmpfs").map(tmpfsMount)
     mounts += arguments.all("secret").filter { !$0.contains("=") }.map(V1.Cell.Spec.Mount.init(secretInRun:))
     // A mount must not hide those below it.
     if !mounts.isEmpty { cell.mounts = mounts.sorted { $0.target < $1.target } }
@@ -199,7 +204,7 @@ public struct RunOptions {
     return .init(policy: .onFailure, limit: limit == 0 ? nil : Int64(limit))
   }
 
-  /// Those of `--env-file`, then those of `--env`.
+  /// Returns the environment variables of `--env-file`, followed by those of `--env`.
   public static func variables(_ arguments: ParsedArguments) throws -> [(String, String)] {
     try (arguments.all("env-file").flatMap { try lines(of: $0, option: "env-file", arguments) } + arguments.all("env"))
       .compactMap {
@@ -207,7 +212,7 @@ public struct RunOptions {
       }
   }
 
-  /// `NAME=VALUE`, or `NAME` with the value that it has here; `nil` if it has none.
+  /// Parses `NAME=VALUE`. A bare `NAME` gets its value from this process's environment, or gives `nil` if it is unset.
   public static func variable(_ text: String, _ arguments: ParsedArguments) throws(UsageError) -> (String, String)? {
     let name = String(text.prefix { $0 != "=" })
     guard !name.isEmpty, !name.contains(where: \.isWhitespace) else {
@@ -217,7 +222,7 @@ public struct RunOptions {
     return getenv(name).map { (name, String(cString: $0)) }
   }
 
-  /// Without comments. Quotes are part of a value, as for Docker.
+  /// Returns the lines of a file, without comments and empty lines. Quotes are part of a value, as for Docker.
   static func lines(of file: String, option: String, _ arguments: ParsedArguments) throws -> [String] {
     let bytes = try File.read(file, mustExist: true) ?? []
     guard !bytes.contains(0), let text = String(validating: bytes, as: UTF8.self) else {
@@ -229,7 +234,7 @@ public struct RunOptions {
     .filter { !$0.isEmpty && !$0.hasPrefix("#") }
   }
 
-  /// For container engines 512m, 512M and 512MB are all 512Mi.
+  /// Parses a size into bytes. As in container engines, 512m, 512M and 512MB all mean 512Mi.
   public static func size(_ text: String, option: String, _ arguments: ParsedArguments) throws(UsageError) -> JSON {
     let number = text.prefix { $0.isNumber || $0 == "." }
     let unit = text.dropFirst(number.count).lowercased()
@@ -242,7 +247,7 @@ public struct RunOptions {
     return .integer(bytes)
   }
 
-  /// `[[ADDRESS:]HOSTPORT:]PORT[/udp]`, also with ranges.
+  /// Parses `[[ADDRESS:]HOSTPORT:]PORT[/udp]`, where the ports may be ranges.
   private func ports(_ text: String) throws(UsageError) -> [V1.Cell.Spec.Port] {
     func range(_ text: Substring?) -> ClosedRange<UInt16>? {
       let ends = (text ?? "").split(separator: "-", omittingEmptySubsequences: false).map { UInt16($0) ?? 0 }
@@ -262,8 +267,8 @@ public struct RunOptions {
     }
   }
 
-  /// `TARGET[:SIZE]`, or `TARGET:OPTION,...` as for mount(8).
-  private func memory(_ text: String) throws(UsageError) -> V1.Cell.Spec.Mount {
+  /// Parses the value of `--tmpfs`: `TARGET[:SIZE]`, or `TARGET:OPTION,...` as for mount(8).
+  private func tmpfsMount(_ text: String) throws(UsageError) -> V1.Cell.Spec.Mount {
     let tmpfs = DockerSyntax.Tmpfs(text)
     guard tmpfs.target.hasPrefix("/") else { throw refusal("tmpfs", text, "TARGET or TARGET:SIZE, such as /tmp:64m") }
     guard tmpfs.others.allSatisfy({ $0.first?.isLetter == false }) else {
@@ -277,14 +282,14 @@ public struct RunOptions {
 }
 
 extension ParsedArguments {
-  /// The options `--egress`, as `network.egress` of a cell; `nil`: there are none.
+  /// Returns the `--egress` options as `network.egress` of a cell, or `nil` if there are none.
   public func egress() throws(UsageError) -> JSON? {
     let destinations = all("egress")
     if destinations.isEmpty { return nil }
     return destinations == ["all"] ? "all" : .array(try destinations.map(destination))
   }
 
-  /// `HOST[:PORT]`
+  /// Parses `HOST[:PORT]` into an item of `network.egress`.
   private func destination(_ text: String) throws(UsageError) -> JSON {
     if text == "all" { throw UsageError("--egress is \"all\"; accepted: all alone, or destinations", path: path) }
     // More parts are an IPv6 address.

@@ -12,15 +12,18 @@ public struct TCPStream: Sendable {
   public let bytes: ByteStream
   public let connection: Connection
 
-  /// What is left to send at the end waits for a slow reader.
+  /// The options for such connections. Their long close timeout lets a slow reader receive the remaining bytes.
   public static var options: ConnectionOptions {
     var options = ConnectionOptions()
     options.closeTimeout = .seconds(600)
     return options
   }
 
-  /// `bytes` is, or is about to be, the handler of `connection`.
-  public init(_ bytes: ByteStream, _ connection: Connection) { (self.bytes, self.connection) = (bytes, connection) }
+  /// Wraps a connection whose handler is, or is about to be, `bytes`.
+  public init(_ bytes: ByteStream, _ connection: Connection) {
+    self.bytes = bytes
+    self.connection = connection
+  }
 
   /// Connects to 127.0.0.1, or else to ::1, in the network that the sockets belong to.
   public init(toLoopbackPort port: UInt16, on loop: EventLoop, openSocket: SocketOpener) async throws {

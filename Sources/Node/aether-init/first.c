@@ -27,7 +27,8 @@ struct process *first_process(void) {
   return NULL;
 }
 
-// The descriptor is never closed, because removing a mount waits for an RCU grace period, which takes milliseconds on a
+// Returns a private mount of proc for the supervisor's pid namespace. The descriptor is never closed, because removing
+// a mount waits for an RCU grace period, which takes milliseconds on a busy node.
 // busy node.
 int own_proc(void) {
   static int proc = -1;

@@ -33,6 +33,7 @@ static uint32_t flow_count;  // slots that have ever been used
 static char datagram[65536];
 static size_t kept_bytes;
 
+// Frees the datagrams that a flow has kept for its next attempt.
 static void forget_first(struct flow *flow) {
   while (flow->first) {
     struct kept *kept = flow->first;
@@ -42,6 +43,7 @@ static void forget_first(struct flow *flow) {
   }
 }
 
+// Keeps a copy of the first `count` bytes of `datagram` for the flow's next attempt, unless a limit is reached.
 static void keep_datagram(struct flow *flow, size_t count) {
   struct kept **end = &flow->first;
   int kept_count = 0;
@@ -63,7 +65,7 @@ void end_flows(const struct port *port) {
     if (flows[slot].port == port) end_flow(&flows[slot]);
 }
 
-// Makes the next attempts, or ends the flow.
+// Opens the flow's socket in the cell with the next attempt that works. If none is left, ends the flow and returns 0.
 static int open_flow(struct flow *flow) {
   union address client;
   memcpy(&client, flow->way.peer, sizeof client);
@@ -86,6 +88,8 @@ static void send_to_server(const struct flow *flow, const char *bytes, size_t co
   sendto(flow->fd, bytes, count, MSG_NOSIGNAL, &flow->server.any, sizeof flow->server);
 }
 
+// Returns a client's flow, or NULL if none can be opened. It ends idle flows on the way, and the least recently used
+// one if the table is full.
 static struct flow *find_flow(const struct port *port, const struct clinux_way *way, uint64_t now) {
   struct flow *oldest = flows;
   for (struct flow *flow = flows; flow < flows + flow_count; flow++) {
@@ -99,6 +103,7 @@ static struct flow *find_flow(const struct port *port, const struct clinux_way *
   return open_flow(oldest) ? oldest : NULL;
 }
 
+// Forwards one datagram from a client of the port into the cell. Returns 0 if none was waiting.
 int receive_datagram(const struct port *port) {
   struct clinux_way way;
   ssize_t count = clinux_receive_datagram(port->fd, datagram, sizeof datagram, &way);
@@ -112,6 +117,7 @@ int receive_datagram(const struct port *port) {
   return 1;
 }
 
+// Forwards one reply from the cell to a flow's client. After a refusal it makes the next attempt instead.
 void handle_flow(uint32_t slot) {
   struct flow *flow = &flows[slot];
   if (!flow->port) return;

@@ -1,9 +1,8 @@
 // Makes the dynamic linker of a cell find the libraries of a driver, which were mounted into its root.
 //
 // The options of the step are VERSION:DIRECTORY:..., where VERSION is the major version of NVIDIA's driver, or 0.
-// ldconfig
-// parses files of the image, so it runs inside the cell and with no more privileges than user 0 has there. The node's
-// ldconfig is used, which is linked statically, since not every image has one.
+// ldconfig parses files of the image, so it runs inside the cell and with no more privileges than user 0 has there. The
+// node's ldconfig is used, which is linked statically, since not every image has one.
 #include "root.h"
 
 #include <dirent.h>

@@ -17,7 +17,8 @@ int watch_events(int operation, int fd, uint32_t events, uint32_t slot, uint32_t
   return epoll_ctl(cell.epoll, operation, fd, &event);
 }
 
-// The kernel wakes the first supervisor that waits at a socket. One that registers again goes to the end of that queue.
+// Registers a port with epoll again, or leaves it unregistered while the cell takes no clients. The kernel wakes the
+// first supervisor that waits at a socket, and one that registers again goes to the end of that queue.
 static void listen_again(uint32_t slot) {
   struct port *port = ports[slot];
   if (!port) return;
@@ -51,6 +52,7 @@ void set_serving(int is_serving) {
     }
 }
 
+// Publishes a port with the request's listening socket, or updates the port that has its id. Returns NULL on failure.
 struct port *publish(const struct ai_small *request, struct failure *failure) {
   uint32_t slot = AI_PORTS_MAX;
   for (uint32_t i = AI_PORTS_MAX; i-- > 0;) {
@@ -84,6 +86,7 @@ struct port *publish(const struct ai_small *request, struct failure *failure) {
   return port;
 }
 
+// Closes the ports that have not been published again since the last call, with their connections and flows.
 void keep_wanted_ports(void) {
   for (uint32_t slot = 0; slot < AI_PORTS_MAX; slot++) {
     struct port *port = ports[slot];

@@ -4,7 +4,7 @@ import Crypto
 import Glibc
 import System
 
-/// Which layers overlayfs stacks for an image.
+/// The layers that overlayfs stacks for an image.
 ///
 /// Each layer is unpacked by itself, and shared by all images that have it. What depends on the layers below goes into an
 /// additional layer on top:
@@ -14,15 +14,17 @@ import System
 ///   `/tmp`. The additional layer has such folders as the layers below describe them.
 /// - It has the hard links to files of lower layers.
 struct LayerStack: Sendable {
-  /// Names, topmost first.
+  /// The names of the layers, topmost first.
   private(set) var layers: [String]
-  /// The additional layer, and where it is until it is put in place.
+  /// The additional layer and its temporary folder, if it was newly written.
   private(set) var added: (name: String, folder: String, contents: LayerContents)?
 
+  /// Selects the visible layers, and writes the additional layer to a temporary folder if it is needed and missing.
+  ///
   /// - Parameters:
-  ///   - names: of the layers, the lowest first.
-  ///   - known: what is known of each.
-  ///   - keep: whether the additional layer exists already, which must then stay.
+  ///   - names: The names of the image's layers, lowest first.
+  ///   - known: The catalog that describes the layers.
+  ///   - keep: Returns whether the additional layer with this name exists already, and if so protects it from removal.
   init(_ names: [String], _ known: ImageCatalog, in store: StoreFolder, keep: (String) -> Bool) throws(ImageError) {
     let merged = MergedLayers(names[...], known, in: store)
     layers = merged.layers
@@ -51,6 +53,7 @@ struct LayerStack: Sendable {
     layers.insert(name, at: 0)
   }
 
+  /// Creates the folders and hard links of the additional layer in `temporary`.
   private static func write(
     _ folders: [(TreePath, FileAttributes)], _ links: [LowerLinks.Link], to temporary: String, _ merged: MergedLayers
   ) throws(SystemError) -> LayerContents {
@@ -84,7 +87,7 @@ struct LayerStack: Sendable {
 /// Finds folders that the layers of an image would show with other attributes than they should have.
 private struct FolderMerge {
   private let merged: MergedLayers
-  /// Of each layer, the folders that its archive did not describe.
+  /// For each layer, the folders that its archive did not describe.
   private var implied: [Set<TreePath>] = []
 
   init(_ merged: MergedLayers) throws(SystemError) {
@@ -92,32 +95,38 @@ private struct FolderMerge {
     for layer in merged.layers { implied.append(Set(try merged.list(LayerWriter.impliedName, of: layer))) }
   }
 
-  /// The folders that need an additional layer, and those above them, from the top down.
+  /// Returns the folders that the additional layer needs, and their parents, from the top down.
   ///
-  /// - Parameter files: what else that layer has.
+  /// - Parameter files: The other entries of that layer, whose parent folders it needs too.
   func changed(besides files: [TreePath]) throws(SystemError) -> [(TreePath, FileAttributes)] {
     // Something must be mounted, also for an image without layers.
     if merged.layers.isEmpty { return [(.top, FileAttributes(mode: 0o755))] }
     var needed: Set<TreePath> = []
-    for path in Set(files.map(\.parent)).union(try misdescribed()) { needed.formUnion(path.lineage + [.top]) }
+    for path in Set(files.map(\.parent)).union(try foldersWithWrongAttributes()) {
+      needed.formUnion(path.lineage + [.top])
+    }
     var folders: [(TreePath, FileAttributes)] = []
     for path in needed.sorted(by: {
       $0.depth < $1.depth || ($0.depth == $1.depth && $0.bytes.lexicographicallyPrecedes($1.bytes))
     }) {
       let parts = try merged.parts(of: path)
-      if let layer = describing(path, parts) ?? parts.first { folders.append((path, try attributes(of: path, layer))) }
+      if let layer = describingLayer(path, parts) ?? parts.first {
+        folders.append((path, try attributes(of: path, layer)))
+      }
     }
     return folders
   }
 
-  private func misdescribed() throws(SystemError) -> [TreePath] {
+  /// Returns the folders whose visible mode, owner or extended attributes differ from those that an archive describes.
+  private func foldersWithWrongAttributes() throws(SystemError) -> [TreePath] {
     var found: [TreePath] = []
     for path in implied.reduce(Set(), { $0.union($1) }) {
       let parts = try merged.parts(of: path)
-      // An image that needs more was made for that, and has to do with plain folders.
+      // An image that needs more lookups was crafted to do so. Its folders keep their default attributes.
       guard merged.lookUpCount < Limits.lookUpsMax else { return [] }
-      guard let shown = parts.first, let described = describing(path, parts), shown != described else { continue }
-      let (present, wanted) = (try attributes(of: path, shown), try attributes(of: path, described))
+      guard let shown = parts.first, let described = describingLayer(path, parts), shown != described else { continue }
+      let present = try attributes(of: path, shown)
+      let wanted = try attributes(of: path, described)
       if present.mode != wanted.mode || present.user != wanted.user || present.group != wanted.group
         || present.extended != wanted.extended
       {
@@ -127,8 +136,8 @@ private struct FolderMerge {
     return found
   }
 
-  /// The topmost layer whose archive describes the folder.
-  private func describing(_ path: TreePath, _ parts: [Int]) -> Int? { parts.first { !implied[$0].contains(path) } }
+  /// Returns the index of the topmost layer among `parts` whose archive describes the folder.
+  private func describingLayer(_ path: TreePath, _ parts: [Int]) -> Int? { parts.first { !implied[$0].contains(path) } }
 
   private func attributes(of path: TreePath, _ layer: Int) throws(SystemError) -> FileAttributes {
     var attributes = try FileAttributes(of: try merged.tree(merged.layers[layer]).open(path))

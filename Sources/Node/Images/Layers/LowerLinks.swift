@@ -67,6 +67,7 @@ struct LowerLinks {
     return (layer, path)
   }
 
+  /// Returns the topmost layer with an entry at a path. It throws once the limit of depth or of lookups is exceeded.
   private func find(_ path: TreePath, in layers: MergedLayers) throws(ImageError) -> (
     layer: String, kind: FileTree.Kind
   )? {

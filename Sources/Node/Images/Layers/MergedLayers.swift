@@ -26,6 +26,7 @@ final class MergedLayers {
     parts[.top] = Array(layers.indices)
   }
 
+  /// Opens the files of a layer, and counts that in ``lookUpCount``.
   func tree(_ layer: String) throws(SystemError) -> FileTree {
     lookUpCount += 1
     return try FileTree(store.files(of: layer))

@@ -53,6 +53,7 @@ struct UnpackJob: Codable, Sendable {
   /// Whether the unpacker must reserve space under the owner's quota before it writes.
   let isMetered: Bool
 
+  /// Reads the archive from ``input`` and unpacks it. It blocks.
   fileprivate func run(_ daemon: Channel) throws(ImageError) -> LoadedArchive {
     let buffer = UnsafeMutableRawBufferPointer.allocate(byteCount: BytePipe.bufferSize, alignment: 4096)
     defer { buffer.deallocate() }

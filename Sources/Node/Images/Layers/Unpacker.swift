@@ -59,6 +59,7 @@ struct Unpacker: Sendable {
     }
   }
 
+  /// Waits for the unpacker's answer, which is not validated yet.
   private func result() throws(ImageError) -> LoadedArchive {
     let outcome: UnpackJob.Answer
     do { outcome = try answer.wait() } catch { throw ImageError(.unavailable, "unpacking failed: \(error)") }

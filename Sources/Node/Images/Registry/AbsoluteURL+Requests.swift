@@ -16,7 +16,7 @@ extension AbsoluteURL {
 }
 
 extension HostAndPort {
-  /// Whether the host is this machine by its name alone.
+  /// Whether the host is `localhost` or a loopback address. No name is resolved.
   var isLoopback: Bool {
     if isBracketed { return host == "::1" && (portSuffix.isEmpty || portSuffix.hasPrefix(":")) }
     let numbers = host.split(separator: ".", omittingEmptySubsequences: false).map { UInt8($0) }

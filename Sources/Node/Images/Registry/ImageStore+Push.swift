@@ -52,6 +52,7 @@ extension ImageStore {
     func advance(to position: Int) -> Int { max(0, position - bytes.max(position, ordering: .relaxed).oldValue) }
   }
 
+  /// Uploads one layer unless the registry has it, and caches its digests and size.
   private func push(
     layer name: String, _ source: @escaping PackedLayer.Source, _ repository: Repository, _ tally: ProgressTally
   ) async throws(ImageError) -> PackedLayer {

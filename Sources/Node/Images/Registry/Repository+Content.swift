@@ -4,7 +4,7 @@ import JSON
 extension Repository {
   private static let manifestHeaders: HTTPClient.Headers = ["Accept": Manifest.mediaTypes.joined(separator: ", ")]
 
-  /// The digest that a tag has now, without the manifest; `nil` if the registry does not tell.
+  /// Returns the current digest of a tag without fetching the manifest, or `nil` if the registry does not tell.
   func digest(of tag: String) async throws(ImageError) -> String? {
     do throws(ImageError) {
       return try await retrying { () throws(Fault) in
@@ -18,7 +18,9 @@ extension Repository {
     }
   }
 
-  /// - Parameter reference: a tag or a digest, which is verified.
+  /// Fetches a manifest, and returns it with its digest.
+  ///
+  /// - Parameter reference: A tag, or a digest that the manifest is verified against.
   func manifest(_ reference: String) async throws(ImageError) -> (bytes: [UInt8], digest: String) {
     let bytes = try await read(
       "manifests/\(reference)", "manifest", sizeMax: Limits.manifestBytesMax, headers: Self.manifestHeaders)
@@ -29,7 +31,7 @@ extension Repository {
     return (bytes, digest)
   }
 
-  /// A small part of an image, verified.
+  /// Fetches a small blob, such as an image's configuration, and verifies its digest.
   func document(_ descriptor: Descriptor) async throws(ImageError) -> [UInt8] {
     let bytes = try await read("blobs/\(descriptor.digest)", "configuration", sizeMax: Limits.configurationBytesMax)
     guard JSON.digest(bytes) == descriptor.digest else {
@@ -38,6 +40,9 @@ extension Repository {
     return bytes
   }
 
+  /// Fetches a path of the repository into memory, with retries.
+  ///
+  /// - Parameter part: What is fetched, for error messages.
   private func read(
     _ target: String, _ part: String, sizeMax: Int, headers: HTTPClient.Headers = [:]
   ) async throws(ImageError) -> [UInt8] {
@@ -50,9 +55,9 @@ extension Repository {
     }
   }
 
-  /// Downloads a part of an image piece by piece. After a broken connection it goes on where it was.
+  /// Downloads a blob piece by piece, and resumes after a broken connection.
   ///
-  /// - Parameter receive: is not called for more than the size that the manifest states.
+  /// - Parameter receive: Receives each piece, but no more bytes in total than the manifest states.
   func download(
     _ descriptor: Descriptor, _ receive: (ArraySlice<UInt8>) async throws(ImageError) -> Void
   ) async throws(ImageError) {

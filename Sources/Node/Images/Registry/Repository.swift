@@ -6,7 +6,7 @@ import Synchronization
 /// A repository in a registry or in a mirror of one
 /// (https://github.com/opencontainers/distribution-spec/blob/main/spec.md).
 final class Repository: Sendable {
-  /// Where it is, for messages.
+  /// The registry and the path, for use in messages.
   let name: String
   let path: String
   /// Whether tokens are requested for writing as well.
@@ -27,7 +27,7 @@ final class Repository: Sendable {
 
   private static let redirectsMax = 5
 
-  /// - Parameter mirror: as in ``PullOptions/mirrors``; `nil`: the registry itself.
+  /// - Parameter mirror: A mirror as in ``PullOptions/mirrors``, or `nil` for the registry itself.
   init(
     _ reference: ImageReference, mirror: String? = nil, isForPush: Bool = false, options: PullOptions,
     client: HTTPClient
@@ -42,13 +42,14 @@ final class Repository: Sendable {
     let isTrusted = options.allowsPlainLoopback || mirror != nil || options.registries.contains(registry)
     scope = Dialer.Scope(
       isTrusted ? .node : .privateNetwork, beyond: "an entry in images.registries of the daemon's configuration")
+    let mayUsePlainLoopback = options.allowsPlainLoopback || mirror != nil
     let isPlain =
       options.plainHTTP.contains(registry)
-      || ((options.allowsPlainLoopback || mirror != nil) && HostAndPort(registry).isLoopback
-        && options.authority == nil)
+      || (mayUsePlainLoopback && HostAndPort(registry).isLoopback && options.authority == nil)
     state = Mutex(State(scheme: isPlain ? "http" : "https"))
   }
 
+  /// The base URL of the registry, with the scheme that is currently in use.
   var origin: AbsoluteURL {
     let host = registry == ImageReference.standardRegistry ? "registry-1.docker.io" : registry
     let scheme = state.withLock(\.scheme)
@@ -60,6 +61,7 @@ final class Repository: Sendable {
   /// Whether a request has succeeded, which shows that the name is right.
   var hasServed: Bool { state.withLock(\.hasServed) }
 
+  /// Returns the URL of a path below the repository, such as `manifests/latest`.
   func address(_ target: String) -> AbsoluteURL {
     AbsoluteURL(requestURL: "/v2/\(path)/\(target)", relativeTo: origin) ?? origin
   }
@@ -84,7 +86,7 @@ final class Repository: Sendable {
       do throws(HTTPClientError) {
         response = try await exchange(method, address, headers, body)
       } catch {
-        guard isOwn, usesTLS(instead: address) else { throw Fault(error) }
+        guard isOwn, switchToTLS(after: address) else { throw Fault(error) }
         address = AbsoluteURL(requestURL: address.requestTarget, relativeTo: origin) ?? origin
         continue
       }
@@ -102,7 +104,7 @@ final class Repository: Sendable {
           throw Fault(ImageError(.unavailable, "\(address.authority) redirects more than \(Self.redirectsMax) times"))
         }
         address = try location(in: response, from: address)
-      case 400 where isOwn && usesTLS(instead: address):
+      case 400 where isOwn && switchToTLS(after: address):
         address = AbsoluteURL(requestURL: address.requestTarget, relativeTo: origin) ?? origin
       case 401 where isOwn && !hasLoggedIn:
         let authorization = try await logIn(response.headers.all("WWW-Authenticate"))
@@ -113,7 +115,8 @@ final class Repository: Sendable {
     }
   }
 
-  /// Where a response sends the client, which may be relative to the address that gave it.
+  /// Returns the URL in a response's `Location` header, resolved against `address`. It refuses a change from HTTPS to
+  /// HTTP.
   func location(in response: HTTPClient.Response, from address: AbsoluteURL) throws(Fault) -> AbsoluteURL {
     guard let text = response.headers["Location"], let next = AbsoluteURL(requestURL: text, relativeTo: address) else {
       throw Fault(ImageError(.unavailable, "\(address.authority) redirects to an address that is not allowed"))
@@ -124,9 +127,11 @@ final class Repository: Sendable {
     return next
   }
 
-  /// On loopback, registries are tried without TLS first: a server without it may wait for the end of a TLS greeting for
-  /// ever, while one with TLS answers at once.
-  private func usesTLS(instead address: AbsoluteURL) -> Bool {
+  /// Switches to HTTPS after a plain request to `address` has failed, and returns whether it did.
+  ///
+  /// On loopback, registries are tried without TLS first: a server without it may wait forever for the end of a TLS
+  /// greeting, while one with TLS answers at once.
+  private func switchToTLS(after address: AbsoluteURL) -> Bool {
     state.withLock { state in
       guard address.scheme == "http", !options.plainHTTP.contains(registry), !state.hasAnswered else { return false }
       state.scheme = "https"
@@ -134,7 +139,7 @@ final class Repository: Sendable {
     }
   }
 
-  /// One request to any server, as far as the daemon's outbound policy allows it.
+  /// Sends one request to any server that the daemon's outbound policy allows, without a login or redirects.
   func exchange(
     _ method: String, _ address: AbsoluteURL, _ headers: HTTPClient.Headers, _ body: HTTPClient.RequestBody
   ) async throws(HTTPClientError) -> HTTPClient.Response {

@@ -7,6 +7,7 @@ import System
 
 /// A folder of `RUN --mount=type=cache`, which is not deleted while this object lives.
 public final class CacheFolder: Sendable {
+  /// The cache folder that a build step asks for. Each combination of ID, mode, user and group has its own folder.
   public struct Request: Sendable {
     let name: String
     let isExclusive: Bool
@@ -23,10 +24,11 @@ public final class CacheFolder: Sendable {
     }
   }
 
-  /// What is mounted. The lock is on the folder above, which a step cannot reach.
+  /// The folder to mount. The lock is on its parent, which a step cannot reach.
   public let path: String
   private let lock: FileDescriptor
-  /// Told of the release, once the step has all of its folders. Until then, no other step has seen the lock.
+  /// The monitor to notify when the lock is released. It is set once the step has all of its folders; until then, no
+  /// other step has seen the lock.
   fileprivate let waiters = Mutex<Monitor<Void>?>(nil)
 
   fileprivate init(path: String, lock: consuming FileDescriptor) {
@@ -43,7 +45,9 @@ public final class CacheFolder: Sendable {
 
 extension ImageStore {
   private var caches: String { "\(store.folder.path)/caches" }
+  /// Returns the SHA-256 digest of a text in hexadecimal, for use as the name of a folder.
   private func digits(_ text: String) -> String { Hex.encode(Digest.sha256(text.utf8)) }
+  /// Returns the directory that holds the cache folders of an owner.
   func cacheFolders(of owner: String) -> String { "\(caches)/\(digits(owner))" }
 
   /// Finds or creates folders, in which each owner has their own files. Locks all at once or none, so that two steps
@@ -66,13 +70,14 @@ extension ImageStore {
     return try await cacheLocks.when(attempt)
   }
 
-  /// - Returns: `nil` while another step excludes this one.
+  /// Creates a cache folder if needed, and locks it. Returns `nil` while another step excludes this one.
   private func cacheFolder(_ wanted: CacheFolder.Request, owner: String) throws(ImageError) -> CacheFolder? {
     let folder = "\(cacheFolders(of: owner))/\(digits(wanted.name))"
     return try withDisk { () throws(SystemError) in
       try Files.makeDirectories(folder, mode: 0o700)
       let lock = try FileDescriptor.directory(folder)
-      var (locked, present) = (stat(), stat())
+      var locked = stat()
+      var present = stat()
       // It may have been moved away for deletion meanwhile.
       guard flock(lock.raw, (wanted.isExclusive ? LOCK_EX : LOCK_SH) | LOCK_NB) == 0, fstat(lock.raw, &locked) == 0,
         stat(folder, &present) == 0, locked.st_ino == present.st_ino
@@ -88,12 +93,12 @@ extension ImageStore {
     }
   }
 
-  /// Deletes such folders, except those in use.
+  /// Deletes cache folders, except those in use.
   ///
   /// - Parameters:
-  ///   - owner: `nil`: of all.
-  ///   - keeps: is asked for each, the last used first, on a thread that may wait.
-  /// - Returns: whether it has deleted any.
+  ///   - owner: The owner of the folders, or `nil` for all owners.
+  ///   - keeps: Returns whether to keep a folder. It is called for the most recently used first, and may block.
+  /// - Returns: Whether any folder was deleted.
   @discardableResult
   public func removeCacheFolders(owner: String?, keeps: @escaping @Sendable (String) -> Bool = { _ in false }) async
     -> Bool

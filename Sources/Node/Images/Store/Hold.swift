@@ -6,11 +6,11 @@ import Model
 import Records
 import System
 
-/// That somebody needs an image. Each is a file in the store.
+/// A record that a holder, such as a cell, needs an image. Each is a file in the store.
 struct Hold: Sendable, Hashable {
   var holder: ExactString
   var owner: ExactString
-  /// Of the image.
+  /// The digest of the image.
   var digest: String
 
   fileprivate static let recordKind = "aether-image-holder"
@@ -33,7 +33,7 @@ struct Hold: Sendable, Hashable {
   }
 }
 
-/// All holds, of which there is one for every cell. None of its lookups goes through them all.
+/// All holds, indexed by holder and by image. There is one for every cell, so no lookup scans them all.
 struct Holds: Sendable {
   private var byHolder: [ExactString: Set<Hold>] = [:]
   private var byImage: [ImageCatalog.Key: Set<ExactString>] = [:]
@@ -63,7 +63,9 @@ struct Holds: Sendable {
 extension StoreFolder {
   private func file(of hold: Hold) -> String { "\(holders)/\(Hex.encode(Digest.sha256(hold.record.bytes())))" }
 
-  /// - Parameter isDurable: otherwise it outlives a killed daemon, but perhaps not a power cut.
+  /// Writes the file of a hold.
+  ///
+  /// - Parameter isDurable: Whether it must survive a power cut. It survives a killed daemon in any case.
   func add(_ hold: Hold, isDurable: Bool = false) throws(SystemError) {
     try Files.replace(
       file(of: hold), with: CheckedDocument.encode(Hold.recordKind, hold.record), mode: 0o600, durable: isDurable)
@@ -71,7 +73,7 @@ extension StoreFolder {
 
   func remove(_ hold: Hold) { unlink(file(of: hold)) }
 
-  /// Those of the last run. Files that were not finished are removed.
+  /// Reads the holds that the daemon's last run has left, and deletes incomplete files.
   func holds() throws(SystemError) -> Holds {
     var holds = Holds()
     for name in try Files.names(in: holders) {

@@ -4,16 +4,18 @@ import Records
 
 /// The catalog as JSON. Configurations, which can be large, have files of their own.
 extension ImageCatalog {
-  /// No limit of its own.
+  /// The maximum length of a list that is decoded. The catalog sets no limit of its own.
   private static let countMax = Int.max
 
-  /// - Parameter generation: `nil`: no file of changes belongs to it.
+  /// Encodes the full catalog.
+  ///
+  /// - Parameter generation: The generation of the base, or `nil` if no file of changes belongs to it.
   func encode(generation: Int?, revision: Int) -> [UInt8] {
     let images = imageEntries.values.flatMap { $0.values.map(\.bytes) }
     return Self.body(generation, revision, images, layerEntries.values.map(\.bytes), last: "steps", stepEntry.bytes)
   }
 
-  /// The steps of builds are not among them.
+  /// Encodes the images and layers that differ from the base. Cached build steps are not included.
   func encodeChanges(generation: Int, revision: Int) -> [UInt8] {
     let images = changes.images.compactMap { imageEntries[$0.owner]?[$0.digest]?.bytes }
     let keys = JSON.array(changes.images.map { ["owner": .string($0.owner.text), "digest": .string($0.digest)] })
@@ -22,6 +24,7 @@ extension ImageCatalog {
       keys.bytes())
   }
 
+  /// Joins encoded images and layers into a JSON object, whose last member is `name` with the encoded value `last`.
   private static func body(
     _ generation: Int?, _ revision: Int, _ images: [[UInt8]], _ layers: [[UInt8]], last name: String, _ last: [UInt8]
   ) -> [UInt8] {
@@ -43,11 +46,13 @@ extension ImageCatalog {
     return body
   }
 
+  /// Decodes a catalog and applies its changes.
+  ///
   /// - Parameters:
-  ///   - changes: since `record` was written.
-  ///   - layersPresent: names of the layers on the disk; others are forgotten, with the images that need them.
-  ///   - configuration: finds a configuration by its digest.
-  /// - Returns: also the names of lost images.
+  ///   - changes: The changes since `record` was written.
+  ///   - layersPresent: The names of the layers on the disk. Others are dropped, with the images that need them.
+  ///   - configuration: Returns the configuration with a digest.
+  /// - Returns: The catalog, and the names of the images that were dropped for lack of a layer or configuration.
   static func decode(
     _ record: RecordReader, changes: RecordReader?, layersPresent: Set<String>,
     configuration: (String) -> ImageConfiguration?
@@ -63,7 +68,8 @@ extension ImageCatalog {
     for image in try record.readers("images", countMax: countMax) where !replaced.contains(try key(image)) {
       images.append(image)
     }
-    var (catalog, lost) = (ImageCatalog(), [String]())
+    var catalog = ImageCatalog()
+    var lost: [String] = []
     for layer in try record.readers("layers", countMax: countMax) + changed("layers") {
       let name = try layer.text("name")
       guard layersPresent.contains(name) else { continue }

@@ -5,7 +5,7 @@ import Model
 /// The images of all owners, and the layers on the disk. A value without I/O.
 struct ImageCatalog: Sendable, Equatable {
   struct Image: Sendable, Equatable {
-    /// Of the manifest.
+    /// The digest of the manifest.
     var digest: String
     /// Whole references, each with the digest that the registry gave for it: that of an index or of the manifest.
     var names: [String: String] = [:]
@@ -24,7 +24,7 @@ struct ImageCatalog: Sendable, Equatable {
     var diskBytes: Int { byteCount + entryCount * Limits.entryBytes }
   }
 
-  /// A value with its part of the index, so that a change encodes and copies only itself.
+  /// A value together with its encoded JSON, so that a change encodes and copies only what has changed.
   final class Entry<Value: Sendable & Equatable>: Sendable, Equatable {
     let value: Value
     let bytes: [UInt8]
@@ -42,7 +42,7 @@ struct ImageCatalog: Sendable, Equatable {
     var digest: String
   }
 
-  /// What differs from the index.
+  /// The parts of the catalog that differ from the index on the disk.
   struct Changes: Sendable, Equatable {
     var images: Set<Key> = []
     var layers: Set<String> = []
@@ -50,22 +50,22 @@ struct ImageCatalog: Sendable, Equatable {
   }
 
   var changes = Changes()
-  /// By owner and digest. Whoever looks for an image sees those of one owner only.
+  /// The images, by owner and digest. A lookup sees only the images of one owner.
   private(set) var imageEntries: [ExactString: [String: Entry<Image>]] = [:]
-  /// By owner and whole reference.
+  /// The digests of images, by owner and full reference.
   private var names: [ExactString: [String: String]] = [:]
-  /// By name of their folder.
+  /// The layers, by the name of their folder.
   private(set) var layerEntries: [String: Entry<Layer>] = [:]
   private(set) var stepEntry = Entry(StepCache(), [])
-  /// How many images need each.
-  private var layerUses = Uses()
-  private var configurationUses = Uses()
+  /// The number of images that use each layer and each configuration.
+  private var layerUses = ReferenceCounts()
+  private var configurationUses = ReferenceCounts()
 
-  private struct Uses: Equatable {
+  private struct ReferenceCounts: Equatable {
     private(set) var counts: [String: Int] = [:]
     var unused: Set<String> = []
 
-    mutating func count(_ name: String, _ change: Int) {
+    mutating func adjust(_ name: String, _ change: Int) {
       let count = counts[name, default: 0] + change
       counts[name] = count > 0 ? count : nil
       if count > 0 { unused.remove(name) } else { unused.insert(name) }
@@ -82,7 +82,7 @@ struct ImageCatalog: Sendable, Equatable {
 
   var owners: [ExactString] { Array(imageEntries.keys) }
   var layers: [Layer] { layerEntries.values.map(\.value) }
-  /// The digests of those that images need.
+  /// The digests of the configurations that images use.
   var configurations: Set<String> { Set(configurationUses.counts.keys) }
 
   func images(of owner: ExactString) -> [Image] { imageEntries[owner]?.values.map(\.value) ?? [] }
@@ -92,8 +92,8 @@ struct ImageCatalog: Sendable, Equatable {
     set {
       for (image, change) in [(newValue, 1), (self[owner, digest], -1)] {
         guard let image else { continue }
-        for layer in image.layers { layerUses.count(layer, change) }
-        configurationUses.count(image.configurationDigest, change)
+        for layer in image.layers { layerUses.adjust(layer, change) }
+        configurationUses.adjust(image.configurationDigest, change)
       }
       changes.images.insert(Key(owner: owner, digest: digest))
       imageEntries[owner, default: [:]][digest] = newValue.map { Entry($0, $0.json(owner: owner)) }
@@ -104,7 +104,9 @@ struct ImageCatalog: Sendable, Equatable {
 
   // MARK: Find
 
-  /// - Parameter text: a name, a digest, or the start of one that fits no other image.
+  /// Returns an owner's image, or throws if there is none.
+  ///
+  /// - Parameter text: A name, a digest, or a prefix that matches the digest of only one image.
   func image(_ text: String, owner: ExactString) throws(ImageError) -> Image {
     if let image = self[owner, text] { return image }
     let reference = try? ImageReference(text)
@@ -123,11 +125,11 @@ struct ImageCatalog: Sendable, Equatable {
     throw ImageError(.notFound, "there is no image \(String(showing: text.utf8)); pull or load it first")
   }
 
-  /// Digits that tell digests apart in practice.
+  /// The minimum number of digits in a prefix of a digest, which tells digests apart in practice.
   private static let prefixMin = 4
 
-  /// Whether an owner has an image with this layer. Without that he has to show that he has its contents: digests of
-  /// somebody else's layers are no secret.
+  /// Returns whether an owner has an image with this layer. Other owners must prove that they have its contents, since
+  /// the digests of layers are not secret.
   func hasLayer(_ layer: String, owner: ExactString) -> Bool {
     guard layerUses.counts[layer] != nil else { return false }
     return imageEntries[owner]?.values.contains { $0.value.layers.contains(layer) } ?? false
@@ -135,7 +137,7 @@ struct ImageCatalog: Sendable, Equatable {
 
   // MARK: Change
 
-  /// Adds an image, or names to one that is there. The names are taken from other images.
+  /// Adds an image, or adds names to an existing one. The names are removed from any other image.
   mutating func add(_ image: Image, owner: ExactString) {
     for name in image.names.keys {
       if let other = names[owner]?[name] { self[owner, other]?.names[name] = nil }
@@ -151,11 +153,11 @@ struct ImageCatalog: Sendable, Equatable {
 
   mutating func add(_ layer: Layer, as name: String) {
     layerEntries[name] = Entry(layer, layer.json(name: name))
-    layerUses.count(name, 0)
+    layerUses.adjust(name, 0)
     changes.layers.insert(name)
   }
 
-  /// Takes away a name, or for a digest all names. The image goes with its last name, unless it is held.
+  /// Removes a name, or all names if `text` is a digest. The image is removed with its last name, unless it is held.
   mutating func remove(_ text: String, owner: ExactString, isHeld: (_ digest: String) -> Bool) throws(ImageError) {
     var image = try image(text, owner: owner)
     let name = (try? ImageReference(text))?.description ?? ""
@@ -179,7 +181,7 @@ struct ImageCatalog: Sendable, Equatable {
     return count
   }
 
-  /// Forgets the layers that neither an image nor the cache of builds needs.
+  /// Removes and returns the layers that neither an image nor the build cache needs. Their files are not deleted.
   mutating func removeUnusedLayers(except kept: [String]) -> [(name: String, layer: Layer)] {
     guard !layerUses.unused.isEmpty else { return [] }
     let unused = layerUses.unused.subtracting(kept).subtracting(steps.layers)
@@ -187,6 +189,6 @@ struct ImageCatalog: Sendable, Equatable {
     return unused.compactMap { name in layerEntries.removeValue(forKey: name).map { (name, $0.value) } }
   }
 
-  /// The digests of those that have lost their last image since the last call.
+  /// Returns the digests of the configurations that have lost their last image since the previous call.
   mutating func takeUnusedConfigurations() -> Set<String> { exchange(&configurationUses.unused, with: []) }
 }

@@ -87,6 +87,7 @@ struct ImageIndex {
     try? write(&catalog)
   }
 
+  /// Writes the catalog as the next revision.
   mutating func write(_ catalog: inout ImageCatalog) throws(ImageError) {
     revision += 1
     try store(&catalog)

@@ -4,7 +4,7 @@ import Net
 
 /// A service of a cell that answers at present.
 public struct AnnouncedService: Sendable, Equatable {
-  /// In lower case.
+  /// The name of the service, in lower case.
   public var name: String
   public var port: UInt16
   public var transport: HostPort.Transport
@@ -21,13 +21,15 @@ extension CellNetworks {
   /// A member of a network on any node.
   struct Named {
     var rules: FilterRules.Member
+    /// Whether the member is a replica that is ready for clients.
     var serves: Bool
     var services: [AnnouncedService]
-    /// Its node may be down.
+    /// Whether the member's node may be down.
     var isAway = false
   }
 
-  private enum Meaning {
+  /// How a DNS query is answered: with records of this node, with an error, or by another name server.
+  private enum Resolution {
     case records([NameRecord])
     case missing(String)
     case outside
@@ -36,7 +38,8 @@ extension CellNetworks {
     case refused
   }
 
-  private func meaning(of name: String, for id: String, _ state: State) -> Meaning {
+  /// Decides how to answer the query of the cell `id` for a name.
+  private func resolution(of name: String, for id: String, _ state: State) -> Resolution {
     guard let member = state.members[id] else { return .refused }
     let network = member.rules.network
     switch network.hosts[name] {
@@ -54,7 +57,7 @@ extension CellNetworks {
     }
     if name.hasSuffix(".service"), !network.keys.isEmpty {
       let found = network.keys.map { records(ofService: name, in: $0, state) }.first { !$0.isEmpty }
-      return found.map(Meaning.records) ?? .missing("no cell of this network has a healthy \(name)")
+      return found.map(Resolution.records) ?? .missing("no cell of this network has a healthy \(name)")
     }
     if let address = IPNetwork(reverseName: name),
       let key = network.keys.first(where: { state.declared[$0]?.ranges.contains { $0.contains(address) } == true })
@@ -81,25 +84,28 @@ extension CellNetworks {
     return hasEgress && network.egress == .all ? .outside : .refused
   }
 
-  /// A name, and what is left of it without that of the network. Compose's `shop_default` is the network `shop-default`.
+  /// Returns the name and, if it ends in the network's name, also the name without that suffix. Compose's
+  /// `shop_default` is the network `shop-default`.
   private func spellings(of name: String, in key: NetworkKey) -> [String] {
     let suffix = "." + key.name.lowercased()
     let hasSuffix = name.hasSuffix(suffix) || name.replacing("_", with: "-").hasSuffix(suffix)
     return [name] + (hasSuffix ? [String(name.dropLast(suffix.count))] : [])
   }
 
-  /// In a random order, which spreads the clients.
+  /// Returns the local and remote members of a network whose IDs `select` picks. The order is random, to spread the
+  /// clients.
   private func members(of key: NetworkKey, _ state: State, _ select: (Group) -> [String]) -> [Named] {
-    let near = Set(state.groups[key].map(select) ?? []).compactMap { id in
+    let local = Set(state.groups[key].map(select) ?? []).compactMap { id in
       state.members[id].map {
         Named(rules: $0.rules, serves: state.replicas[id] != nil, services: state.services[id] ?? [])
       }
     }
-    let far = Set(state.remote.groups[key].map(select) ?? []).compactMap { state.remote.members[$0] }
-    return (near + far.filter { !$0.rules.addresses(in: key).isEmpty }).shuffled()
+    let remote = Set(state.remote.groups[key].map(select) ?? []).compactMap { state.remote.members[$0] }
+    return (local + remote.filter { !$0.rules.addresses(in: key).isEmpty }).shuffled()
   }
 
-  /// Single replicas, ready or not. Compose's `my_shop-web.api-1` is the slot `my-shop-web-api-1`.
+  /// Returns the replicas that have this name individually, ready or not. Compose's `my_shop-web.api-1` is the slot
+  /// `my-shop-web-api-1`.
   private func replicas(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
     let names = spellings(of: name, in: key).flatMap { [$0, String($0.map { "_.".contains($0) ? "-" : $0 })] }
     // During a rollout two replicas can have one slot.
@@ -107,7 +113,7 @@ extension CellNetworks {
       .preferring { !$0.isAway }.preferring(\.serves)
   }
 
-  /// The members of a network that a name stands for.
+  /// Returns the members of a network that a name resolves to.
   private func cells(named name: String, in key: NetworkKey, _ state: State) -> [Named] {
     let names = spellings(of: name, in: key)
     let cells = members(of: key, state) { group in names.flatMap { group.names[$0] ?? [] } }
@@ -117,7 +123,9 @@ extension CellNetworks {
     return (ready.isEmpty && state.declared[key] != nil ? cells : ready).preferring { !$0.isAway }
   }
 
-  /// - Parameter name: what it is a replica of; nil while it does not serve.
+  /// Records whether a replica is ready for clients.
+  ///
+  /// - Parameter name: The workload that it is a replica of, or `nil` while it does not serve.
   func announce(replica cell: String, of name: String?) {
     state.withLock { state in
       state.replicas[cell] = name.map(CellNetwork.hostName)
@@ -125,6 +133,7 @@ extension CellNetworks {
     }
   }
 
+  /// Replaces the services that DNS lists for a cell.
   func announce(_ services: [AnnouncedService], of cell: String) {
     state.withLock { state in
       state.services[cell] = services.isEmpty ? nil : services
@@ -132,7 +141,7 @@ extension CellNetworks {
     }
   }
 
-  /// For `NAME.service` and `_NAME._tcp.service` (RFC 2782).
+  /// Returns the address and SRV records for `NAME.service` or `_NAME._tcp.service` (RFC 2782).
   private func records(ofService name: String, in key: NetworkKey, _ state: State) -> [NameRecord] {
     func isAsked(_ service: AnnouncedService) -> Bool {
       name == "\(service.name).service" || name == "_\(service.name)._\(service.transport.rawValue).service"
@@ -146,14 +155,15 @@ extension CellNetworks {
     }
   }
 
-  /// Answers a DNS query of a cell. On the loop for names.
+  /// Answers a DNS query of a cell. If the cell's egress list has the name, it also allows connections to the addresses
+  /// in the answer. It runs on the event loop for DNS.
   func answer(
     _ message: [UInt8], from id: String, overTCP: Bool, on loop: EventLoop
   ) async -> [UInt8] {
     guard let question = NameQuestion(message) else {
       return NameMessage.reply(to: message, nil, .malformed)
     }
-    switch state.withLock({ meaning(of: question.name, for: id, $0) }) {
+    switch state.withLock({ resolution(of: question.name, for: id, $0) }) {
     case .records(let records):
       return NameMessage.reply(
         to: message, question, .success, records: records.filter { $0.type == question.type }, overTCP: overTCP)
@@ -182,6 +192,7 @@ extension CellNetworks {
     return reply
   }
 
+  /// Forwards a query to the servers in turn. Returns the first usable reply, or `nil` if there is none.
   private func ask(
     _ servers: [NameServer], _ message: [UInt8], overTCP: Bool, from cell: CellResolver?, on loop: EventLoop
   ) async -> [UInt8]? {
@@ -196,6 +207,7 @@ extension CellNetworks {
     return nil
   }
 
+  /// Returns whether an address is guarded or internal, and not exempted by the node's options.
   private func isGuarded(_ address: IPNetwork) -> Bool {
     let isAllowed = options.allowed.contains { allowed in
       if case .network(let network) = allowed.target { network.contains(address) } else { false }
@@ -240,7 +252,7 @@ extension CellNetworks {
 }
 
 extension [CellNetworks.Named] {
-  /// All, if none is preferred.
+  /// Returns the preferred members, or all members if none is preferred.
   fileprivate func preferring(_ isPreferred: (Element) -> Bool) -> Self {
     contains(where: isPreferred) ? filter(isPreferred) : self
   }

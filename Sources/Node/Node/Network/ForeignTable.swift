@@ -19,6 +19,7 @@ struct ForeignTable {
   private(set) var name: String
   private var chains: [Chain] = []
 
+  /// Parses all tables in the output of `nft list ruleset`.
   static func all(in rules: String) -> [ForeignTable] {
     var tables: [ForeignTable] = []
     var chain: Chain?

@@ -13,10 +13,12 @@ struct Surroundings {
   var hasIPv6: Bool { exit6 != nil }
   /// Links on which replies from outside arrive.
   var uplinks: [String] = []
+  /// The destinations of the node's routes, other than default routes and routes to cells.
   var networks: [(network: IPNetwork, link: String)] = []
   /// The ranges of the declared networks of all daemons.
   var bridges: [(network: IPNetwork, link: String)] = []
 
+  /// Reads the node's current links and routes.
   static func look() throws(SystemError) -> Surroundings {
     let links = try NetworkLinks()
     let all = Dictionary(try links.all().map { ($0.index, $0) }, uniquingKeysWith: { first, _ in first })
@@ -52,16 +54,19 @@ struct Surroundings {
     return found
   }
 
+  /// Returns a description of a route that overlaps `pool`, or `nil` if there is none.
   func collision(with pool: IPNetwork) -> String? {
     networks.first { $0.network.overlaps(pool) }.map { "\($0.network) through \($0.link)" }
   }
 
   // MARK: The kernel's settings
 
+  /// Returns the value of a sysctl, by its path below /proc/sys/net.
   static func get(_ name: String) -> String? {
     (try? Files.text("/proc/sys/net/\(name)")).map { String($0.prefix { $0 != "\n" }) }
   }
 
+  /// Sets a sysctl, by its path below /proc/sys/net, unless it already has the value.
   static func set(_ name: String, _ value: String) throws(SystemError) {
     if get(name) != value { try Files.write(value, to: "/proc/sys/net/\(name)") }
   }

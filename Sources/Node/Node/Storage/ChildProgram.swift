@@ -13,6 +13,7 @@ public final class ChildProgram: Sendable {
     access("/usr/local/bin/" + name, X_OK) == 0 ? "/usr/local/bin/" + name : SystemProgram.path(name)
   }
 
+  /// Starts a program in a process group of its own.
   public init(_ command: [String], environment: [String: String] = [:]) throws(SystemError) {
     guard let program = Self.path(command[0]) else { throw SystemError("start", command[0], errno: ENOENT) }
     var parentEnds: [Int32] = []

@@ -20,6 +20,7 @@ enum ControlCommands {
     .value("timeout", nil, "TIME", "How long to wait", default: "10m"),
   ]
 
+  /// Prints the outcome of an action on a target, or the target's resource if JSON is wanted.
   static func report(_ target: V1.WorkloadPart, _ outcome: String, _ arguments: ParsedArguments, _ client: APIClient)
     async throws
   {
@@ -67,8 +68,8 @@ enum ControlCommands {
             return (action != "stop" || last?.phase != .running, "\(target) is still running")
           }
         } else if waits {
-          let whole = Waiting.Target(try await client.kind(target.kind), target.name)
-          try await Waiting.untilReady([whole], isIndirect: true, client, deadline) { _ in }
+          let workload = Waiting.Target(try await client.kind(target.kind), target.name)
+          try await Waiting.untilReady([workload], isIndirect: true, client, deadline) { _ in }
         }
         let done = action == "stop" ? "stopped" : action + "ed"
         try await report(target, waits || action == "reload" ? done : "is asked to \(action)", arguments, client)
@@ -77,6 +78,8 @@ enum ControlCommands {
     }
   }
 
+  /// Returns the resources that the operands name.
+  ///
   /// - Parameters:
   ///   - words: names, or a kind followed by names.
   ///   - verb: `nil` for `reload`, which only containers have.
@@ -99,9 +102,10 @@ enum ControlCommands {
     return all
   }
 
-  /// Such as those that the disk quota has stopped. Their processes start with them.
+  /// Starts the cells among `words` that have `spec.stopped`, such as those that the disk quota has stopped, and
+  /// reports each. Their processes start with them.
   ///
-  /// - Returns: the other words.
+  /// - Returns: The words that name something else.
   private static func startStoppedCells(
     among words: [String], _ arguments: ParsedArguments, _ client: APIClient, until deadline: ContinuousClock.Instant?
   ) async throws -> [String] {
@@ -131,6 +135,7 @@ enum ControlCommands {
     return others == ["cell"] && words.count > 1 ? [] : others
   }
 
+  /// Waits until a process has stopped, started or restarted. It throws if the new run fails.
   private static func wait(
     for action: String, _ process: V1.WorkloadPart, _ before: Fetched<V1.Process>, _ client: APIClient,
     _ deadline: ContinuousClock.Instant

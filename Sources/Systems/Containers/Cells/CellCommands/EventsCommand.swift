@@ -27,7 +27,8 @@ enum EventsCommand {
       .value("output", "o", "FORMAT", "Output format", default: "text", choices: ["text", "json"]),
     ], operands: ResourceTarget.operands(.optional, .optional)
   ) { arguments in
-    let (follows, types) = (arguments.flag("follow"), arguments.all("type"))
+    let follows = arguments.flag("follow")
+    let types = arguments.all("type")
     guard follows || types.isEmpty else { throw UsageError("--type needs -f", path: arguments.path) }
     let client = try APIClient(arguments)
     Output.endWithReader()
@@ -53,7 +54,8 @@ enum EventsCommand {
         try await client.lines("GET", path) { json in
           let event = V1.ProcessEvent(json)
           if event.cell == nil {
-            (hasListened, attempts) = (true, 0)
+            hasListened = true
+            attempts = 0
             Output.error(event.message ?? event.type)
           } else if types.isEmpty || types.contains(event.type), process == nil || process == source(of: event) {
             try Output.write((arguments.value("output") == "json" ? json.text() : line(event)) + "\n")
@@ -69,7 +71,9 @@ enum EventsCommand {
     }
   }
 
-  /// The events that the daemon keeps for a resource.
+  /// Prints the events that the daemon keeps for a resource. With `--follow`, it then polls for new ones.
+  ///
+  /// - Parameter withParts: Whether the events of the cells and processes inside it are included.
   private static func print(
     _ target: ResourceTarget, withParts: Bool, _ arguments: ParsedArguments, _ client: APIClient
   ) async throws {

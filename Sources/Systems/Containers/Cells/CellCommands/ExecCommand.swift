@@ -21,7 +21,8 @@ enum ExecCommand {
       throw UsageError("COMMAND is missing, as in: aether exec hello ps ax", path: arguments.path)
     }
     guard !program.hasPrefix("-") else { throw UsageError("unknown option \(program)", path: arguments.path) }
-    let (query, client) = (try Attachment.query(ofCommand: arguments), try APIClient(arguments))
+    let query = try Attachment.query(ofCommand: arguments)
+    let client = try APIClient(arguments)
     let place = try await client.part(of: arguments.operand("NAME") ?? "", for: .exec)
     return try await Attachment(
       place.route, query: query,

@@ -33,7 +33,8 @@ enum LogsCommand {
       Operand("NAME", "NAME, KIND/NAME or POD/CONTAINER", .optional, completion: .dynamic("workloads:logs"))
     ]
   ) { arguments in
-    let (name, selector) = (arguments.operand("NAME"), arguments.value("selector"))
+    let name = arguments.operand("NAME")
+    let selector = arguments.value("selector")
     guard (name != nil) != arguments.flag("all") || (name == nil && selector != nil) else {
       throw UsageError("either NAME or --all is needed", path: arguments.path)
     }
@@ -51,17 +52,19 @@ enum LogsCommand {
     do { match = try await client.workload(name, for: .logs) } catch let error as APIError
       where error.code == .notFound || error.code == .forbidden
     {
-      // Rights on processes are enough to name what they are inside of.
-      func inside() async throws -> [Log] {
+      /// Returns the logs of the processes inside `name`. Permissions on those processes are enough for this, without
+      /// any on the workload around them.
+      func logsInside() async throws -> [Log] {
         try await logs(arguments, client).filter { $0.name.hasPrefix(name + "/") }
       }
-      guard let first = try? await inside(), !first.isEmpty else { throw error }
-      try await output.print(first, list: inside)
+      guard let first = try? await logsInside(), !first.isEmpty else { throw error }
+      try await output.print(first, list: logsInside)
       return 0
     }
     return try await print(match, container: container(of: match, name, arguments, client), output, arguments, client)
   }
 
+  /// Prints the logs of a workload, merged if it has several, and returns the command's exit status.
   private static func print(
     _ match: V1.WorkloadMatch, container: String?, _ output: MergedOutput, _ arguments: ParsedArguments,
     _ client: APIClient
@@ -78,6 +81,7 @@ enum LogsCommand {
     func parts() async throws -> [V1.WorkloadPart] {
       try await client.workload(match.name + (container.map { "/" + $0 } ?? ""), kind: match.kind, for: .logs).parts
     }
+    /// Returns the logs of those parts that match `--selector`.
     func chosen(_ parts: [V1.WorkloadPart]) async throws -> [Log] {
       let own = parts.map { Log(name: $0.name, route: $0.route) }
       return hasSelector ? try await logs(arguments, client).filter(Set(own).contains) : own
@@ -102,7 +106,7 @@ enum LogsCommand {
     return 0
   }
 
-  /// The one that `--container` or `POD/CONTAINER` names.
+  /// Returns the container that `--container` or `POD/CONTAINER` names, if any.
   private static func container(
     of match: V1.WorkloadMatch, _ word: String, _ arguments: ParsedArguments, _ client: APIClient
   ) async throws -> String? {
@@ -121,7 +125,7 @@ enum LogsCommand {
     return ResourceName.leaf(word)
   }
 
-  /// Those of all processes that fit the options.
+  /// Returns the logs of all processes that match the options.
   private static func logs(_ arguments: ParsedArguments, _ client: APIClient) async throws -> [Log] {
     let kind = try await client.kind(V1.Process.kind)
     let container = arguments.value("container")

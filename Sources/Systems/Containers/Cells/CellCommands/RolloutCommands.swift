@@ -17,12 +17,13 @@ enum RolloutCommands {
   /// The fields of a specification that stay when it returns to an earlier revision.
   private static let keptFields = [V1.Deployment.Spec.Field.replicas, .everyNode, .stopped, .rollout].map(\.rawValue)
 
+  /// Returns the deployment or pod that the operand names, and the client that found it.
   private static func target(_ arguments: ParsedArguments) async throws -> (V1.WorkloadPart, APIClient) {
     let client = try APIClient(arguments)
     let word = arguments.operand("NAME") ?? ""
     do {
       let match = try await client.workload(word, for: .restart)
-      if let whole = match.parts.first, whole.hasReplicas { return (whole, client) }
+      if let workload = match.parts.first, workload.hasReplicas { return (workload, client) }
     } catch let error as APIError where error.code == .notFound {}
     throw APIError(.notFound, "there is no deployment or pod \(word)")
   }
@@ -104,14 +105,15 @@ enum RolloutCommands {
 
   /// Prints the progress on standard error until the deployment or pod runs, has completed or is stopped.
   ///
-  /// - Parameter earlier: the deployment before a revision that must have begun.
-  /// - Returns: a sentence about the result.
+  /// - Parameter earlier: The deployment as it was before a change. If given, a newer revision must have begun.
+  /// - Returns: A sentence about the result.
   @discardableResult
   static func follow(
     _ deployment: V1.WorkloadPart, after earlier: V1.Resource?, _ client: APIClient, _ deadline: ContinuousClock.Instant
   ) async throws -> String {
     func latest(_ resource: V1.Resource) -> Int64? { resource.replicatedStatus.history.last?.revision }
-    var (shown, result) = ("", "")
+    var shown = ""
+    var result = ""
     try await Waiting.poll(deadline) {
       let now = try await client.resource(deployment.path)
       let status = now.commonStatus

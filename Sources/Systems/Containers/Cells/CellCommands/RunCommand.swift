@@ -52,11 +52,13 @@ package enum RunCommand {
     return try await attachment.run(forwardsSignals: true)
   }
 
-  /// Returns when the process has been started. If it cannot be, nothing is left.
+  /// Creates a cell and its main process, and waits until the process has started. If it cannot start, the cell is
+  /// deleted again.
   package static func declare(
     _ metadata: V1.Manifest.Metadata, _ cellSpec: V1.Cell.Spec, _ processSpec: V1.Process.Spec, _ client: APIClient
   ) async throws {
-    let (cell, process) = (metadata.name, metadata.name + "/main")
+    let cell = metadata.name
+    let process = metadata.name + "/main"
     func manifest(_ kind: String, _ name: String, _ spec: JSON) -> JSON {
       V1.Manifest(kind: kind, metadata: metadata.with([.name: .string(name)]), spec: spec).json
     }
@@ -108,7 +110,7 @@ package enum RunCommand {
     }
   }
 
-  /// Waits until a resource has started, or says why it will not.
+  /// Waits until a resource has started, or throws with the reason why it will not.
   private static func wait<Kind>(
     for kind: Kind.Type, _ path: String, _ client: APIClient, hasStarted: (Fetched<Kind>) -> Bool
   ) async throws {

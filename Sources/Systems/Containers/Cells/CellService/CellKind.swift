@@ -50,20 +50,21 @@ enum CellKind {
     rights: { rights(Typed(expecting: $0)) },
     consequence: { consequence(Typed(expecting: $0), Typed(expecting: $1)) })
 
+  /// Returns whether the cell has a writable layer over an image that outlasts its processes.
   @Sendable static func hasOwnFiles(_ cell: Typed<V1.Cell>) -> Bool {
     let spec = cell.spec
     return spec.root.image != nil && spec.root.mode != .readOnly && spec.autoRemove != true
   }
 
-  /// Whether its root is a directory of the node, which it changes.
+  /// Returns whether the cell's root is a writable directory of the node.
   static func writesToRootDirectory(_ cell: Typed<V1.Cell>) -> Bool {
     cell.spec.root.image == nil && cell.spec.root.mode == .readWrite
   }
 
   static let lossOfFiles = "; its writable layer moves to the trash"
 
-  /// No field is immutable: limits, ports and `paused` change in place, everything else by recreating the cell, which
-  /// its status announces.
+  /// Returns a warning if a change recreates the cell, and `nil` otherwise. No field is immutable: limits, ports and
+  /// `paused` change in place, everything else by recreating the cell, which its status announces.
   @Sendable static func consequence(_ resource: Typed<V1.Cell>, _ previous: Typed<V1.Cell>) -> String? {
     guard let new = try? CellSpec(resource.untyped.spec), let old = try? CellSpec(previous.untyped.spec),
       new.fingerprint != old.fingerprint
@@ -72,6 +73,7 @@ enum CellKind {
       + (hasOwnFiles(previous) ? lossOfFiles : "")
   }
 
+  /// Refuses the settings that a cell with `isolation: machine` cannot have.
   private static func checkMachine(_ spec: CellSpec) throws(APIError) {
     var fields = spec.namespaces.shared.map { "namespaces.\($0)" }
     if spec.container?.isPrivileged == true { fields = ["privileged"] }

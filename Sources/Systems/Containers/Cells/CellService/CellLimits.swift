@@ -25,7 +25,7 @@ extension V1.Cell.Spec.Limits {
     }
   }
 
-  /// The node's type.
+  /// These limits in the form that the node applies to a control group.
   var cgroupLimits: CgroupLimits {
     var limits = CgroupLimits(
       cpuMillicores: cpu, cpuWeight: cpuWeight, memoryBytes: memory, swapBytes: swap, processCount: processes)

@@ -28,6 +28,7 @@ extension CellKind {
 }
 
 extension CellService {
+  /// Returns the permissions on other resources that declaring a cell or process needs.
   public static func accesses(of resource: Resource, previous: Resource?) -> [ResourceAccess] {
     if let cell = Typed<V1.Cell>(resource) { return accesses(ofCell: cell, previous: previous.flatMap(Typed.init(_:))) }
     guard let process = Typed<V1.Process>(resource) else { return [] }

@@ -18,6 +18,7 @@ struct CellRoutes: Sendable {
     [Route(.get, "/v1/runs", run), Route(.get, "/v1/events", events)]
   }
 
+  /// Serves a request to copy files into or out of a cell.
   @Sendable func copy(_ request: HTTPRequest, _ context: HTTPContext) async throws -> HTTPResponse {
     let copy = try CopyRequest(request)
     let cell = try await startedCell(try gateway.key(kind: V1.Cell.kind, context)).metadata.uid
@@ -33,7 +34,7 @@ struct CellRoutes: Sendable {
     return try await PortRequest(request).response(in: gateway.store.get(key).metadata.uid, of: node)
   }
 
-  /// The cell in which a command is to run; if the node does not have it, the error says why.
+  /// Returns the cell in which a command is to run, or throws with the reason why it is not running.
   func startedCell(_ key: ResourceKey) async throws -> Resource {
     let resource = try await gateway.store.get(key)
     let uid = resource.metadata.uid

@@ -26,43 +26,43 @@ public struct CellSpec: WorkloadSpec, Equatable {
     }
     public var source: Source
     public var target: String
-    /// `nil`: only if the cell can write there.
+    /// Whether files keep their owners in the cell. If it is `nil`, they do only if the cell can write there.
     public var keepsOwners: Bool?
-    /// Of a tmpfs.
+    /// The mode, owner and options of a tmpfs.
     public var access = MemoryAccess()
   }
 
-  /// It runs in a virtual machine of its own.
+  /// Whether the cell runs in a virtual machine of its own.
   public var isInMachine: Bool
   public var limits: V1.Cell.Spec.Limits
   public var namespaces: V1.Cell.Spec.Namespaces
   public var root: Root
   public var rootMode: V1.Cell.Spec.Root.Mode
   public var mounts: [Mount]
-  /// `nil`: the last component of the name.
+  /// The host name, or `nil` for the last component of the cell's name.
   public var hostname: String?
   public var domainname: String?
   var kernel: KernelAccess
-  /// `nil`: its supervisor is process 1, as in any cell.
+  /// The settings of a container, or `nil` for a cell whose supervisor is process 1.
   var container: ContainerSettings?
-  /// Its entry point is a daemon of its own.
+  /// Whether the cell's entry point is a daemon of its own.
   public var hasDaemon: Bool
-  /// It is deleted when its processes have ended.
+  /// Whether the cell is deleted when its processes have ended.
   public var removesItself: Bool
   public var services: [ServiceSpec]
   public var publishedPorts: [PublishedPort]
-  /// It shares its ports with the other cells of its parent's name.
+  /// Whether the cell shares its ports with the other cells that have the same parent name.
   public var isReplica: Bool
-  /// The cells inside it share its network, IPC, host name and users.
+  /// Whether the cells inside this one share its network, IPC, host name and users.
   public var isPod: Bool
-  /// `nil`: the cells inside it start and end independently.
+  /// The order of the cells inside this one, or `nil` if they start and end independently.
   var order: ContainerOrder?
   var emptyDirs: [EmptyDir]
   var sharedMemoryBytes: Int64?
-  /// `nil`: loopback only.
+  /// The cell's network, or `nil` if it has only loopback.
   public var network: CellNetworkSpec?
   public var isPaused: Bool
-  /// Only its files are on the node.
+  /// Whether the cell is stopped, so that only its files are on the node.
   var isStopped: Bool
   /// Identifies the fields that only a new cell can apply, such as `namespaces`, `root` and `mounts`.
   public var fingerprint: Fingerprint
@@ -71,13 +71,14 @@ public struct CellSpec: WorkloadSpec, Equatable {
   public var earlierFingerprint: Fingerprint?
   /// Identifies the fields that a running cell can apply, except `paused`.
   public var liveFingerprint: Fingerprint
-  /// Identifies the values of ``references`` that it is to have; set by the core, and empty for none.
+  /// Identifies the values of ``references`` that the cell should have. The core sets it; it is empty if there are
+  /// none.
   var filesVersion = ""
   /// Set by the core if the node should have files that the cell has written over its image.
   var hadFiles: EarlierFiles?
-  /// Set by the core: the digest that the tag of its image means in its revision.
+  /// The digest that the image's tag has in the cell's revision. The core sets it.
   var pinnedImage: String?
-  /// Set by the core, from the metadata.
+  /// The limit on the node's paths that the cell may use. The core sets it from the metadata.
   var pathLimit: PathLimit?
 
   enum EarlierFiles { case own, ofReplica }
@@ -159,6 +160,6 @@ extension CellSpec.Mount {
 }
 
 extension V1.Cell.Spec.Namespaces {
-  /// The names of those that the cell shares with the node.
+  /// The names of the namespaces that the cell shares with the node.
   var shared: [String] { object.members.filter { $0.value == false }.map(\.name) }
 }

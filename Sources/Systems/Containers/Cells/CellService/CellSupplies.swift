@@ -16,7 +16,7 @@ public struct CellSupplies: Sendable {
   var tenants: TenantDaemons?
   var changes: ValueChanges?
   var layers: WritableLayers?
-  /// For cells without a writable layer, whose record would name the image.
+  /// The pinned images of read-only cells, which have no writable layer whose record would name the image.
   var pins: ImagePins?
   var logs: KeptLogs?
   /// Images that cells wait for.
@@ -31,7 +31,8 @@ public struct CellSupplies: Sendable {
     values = ValueSupply(secrets)
   }
 
-  /// Fills in what an image or a daemon of its own gives a cell.
+  /// Adds the image's layers and defaults to a cell, and the identity of its own daemon if it has one. It reopens the
+  /// cell's writable layer, pulls the image if needed, and holds it in the store.
   func supply(_ cell: inout CellConfiguration, _ spec: CellSpec) async throws(NodeFailure) {
     if spec.hasDaemon {
       do { try tenants?.supply(&cell) } catch {
@@ -104,7 +105,7 @@ public struct CellSupplies: Sendable {
         + "restart the daemon, or \(advice) to start empty")
   }
 
-  /// How much of an image has arrived, for cells that wait for one.
+  /// Returns a message about the download's progress for each of the cells that waits for its image.
   func progress(of workloads: [WorkloadID]) -> [WorkloadID: String] {
     let waiting = awaited.names.withLock { $0 }
     guard !waiting.isEmpty else { return [:] }
@@ -116,15 +117,16 @@ public struct CellSupplies: Sendable {
     return messages
   }
 
+  /// Releases a cell's volumes and identity, and its image unless its files are kept.
   func release(_ cell: WorkloadID, keepsFiles: Bool = false) {
     if !keepsFiles, layers?.folder(cell).isKept != true { images?.release(cell) }
     volumes?.release(cell)
     tenants?.release(cell)
   }
 
-  /// Releases what cells had that no longer exist.
+  /// Releases the images, volumes and identities of all cells that are not in `cells`.
   ///
-  /// - Parameter declared: these keep their files.
+  /// - Parameter declared: The cells that are still declared, which keep their files.
   func keepOnly(_ cells: Set<WorkloadID>, declared: Set<WorkloadID>) {
     for cell in (images?.holders ?? []).union(tenants?.cells ?? []).subtracting(cells)
     where ![Sandbox.prefix, ImageHolder.kubernetesPrefix, ImageStore.trashPrefix, ImagePins.holderPrefix].contains(

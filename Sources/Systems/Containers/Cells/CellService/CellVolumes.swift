@@ -7,7 +7,7 @@ extension CellSpec {
     mounts.compactMap { if case .volume(let mount) = $0.source { mount } else { nil } }
   }
 
-  /// The backups of its volumes for which it is to be paused.
+  /// Returns the identifiers of the backups for which the cell must be paused.
   func backups(_ view: WorkloadView) -> [String] {
     volumes.filter(\.isWritable).compactMap {
       VolumeAccess.backup(in: view.values[$0.resource(of: view.resource.metadata.owner)])
@@ -16,7 +16,7 @@ extension CellSpec {
 }
 
 extension CellSupplies {
-  /// - Parameter cell: has its image already.
+  /// Adds the volumes of a spec to the mounts of a cell, which must already have its image.
   func mountVolumes(of spec: CellSpec, in cell: inout CellConfiguration) async throws(NodeFailure) {
     if volumes == nil, !spec.volumes.isEmpty {
       throw NodeFailure(.node, code: VolumeMount.missingReason, message: "this daemon has no volumes")

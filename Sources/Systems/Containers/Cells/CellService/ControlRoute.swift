@@ -59,7 +59,7 @@ extension CellRoutes {
     return .resource(resource)
   }
 
-  /// The grace period is stored together with `stopped`, so that it reaches the node and outlasts the daemon.
+  /// Sets `spec.stopped`. The grace period is stored with it, so that it reaches the node and outlasts the daemon.
   private func setStopped(_ isStopped: Bool, _ given: Resource, graceSeconds: Int64?) async throws -> Resource {
     guard var process = Typed<V1.Process>(given),
       graceSeconds != nil || given.metadata.annotations[StopRule.graceAnnotation] != nil
@@ -78,7 +78,9 @@ extension CellRoutes {
     return process.untyped
   }
 
-  /// - Parameter name: of a signal, instead of `reload.signal`.
+  /// Sends the reload signal to a process, or to the running containers of all replicas of a deployment or pod.
+  ///
+  /// - Parameter name: The name of a signal to send instead of `reload.signal`.
   private func reload(_ resource: Resource, signal name: String?, _ context: HTTPContext) async throws {
     var processes = [resource].compactMap(Typed<V1.Process>.init(_:))
     if resource.kind != V1.Process.kind {

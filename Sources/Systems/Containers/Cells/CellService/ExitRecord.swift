@@ -11,10 +11,12 @@ typealias ExitRecord = V1.ProcessExit
 extension ExitRecord {
   var isFailure: Bool { reason != .completed && reason != .stopped }
 
-  /// `nil`: it never ran.
+  /// The run that has ended, or `nil` if the process never ran.
   var run: ProcessRun? { startedAt.map { ProcessRun(pid: pid ?? 0, startedAt: $0) } }
 
-  /// - Parameter summary: a short form for tables, if the reason is not the best one.
+  /// Sets the reason and the summary.
+  ///
+  /// - Parameter summary: A short form for tables. The default is the reason.
   mutating func conclude(_ reason: Reason, summary: String? = nil) {
     self.reason = reason
     self.summary = summary ?? reason.rawValue
@@ -42,9 +44,9 @@ extension ExitRecord {
     case .outOfMemory(let scope, let bytes):
       conclude(.oomKilled)
       signal = "SIGKILL"
-      let bytes = bytes ?? ExitRecord.declared(scope, memoryLimits)
+      let bytes = bytes ?? ExitRecord.declaredLimit(scope, memoryLimits)
       limit = .init(kind: scope.rawValue, field: "spec.limits.memory", bytes: bytes)
-      message = ExitRecord.words(scope, bytes)
+      message = ExitRecord.outOfMemoryMessage(scope, bytes)
     case .startFailed(let text):
       conclude(.startFailed)
       message = text
@@ -58,7 +60,7 @@ extension ExitRecord {
     finishedAt = exit.at
   }
 
-  private static func declared(
+  private static func declaredLimit(
     _ scope: ProcessExit.MemoryScope, _ limits: (process: Int64?, cell: Int64?)
   ) -> Int64? {
     switch scope {
@@ -68,7 +70,7 @@ extension ExitRecord {
     }
   }
 
-  private static func words(_ scope: ProcessExit.MemoryScope, _ bytes: Int64?) -> String {
+  private static func outOfMemoryMessage(_ scope: ProcessExit.MemoryScope, _ bytes: Int64?) -> String {
     switch scope {
     case .process, .cell:
       let amount = bytes.map { " of \($0) bytes" } ?? ""

@@ -29,6 +29,7 @@ final class ImagePins: Sendable {
     keys = Mutex(found)
   }
 
+  /// Returns the name under which a pin holds its image in the store.
   func holder(_ key: String, of uid: String) -> String { "\(Self.holderPrefix)\(kind)/\(uid)/\(key)" }
 
   func has(_ key: String, of uid: String) -> Bool { keys.withLock { $0[uid]?.contains(key) == true } }

@@ -8,7 +8,7 @@ import Node
 
 /// `sysctls` and `devices` of a cell.
 struct KernelAccess: Sendable, Equatable {
-  /// They cannot make the kernel use more of the node than it would anyway.
+  /// The sysctls that need no rights, since they cannot make the kernel use more of the node than it would anyway.
   private static let harmless: Set = [
     "kernel.shm_rmid_forced", "net.core.somaxconn", "net.ipv4.ip_local_port_range", "net.ipv4.ip_local_reserved_ports",
     "net.ipv4.ip_unprivileged_port_start", "net.ipv4.ping_group_range", "net.ipv4.tcp_fin_timeout",
@@ -17,9 +17,10 @@ struct KernelAccess: Sendable, Equatable {
   ]
 
   let sysctls: [String: String]
-  /// With paths and with CDI names.
+  /// All declared devices, whether by path or by CDI name.
   private let declared: [CellDevice]
 
+  /// The devices that are declared by path.
   var devices: [CellDevice] { declared.filter { !DeviceRegistry.isName($0.source) } }
 
   init(_ spec: V1.Cell.Spec) {
@@ -38,7 +39,8 @@ struct KernelAccess: Sendable, Equatable {
       }
   }
 
-  /// A CDI name needs what its devices and mounts would. One that only another node knows could be any device.
+  /// Returns the rights that a device needs. A CDI name needs those of its devices and mounts; a name that only another
+  /// node knows could be any device.
   private static func rights(to source: String, _ registry: DeviceRegistry?) -> [NodeRight] {
     guard DeviceRegistry.isName(source) else { return [.path(source, isModest: false)] }
     guard let edits = try? registry?.edits(for: [source]) else { return [.path("/dev", isModest: false)] }
@@ -80,7 +82,8 @@ struct KernelAccess: Sendable, Equatable {
       throw .invalid("spec.devices", "of the node are not in a machine", accepted: "isolation: namespaces")
     }
     var cell = CellConfiguration(id: "checked")
-    (cell.sysctls, cell.devices) = (sysctls, devices)
+    cell.sysctls = sysctls
+    cell.devices = devices
     let own: [(Bool, Namespaces)] = [
       (spec.namespaces.network, .network), (spec.namespaces.ipc, .ipc), (spec.namespaces.uts, .uts),
       (spec.namespaces.mount, .mount),

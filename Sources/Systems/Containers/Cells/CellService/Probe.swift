@@ -20,14 +20,16 @@ public struct Probe: Sendable, Equatable {
   public var method: Method
   public var interval: Duration
   public var timeout: Duration
-  /// So many checks in a row must fail until it counts.
+  /// The number of checks in a row that must fail before the probe counts as failed.
   public var failuresMax: Int
   /// Set for the timing of Docker's `HEALTHCHECK`, where no check comes sooner than its interval says.
   var start: Start?
 
+  /// Validates a probe.
+  ///
   /// - Parameters:
-  ///   - spec: any probe or check, with its defaults.
-  ///   - port: what is checked if it names no port; by TCP if it names no method.
+  ///   - spec: Any probe or check, with its defaults.
+  ///   - port: The port to check if the spec names none. It is checked by TCP if the spec names no method.
   init(_ spec: V1.Process.Spec.Probes.Readiness, path: String, port: UInt16? = nil) throws(APIError) {
     let methods = spec.only(.http, .tcp, .grpc, .exec).object.names
     guard methods.count == 1 || (methods.isEmpty && port != nil) else {

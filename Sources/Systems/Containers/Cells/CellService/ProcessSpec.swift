@@ -13,7 +13,7 @@ public struct StopRule: Sendable, Equatable {
   public var gracePeriod: Duration
   /// How long connections of the cell's ports may take to end first; `nil`: the ports stay as they are.
   var drainPeriod: Duration?
-  /// No signal was declared, so that of the cell's image comes before `signal`.
+  /// Whether the stop signal of the cell's image takes precedence over `signal`, because none was declared.
   var prefersImageSignal = false
 
   public init(signal: Int32 = StopRule.terminate, gracePeriod: Duration = .seconds(5)) {
@@ -23,14 +23,14 @@ public struct StopRule: Sendable, Equatable {
 
   /// SIGTERM (signal(7)).
   public static let terminate: Int32 = 15
-  /// Of a stopped process: the seconds that its stop was asked to take, instead of `stop.gracePeriod`.
+  /// The annotation on a stopped process with the seconds that its stop may take, instead of `stop.gracePeriod`.
   static let graceAnnotation = "aether/grace-seconds"
   static let graceSeconds: ClosedRange<Int64> = 0...86_400
 }
 
 /// The specification of a process, validated and with every default filled in (schemas/process.json).
 public struct ProcessSpec: WorkloadSpec, Equatable {
-  /// Empty: the entry point of the cell's image.
+  /// The command. If it is empty, the entry point of the cell's image is used.
   public var command: [String]
   public var arguments: [String]
   public var environment: [String: String]
@@ -40,10 +40,10 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   public var user: UInt32
   /// `USER` or `USER:GROUP`, instead of ``user``.
   public var userName: String?
-  /// `nil`: the primary group of the user.
+  /// The group ID, or `nil` for the primary group of the user.
   public var group: UInt32?
   public var supplementaryGroups: [UInt32]
-  /// `nil`: empty input.
+  /// The text for standard input, or `nil` for empty input.
   public var stdin: String?
   var isInputOpen: Bool
   public var hasTerminal: Bool
@@ -63,7 +63,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
   /// What a change of secrets and configs leads to.
   var onChange: V1.Process.Spec.OnChange
   var probes: Probes?
-  /// What it leaves to the cell's image.
+  /// The settings that the process takes from the cell's image.
   var inherited: ProcessConfiguration.Inherited = []
   /// Identifies the fields that only a new run can apply: all but those that say when and how it starts and ends.
   public var fingerprint: Fingerprint
@@ -127,7 +127,7 @@ public struct ProcessSpec: WorkloadSpec, Equatable {
     fingerprint = Fingerprint(identity.json)
   }
 
-  /// The values that its variables have, ordered by variable.
+  /// The secrets and configs that the environment variables refer to, ordered by variable.
   var references: [ValueReference] { secrets.sorted { $0.key < $1.key }.map(\.value) }
 
   /// The fingerprint in a cell with defaults of its own, where an absent field differs from one with the usual value.

@@ -51,7 +51,9 @@ extension ImageCommands {
     var build = ImageBuild(
       context: arguments.operand("FOLDER") ?? ".", file: arguments.value("file"), tags: arguments.all("tag"),
       target: arguments.value("target"))
-    for (name, value) in arguments.all("build-arg").map(assignment) { build.arguments[name] = value ?? variable(name) }
+    for (name, value) in arguments.all("build-arg").map(assignment) {
+      build.arguments[name] = value ?? environmentVariable(name)
+    }
     for (name, value) in arguments.all("label").map(assignment) { build.labels[name] = value ?? "" }
     for (name, value) in arguments.all("build-context").map(assignment) {
       guard let value else { throw UsageError("--build-context accepts NAME=SOURCE", path: arguments.path) }
@@ -61,8 +63,10 @@ extension ImageCommands {
       let (id, value) = try secret(text, arguments)
       build.secrets[id] = value
     }
-    (build.usesCache, build.pulls) = (!arguments.flag("no-cache"), arguments.flag("pull"))
-    (build.egress, build.network) = (try arguments.egress(), arguments.value("network"))
+    build.usesCache = !arguments.flag("no-cache")
+    build.pulls = arguments.flag("pull")
+    build.egress = try arguments.egress()
+    build.network = arguments.value("network")
     if arguments.isGiven("platform") { build.platform = arguments.all("platform").joined(separator: ",") }
     build.isQuiet = arguments.flag("quiet") || arguments.value("progress") == "quiet"
     if let name = output.name { build.tags.append(name) }
@@ -74,19 +78,21 @@ extension ImageCommands {
     return 0
   }
 
+  /// Splits `NAME[=VALUE]` at the first equals sign.
   private static func assignment(_ text: String) -> (name: String, value: String?) {
     let parts = text.utf8.split(separator: UInt8(ascii: "="), maxSplits: 1, omittingEmptySubsequences: false)
       .map { String(decoding: $0, as: UTF8.self) }
     return (parts[0], parts.dropFirst().first)
   }
 
-  /// Of `NAME=VALUE,NAME=VALUE`.
+  /// Parses `NAME=VALUE,NAME=VALUE` into a dictionary.
   static func fields(_ text: String) -> [String: String] {
     Dictionary(text.split(separator: ",").map { assignment(String($0)) }.map { ($0, $1 ?? "") }) { $1 }
   }
 
-  private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
+  private static func environmentVariable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
+  /// Parses the value of `--secret`, and reads the secret from its file or environment variable.
   private static func secret(_ text: String, _ arguments: ParsedArguments) throws -> (id: String, value: [UInt8]) {
     let fields = fields(text)
     guard let id = fields["id"], Set(fields.keys).isSubset(of: ["id", "src", "source", "env", "type"]) else {
@@ -99,7 +105,7 @@ extension ImageCommands {
       }
     }
     let name = fields["env"] ?? source ?? id
-    guard let value = variable(name) else {
+    guard let value = environmentVariable(name) else {
       throw APIError(.invalid, "--secret \(id): the variable \(name) is not set")
     }
     return (id, Array(value.utf8))

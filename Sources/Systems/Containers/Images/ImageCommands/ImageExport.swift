@@ -33,6 +33,7 @@ struct ImageExport {
     }
   }
 
+  /// Downloads an image from the daemon, and writes it to the destination.
   func save(_ image: String, _ client: APIClient) async throws {
     let archive = try await client.open(
       "GET", "/v1/images/\(APIClient.segment(image))/archive" + (form == .image ? "" : "?files=true"),

@@ -28,7 +28,8 @@ public enum JobCommands {
       .value("timeout", nil, "TIME", "How long to wait; the run continues afterwards", default: "365d"), .json,
     ], operands: [name]
   ) { arguments in
-    let (client, name) = (try APIClient(arguments), arguments.operand("NAME") ?? "")
+    let client = try APIClient(arguments)
+    let name = arguments.operand("NAME") ?? ""
     let deadline = try Waiting.deadline(arguments)
     let job = Fetched<V1.Job>(
       answer: try await client.call("POST", path(arguments) + "/control", body: ["action": "run"]))
@@ -83,7 +84,8 @@ public enum JobCommands {
     operands: [name]
   ) { arguments in
     try await LogOutput.run(arguments) { client in
-      let (name, wanted) = (arguments.operand("NAME") ?? "", arguments.value("run"))
+      let name = arguments.operand("NAME") ?? ""
+      let wanted = arguments.value("run")
       let runs = Fetched<V1.Job>(answer: try await client.resource(path(arguments))).status.runs
       guard let run = runs.last(where: { wanted == nil || wanted == String($0.number) }) else {
         let kept = runs.map { String($0.number) }.joined(separator: ", ")

@@ -28,7 +28,7 @@ struct JobSpec: Sendable {
   /// Identifies the fields that say what runs.
   var work: String
 
-  /// Reads the file of the time zone.
+  /// Validates a spec. It reads the rules of its time zone from a file.
   init(_ json: JSON) throws(APIError) {
     let spec = V1.Job.Spec(json)
     for field in [V1.Job.Spec.Field.catchUp, .backoffMin, .backoffMax, .timeout, .deadline]

@@ -12,14 +12,14 @@ extension Run {
   /// The annotation of a run's process, with the uid of its job.
   static let annotation = "aether/job-uid"
 
-  /// A first attempt.
+  /// Creates the first attempt of a run.
   init(number: Int64, of job: ResourceKey, _ trigger: Trigger, dueAt: Timestamp, at now: Timestamp) {
     self.init(
       number: number, process: Run.key(String(number), of: job).name, trigger: trigger, attempt: 1, first: number,
       firstAt: now, dueAt: dueAt, createdAt: now, phase: .running)
   }
 
-  /// It runs, or another attempt will follow.
+  /// Whether this attempt is running, or another one will follow.
   var isActive: Bool { phase == .running || retryAt != nil }
 
   static func key(_ suffix: String, of job: ResourceKey) -> ResourceKey {
@@ -28,7 +28,7 @@ extension Run {
 
   func key(of job: ResourceKey) -> ResourceKey { Run.key(String(number), of: job) }
 
-  /// Its process, as a client would declare it.
+  /// Returns the process of this attempt, as a client would declare it.
   func process(of job: Typed<V1.Job>) -> Typed<V1.Process> {
     var spec = job.spec.process
     spec.environment["AETHER_JOB_RUN"] = .text(String(number))

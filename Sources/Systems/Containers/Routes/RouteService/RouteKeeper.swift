@@ -15,16 +15,17 @@ import Store
 /// Keeps the proxy, its listeners and the status of all routes in line with the store. A step reads only the routes for which
 /// something has changed.
 actor RouteKeeper {
-  /// For files, certificates that are due, ports that were taken, and readiness on other nodes.
+  /// The polling interval for files, certificates that are due, ports that were taken, and readiness on other nodes.
   private static let interval = Duration.seconds(1)
-  /// With any certificate, for those that are nearly due, and for a clock that is set.
+  /// The polling interval while any route has a certificate. It catches those that are nearly due, and changes of the
+  /// clock.
   private static let certificateInterval = Duration.seconds(10)
-  /// After this, all routes are read again.
+  /// The interval at which all routes are read again.
   private static let reviewInterval = Duration.seconds(300)
   private static let followedKinds = [
     V1.Route.kind, V1.Secret.kind, V1.Cell.kind, V1.Pod.kind, V1.Deployment.kind, V1.Machine.kind, V1.Agent.kind,
   ]
-  /// Changes that come faster are handled together.
+  /// The debounce time: changes that come faster are handled together.
   private static let pause = Duration.milliseconds(20)
 
   private let store: ResourceStore
@@ -33,7 +34,7 @@ actor RouteKeeper {
   private let link: ProxyLink
   private let settings: RouteSettings
   nonisolated let metrics: RouteMetrics
-  /// Those of the ``RouteMirror`` that has the proxy until this daemon leads.
+  /// The work queue of the ``RouteMirror``, which controls the proxy until this daemon is the leader.
   nonisolated let mirrorSteps = WorkQueue<Never>()
   private nonisolated let publisher: RoutePublisher
   private let certificates: Certificates
@@ -50,9 +51,9 @@ actor RouteKeeper {
   private var watched: Set<ResourceKey> = []
   private var problems = ListenerProblems()
   private var nextReview = ContinuousClock.now
-  /// In a cluster.
+  /// This node's name and its relay to other nodes, or `nil` outside a cluster.
   private var cluster: (node: String, relay: any Relay, group: EventLoopGroup)?
-  /// With the sources that have changed.
+  /// The queue of reconcile steps. Its items are the sources that have changed.
   private let steps = WorkQueue<ResourceKey>()
 
   init(
@@ -76,12 +77,12 @@ actor RouteKeeper {
       secrets: secrets)
   }
 
-  /// Before the links to other nodes are started.
+  /// Registers the handlers for the requests of other nodes. Call it before the links to them are started.
   nonisolated func accept(over relay: any Relay, on group: EventLoopGroup) {
     publisher.accept(over: relay, on: group, wake: steps.wake)
   }
 
-  /// Until the task is cancelled.
+  /// Follows the store and reconciles the routes until the task is cancelled.
   func run(on node: String?, over relay: (any Relay)?, _ loops: EventLoopGroup) async {
     if let node, let relay { cluster = (node, relay, loops) }
     await withDiscardingTaskGroup { group in
@@ -92,6 +93,7 @@ actor RouteKeeper {
     await certificates.keepOnly([])
   }
 
+  /// Requests a step whenever a route, or a source of one, changes among the resources of a kind.
   private func follow(_ kind: String) async {
     await store.follow(ChangeFilter(kind: kind), logger: logger) {
       nextReview = .now
@@ -103,7 +105,9 @@ actor RouteKeeper {
     }
   }
 
-  /// - Returns: when to call it again without a change.
+  /// Reads the stale routes, updates the proxy and the certificates, and writes the statuses.
+  ///
+  /// - Returns: The delay until the next step if nothing changes, or `nil` if none is needed.
   private func step(after changed: Set<ResourceKey>) async -> Duration? {
     do throws(StoreError) {
       let (routes, claims, edited) = try await table.takeChanges()
@@ -112,10 +116,10 @@ actor RouteKeeper {
       var targets: [ResourceKey: [Resource]?] = [:]
       for key in stale {
         guard let route = routes[key], !route.isDeleting else {
-          note(nil, at: key)
+          setRoute(nil, at: key)
           continue
         }
-        note(try await read(route, rival: losers[key], &targets), at: key)
+        setRoute(try await read(route, rival: losers[key], &targets), at: key)
       }
       // The mirror may have shown others.
       if stale.count >= routes.count { metrics.setRoutes(served) }
@@ -127,7 +131,8 @@ actor RouteKeeper {
       try await save(found, releasing: stale.compactMap { routes[$0] }.filter(\.isDeleting))
       guard !routes.isEmpty else { return nil }
       let now = Timestamp.now()
-      if cluster != nil || problems != ListenerProblems() || known.values.contains(where: { polls($0, at: now) }) {
+      if cluster != nil || problems != ListenerProblems() || known.values.contains(where: { needsPolling($0, at: now) })
+      {
         return Self.interval
       }
       return secure.isEmpty ? max(.zero, nextReview - .now) : Self.certificateInterval
@@ -138,11 +143,11 @@ actor RouteKeeper {
     }
   }
 
-  private nonisolated func polls(_ route: KnownRoute, at now: Timestamp) -> Bool {
+  private nonisolated func needsPolling(_ route: KnownRoute, at now: Timestamp) -> Bool {
     route.needsPolling(from: now, to: now + Self.certificateInterval * 2)
   }
 
-  /// The routes that have to be read again.
+  /// Returns the routes that have to be read again. It also updates ``losers`` and schedules the next full review.
   private func stale(
     _ routes: [ResourceKey: Typed<V1.Route>], _ claims: HostClaims, edited: Set<ResourceKey>, sources: Set<ResourceKey>
   ) -> Set<ResourceKey> {
@@ -155,13 +160,14 @@ actor RouteKeeper {
     var stale = edited.union(Set(earlier.keys).union(losers.keys).filter { earlier[$0] != losers[$0] })
     let now = Timestamp.now()
     for route in known.values
-    where polls(route, at: now) || !sources.isEmpty && route.sources.contains(where: sources.contains) {
+    where needsPolling(route, at: now) || !sources.isEmpty && route.sources.contains(where: sources.contains) {
       stale.insert(route.report.route.key)
     }
     return stale
   }
 
-  private func note(_ route: KnownRoute?, at key: ResourceKey) {
+  /// Stores or removes a known route, and updates its served site, plan and metrics.
+  private func setRoute(_ route: KnownRoute?, at key: ResourceKey) {
     let site = route?.site
     if let old = exchange(&known[key], with: route)?.site?.plan.uid, old != site?.plan.uid {
       served[old] = nil
@@ -177,6 +183,11 @@ actor RouteKeeper {
     metrics.setRoute(site, of: uid)
   }
 
+  /// Reads the users, target cells and certificate of a route, and watches their sources.
+  ///
+  /// - Parameters:
+  ///   - rival: The route that holds this one's host name, if any.
+  ///   - targets: A cache of the cells behind each target.
   private func read(_ route: Typed<V1.Route>, rival: ResourceKey?, _ targets: inout [ResourceKey: [Resource]?])
     async throws(StoreError) -> KnownRoute
   {
@@ -204,6 +215,7 @@ actor RouteKeeper {
     return result
   }
 
+  /// Returns a route as it is served, or `nil` after writing to `report` why it is refused.
   private func site(of route: Typed<V1.Route>, rival: ResourceKey?, _ report: inout RouteReport) -> ServedRoute? {
     if let rival {
       let host = route.spec.host
@@ -236,7 +248,7 @@ actor RouteKeeper {
     return try await publisher.publish(served, cells: cells)
   }
 
-  /// - Returns: `nil` if there is no such target.
+  /// Returns the replicas of a pod or deployment, or else the target itself. Returns `nil` if there is no such target.
   private func cells(ofTarget key: ResourceKey) async throws(StoreError) -> [Resource]? {
     guard let resource = try await store.find(key) else { return nil }
     guard [V1.Pod.kind, V1.Deployment.kind].contains(key.kind) else { return [resource] }
@@ -247,7 +259,8 @@ actor RouteKeeper {
     return cells
   }
 
-  /// After the link has the targets, since it tells of their readiness only from then on.
+  /// Removes the finalizers of deleted routes, and writes the statuses that have changed. Call it after the link has
+  /// the targets, since it reports their readiness only from then on.
   private func save(_ found: ListenerProblems, releasing deleted: [Typed<V1.Route>]) async throws(StoreError) {
     let concernsAll = exchange(&problems, with: found) != found
     let reports = known.values.filter { $0.updateReplicaCounts(serving: link.isServing) || concernsAll }.map(\.report)
@@ -257,7 +270,8 @@ actor RouteKeeper {
       }
     }
     for report in reports.sorted(by: { $0.route.key < $1.route.key }) {
-      let (route, status) = (report.route, report.status(problems, at: .now()))
+      let route = report.route
+      let status = report.status(problems, at: .now())
       guard status != route.untyped.status else { continue }
       try await unlessGone { () async throws(StoreError) in
         _ = try await store.updateStatus(route.key, uid: route.metadata.uid, status: status)
@@ -265,6 +279,7 @@ actor RouteKeeper {
     }
   }
 
+  /// Runs a write, and ignores its failure if the resource has been deleted or replaced.
   private func unlessGone(_ write: () async throws(StoreError) -> Void) async throws(StoreError) {
     do { try await write() } catch {
       switch error {

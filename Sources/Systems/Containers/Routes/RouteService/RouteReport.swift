@@ -6,16 +6,16 @@ import Model
 /// What was found out about a route, and the status that follows from it. A value without I/O.
 struct RouteReport {
   let route: Typed<V1.Route>
-  /// Why it is not served at all.
+  /// The reason why the route is not served at all.
   var refusal: (reason: String, message: String)?
   var url: String?
-  /// With the number of ready replicas; `nil`: the target does not exist.
+  /// The paths, each with its number of ready replicas, which is `nil` if its target does not exist.
   var paths: [(path: RouteSpec.Path, replicas: Int?)] = []
-  /// Likewise.
+  /// The auth service with its number of ready replicas, which is `nil` if it does not exist.
   var authService: (target: RouteSpec.Target, replicas: Int?)?
   /// Why the secret of its login cannot be used.
   var usersProblem: String?
-  /// Machines on Kubernetes.
+  /// The targets that routes cannot reach: machines on Kubernetes.
   var unreachable: Set<RouteSpec.Target> = []
   var certificate: CertificateState?
 
@@ -39,6 +39,7 @@ struct RouteReport {
     return status.json
   }
 
+  /// Returns the phase, reason and message for the route's most serious problem.
   private func verdict(_ problems: ListenerProblems, at now: Timestamp) -> (String, String, String) {
     if let refusal { return ("Failed", refusal.reason, refusal.message) }
     if let problem = certificate == nil ? problems.http : problems.https { return ("Failed", "NotListening", problem) }

@@ -20,7 +20,7 @@ public struct RouteService: Service {
   private let table: RouteTable
   private let link: ProxyLink
   private let keeper: RouteKeeper
-  /// `nil` on a single host.
+  /// The mirror of the leader's routes, or `nil` on a single host.
   private let mirror: RouteMirror?
 
   public init(_ settings: RouteSettings, _ context: ServiceContext) async throws {
@@ -54,7 +54,7 @@ public struct RouteService: Service {
     resource.kind == V1.Route.kind ? RouteKind.accesses(resource.spec) : []
   }
 
-  /// Two claims at the same moment both pass; ``HostClaims`` then decides between them.
+  /// Throws if the owner would exceed the limit on the number of routes.
   public func requireRoom(for resources: [Resource]) async throws(APIError) {
     guard let owner = resources.first?.metadata.owner else { return }
     var count = resources.count
@@ -66,6 +66,8 @@ public struct RouteService: Service {
     }
   }
 
+  /// Refuses a route that cannot be served or whose host name is taken, and records since when it claims the name. Two
+  /// claims at the same moment both pass; ``HostClaims`` then decides between them.
   public func admit(_ resource: Resource, previous: Resource?) async throws(APIError) -> Resource {
     let spec = try RouteSpec(resource.spec)
     try settings.check(spec)

@@ -45,14 +45,14 @@ struct RouteSpec: Codable, Sendable, Equatable {
 
   var host: String
   var paths: [Path] = []
-  /// `nil`: it is not served over HTTPS.
+  /// The source of the certificate, or `nil` if the route is not served over HTTPS.
   var certificate: CertificateSource?
   var redirects: Bool
   var timeout: Duration
   var idleTimeout: Duration
   var login: RouteLogin?
 
-  /// All that the proxy connects to: that of each path, and then the auth service.
+  /// The endpoints that the proxy connects to: that of each path, followed by the auth service.
   var endpoints: [Endpoint] { paths.map(\.endpoint) + (login?.service.map { [$0.endpoint] } ?? []) }
 
   init(_ json: JSON) throws(APIError) {
@@ -97,6 +97,7 @@ struct RouteSpec: Codable, Sendable, Equatable {
     return Path(rule: rule, endpoint: endpoint, isHTTP2: spec.protocol == .h2c, isPublic: spec.public)
   }
 
+  /// Refuses a public path without `spec.auth`, or one whose `strip` would expose a protected path.
   private func checkPublicPaths() throws(APIError) {
     for (index, path) in paths.enumerated() where path.isPublic {
       guard login != nil else {
@@ -112,6 +113,7 @@ struct RouteSpec: Codable, Sendable, Equatable {
     }
   }
 
+  /// Validates `spec.tls`, and returns the source of the certificate.
   private static func source(_ tls: V1.Route.Spec.Tls, host: String) throws(APIError) -> CertificateSource {
     let count = tls.only(.issuer, .secret, .files).object.count
     guard count == 1 else {

@@ -20,19 +20,20 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   private var revisions: Revisions<Template>
   private var restartCount: Int64
   private var isRestartWanted = false
-  /// By the numbers of replicas that write to files, or are stopped before their successors start: their last nodes.
-  /// Those that were scaled away stay, so that they find their host directories again.
+  /// The last node of each replica, by its number, if replicas write to files or stop before their successors start.
+  /// Replicas that were scaled away keep their entry, so that they find their host directories again.
   private var homes: [String: String]
-  /// Those of the replicas when they were last complete. Scaling down leaves a gap if it removes one that is not ready.
+  /// The numbers of the replicas when they were last complete. Scaling down leaves a gap if it removes an unready one.
   private var numbers: Set<Int>
   private var ports: CellPortRecord
-  /// The time for which the daemon was away does not count against a replica.
+  /// The time of the first plan since the daemon started. The time that it was down does not count against a replica.
   private var awakeSince: Timestamp?
-  /// By the uids of replicas. One that has moved, or lost its node, has the whole time again to get ready.
+  /// The node of each replica and since when it is there, by uid. A replica that has moved, or lost its node, gets the
+  /// full timeout again to become ready.
   private var stays: [String: (node: String?, since: Timestamp)] = [:]
   /// The uids of the replicas that have been ready since they were started.
   private var wereReady: Set<String> = []
-  /// By the uids of ready replicas.
+  /// The time that each ready replica reports, and when it was first seen here, by uid.
   private var sightings: [String: (readySince: Timestamp, at: Timestamp)] = [:]
 
   init(resource: Resource) {
@@ -54,7 +55,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     WorkloadSummary(workload: declared.workload, isDeleting: declared.isDeleting, isRunning: false)
   }
 
-  /// The ports are its own also while no replica exists.
+  /// Returns the claims on the workload's host ports. It holds them even while no replica exists.
   mutating func portClaims(at now: Timestamp) -> [PortClaim] {
     if let spec = declared.spec { ports.declare(spec.ports.map(\.host), group: declared.key, at: now) }
     return ports.claims
@@ -63,7 +64,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
   mutating func plan(_ view: WorkloadView) -> Plan {
     awakeSince = awakeSince ?? view.now
     let all = (view.observation as? DeploymentObservation)?.replicas ?? []
-    let replicas = readySinceSeen(
+    let replicas = withObservedReadyTimes(
       declared.isDeleting ? all : all.filter { !$0.isAtRest && !isLeftAlone($0, view) }, at: view.now)
     stays = replicas.reduce(into: [:]) { new, replica in
       // Its processes are newer than it is if it was stopped.
@@ -74,14 +75,15 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     wereReady = Set(replicas.filter { $0.readySince != nil || wereReady.contains($0.uid) }.map(\.uid))
     let wanted =
       declared.isDeleting || declared.spec?.isStopped != false ? 0 : nodes(view)?.count ?? declared.spec?.replicas ?? 0
-    noteHomes(of: all)
+    recordHomes(of: all)
     var plan = Plan()
     var progress = decide(replicas, wanted, view, &plan)
     if let failure = view.failure, progress.reason != "RolledBack" {
-      (progress.reason, progress.message) = (failure.failure.code, failure.failure.message)
+      progress.reason = failure.failure.code
+      progress.message = failure.failure.message
     }
     let live = replicas.filter { !$0.isDeleting }
-    noteNumbers(of: live, wanted)
+    recordNumbers(of: live, wanted)
     let ready = live.count { $0.readySince != nil }
     let counts = V1.ReplicaCounts(
       wanted: Int64(wanted), ready: Int64(ready),
@@ -107,7 +109,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return plan
   }
 
-  private mutating func noteHomes(of replicas: [Replica]) {
+  /// Updates ``homes`` from the replicas' current nodes.
+  private mutating func recordHomes(of replicas: [Replica]) {
     guard let spec = declared.spec else { return }
     guard !spec.isOnEveryNode, spec.sharesFiles || spec.surge == 0 else { return homes = [:] }
     for replica in replicas.sorted(by: { $0.createdAt < $1.createdAt }) {
@@ -115,25 +118,29 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
   }
 
-  private mutating func noteNumbers(of live: [Replica], _ wanted: Int) {
+  /// Updates ``numbers`` if all wanted replicas exist and are of the target revision.
+  private mutating func recordNumbers(of live: [Replica], _ wanted: Int) {
     let version = revisions.target?.version
     let held = Set(live.map(\.number))
     if wanted > 0, held.count == wanted, live.allSatisfy({ $0.version == version }) { numbers = held }
   }
 
-  /// `nil` without `everyNode`, and until they are known.
+  /// Returns the nodes that should each have a replica. It is `nil` without `everyNode`, and until they are known.
   private func nodes(_ view: WorkloadView) -> [String?]? {
     declared.spec?.isOnEveryNode == true ? (view.observation as? DeploymentObservation)?.nodes?.present : nil
   }
 
+  /// Returns whether an `everyNode` replica is on a node that accepts no workloads now, so that rollouts skip it.
   private func isLeftAlone(_ replica: Replica, _ view: WorkloadView) -> Bool {
     declared.spec?.isOnEveryNode == true && declared.spec?.isStopped == false
       && (view.observation as? DeploymentObservation)?.nodes?.absent.contains(replica.onlyNode) == true
   }
 
-  /// A status can arrive late, with the report of a crash right behind it, or come from a node with another clock. So
-  /// `minReady` counts from when a replica was seen to be ready.
-  private mutating func readySinceSeen(_ replicas: [Replica], at now: Timestamp) -> [Replica] {
+  /// Returns the replicas with `readySince` set to when they were first seen to be ready, and records those times.
+  ///
+  /// `minReady` counts from then, since a status can arrive late, with the report of a crash right behind it, or come
+  /// from a node with another clock.
+  private mutating func withObservedReadyTimes(_ replicas: [Replica], at now: Timestamp) -> [Replica] {
     let earlier = exchange(&sightings, with: [:])
     return replicas.map { replica in
       guard let since = replica.readySince else { return replica }
@@ -145,6 +152,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     }
   }
 
+  /// Advances the revisions, sets the plan's next command, and returns the progress to report.
   private mutating func decide(_ replicas: [Replica], _ wanted: Int, _ view: WorkloadView, _ plan: inout Plan)
     -> Progress
   {
@@ -158,7 +166,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
       plan.isTransient = true
       return Progress(phase: "Progressing", reason: "RollingOut", message: "listing the nodes", isUpdated: false)
     }
-    let missing = noteRevision(spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
+    let missing = beginRevisionIfNeeded(
+      spec, hasEnded: !replicas.isEmpty && replicas.allSatisfy { $0.end != nil }, view)
     let overdue = wanted > 0 ? judgeRollout(replicas, wanted, spec, view, &plan) : nil
     if let target = revisions.target { plan.command = nextStep(replicas, wanted, target, spec, view, &plan) }
     if let missing, wanted > 0, revisions.latest?.template != spec.template || hasNewImages(view) {
@@ -170,7 +179,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return progress(replicas, wanted, spec, view, &plan)
   }
 
-  /// `nil` unless all replicas have ended for good, and no other follows.
+  /// Returns the final phase if all replicas have ended permanently and no others will follow, and `nil` otherwise.
   private func end(of replicas: [Replica], _ wanted: Int) -> Progress? {
     guard wanted > 0, replicas.count == wanted,
       replicas.allSatisfy({ $0.end != nil && $0.isWhole && !$0.isDeleting && $0.version == revisions.latest?.version }),
@@ -182,15 +191,15 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return Progress(phase: "Failed", reason: "ContainerFailed", message: "\(failed.key.name): \(failed.problem)")
   }
 
-  /// An apply has found new images since the latest revision began.
+  /// Returns whether an apply has found new images since the latest revision began.
   private func hasNewImages(_ view: WorkloadView) -> Bool {
     view.resource.metadata.imageUpdates != RevisionVersion.imageUpdates(of: revisions.latest?.version ?? "")
   }
 
   /// Begins a revision if something has changed that replicas are made from.
   ///
-  /// - Returns: the secret or config without which that cannot be said.
-  private mutating func noteRevision(_ spec: Spec, hasEnded: Bool, _ view: WorkloadView) -> ValueReference? {
+  /// - Returns: A missing secret or config, without which that cannot be decided.
+  private mutating func beginRevisionIfNeeded(_ spec: Spec, hasEnded: Bool, _ view: WorkloadView) -> ValueReference? {
     // Work that is done is not repeated because of a new password.
     if hasEnded, !isRestartWanted, !hasNewImages(view), revisions.latest?.template == spec.template { return nil }
     let values: String
@@ -204,19 +213,25 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let fingerprint = Fingerprint(.string("\(spec.template.fingerprint) \(values) \(restartCount) \(approval)"))
     let version = RevisionVersion.text(fingerprint, imageUpdates: view.resource.metadata.imageUpdates)
     guard version != revisions.latest?.version else { return nil }
-    let cause =
-      if let latest = revisions.latest {
-        latest.template != spec.template
-          ? "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
-          : isRestartWanted ? "restart" : hasNewImages(view) ? "changed an image" : Self.valuesCause
-      } else { "created" }
+    let cause: String
+    if let latest = revisions.latest {
+      if latest.template != spec.template {
+        cause = "changed " + spec.template.differences(from: latest.template).joined(separator: ", ")
+      } else if isRestartWanted {
+        cause = "restart"
+      } else {
+        cause = hasNewImages(view) ? "changed an image" : Self.valuesCause
+      }
+    } else {
+      cause = "created"
+    }
     revisions.add(version, spec.template, cause: cause, keepsImages: cause == Self.valuesCause, at: view.now)
     return nil
   }
 
-  /// Ends the rollout when all replicas are replaced, or a new one has failed.
+  /// Marks the rollout as complete when all replicas are replaced, or rolls it back when a new one has failed.
   ///
-  /// - Returns: why it has failed, if it goes on all the same.
+  /// - Returns: The reason for a failure that is not rolled back, so that the rollout continues.
   private mutating func judgeRollout(
     _ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan
   ) -> String? {
@@ -257,6 +272,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return nil
   }
 
+  /// Returns the next command that brings the replicas closer to the target revision and count, if there is one.
   private func nextStep(
     _ replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ spec: Spec, _ view: WorkloadView,
     _ plan: inout Plan
@@ -276,7 +292,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     let keepsNumbers = !areFixed && spec.sharesFiles && Set(homes.values).count > 1
     let slots = Slots(wanted: wanted, nodes: nodes(view), areFixed: areFixed, preferred: keepsNumbers ? numbers : [])
     let unwanted = replicas.filter { !$0.isDeleting && slots.excludes($0) }
-    // Those that are of least use first.
+    // Replicas that are not ready come first, since they are of least use.
     let live = replicas.filter { !$0.isDeleting && !slots.excludes($0) }.sorted {
       ($0.readySince == nil ? 0 : 1) < ($1.readySince == nil ? 0 : 1)
     }
@@ -315,7 +331,8 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return next.isEmpty ? nil : command(.create(next.map { parts(of: $0.name, on: $0.node, target, view) }))
   }
 
-  /// Stopped replicas start again with their files, unless the template has changed meanwhile.
+  /// Returns the command that starts stopped replicas again with their files. Those that are outdated or surplus are
+  /// removed first.
   private func resumption(
     of replicas: [Replica], _ wanted: Int, _ target: Revisions<Template>.Revision, _ view: WorkloadView
   ) -> DeploymentCommand? {
@@ -331,6 +348,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return starts.isEmpty ? nil : command(.start(starts))
   }
 
+  /// Returns the resources of one replica: its volumes, cells and processes.
   private func parts(of replica: String, on node: String?, _ target: Revisions<Template>.Revision, _ view: WorkloadView)
     -> [Resource]
   {
@@ -374,6 +392,7 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
     return true
   }
 
+  /// Returns the phase and message of a workload that has neither ended nor failed its rollout.
   private func progress(_ replicas: [Replica], _ wanted: Int, _ spec: Spec, _ view: WorkloadView, _ plan: inout Plan)
     -> Progress
   {
@@ -422,10 +441,10 @@ struct DeploymentCore<Template: ReplicaTemplate>: WorkloadCore {
 }
 
 extension Replica {
-  /// It is being deleted on a node that is out of reach.
+  /// Whether the replica is being deleted on a node that cannot be reached.
   fileprivate var isStuck: Bool { isDeleting && nodeProblem != nil && nodeProblem != "Unschedulable" }
 
-  /// Lower for those that leave first when there are too many.
+  /// The order of removal when there are too many replicas. The lowest rank leaves first.
   fileprivate var rank: (Int, Int) { (readySince == nil ? 0 : 1, -number) }
 }
 

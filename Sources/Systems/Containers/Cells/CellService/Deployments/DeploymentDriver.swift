@@ -20,19 +20,20 @@ final class DeploymentDriver: Driver {
     ControlledKind(PodKind.definition) { DeploymentCore<PodTemplate>(resource: $0) },
   ]
 
+  /// The reason in the status when the store refuses a command, as for a quota.
   static let refusal = "ReplicasRefused"
-  /// As in the schema.
+  /// The maximum number of replicas, as in the schema.
   private static let replicasMax = 100
 
   let store: ResourceStore
-  /// Has the quotas and the policy. It exists a moment after the control loop has started.
+  /// The gateway, which has the quotas and the policy. It is set a moment after the control loop has started.
   let gateway = Monitor<Gateway?>(nil)
 
-  /// By kind.
+  /// The pinned images of revisions, by kind.
   let pins: [String: ImagePins]
 
   private let node: NodeRuntime?
-  /// The cell of the last replica of each.
+  /// The cell of each workload's last replica, whose notices are shown for the workload.
   private let samples = Mutex<[WorkloadID: WorkloadID]>([:])
 
   init(_ store: ResourceStore, node: NodeRuntime? = nil, images: ImageStore? = nil) {
@@ -44,10 +45,10 @@ final class DeploymentDriver: Driver {
   }
 
   func liveStatus(of workloads: [WorkloadID]) async -> [WorkloadID: JSONObject] {
-    let cells = samples.withLock { all in workloads.compactMap { id in all[id].map { (whole: id, cell: $0) } } }
+    let cells = samples.withLock { all in workloads.compactMap { id in all[id].map { (workload: id, cell: $0) } } }
     let notices = await node?.exposures(of: cells.map(\.cell)) ?? [:]
     var statuses: [WorkloadID: JSONObject] = [:]
-    for (whole, cell) in cells { statuses[whole] = notices[cell].map { ["notice": .string($0)] } }
+    for (workload, cell) in cells { statuses[workload] = notices[cell].map { ["notice": .string($0)] } }
     return statuses
   }
 
@@ -60,7 +61,8 @@ final class DeploymentDriver: Driver {
     }
   }
 
-  /// Not optimised: Swift 6.3 would allocate too small a frame for it, which corrupts the heap.
+  /// Applies a command to the store. It is not optimised: Swift 6.3 would allocate too small a frame for it, which
+  /// corrupts the heap.
   @inline(never) @_optimize(none) private func carryOut(_ command: DeploymentCommand) async throws(StoreError) {
     switch command.step {
     // One by one, so that those start that a quota allows.
@@ -82,6 +84,7 @@ final class DeploymentDriver: Driver {
     }
   }
 
+  /// Returns the parts with their cells annotated with the revision's image digests. Images are pinned on first use.
   private func pinned(_ parts: [Resource], _ command: DeploymentCommand) -> [Resource] {
     guard let pins = pins[command.key.kind], let time = command.imageTime else { return parts }
     return parts.map { part in
@@ -91,12 +94,14 @@ final class DeploymentDriver: Driver {
     }
   }
 
+  /// Returns the gateway, waiting up to five seconds for it to be set.
   private func servingGateway() async throws(StoreError) -> Gateway {
     await gateway.wait(atMost: .seconds(5)) { $0 != nil }
     guard let gateway = gateway.value else { throw .closed }
     return gateway
   }
 
+  /// Creates the parts of a replica in one transaction with `changes`. Volumes that exist are resized instead.
   private func create(_ parts: [Resource], after changes: [Write], of key: ResourceKey) async throws(StoreError) {
     let gateway = try await servingGateway()
     // A replica that was scaled away has missed changes of their sizes.
@@ -117,7 +122,8 @@ final class DeploymentDriver: Driver {
     _ = try await store.transaction(writes, within: gateway.storeQuota(of: key.owner))
   }
 
-  /// Gives their sizes to those of the volumes that exist. Only a size that the node has failed to provide is lowered.
+  /// Returns the writes that give existing volumes their declared sizes. A size is lowered only if the node has failed
+  /// to provide it.
   private func resizing(of volumes: [Typed<V1.Volume>]) async throws(StoreError) -> [Write] {
     var writes: [Write] = []
     for volume in volumes {
@@ -154,6 +160,7 @@ final class DeploymentDriver: Driver {
     }
   }
 
+  /// Returns the reason why an existing volume would refuse a new size, or `nil` if it would accept it.
   private func objection(of key: ResourceKey, toSize size: JSON?) async throws(StoreError) -> String? {
     guard let present = try await store.find(V1.Volume.self, key), !present.isDeleting else { return nil }
     let kind = try await servingGateway().kinds[key.kind]
@@ -163,7 +170,7 @@ final class DeploymentDriver: Driver {
     return nil
   }
 
-  /// `nil` if it is gone, or about to be.
+  /// Returns a write that applies `edit` to a replica's cell, or `nil` if the cell is gone or being deleted.
   private func change(_ replica: Replica, _ edit: (inout Typed<V1.Cell>) -> Void) async throws(StoreError) -> Write? {
     guard var cell = try await store.find(V1.Cell.self, replica.key), cell.metadata.uid == replica.uid, !cell.isDeleting
     else {
@@ -173,6 +180,7 @@ final class DeploymentDriver: Driver {
     return .update(cell.untyped)
   }
 
+  /// Marks a replica's cell as stopped and deletes its processes. A replica without files to keep is removed instead.
   private func stop(_ replica: Replica) async throws(StoreError) {
     // Kubernetes keeps no files of a container that has ended.
     guard replica.hasFiles, let cell = try await store.find(replica.key),
@@ -183,7 +191,9 @@ final class DeploymentDriver: Driver {
     _ = try await store.transaction([change] + processes.map { .delete($0) })
   }
 
-  /// The control loop deletes its processes.
+  /// Deletes a replica's cell. The control loop then deletes its processes.
+  ///
+  /// - Parameter purges: Whether its files are erased instead of moved to the trash.
   private func remove(_ replica: Replica, purges: Bool) async throws(StoreError) {
     if purges, let mark = try await change(replica, { $0.metadata.skipsTrash = true }) {
       // A full store refuses that; but then the trash keeps nothing anyway.
@@ -214,7 +224,8 @@ final class DeploymentDriver: Driver {
     return stream
   }
 
-  /// For those with `everyNode`, whose replicas depend on the nodes and on their own placement.
+  /// Reports the workloads with `everyNode` whenever their eligible nodes change. That depends on the nodes and on the
+  /// workload's placement.
   private func followNodes(_ reports: AsyncStream<NodeReport>.Continuation) async {
     let kinds = Self.kinds.map(\.definition.kind)
     var known: [ResourceKey: (uid: String, nodes: EveryNode?)] = [:]
@@ -247,6 +258,7 @@ final class DeploymentDriver: Driver {
     }
   }
 
+  /// Returns the eligible nodes of a workload with `everyNode`, and `nil` for other workloads.
   private func nodes(for resource: ReplicatedWorkload) async throws(StoreError) -> EveryNode? {
     guard resource.spec.everyNode == true else { return nil }
     let all = try await store.all(kind: NodeRecord.kind, owner: NodeRecord.owner).map(NodeRecord.init)
@@ -265,6 +277,7 @@ final class DeploymentDriver: Driver {
     return nodes
   }
 
+  /// Reports a deployment or pod whenever a part of one of its replicas changes.
   private func follow(since start: Int64, _ reports: AsyncStream<NodeReport>.Continuation) async {
     let filter = ChangeFilter(selector: LabelSelector(terms: [.exists(Replica.versionLabel)]))
     // Changes come in bursts, and one reading has seen all up to its revision.
@@ -286,6 +299,8 @@ final class DeploymentDriver: Driver {
     }
   }
 
+  /// Reads the replicas of a deployment or pod, and pins the images that they run.
+  ///
   /// - Returns: `nil` if there is no such deployment or pod.
   func observe(_ key: ResourceKey) async throws(StoreError) -> DeploymentObservation? {
     let revision = store.revision
@@ -296,7 +311,8 @@ final class DeploymentDriver: Driver {
     }
     // Cells first: they are created together with their processes.
     let all = try await store.all(V1.Cell.self, inside: key)
-    let (cells, processes) = (byName(all), byName(try await store.all(V1.Process.self, inside: key)))
+    let cells = byName(all)
+    let processes = byName(try await store.all(V1.Process.self, inside: key))
     var replicas = all.filter { ResourceName.parent($0.metadata.name) == key.name && $0.untyped.replicated == key }
       .map { Replica($0, cells: cells, processes: processes) }
     if !resource.spec.replicaVolumes.isEmpty {
@@ -310,7 +326,9 @@ final class DeploymentDriver: Driver {
       nodes: try await nodes(for: resource))
   }
 
-  /// - Parameter cells: by name. They were read first, so a volume that was created with them is found.
+  /// Returns the replica with the sizes of its volumes, and the names of those that are missing.
+  ///
+  /// - Parameter cells: The cells, by name. They were read first, so a volume that was created with them is found.
   private func withVolumes(_ replica: Replica, cells: [String: Typed<V1.Cell>]) async throws(StoreError) -> Replica {
     let key = replica.key
     let paths: [String] = [key.name] + replica.containers.map { "\(key.name)/\($0.name)" }

@@ -20,7 +20,7 @@ public struct DeploymentService: Service {
   }
 
   public static let kinds = DeploymentDriver.kinds
-  /// Its routes are described and served with those of cells.
+  /// Empty, because the routes are described and served with those of cells.
   public static var contract: [UInt8] { [] }
 
   private let replicas: DeploymentDriver
@@ -84,7 +84,8 @@ public struct DeploymentService: Service {
 }
 
 extension ResourceStore {
-  /// Replicas would run inside a cell that has the name of their deployment or pod, and end with it.
+  /// Throws if a resource of one of the other kinds has the same name. Replicas would otherwise run inside a cell that
+  /// has the name of their deployment or pod, and end with it.
   func refuse(_ resource: Resource, ifNamedLike kinds: [String]) async throws(APIError) {
     let name = resource.metadata.name
     for kind in kinds where kind != resource.kind {
@@ -95,7 +96,8 @@ extension ResourceStore {
     }
   }
 
-  /// The right to add a replica is checked for the kind that its form suggests, so it must not join the other.
+  /// Throws if a cell in the form of a pod's replica would join a deployment, or the reverse. The permission to add a
+  /// replica is checked for the kind that its form suggests.
   func refuse(ifForeignReplica cell: Typed<V1.Cell>) async throws(APIError) {
     guard cell.spec.replica == true, let name = ResourceName.parent(cell.metadata.name) else { return }
     let kind = cell.spec.pod == true ? V1.Deployment.kind : V1.Pod.kind

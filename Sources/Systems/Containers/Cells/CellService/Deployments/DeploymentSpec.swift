@@ -9,7 +9,7 @@ import Store
 
 /// The specification of a deployment or a pod, validated and with every default filled in (schemas/deployment.json).
 struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
-  /// Of a template; the status keeps those of several revisions.
+  /// The maximum size of a template. The status keeps the templates of several revisions.
   static var templateBytesMax: Int { 128 << 10 }
 
   var replicas: Int
@@ -19,7 +19,7 @@ struct DeploymentSpec<Template: ReplicaTemplate>: WorkloadSpec {
   var ports: [PublishedPort]
   /// The secrets and configs whose changes make a new revision.
   var references: [ValueReference]
-  /// Replicas write to a volume or a directory of the node.
+  /// Whether replicas write to a volume or a directory of the node.
   var sharesFiles: Bool
   var surge: Int
   var minReady: Duration
@@ -89,7 +89,8 @@ extension ReplicaTemplate {
     guard spec.timeout > spec.minReady else {
       throw .invalid("spec.rollout.timeout", "is not longer than spec.rollout.minReady", accepted: "a longer time")
     }
-    let (size, sizeMax) = (spec.template.json.bytes().count, DeploymentSpec<Self>.templateBytesMax)
+    let size = spec.template.json.bytes().count
+    let sizeMax = DeploymentSpec<Self>.templateBytesMax
     guard size <= sizeMax else {
       throw .invalid(
         "spec", "has \(size) bytes that describe a replica",
@@ -106,7 +107,7 @@ extension ReplicaTemplate {
     }
   }
 
-  /// What its replicas use beyond themselves, such as secrets and volumes.
+  /// Returns the permissions that the replicas need on other resources, such as secrets and volumes.
   static func accesses(of resource: Resource) -> [ResourceAccess] {
     let template = Self(resource.spec)
     let spec = Typed<Kind>(expecting: resource).spec
@@ -118,9 +119,10 @@ extension ReplicaTemplate {
     }.filter { $0.kind != V1.Cell.kind && $0.kind != definition.kind }
   }
 
-  /// Work that ends must not be done twice, and two replicas must not have to run at once unless the spec allows it.
+  /// Returns whether a replica may be replaced by a new one that runs beside it for a while. Workloads that end must
+  /// not run twice, and two replicas must not run at once unless the spec allows it.
   @Sendable static func replacesReplicas(_ resource: Resource) -> Bool {
-    // Such as for a quota.
+    // New replicas are being refused, for example by a quota.
     guard resource.commonStatus.reason != DeploymentDriver.refusal else { return false }
     return (try? DeploymentSpec<Self>(resource.spec)).map {
       $0.surge > 0 && !$0.sharesFiles && !$0.isStopped && !$0.template.mayEnd
@@ -131,6 +133,7 @@ extension ReplicaTemplate {
     parts(of: resource).compactMap(\.cell).contains(where: CellKind.hasOwnFiles)
   }
 
+  /// Returns a description of what a change does to the replicas, or `nil` if it does nothing.
   @Sendable static func consequence(_ resource: Resource, _ previous: Resource) -> String? {
     guard let new = try? DeploymentSpec<Self>(resource.spec), let old = try? DeploymentSpec<Self>(previous.spec) else {
       return nil

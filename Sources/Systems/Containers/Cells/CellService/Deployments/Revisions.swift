@@ -31,7 +31,8 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
     var outcome = Outcome.rollingOut
     /// Why it was rolled back.
     var message = ""
-    /// Stands for the images that its tags mean: ``createdAt``, or that of the revision whose images it keeps.
+    /// The time at which the image tags were resolved: ``createdAt``, or that of the revision whose images this one
+    /// keeps.
     var imageTime: Timestamp
     /// False for a template from a version without `container`: its replicas go on behaving as they did.
     var hasContainers: Bool
@@ -40,11 +41,12 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
   private(set) var all: [Revision]
 
   var latest: Revision? { all.last }
-  /// What a failed rollout returns to.
+  /// The revision that a failed rollout returns to.
   var lastComplete: Revision? { all.last { $0.outcome == .complete } }
-  /// What the replicas are to be.
+  /// The revision that the replicas should have.
   var target: Revision? { latest?.outcome == .rolledBack ? lastComplete : latest }
 
+  /// Begins a new revision, which supersedes one that is still rolling out. The oldest are dropped beyond the limits.
   mutating func add(_ version: String, _ template: Template, cause: String, keepsImages: Bool, at now: Timestamp) {
     let imageTime = (keepsImages ? latest?.imageTime : nil) ?? now
     let hasContainers = all.last { $0.template == template }?.hasContainers ?? true
@@ -62,10 +64,11 @@ struct Revisions<Template: ReplicaTemplate>: Sendable {
 
   mutating func endLatest(_ outcome: Revision.Outcome, _ message: String = "") {
     guard let last = all.indices.last else { return }
-    (all[last].outcome, all[last].message) = (outcome, message)
+    all[last].outcome = outcome
+    all[last].message = message
   }
 
-  /// - Parameter status: of a deployment or a pod.
+  /// Restores the revisions from the status of a deployment or a pod.
   init(_ status: some ReplicatedStatus) {
     all = status.history.compactMap { saved in
       status.templates[saved.template].map {

@@ -222,6 +222,7 @@ final class WritableLayers: Sendable {
     }
   }
 
+  /// Runs `work` once no other task is working on the cell's layer.
   private func exclusively<Value>(_ id: WorkloadID, _ work: () async throws -> Value) async throws -> Value {
     try await busy.when { $0.insert(id).inserted ? true : nil }
     defer { busy.update { _ = $0.remove(id) } }

@@ -85,6 +85,7 @@ struct KeptLogCalls: Sendable {
     _ = try await ask(removeCall, holder.json, on: node, gateway)
   }
 
+  /// Makes a call to a node, and throws if it does not answer within the timeout.
   private func ask(_ call: NodeCall, _ request: JSON, on node: String?, _ gateway: Gateway) async throws -> JSON? {
     guard let answer = try await withTimeout(Self.timeout, { try await call(request, on: node, gateway) }) else {
       throw APIError(.unavailable, "\(node.map { "node \($0)" } ?? "the node") does not answer")

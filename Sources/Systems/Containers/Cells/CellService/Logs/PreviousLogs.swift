@@ -16,6 +16,7 @@ extension CellRoutes {
 
   // MARK: One process
 
+  /// Returns a response with the previous log of a process, which may no longer exist.
   func previousLog(of key: ResourceKey, _ log: LogRequest, _ request: HTTPRequest, _ context: HTTPContext)
     async throws -> HTTPResponse
   {

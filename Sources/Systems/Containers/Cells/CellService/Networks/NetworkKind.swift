@@ -60,7 +60,7 @@ extension NetworkKey {
 }
 
 extension NetworkStatus {
-  /// Its part of the resource's status.
+  /// The fields that this contributes to the resource's status.
   var json: JSON {
     func text(_ addresses: [IPNetwork], _ isIPv6: Bool) -> String? {
       addresses.first { $0.isIPv6 == isIPv6 }.map { "\($0)" }

@@ -14,8 +14,7 @@ struct GitCheckout: Sendable {
   private static let caBundlePath = "/tmp/authorities.pem"
 
   /// The shell script that makes the checkout. The commit's tags come along because the ref is fetched into a named
-  /// ref.
-  /// Servers cannot resolve an abbreviated commit, so for one the whole history is fetched.
+  /// ref. Servers cannot resolve an abbreviated commit, so for one the whole history is fetched.
   private static let script = """
     umask 022
     git init -q --template= files

@@ -131,6 +131,7 @@ final class Peers: Sendable {
 
   // MARK: Watching
 
+  /// Records a peer's condition, and updates the readiness of its cells.
   private func set(_ condition: Condition, of index: UInt8) {
     state.withLock { state in
       guard !Task.isCancelled else { return }

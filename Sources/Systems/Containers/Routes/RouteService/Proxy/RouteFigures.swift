@@ -2,12 +2,12 @@ import HTTP
 import Synchronization
 import Telemetry
 
-/// What the proxy counts for one route.
+/// The metrics that the proxy collects for one route.
 final class RouteFigures: Sendable {
   struct Counts: Codable, Equatable, Sendable {
     var active = 0
     var retries = 0
-    /// By the first digit of the status.
+    /// The number of responses, by the first digit of their status.
     var responses = [Int](repeating: 0, count: 6)
     var latencies = [UInt64](repeating: 0, count: Histogram.durations.count + 1)
     var seconds = 0.0
@@ -29,7 +29,7 @@ final class RouteFigures: Sendable {
     }
   }
 
-  /// Starts again at zero; `nil` if there is nothing.
+  /// Returns the counts and resets them, except for the active requests. Returns `nil` if all are zero.
   func take() -> Counts? {
     var taken = counts.withLock { exchange(&$0, with: Counts()) }
     taken.active = active.load(ordering: .relaxed)

@@ -7,12 +7,14 @@ final class Site: Sendable {
   let plan: SitePlan
   let spec: RouteSpec
   let table: PathTable
-  /// One for each of `spec.endpoints`.
+  /// The backends, one for each of `spec.endpoints`.
   let backends: [Backend]
   let figures: RouteFigures
   let context: TLSContext?
   let passwords: PasswordCheck?
 
+  /// Builds a site. It keeps the metrics of the earlier version, and its TLS context, password cache and backends if
+  /// their settings are unchanged.
   init(_ plan: SitePlan, after earlier: Site?) {
     self.plan = plan
     spec = plan.spec
@@ -37,13 +39,13 @@ final class Backend: Sendable {
 
   init(port: UInt16) { self.port = port }
 
-  /// Their ids on the node, whether they are ready or not.
+  /// The IDs of the cells on their node, whether they are ready or not.
   var cells: [String] {
     get { state.withLock { $0.cells } }
     set { state.withLock { $0.cells = newValue } }
   }
 
-  /// Enters the next cell that serves.
+  /// Picks the next ready cell in round-robin order, and counts a request to it. Returns `nil` if there is none.
   func admit(to targets: Targets, except avoided: [String]) -> Targets.Client? {
     state.withLock { state in
       for offset in state.cells.indices {

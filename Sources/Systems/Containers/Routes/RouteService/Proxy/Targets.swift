@@ -5,25 +5,25 @@ import Net
 import Node
 import Synchronization
 
-/// The cells that take requests, and the ways into them.
+/// Tracks which cells take requests, and opens connections into them.
 final class Targets: Sendable {
-  /// While it is held, its cell counts the request.
+  /// A token that counts as a request in progress to its cell for as long as it is held.
   typealias Client = CellClients.Client
 
   private struct State {
     var daemon: Channel?
-    /// Of the routes that this proxy serves.
+    /// The targets of the routes that this proxy serves.
     var routed: Set<Target> = []
-    /// With those that it offers to other nodes.
+    /// The routed targets, and those that this proxy offers to other nodes.
     var all: Set<Target> = []
     var connectors: [Target: Connector] = [:]
   }
 
-  /// What the proxies of other nodes may use.
+  /// The targets that the proxies of other nodes may use, and which of their cells are ready.
   struct Offer {
     var plan = PeerPlan()
     var serving: Set<String> = []
-    /// Another proxy has taken over.
+    /// Whether another proxy has taken over.
     var hasEnded = false
   }
 
@@ -40,8 +40,9 @@ final class Targets: Sendable {
     peers = Peers(clients, loop: loop)
   }
 
+  /// The target cells that are ready according to the daemon.
   var serving: Set<String> { Set(state.withLock { $0.all }.map(\.cell)).intersection(peers.servingPerDaemon) }
-  /// Whether any can be reached without the daemon.
+  /// Whether any target can be reached without the daemon.
   var hasConnectors: Bool { state.withLock { $0.connectors.values.contains(where: \.isOpen) } || peers.areReachable }
 
   func use(_ daemon: Channel) { state.withLock { $0.daemon = daemon } }
@@ -50,11 +51,15 @@ final class Targets: Sendable {
     offer.update { $0.plan = plan }
     peers.use(plan.nodes)
     keepOnly(state.withLock { $0.routed })
-    noteServing()
+    updateOfferedCells()
   }
 
-  private func noteServing() { offer.update { $0.serving = Set($0.plan.own.map(\.cell).filter(clients.isServing)) } }
+  /// Updates the ready cells that are reported to other nodes.
+  private func updateOfferedCells() {
+    offer.update { $0.serving = Set($0.plan.own.map(\.cell).filter(clients.isServing)) }
+  }
 
+  /// Sets the routed targets. It closes the connectors that are no longer needed, and asks for the missing ones.
   func keepOnly(_ targets: Set<Target>) {
     state.withLock { state in
       state.routed = targets
@@ -68,11 +73,11 @@ final class Targets: Sendable {
 
   func setServing(_ cells: [String: Bool]) {
     peers.setServing(cells)
-    noteServing()
+    updateOfferedCells()
     askForConnectors { cells[$0] == true }
   }
 
-  /// Ahead of the first request, when the daemon may be down.
+  /// Asks the daemon for missing connectors ahead of the first request, by which time it may be down.
   private func askForConnectors(where isWanted: (String) -> Bool) {
     let now = state.withLock { $0 }
     for target in now.all where isWanted(target.cell) && now.connectors[target]?.isOpen != true {
@@ -99,6 +104,7 @@ final class Targets: Sendable {
     return false
   }
 
+  /// Takes over a socket that is being connected, and gives it a handler. Returns whether it has connected in time.
   static func adopt(
     _ socket: Int32, within timeout: Duration, on loop: EventLoop,
     _ makeHandler: @escaping @Sendable (Connection) -> any ConnectionHandler
@@ -112,7 +118,7 @@ final class Targets: Sendable {
     return connection != nil
   }
 
-  /// A socket that is connected from inside of the cell, or is being connected; `nil` if that has failed already.
+  /// Returns a socket that is connected or connecting from inside the cell, or `nil` if that has already failed.
   ///
   /// - Parameter attempt: 0 for IPv4, 1 for IPv6.
   private func socket(to target: Target, attempt: UInt8) async -> Int32? {

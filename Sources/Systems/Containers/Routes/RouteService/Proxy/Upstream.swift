@@ -29,10 +29,12 @@ class Upstream: ConnectionHandler {
 
   var isUsable: Bool { !isClosing && connection.isOpen }
 
-  /// If false, the exchange is told when the target takes more.
+  /// Whether more content can be written. If not, the exchange is told when the target takes more.
   var isWritable: Bool { connection.isWritable }
 
-  /// - Parameter length: of the content; `nil` if it is not known.
+  /// Starts the request of an exchange.
+  ///
+  /// - Parameter length: The length of the content, or `nil` if it is not known.
   func begin(_ exchange: Exchange, _ head: HTTPRequestHead, length: Int?) {
     self.exchange = exchange
     hasReceived = false
@@ -46,13 +48,14 @@ class Upstream: ConnectionHandler {
 
   func resumeResponse() {}
 
-  /// Tells its exchange nothing.
+  /// Closes the connection without telling the exchange.
   func close() {
     exchange = nil
     isClosing = true
     connection.abort(.closed)
   }
 
+  /// Closes the connection, and tells the exchange that its attempt has failed.
   final func fail(_ reason: String) {
     let exchange = exchange
     close()

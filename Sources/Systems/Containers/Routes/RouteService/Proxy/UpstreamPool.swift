@@ -21,7 +21,7 @@ final class UpstreamPool: @unchecked Sendable {
 
   let loop: EventLoop
   private let targets: Targets
-  /// The most recently used one is the last.
+  /// The idle connections to each target, with the most recently used last.
   private var idle: [Upstream.Key: [Upstream]] = [:]
   private var isSweeping = false
   private var relayed: [Relayed] = []
@@ -31,6 +31,9 @@ final class UpstreamPool: @unchecked Sendable {
     self.targets = targets
   }
 
+  /// Removes and returns the most recently used idle connection that is still usable, if there is one.
+  ///
+  /// - Parameter onlyFresh: Whether it must have been used within ``freshTime``.
   func take(_ key: Upstream.Key, onlyFresh: Bool) -> Upstream? {
     guard let index = idle.index(forKey: key) else { return nil }
     while let last = idle.values[index].last {
@@ -42,6 +45,7 @@ final class UpstreamPool: @unchecked Sendable {
     return nil
   }
 
+  /// Returns a connection to the pool, or closes it if it cannot be reused or the pool is full.
   func keep(_ upstream: Upstream) {
     let index = idle.index(forKey: upstream.key)
     let count = index.map { idle.values[$0].count } ?? 0
@@ -56,7 +60,8 @@ final class UpstreamPool: @unchecked Sendable {
     if isSweeping { loop.schedule(after: Self.sweepInterval) { self.sweep() } }
   }
 
-  /// Also closes those of cells that drain: some servers do not end while a connection is open.
+  /// Closes the connections that have been idle for too long or cannot be reused. It also closes those to cells that
+  /// are draining, since some servers do not exit while a connection is open.
   private func sweep() {
     for (key, upstreams) in idle {
       let isServing = targets.clients.isServing(key.target.cell)
@@ -70,7 +75,9 @@ final class UpstreamPool: @unchecked Sendable {
     scheduleSweep()
   }
 
-  /// - Parameter done: called on the loop, with `nil` if nothing accepts the connection.
+  /// Opens a new connection to a target, directly or through the proxy of its node.
+  ///
+  /// - Parameter done: Is called on the loop, with `nil` if nothing accepts the connection.
   func connect(_ key: Upstream.Key, done: @escaping @Sendable (Upstream?) -> Void) {
     @Sendable func upstream(on connection: Connection) -> Upstream {
       key.isHTTP2
@@ -91,6 +98,7 @@ final class UpstreamPool: @unchecked Sendable {
     }
   }
 
+  /// Records that a connection goes through another node's proxy, and returns it.
   private func track(_ upstream: Upstream, to node: UInt8) -> Upstream {
     if relayed.count == relayed.capacity {
       relayed.removeAll { $0.connection == nil }
@@ -100,6 +108,7 @@ final class UpstreamPool: @unchecked Sendable {
     return upstream
   }
 
+  /// Stops reusing the connections through a node's proxy, and aborts them if it is lost.
   func end(_ end: Peers.End, of node: UInt8) {
     for each in relayed where each.node == node {
       each.upstream?.isReusable = false
