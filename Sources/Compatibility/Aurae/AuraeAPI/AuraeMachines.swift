@@ -59,7 +59,9 @@ struct AuraeMachines: AuraeVmsV0.VmServiceService {
     for machine in try await resources.gateway.store.all(V1.Machine.self, owner: resources.caller.user)
     where !machine.isDeleting && resources.allows(.get, V1.Machine.kind, machine.metadata.name) {
       var summary = MachineTranslation.summary(of: machine)
-      if machine.status.booted != nil { summary.auraedAddress = try await listeners?.address(of: machine.untyped) ?? "" }
+      if machine.status.booted != nil {
+        summary.auraedAddress = try await listeners?.address(of: machine.untyped) ?? ""
+      }
       response.machines.append(summary)
     }
     return response

@@ -21,7 +21,9 @@ extension AgentAPI {
       V1.Agent.kind, logs: .own(logs), exec: .own(exec), copy: .own(copy), ports: .own(forwardPort),
       control: .own(control), usage: .own(usage))
     workload.wrap = relaying
-    workload.describe = { row, agent, _ in row.images = [Typed<V1.Agent>(expecting: agent).spec.image].compactMap(\.self) }
+    workload.describe = { row, agent, _ in
+      row.images = [Typed<V1.Agent>(expecting: agent).spec.image].compactMap(\.self)
+    }
     workload.alternatives[.scale] = "make copies of an agent with aether agent fork"
     return workload
   }

@@ -100,7 +100,9 @@ extension AgentAPI {
     let agent = try await find(context, for: .delete, expectsID: true)
     if try !request.queryFlag("force") { _ = try Self.require(.delete, in: await PlatformBody.state(of: agent)) }
     try await gateway.commit([.delete(agent.key, uid: agent.uid)], by: context.caller())
-    let isGone = try? await within(Self.platformPatience) { try await gateway.store.wait(for: agent.resource.untyped) == nil }
+    let isGone = try? await within(Self.platformPatience) {
+      try await gateway.store.wait(for: agent.resource.untyped) == nil
+    }
     return HTTPResponse(status: isGone == true ? .noContent : .accepted)
   }
 

@@ -63,7 +63,8 @@ actor Images {
     return await Thread.run(name: "firmware") {
       do {
         guard let path else { throw ArtifactError.noArtifact(FirmwareKind.digest(of: firmware)) }
-        return firmware.untyped.status("Ready", "Read", "", isReady: true, try Images.describe(path, firmware), at: .now())
+        return firmware.untyped.status(
+          "Ready", "Read", "", isReady: true, try Images.describe(path, firmware), at: .now())
       } catch {
         return firmware.untyped.status("Failed", "BadFile", "\(error)", at: .now())
       }

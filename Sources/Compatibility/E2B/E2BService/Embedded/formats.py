@@ -54,8 +54,6 @@ def fields_of(value: Any) -> dict[str, Any] | None:
 
 
 class Formatter(BaseFormatter):  # type: ignore[misc]
-    """Adds E2B's fields to each value that IPython displays."""
-
     def __call__(self, value: object) -> dict[str, Any] | None:
         try:
             return fields_of(value)
@@ -77,7 +75,6 @@ def show_saved_images() -> None:
 
 
 def load_ipython_extension(shell: Any) -> None:
-    """Registers the formatter, and makes Pillow display saved images. IPython calls it."""
     formats = shell.display_formatter
     formats.formatters[MEDIA_TYPE] = Formatter(parent=formats)
     show_saved_images()

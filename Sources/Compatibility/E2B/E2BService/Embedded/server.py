@@ -161,7 +161,6 @@ class Kernel:
         await self.client.wait_for_ready(timeout=START_SECONDS)
 
     async def end(self) -> None:
-        """Waits for the start to finish, and then kills the kernel. Later calls do nothing."""
         if self.is_ended:
             return
         self.is_ended = True
@@ -242,7 +241,6 @@ class Context:
         self.was_reset = False
 
     async def ready_kernel(self) -> Kernel:
-        """Returns the context's kernel once it is ready, and starts one if there is none."""
         if self.is_removed:
             raise KernelError("the context has been removed")
         kernel = self.kernel = self.kernel or Kernel(self.kernel_name, self.view["cwd"])
@@ -254,7 +252,6 @@ class Context:
         return kernel
 
     async def end(self, kernel: Kernel | None = None) -> None:
-        """Kills the given kernel, or else the current one."""
         kernel = kernel or self.kernel
         if kernel is self.kernel:
             self.kernel = None
@@ -266,7 +263,6 @@ contexts: dict[str, Context] = {}
 
 
 def default_context(language: str) -> Context:
-    """Returns the context whose ID is the language's name, and creates it on first use."""
     if language not in contexts:
         contexts[language] = Context(language, context_id=language)
     return contexts[language]
@@ -279,11 +275,9 @@ def find_context(context_id: str) -> Context:
 
 
 class Handler(web.RequestHandler):  # type: ignore[misc]
-    """The base of all routes. It checks the request's token, and sends errors as plain text."""
-
     # The daemon tells in a header which token a request had. Visitors of a public port have none. Holders of the
-    # traffic token must not run code, but the routes for contexts accept it, because clients send only that token
-    # there.
+    # traffic
+    # token must not run code, but the routes for contexts accept it, because clients send only that token there.
     tokens: tuple[str | None, ...] = ("sandbox", "traffic")
 
     def prepare(self) -> None:
@@ -325,8 +319,6 @@ class Health(Handler):
 
 
 class Contexts(Handler):
-    """Lists and creates contexts."""
-
     def get(self) -> None:
         self.send_json([context.view for context in contexts.values()])
 
@@ -342,8 +334,6 @@ class Contexts(Handler):
 
 
 class OneContext(Handler):
-    """Removes a context and kills its kernel."""
-
     async def delete(self, context_id: str) -> None:
         context = find_context(context_id)
         del contexts[context_id]
@@ -352,8 +342,6 @@ class OneContext(Handler):
 
 
 class Restart(Handler):
-    """Replaces the kernel of a context with a new one."""
-
     async def post(self, context_id: str) -> None:
         context = find_context(context_id)
         await context.end()
@@ -361,8 +349,6 @@ class Restart(Handler):
 
 
 class Execution(Handler):
-    """Runs code in a context, and streams its outputs as lines of JSON."""
-
     tokens = ("sandbox",)
     is_client_gone = False
     running: tuple[Context, Kernel] | None = None

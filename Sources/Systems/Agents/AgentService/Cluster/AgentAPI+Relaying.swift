@@ -44,7 +44,8 @@ extension AgentAPI {
     guard await !agent.isHere else { return .none }
     let head = HTTPRequestHead(method: method, path: path, headers: ["content-type": "application/json"])
     let request = HTTPRequest(head: head, body: HTTPRequestBody(content: content.bytes()))
-    guard let response = try await gateway.relay?.respond(to: request, context, route: path, about: agent.resource.untyped),
+    guard
+      let response = try await gateway.relay?.respond(to: request, context, route: path, about: agent.resource.untyped),
       response.status.isSuccess, case .bytes(let bytes) = response.body, let answer = try? JSON.parse(bytes)
     else { throw APIError.unavailable("the node of agent \(agent.key.name) sent no valid response") }
     return answer

@@ -81,7 +81,8 @@ enum EmulateCommand {
   }
 
   private static func status(of board: EmulatedBoard, _ client: APIClient) async throws -> V1.Device.Status? {
-    do { return try await client.resource(V1.Device.self, at: "/v1/devices/\(board.name)").status } catch let error as APIError
+    do { return try await client.resource(V1.Device.self, at: "/v1/devices/\(board.name)").status } catch let error
+      as APIError
       where error.code == .notFound
     { return nil }
   }
