@@ -118,6 +118,7 @@ components:
             format: {type: string, description: "image, or any other file"}
             sha256: {type: string, description: "Absent until its file has been read"}
             securityCounter: {type: integer, default: 0}
+            board: {type: string, description: "The board that the image names, if it names one"}
             size: {type: integer}
             sha1: {type: string}
             md5: {type: string}

@@ -6,14 +6,19 @@ public struct RotatingFile: ~Copyable, Sendable {
   public let paths: [String]
   private let sizeMax: Int
   private var file: FileDescriptor
+  /// Whether a rotation has renamed the files, but could not open the new one.
+  private var awaitsNewFile = false
+  /// The function that opens the next file. Tests replace it with one that fails.
+  var openFile: @Sendable (String) throws(SystemError) -> FileDescriptor = RotatingFile.open
 
   public init(_ path: String, sizeMax: Int, fileCountMax: Int) throws(SystemError) {
+    precondition(fileCountMax >= 2, "a log rotates between at least two files")
     file = try Self.open(path)
-    paths = [path] + (1..<max(1, fileCountMax)).map { "\(path).\($0)" }
+    paths = [path] + (1..<fileCountMax).map { "\(path).\($0)" }
     self.sizeMax = sizeMax
   }
 
-  private static func open(_ path: String) throws(SystemError) -> FileDescriptor {
+  @Sendable static func open(_ path: String) throws(SystemError) -> FileDescriptor {
     try .open(path, O_RDWR | O_CREAT | O_APPEND, mode: 0o600)
   }
 
@@ -30,13 +35,18 @@ public struct RotatingFile: ~Copyable, Sendable {
   /// Appends either all of the bytes or none. They are never split between two files.
   public mutating func append(_ bytes: [UInt8]) throws(SystemError) {
     let currentLength = length
-    if currentLength > 0, currentLength + bytes.count > sizeMax { rotate() }
+    if awaitsNewFile || (currentLength > 0 && currentLength + bytes.count > sizeMax) { rotate() }
     try file.appendWhole(bytes)
   }
 
   private mutating func rotate() {
-    for (newer, older) in zip(paths, paths.dropFirst()).reversed() { rename(newer, older) }
+    if !awaitsNewFile {
+      for (newer, older) in zip(paths, paths.dropFirst()).reversed() { rename(newer, older) }
+      awaitsNewFile = true
+    }
     // If no new file can be opened, for example because descriptors have run out, the old file keeps growing.
-    if let next = try? Self.open(paths[0]) { file = next }
+    guard let next = try? openFile(paths[0]) else { return }
+    file = next
+    awaitsNewFile = false
   }
 }

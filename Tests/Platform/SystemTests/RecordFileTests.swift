@@ -1,6 +1,7 @@
 import Glibc
-import System
 import Testing
+
+@testable import System
 
 @Suite struct RecordFileTests {
   private func inScratch(_ body: (String) throws -> Void) throws {
@@ -31,6 +32,18 @@ import Testing
       for line in ["b", "c", "long line", "d", "e"] { try file.append(Array("\(line)\n".utf8)) }
       #expect(try file.paths.map(Files.text) == ["d\ne", "long line", "c"])
       #expect(try Files.names(in: folder).count == 3)
+    }
+  }
+
+  @Test func olderFilesSurviveWhileNoNewFileCanBeOpened() throws {
+    try inScratch { folder in
+      var file = try RotatingFile(folder + "/log", sizeMax: 2, fileCountMax: 3)
+      for line in ["a", "b"] { try file.append(Array("\(line)\n".utf8)) }
+      file.openFile = { (_) throws(SystemError) in try RotatingFile.open(folder + "/missing/log") }
+      for line in ["c", "d", "e"] { try file.append(Array("\(line)\n".utf8)) }
+      file.openFile = RotatingFile.open
+      try file.append(Array("f\n".utf8))
+      #expect(try file.paths.map(Files.text) == ["f", "b\nc\nd\ne", "a"])
     }
   }
 

@@ -43,7 +43,7 @@ extension V1 {
     public struct Status: Fields {
       public var object: JSONObject
       public init(object: JSONObject) { self.object = object }
-      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Firmware.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, version: String? = nil, format: String? = nil, sha256: String? = nil, securityCounter: Int64? = nil, size: Int64? = nil, sha1: String? = nil, md5: String? = nil) {
+      public init(phase: String? = nil, observedGeneration: Int64? = nil, reason: String? = nil, message: String? = nil, notice: String? = nil, stillUsedBy: String? = nil, nextRetryAt: Timestamp? = nil, dataOn: String? = nil, usage: V1.Firmware.Status.Usage? = nil, kubernetes: V1.KubernetesPlace? = nil, conditions: [V1.Condition]? = nil, version: String? = nil, format: String? = nil, sha256: String? = nil, securityCounter: Int64? = nil, board: String? = nil, size: Int64? = nil, sha1: String? = nil, md5: String? = nil) {
         object = [:]
         object.add("phase", phase)
         object.add("observedGeneration", observedGeneration)
@@ -60,11 +60,12 @@ extension V1 {
         object.add("format", format)
         object.add("sha256", sha256)
         object.add("securityCounter", securityCounter)
+        object.add("board", board)
         object.add("size", size)
         object.add("sha1", sha1)
         object.add("md5", md5)
       }
-      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, version, format, sha256, securityCounter, size, sha1, md5 }
+      public enum Field: String, CaseIterable, Sendable { case phase, observedGeneration, reason, message, notice, stillUsedBy, nextRetryAt, dataOn, usage, kubernetes, conditions, version, format, sha256, securityCounter, board, size, sha1, md5 }
       /// Such as Pending, Running, Failed, Terminating
       public var phase: String? { get { object.value("phase") } set { object.set("phase", newValue) } }
       /// The `metadata.generation` that this status reflects
@@ -89,6 +90,8 @@ extension V1 {
       /// Absent until its file has been read
       public var sha256: String? { get { object.value("sha256") } set { object.set("sha256", newValue) } }
       public var securityCounter: Int64 { get { object.value("securityCounter", or: 0) } set { object.set("securityCounter", newValue) } }
+      /// The board that the image names, if it names one
+      public var board: String? { get { object.value("board") } set { object.set("board", newValue) } }
       public var size: Int64? { get { object.value("size") } set { object.set("size", newValue) } }
       public var sha1: String? { get { object.value("sha1") } set { object.set("sha1", newValue) } }
       public var md5: String? { get { object.value("md5") } set { object.set("md5", newValue) } }

@@ -111,9 +111,7 @@ extension Cell {
       guard let file = try? FileDescriptor.open("/proc/\(supervisorPid)/net/\(port.transport.rawValue)\(suffix)") else {
         return []
       }
-      var table = [UInt8](repeating: 0, count: 4096)
-      let count = Glibc.read(file.raw, &table, table.count)
-      return String(decoding: table.prefix(max(0, count)), as: UTF8.self).split(separator: "\n").compactMap { line in
+      return Self.start(ofSocketTable: file).split(separator: "\n").compactMap { line in
         let columns = line.split(separator: " ", maxSplits: 4)
         let listens =
           columns.count > 3 && ["0A", "07"].contains(columns[3])
@@ -123,5 +121,21 @@ extension Cell {
     }
     // These are 127.0.0.1 and ::1 as the kernel prints them, in little-endian words.
     return !addresses.isEmpty && addresses.allSatisfy { $0.hasSuffix("0100007F") || $0.drop { $0 == "0" } == "1000000" }
+  }
+
+  /// Reads a table of sockets in `/proc` up to the first page without a listener, since connections can be very many.
+  private static func start(ofSocketTable file: borrowing FileDescriptor) -> String {
+    let pagesMax = 256
+    var table = ""
+    var buffer = [UInt8](repeating: 0, count: 4096)
+    for _ in 0..<pagesMax {
+      let count = Glibc.read(file.raw, &buffer, buffer.count)
+      guard count > 0 else { break }
+      let page = String(decoding: buffer.prefix(count), as: UTF8.self)
+      table += page
+      let hasListener = page.contains(" 0A ") || page.contains(" 07 ")
+      guard hasListener else { break }
+    }
+    return table
   }
 }

@@ -241,7 +241,7 @@ enum Creation {
     }
     if !rules.isEmpty { spec["egress"] = .array(rules) }
     if arguments.flag("private"), rules.isEmpty, !["model", "mcp", "mcp-config"].contains(where: arguments.isGiven) {
-      throw UsageError("--private needs --model", path: arguments.path)
+      throw UsageError("--private needs --model, --egress, --egress-tcp, --mcp or --mcp-config", path: arguments.path)
     }
     return spec
   }

@@ -127,11 +127,9 @@ extension Release {
   }
 
   init(artifact: String, status: V1.Firmware.Status) {
-    // The status holds the board of an image, but its schema does not declare that field.
-    let board = status.json["board"]?.stringValue
     self.init(
       artifact: artifact, identity: status.sha256 ?? "", version: status.version ?? "",
-      securityCounter: status.securityCounter, isImage: status.format == "image", board: board)
+      securityCounter: status.securityCounter, isImage: status.format == "image", board: status.board)
   }
 
   /// - Returns: `nil` until its file has been read.

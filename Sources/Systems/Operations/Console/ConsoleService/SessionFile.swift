@@ -7,13 +7,11 @@ struct SessionFile: Equatable {
 
   var port: UInt16?
   var sessions: [Session] = []
-  /// The records that cannot be decoded as sessions.
-  var unreadable: [JSON] = []
 
   var json: JSON {
     [
       "format": .integer(Self.format), "port": port.map { .integer(Int64($0)) } ?? .null,
-      "sessions": .array(sessions.map(\.stored) + unreadable),
+      "sessions": .array(sessions.map(\.stored)),
     ]
   }
 }
@@ -24,12 +22,7 @@ extension SessionFile {
       throw APIError(.invalid, "its format is not known")
     }
     self.init(port: json["port"]?.integerValue.flatMap { UInt16(exactly: $0) })
-    for record in records {
-      if let session = Session(stored: record) {
-        sessions.append(session)
-      } else {
-        unreadable.append(record)
-      }
-    }
+    // A session that cannot be decoded ends. If it were kept, it could outlast its user's sign-out.
+    sessions = records.compactMap(Session.init(stored:))
   }
 }

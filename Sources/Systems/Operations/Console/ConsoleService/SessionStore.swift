@@ -18,8 +18,6 @@ final class SessionStore: Sendable {
   let port = Mutex<UInt16?>(nil)
   private let folder: String
   private let shared: SharedSessions?
-  /// The records in the file that cannot be decoded. They are written back unchanged.
-  private let unreadable: [JSON]
   private let savedAt = Mutex(Timestamp.now())
   private let writing = DispatchQueue(label: "aether.console")
   private let logger = Logger("console")
@@ -30,11 +28,9 @@ final class SessionStore: Sendable {
     table = Mutex(SessionTable(idleTimeout: settings.idleTimeout, lifetime: settings.lifetime))
     do {
       let file = try Self.read(in: folder)
-      unreadable = file.unreadable
       port.withLock { $0 = file.port }
       for session in file.sessions { table.withLock { $0.restore(session) } }
     } catch {
-      unreadable = []
       guard (error as? SystemError)?.errno != ENOENT else { return }
       logger.warning("all sessions have ended: cannot read their file", ["file": .string(path), "error": .init(error)])
     }
@@ -104,7 +100,7 @@ final class SessionStore: Sendable {
     let sessions = shared == nil ? Array(table.withLock { $0.live(now: .now()) }.values) : []
     let port = port.withLock { $0 }
     guard !sessions.isEmpty || port != nil || Files.exists(path) else { return true }
-    let file = SessionFile(port: port, sessions: sessions, unreadable: unreadable)
+    let file = SessionFile(port: port, sessions: sessions)
     do {
       try Files.makeDirectories(folder, mode: 0o700)
       try Files.replace(path, with: file.json.bytes(), mode: 0o600, durable: true)

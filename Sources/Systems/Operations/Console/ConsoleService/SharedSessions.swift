@@ -43,8 +43,8 @@ struct SharedSessions: Sendable {
           Resource(kind: Self.kind, metadata: Metadata(name: name, owner: Self.owner), spec: json),
           expected: revisions[name])
       }
-      // A record that cannot be decoded was never in the table, and so it stays in the store.
-      let ended = revisions.filter { before[$0.key] != nil && after[$0.key] == nil }
+      // A session that cannot be decoded ends too. If it were kept, it could outlast its user's sign-out.
+      let ended = revisions.filter { after[$0.key] == nil }
       writes += ended.map { .delete(Self.key($0.key), expected: $0.value) }
       do throws(StoreError) {
         // More than one transaction only when many have expired.

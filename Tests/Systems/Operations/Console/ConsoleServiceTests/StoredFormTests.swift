@@ -28,8 +28,10 @@ import Testing
     for json in incompleteCopies(of: stored) { #expect(SessionTable.Ticket(stored: json) == nil) }
   }
 
-  @Test func theFileKeepsARecordThatCannotBeDecoded() throws {
-    let file = SessionFile(port: 7480, sessions: [session], unreadable: [["id": "s2"]])
+  @Test func aSessionThatCannotBeDecodedEnds() throws {
+    let file = SessionFile(port: 7480, sessions: [session])
+    let damaged = file.json.with(["sessions": [session.stored, ["id": "s2"]]])
+    #expect(try SessionFile(damaged) == file)
     #expect(try SessionFile(file.json) == file)
     #expect(throws: APIError.self) { try SessionFile(["format": 1]) }
   }
